@@ -128,7 +128,11 @@ function ofWrite(operation: Operation, record: RunRecord): ProgramEvent[] {
   if (returnUs === undefined || isReadOnly(request) || request.kind === 'lease-revoke') return [];
   if (outcome.kind === 'error' && outcome.effect === 'unknown') {
     const told = (fate: string) => about('unknown', operation, [' ends with an ', strong('unknown result'), fate]);
-    return [{...told(''), inFull: () => [told(fateOf(operation, record)), ...retryOf(operation, record)]}];
+    const inFull = (): ProgramEvent[] => {
+      const attempts = withSameRequest(operation, record);
+      return [told(fateOf(operation, attempts, record)), ...retryOf(operation, attempts)];
+    };
+    return [{...told(''), inFull}];
   }
   if (outcome.kind !== 'ok' || returnUs - callUs < LATE_US) return [];
   const sent = `, ${seconds(returnUs - callUs)} after it was sent: ${outcomeText(operation)}`;
@@ -159,15 +163,15 @@ function withSameRequest({request}: Operation, {operations}: RunRecord): Operati
 }
 
 /** The log has requests, and not who sent them. So it says nothing about a request that was sent twice. */
-function fateOf(operation: Operation, record: RunRecord): string {
-  if (record.applied === undefined || withSameRequest(operation, record).length > 1) return '';
-  return record.applied.includes(operation.id) ? ', but it takes effect' : ', and it changes nothing';
+function fateOf({id}: Operation, attempts: readonly Operation[], {applied}: RunRecord): string {
+  if (applied === undefined || attempts.length > 1) return '';
+  return applied.includes(id) ? ', but it takes effect' : ', and it changes nothing';
 }
 
 /** A retry may write a second time, or fail its comparison because the first attempt has succeeded. */
-function retryOf(first: Operation, record: RunRecord): ProgramEvent[] {
+function retryOf(first: Operation, attempts: readonly Operation[]): ProgramEvent[] {
   const {returnUs = first.callUs} = first;
-  const retry = withSameRequest(first, record).find(
+  const retry = attempts.find(
     ({callUs, outcome}) => outcome.kind === 'ok' && callUs >= returnUs && callUs < returnUs + SERIES_GAP_US,
   );
   if (retry === undefined) return [];
