@@ -37,7 +37,14 @@ export default defineConfig({
     // Tests compare the text of commands. Where CI is set, as on most CI servers, commands would colour it.
     // On a busy machine, they would print their progress.
     // Each worker of vitest has one core: a second thread of a command would only load and compile the code again. Tests of threads pass --jobs.
-    env: {NO_COLOR: '1', ETCDSIM_PROGRESS: '0', ETCDSIM_CORES: '1'},
+    // No test may download from the internet, so the mirror is a closed port, and no proxy stands before it.
+    env: {
+      NO_COLOR: '1',
+      ETCDSIM_PROGRESS: '0',
+      ETCDSIM_CORES: '1',
+      ETCDSIM_MIRROR: 'http://127.0.0.1:1',
+      no_proxy: [process.env['no_proxy'] ?? process.env['NO_PROXY'], '127.0.0.1'].filter(Boolean).join(','),
+    },
     testTimeout: 120_000,
     hookTimeout: 120_000,
     // The default is one second, which a browser or a new process on a busy machine can miss.

@@ -23,6 +23,8 @@ export const LIMITS = {
   configSize: {value: 4 * MIB, unit: 'bytes', what: 'a file of `--config`'},
   // Five members at etcd's largest quota, with their logs.
   unpackedSize: {value: 65_536 * MIB, unit: 'bytes', what: "etcd's files in an archive, when they are unpacked"},
+  // The archive of a release has about 25 MB.
+  downloadSize: {value: 1_024 * MIB, unit: 'bytes', what: 'the archive of a release that is downloaded'},
   yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
   // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.
   nesting: {value: 600, unit: 'count', what: 'levels of lists and objects in YAML, JSON and EDN'},

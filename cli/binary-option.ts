@@ -15,13 +15,16 @@ import {homedir} from 'node:os';
 import {basename, delimiter, join} from 'node:path';
 import {readText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
+import {releaseNamed} from '../cluster/binary/binary-cache.ts';
 import {BINARIES_VARIABLE, otherPlaces} from '../cluster/binary/build-file.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {unpack} from '../commands/etcd-files/archive.ts';
 import {formatOf} from '../commands/etcd-files/file-format.ts';
+import {getRelease} from '../commands/get-binaries/get-release.ts';
 import {type Build, buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {shellWord} from '../reports/reproduce.ts';
+import {downloadOutput} from './download-progress.ts';
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
 
@@ -60,7 +63,13 @@ export async function buildsAt(paths: readonly string[], option: string): Promis
   const given = [];
   for (const path of paths) {
     const place = `${option} ${path}`;
-    given.push({path: isArchive(path) ? await unpacked(path, place) : path, place});
+    // The user has not typed the names that `--download` asks for, so a folder of that name is a coincidence.
+    const release = option !== '--download' && existsSync(path) ? undefined : releaseNamed(path, place);
+    if (release === undefined) given.push({path: isArchive(path) ? await unpacked(path, place) : path, place});
+    else {
+      if (!path.endsWith(release)) console.error(`${place} means ${release}, the newest patch that etcdsim knows.`);
+      given.push({path: await getRelease(release, place, downloadOutput()), place});
+    }
   }
   return Object.entries(findBuilds(given));
 }

@@ -8,7 +8,7 @@ import {nearestReleased} from '../../server-core/release/released.ts';
 import {inspectBuild} from './build-file.ts';
 
 /** Older releases were built with a Go whose runtime the supervisor has not been tried with. */
-const OLDEST_RELEASE = '3.3.0';
+export const OLDEST_RELEASE = '3.3.0';
 
 const isFile = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isFile() === true;
 

@@ -45,8 +45,8 @@ export interface Wanted {
   readonly head?: (head: Buffer) => boolean;
 }
 
-/** Unpacks the files that are wanted. A gzip file that is no tar has one file. Throws InputError. */
-export async function unpack(archive: string, wanted: Wanted): Promise<Unpacked> {
+/** Unpacks the files that are wanted. A gzip file that is no tar has one file. `place` begins each message. Throws InputError. */
+export async function unpack(archive: string, wanted: Wanted, place: string = archive): Promise<Unpacked> {
   const format = formatOf(archive);
   try {
     const target = new Target(archive, wanted);
@@ -55,12 +55,17 @@ export async function unpack(archive: string, wanted: Wanted): Promise<Unpacked>
     else await target.write(basename(archive).replace(/(?<=[^.])\.gz$/, ''), gunzipped(archive));
     return {folder: target.folder, names: [...target.names].sort()};
   } catch (error) {
-    if (error instanceof InputError) throw error;
-    const {message, syscall} = error as NodeJS.ErrnoException;
-    if (syscall !== undefined)
-      throw new InputError(`${archive}: cannot be unpacked (${printable(message)}); TMPDIR chooses another folder`);
-    throw new InputError(`${archive}: the archive is cut off or damaged (${printable(message)}); copy it again`);
+    throw archiveError(error, place);
   }
+}
+
+/** For an error while an archive was read, or while its files were written. */
+export function archiveError(error: unknown, place: string): InputError {
+  if (error instanceof InputError) return error;
+  const {message, syscall} = error as NodeJS.ErrnoException;
+  return syscall !== undefined
+    ? new InputError(`${place}: cannot be unpacked (${printable(message)}); TMPDIR chooses another folder`)
+    : new InputError(`${place}: the archive is cut off or damaged (${printable(message)}); copy it again`);
 }
 
 /** An error of either stream reaches the reader. */

@@ -42,10 +42,12 @@ type Libc = Readonly<Record<keyof typeof FUNCTIONS, Foreign>> & {readonly koffi:
 
 let loaded: Libc | undefined;
 
-function loadLibc(): Libc {
+/** Throws CannotSupervise. */
+export function loadLibc(): Libc {
   const {platform, arch} = process;
   if (platform !== 'linux' || arch !== 'x64')
     throw new CannotSupervise(`the supervisor needs Linux on x86-64, and this is ${platform} on ${arch}`);
+  if (loaded !== undefined) return loaded;
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
     const library = koffi.load('libc.so.6');

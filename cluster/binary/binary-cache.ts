@@ -1,0 +1,25 @@
+// cluster/binary/binary-cache.ts: where downloaded and unpacked binaries are kept, and which names mean a release.
+// They stay in the user's cache, so that records can be replayed later.
+import {homedir} from 'node:os';
+import {join, resolve} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
+import {releasesOf} from '../../server-core/release/released.ts';
+
+export const cacheFolder = (name: string): string =>
+  resolve(join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', 'binaries', name));
+
+/** If it exists, it is complete. */
+export const releaseFolder = (release: string): string => cacheFolder(`v${release}`);
+
+/**
+ * The release that `3.7.4`, `v3.7.4`, `3.8.0-rc.1` or `3.7` means, or undefined for any other text. Only a minor must be
+ * in our tables. Throws InputError.
+ */
+export function releaseNamed(text: string, place: string): string | undefined {
+  const [, minor, patch] = /^v?(\d+\.\d+)(\.\d+(?:-(?:alpha|beta|rc)\.?\d+)?)?$/.exec(text) ?? [];
+  if (minor === undefined) return undefined;
+  const release = patch === undefined ? releasesOf(minor).at(-1) : minor + patch;
+  if (release === undefined)
+    throw new InputError(`${place}: this etcdsim knows no release of ${minor}; give the whole name, as in ${minor}.0`);
+  return release;
+}
