@@ -1,13 +1,16 @@
 // tools/outside.ts: `node tools/outside.ts [binaries]`: says what the long tests skip on this machine; exit code 3 if they skip something.
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
 import {
+  CURRENT_RELEASES,
   findChromium,
+  findCurrentBinaries,
   findGo,
   findKubernetes,
   findPgBouncer,
   findPostgres,
   findRealBinaries,
   findShared,
+  findUnlistedBinary,
   findWorkflowChecks,
   hasNamespaces,
   REAL_RELEASES,
@@ -16,7 +19,11 @@ import {EXIT_OK, EXIT_UNKNOWN} from '../cli/exit-code.ts';
 import {runTool} from './run-tool.ts';
 
 await runTool('outside', async () => {
-  const hasBinaries = findRealBinaries().size === REAL_RELEASES.length;
+  const hasBinaries = [
+    findRealBinaries().size === REAL_RELEASES.length,
+    findCurrentBinaries().size === CURRENT_RELEASES.length,
+    findUnlistedBinary() !== undefined,
+  ].every(Boolean);
   const others =
     process.argv[2] === 'binaries'
       ? []

@@ -2,7 +2,14 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, afterEach, expect, test, vi} from 'vitest';
-import {findChromium, findPostgres, findRealBinaries, findShared} from './outside.ts';
+import {
+  findChromium,
+  findCurrentBinaries,
+  findPostgres,
+  findRealBinaries,
+  findShared,
+  findUnlistedBinary,
+} from './outside.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-outside-'));
 afterAll(() => rmSync(folder, {recursive: true}));
@@ -18,7 +25,7 @@ const alone = {
   ETCDSIM_POSTGRES: folder,
 };
 
-test('without the shared folder, what is missing is skipped and named', () => {
+test('what is missing is skipped and named', () => {
   const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
   expect([...findRealBinaries(alone).keys()]).toEqual(['3.3.25', '3.5.16']);
   expect([findShared('data/raft', alone), findChromium(alone), findPostgres(alone)]).toEqual([
@@ -34,8 +41,15 @@ test('without the shared folder, what is missing is skipped and named', () => {
   ]);
 });
 
-test.each([{ETCDSIM_ORACLES: folder}, {ETCDSIM_REQUIRE_ORACLES: '1'}])('with %o, nothing may be missing', (more) => {
-  const environment = {...alone, ...more};
+test('a folder in the place of the oracles makes nothing required', () => {
+  vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+  expect(findShared('data/raft', {...alone, ETCDSIM_ORACLES: folder})).toBeUndefined();
+});
+
+test('with ETCDSIM_REQUIRE_ORACLES, nothing may be missing', () => {
+  const environment = {...alone, ETCDSIM_REQUIRE_ORACLES: '1'};
+  expect(() => findCurrentBinaries(environment)).toThrow('real etcd 3.6.18; run .ci/install-etcd 3.6.18');
+  expect(() => findUnlistedBinary(environment)).toThrow('required and absent: real etcd unlisted');
   expect(() => findRealBinaries(environment)).toThrow('required and absent: real etcd 3.4.23');
   expect(() => findShared('data/raft', environment)).toThrow('required and absent: shared/data/raft');
   expect(() => findChromium(environment)).toThrow('required and absent: Chromium');

@@ -1,5 +1,5 @@
-// base/testing/outside.ts: what the long tests need besides the clone, and the one decision about a missing part. With the shared folder
-// (../shared, or ETCDSIM_ORACLES), or with ETCDSIM_REQUIRE_ORACLES=1, everything is required. Without it, the tests say what they skip.
+// base/testing/outside.ts: what the long tests need besides the clone, and the one decision about a missing part. With
+// ETCDSIM_REQUIRE_ORACLES=1, everything is required. Without it, the tests say what they skip.
 import {spawnSync} from 'node:child_process';
 import {existsSync, readdirSync} from 'node:fs';
 import {homedir} from 'node:os';
@@ -9,6 +9,9 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The releases in Debian's packages. */
 export const REAL_RELEASES = ['3.3.25', '3.4.23', '3.5.16'] as const;
+
+/** The releases that are built from Go modules. They have a list of their own, because many slow tests loop over the one above. */
+export const CURRENT_RELEASES = ['3.6.18', '3.7.5'] as const;
 
 /** The folder with data that others recorded; it need not exist. */
 export const sharedFolder = (environment: Environment = process.env): string =>
@@ -32,8 +35,7 @@ function found({what, paths, remedy}: Need, environment: Environment): string | 
     throw new Error(`this test needs ${what}, and \`npm test\` needs only the clone: move it to a *.long.test.ts file`);
   const path = paths.find((one) => existsSync(one));
   if (path !== undefined) return path;
-  if (existsSync(sharedFolder(environment)) || environment['ETCDSIM_REQUIRE_ORACLES'] === '1')
-    throw new Error(`required and absent: ${what}; ${remedy}`);
+  if (environment['ETCDSIM_REQUIRE_ORACLES'] === '1') throw new Error(`required and absent: ${what}; ${remedy}`);
   console.warn(`SKIPPED: tests that need ${what}; ${remedy}`);
   return undefined;
 }
@@ -44,17 +46,33 @@ export function findShared(path: string, environment: Environment = process.env)
   return found({what: `shared/${path}`, paths: [join(sharedFolder(environment), path)], remedy}, environment);
 }
 
-/** Folders with a binary `etcd`, by release. */
-export function findRealBinaries(environment: Environment = process.env): ReadonlyMap<string, string> {
+/** The folder with `etcd` and its tools, by a name that .ci/install-etcd knows. */
+function findInstalled(name: string, environment: Environment): string | undefined {
+  const folder = join(realEtcdFolder(environment), name);
+  const remedy = `run .ci/install-etcd ${name}, or set ETCDSIM_REAL_ETCD to a folder that has ${name}/etcd`;
+  return found({what: `real etcd ${name}`, paths: [join(folder, 'etcd')], remedy}, environment) && folder;
+}
+
+function findReleases(releases: readonly string[], environment: Environment): ReadonlyMap<string, string> {
   const binaries = new Map<string, string>();
-  for (const release of REAL_RELEASES) {
-    const folder = join(realEtcdFolder(environment), release);
-    const remedy = `put etcd and etcdctl into ${folder}, or set ETCDSIM_REAL_ETCD`;
-    const need = {what: `real etcd ${release}`, paths: [join(folder, 'etcd')], remedy};
-    if (found(need, environment) !== undefined) binaries.set(release, folder);
+  for (const release of releases) {
+    const folder = findInstalled(release, environment);
+    if (folder !== undefined) binaries.set(release, folder);
   }
   return binaries;
 }
+
+/** Folders with a binary `etcd`, by release. */
+export const findRealBinaries = (environment: Environment = process.env): ReadonlyMap<string, string> =>
+  findReleases(REAL_RELEASES, environment);
+
+/** The same for CURRENT_RELEASES. Their folders also have `etcdctl` and `etcdutl`. */
+export const findCurrentBinaries = (environment: Environment = process.env): ReadonlyMap<string, string> =>
+  findReleases(CURRENT_RELEASES, environment);
+
+/** The folder of a build that is in no table: 3.7.5, which calls itself 3.7.99 and rejects `--v2-deprecation`. */
+export const findUnlistedBinary = (environment: Environment = process.env): string | undefined =>
+  findInstalled('unlisted', environment);
 
 /** The program of the browser for tests of pages. */
 export function findChromium(environment: Environment = process.env): string | undefined {
