@@ -24,6 +24,7 @@ import {getRelease} from '../commands/get-binaries/get-release.ts';
 import {type Build, buildOverride, buildsIn, type PlanOverride} from '../history/overrides.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {shellWord} from '../reports/reproduce.ts';
+import {isNewerThanTables, modelOf} from '../server-core/release/released.ts';
 import {downloadOutput} from './download-progress.ts';
 
 const PROGRAMS = ['etcd', 'etcdctl', 'etcdutl'];
@@ -80,9 +81,9 @@ export async function buildsAt(paths: readonly string[], option: string): Promis
  */
 export async function useBinaries(paths: readonly string[]): Promise<PlanOverride[]> {
   const builds = await buildsAt(paths, '--binary');
-  for (const [release, {version}] of builds)
-    if (version !== release)
-      console.error(`etcd ${version} is judged as ${release}, the nearest release that etcdsim knows.`);
+  for (const [release] of builds)
+    if (isNewerThanTables(release))
+      console.error(`etcdsim does not know etcd ${release}, and expects it to behave like ${modelOf(release)}.`);
   const places = new Set([...builds.map(([, {file}]) => file), ...otherPlaces()]);
   if (builds.length > 0) process.env[BINARIES_VARIABLE] = [...places].join(delimiter);
   return builds.map(([release, build]) => buildOverride(release, build));

@@ -14,7 +14,7 @@ import {counted} from '../reports/format.ts';
 import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
 import {requireRunnable} from '../scenarios/runnable.ts';
 import {findScenario} from '../scenarios/scenario.ts';
-import {ALL_RELEASES, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
+import {ALL_RELEASES, modelOf, newestOf, PLAYABLE_MINORS} from '../server-core/release/released.ts';
 import {releaseOverride} from './plan-options.ts';
 import {skippedCaseNotes} from './scenario-names.ts';
 import {isVerbose} from './verbose.ts';
@@ -119,7 +119,7 @@ async function fitOfCase(name: string, {releases, overrides}: TargetChoice): Pro
   const possible = releasesIn(appliesTo, `${one.title}: appliesTo`);
   const check = (release: string | undefined): void => {
     if (release === undefined) releaseOn(one, engineOf({overrides}));
-    else if (!possible.includes(release))
+    else if (!possible.includes(modelOf(release)))
       throw new InputError(`${name}: makes sense in ${appliesTo}, not in ${release}`);
   };
   if (releases.length > 0) return fitOf(name, releases, check);

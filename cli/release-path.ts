@@ -1,7 +1,9 @@
 // cli/release-path.ts: an upgrade path has two forms, `--path a,b,c` and `--from a --via b --to c`. Each command takes both.
+
 import {InputError} from '../base/input-error.ts';
 import {pathThrough} from '../commands/upgrade/route.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
+import {isNewerThanTables, normalizeRelease} from '../server-core/release/released.ts';
 
 /** Options as typed by the user. */
 export interface PathGiven {
@@ -11,13 +13,14 @@ export interface PathGiven {
   readonly to?: string;
 }
 
-/** The options with `path` alone. A minor is its newest patch. */
-export function withPath<Given extends PathGiven>(given: Given): Given {
+/** The options with `path` alone. A minor is its newest patch, or the user's binary of it (`real`). */
+export function withPath<Given extends PathGiven>(given: Given, real: readonly string[] = []): Given {
   requireOneForm(given);
   const {path, from, via, to, ...others} = given;
-  const named = (release: string, option: string): string => releaseNamed(release, option, 'v2-and-v3');
+  const named = (release: string, option: string): string => releaseNamed(release, option, 'v2-and-v3', real);
   // The scenario checks all other releases, because not every scenario takes all.
-  const whole = (text: string): string => (/^v?\d+\.\d+$/.test(text.trim()) ? named(text, '--path') : text);
+  const whole = (text: string): string =>
+    /^v?\d+\.\d+$/.test(text.trim()) || isNewerThanTables(normalizeRelease(text)) ? named(text, '--path') : text;
   if (path !== undefined) return {...given, path: path.split(',').map(whole).join()};
   if ((from ?? via ?? to) === undefined) return given;
   if (from === undefined || to === undefined)
@@ -27,7 +30,7 @@ export function withPath<Given extends PathGiven>(given: Given): Given {
     ...(via?.split(',') ?? []).map((release) => ({release, option: '--via'})),
     {release: to, option: '--to'},
   ];
-  return {...others, path: pathThrough(stops).join()} as Given;
+  return {...others, path: pathThrough(stops, real).join()} as Given;
 }
 
 /** The options with `from`, `via` and `to` in place of `path`. */

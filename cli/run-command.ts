@@ -102,7 +102,7 @@ export async function runCommand(names: readonly string[], typed: RunArguments):
   const builds = [...(await useBinaries(typed.binary ?? [])), ...countedDifference(typed)];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
-  return runGiven(withShippedCases(names), {...withPath(typed), ...release, builds, program});
+  return runGiven(withShippedCases(names), {...withPath(typed, real), ...release, builds, program});
 }
 
 function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {

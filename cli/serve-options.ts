@@ -1,4 +1,5 @@
 // cli/serve-options.ts: checks the options of `etcdsim serve`, and makes those of the cluster from them, from --config, the scenario and the case.
+
 import {randomInt} from 'node:crypto';
 import {InputError, OptionError} from '../base/input-error.ts';
 import {nearestNames} from '../base/nearest.ts';
@@ -6,7 +7,7 @@ import {printable} from '../base/printable.ts';
 import {MEMBERS_MAX} from '../cluster/setup/limits.ts';
 import type {ListenOptions, ServeOptions} from '../commands/serve/api.ts';
 import type {ChaosChoice, ChaosPlan} from '../commands/serve/control/chaos.ts';
-import {onBuilds} from '../history/engine.ts';
+import {onBuilds, releasesWithBinary} from '../history/engine.ts';
 import {type Build, buildsIn} from '../history/overrides.ts';
 import type {Case} from '../library/api/case.ts';
 import {flagNamed, flagsOf} from '../server-core/release/flags.ts';
@@ -149,7 +150,8 @@ async function chaosOf(
     throw new InputError('--path is for a scenario: add --chaos rolling-upgrade, or use --release');
   }
   const {drawChaos} = await import('../commands/serve/control/chaos.ts');
-  const releases = path === undefined ? undefined : (await import('./release-path.ts')).withPath({path}).path;
+  const real = cluster.engine && releasesWithBinary(cluster.engine);
+  const releases = path === undefined ? undefined : (await import('./release-path.ts')).withPath({path}, real).path;
   return drawChaos({...cluster, scenario, path: releases});
 }
 

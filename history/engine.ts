@@ -18,12 +18,18 @@ import {
 
 /** Plain data, so that it can be sent to another thread. */
 export type Engine =
-  | {readonly clock: 'virtual'; readonly program: 'model'; readonly view: 'inside' | 'outside'}
+  | {
+      readonly clock: 'virtual';
+      readonly program: 'model';
+      readonly view: 'inside' | 'outside';
+      /** Releases that a case may name although the model does not know them. Each behaves like the nearest known one. */
+      readonly newer?: readonly string[];
+    }
   | {
       readonly clock: 'virtual';
       readonly program: 'binary';
       readonly view: 'outside';
-      /** By the release that each is judged as. */
+      /** By the name that plans have for each: its version, with a number if there are several builds of it. */
       readonly binaries: Readonly<Record<string, Build>>;
       /** A difference from the model that counts as a violation, so that it can be shrunk, replayed and bisected. */
       readonly difference?: string | undefined;
@@ -104,6 +110,10 @@ export const clientOf = (engine: Engine): GoProgram | undefined => ('client' in 
 /** The releases for which the user has given a binary; undefined: the members are the model, which has all. */
 export const releasesWithBinary = (engine: Engine): string[] | undefined =>
   engine.program === 'model' ? undefined : Object.keys(engine.binaries);
+
+/** The releases that members of this engine can have even if the table of releases lacks them. */
+export const namedReleasesOf = (engine: Engine): readonly string[] =>
+  engine.program === 'model' ? (engine.newer ?? []) : Object.keys(engine.binaries);
 
 /** The option that gives this engine a binary of a release. */
 export const optionForBinary = ({clock}: Engine, release: string): string =>

@@ -6,7 +6,7 @@ import type {Fault} from '../cluster/faults/fault-schema.ts';
 import {maySend} from '../cluster/traffic/workloads/known-defects.ts';
 import {featureGatesOf, gateNamed} from '../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
-import {versionOf} from '../server-core/release/release.ts';
+import {numbersOf} from '../server-core/release/release.ts';
 import {ERR_UNHEALTHY} from '../server-core/rpctypes/errors.ts';
 import type {Flags} from '../server-core/server/qualify-flags.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
@@ -147,7 +147,7 @@ export function forReleases(releases: readonly string[], drawn: readonly Flags[]
   return Object.fromEntries(
     lines.flatMap((line, index) =>
       Object.entries(line).map(([name, value]) => [
-        isCommon(name) ? name : `${versionOf(releases[index] ?? '')}:${name}`,
+        isCommon(name) ? name : `${numbersOf(releases[index] ?? '')}:${name}`,
         value,
       ]),
     ),

@@ -42,7 +42,7 @@ test('a release is enough, and so is one with steps; everything else has the def
 test('all mistakes are reported at once, in plain words', () => {
   const plan = {
     planVersion: 1,
-    cluster: {release: '3.5.99', memberCount: 10},
+    cluster: {release: '1.2.3', memberCount: 10},
     traffic: {clients: 3, keyCount: 'x'},
     faults: [{kind: 'meteor'}, {kind: 'kill', durationUs: 1.5, target: {who: 'members'}}],
     steps: [{kind: 'stop'}],
@@ -50,7 +50,7 @@ test('all mistakes are reported at once, in plain words', () => {
   };
   expect(mistakesIn(plan)).toEqual([
     'p.json: 10 mistakes in the plan:',
-    "cluster.release: this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.33",
+    "cluster.release: this etcdsim has no etcd release '1.2.3'; the nearest is 3.0.0",
     'cluster.memberCount: 10 is not supported; use a whole number from 1 to 9',
     'traffic.keyCount: "x" is not supported; use a whole number from 1 to 10000',
     'traffic.clients: there is no such setting; the nearest is clientCount',

@@ -4,6 +4,7 @@ import {InputError, MissingProgram} from '../base/input-error.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
 import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
+import {checkRelease} from '../server-core/release/released.ts';
 import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
@@ -11,9 +12,12 @@ import {planOf} from './run-scenario.ts';
 /** The plans of these first seeds stand for a scenario. */
 const SEEDS_TRIED = 30;
 
-/** Throws InputError if the plan has a release whose binary was not given. */
+/** Throws InputError if the plan has a release whose binary was not given, or that the model does not know. */
 export function requireBinaries(plan: Plan, engine: Engine): void {
-  if (engine.program === 'model') return;
+  if (engine.program === 'model') {
+    for (const release of releasesOf(plan)) checkRelease(release, 'the plan', 'v2-and-v3');
+    return;
+  }
   const missing = releasesOf(plan).filter((release) => !(release in engine.binaries));
   if (missing.length === 0) return;
   const options = missing.map((release) => optionForBinary(engine, release));

@@ -8,6 +8,7 @@ import {Promised} from '../../env/sync.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {Build} from '../../history/overrides.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {framesOf} from '../../sim/linux/go-table.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
@@ -271,7 +272,7 @@ export class BinaryProgram implements MemberProgram {
   }
 
   versionOf(release: string): string {
-    return this.builds[release]?.version ?? release;
+    return this.builds[release]?.version ?? versionOf(release);
   }
 
   restore: MemberProgram['restore'] = (name, snapshot, spec) => this.tools.restore(name, snapshot, spec);

@@ -3,8 +3,14 @@ import {statSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import type {Build} from '../../history/overrides.ts';
-import {compareReleases, isSince, releaseOf} from '../../server-core/release/release.ts';
-import {nearestReleased} from '../../server-core/release/released.ts';
+import {
+  compareReleases,
+  isSince,
+  numberedBuild,
+  numbersOf,
+  releaseOf,
+  versionOf,
+} from '../../server-core/release/release.ts';
 import {inspectBuild} from './build-file.ts';
 
 /** Older releases were built with a Go whose runtime the supervisor has not been tried with. */
@@ -30,18 +36,26 @@ export interface GivenBuild {
   readonly place: string;
 }
 
-/** The builds by the release that each is judged as, oldest first. Throws InputError. */
+/** A packager's suffix is dropped, as in the name of a release. That of a pre-release stays. */
+const RELEASE_IN_VERSION = /^\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[.\d]*\d)?/;
+
+/**
+ * The builds by the name that plans have for each, oldest first. That is its own version, whether or not the model knows
+ * it. Builds of one release keep their order, and get numbers. Throws InputError.
+ */
 export function findBuilds(given: readonly GivenBuild[]): Readonly<Record<string, Build>> {
   const builds = new Map<string, Build>();
   for (const {path, place} of given) {
     const build = inspectBuild(programAt(path, place), place);
-    const release = nearestReleased(build.version);
+    const [release = ''] = RELEASE_IN_VERSION.exec(build.version) ?? [];
     if (!isSince(release, OLDEST_RELEASE))
       throw new InputError(`${place}: etcd ${build.version} is older than 3.3; run it with --etcd RELEASE=PATH`);
-    const other = builds.get(release);
-    if (other !== undefined && other.sha256 !== build.sha256)
-      throw new InputError(`${place}: ${other.file} is judged as ${release} too; give one binary for each release`);
-    builds.set(release, build);
+    if ([...builds.values()].some(({sha256}) => sha256 === build.sha256)) continue;
+    const earlierCount = [...builds.keys()].filter((name) => versionOf(name) === release).length;
+    builds.set(numberedBuild(release, earlierCount + 1), build);
   }
-  return Object.fromEntries([...builds].sort(([a], [b]) => compareReleases(releaseOf(a), releaseOf(b))));
+  const isFinal = (name: string): number => Number(versionOf(name) === numbersOf(name));
+  return Object.fromEntries(
+    [...builds].sort(([a], [b]) => compareReleases(releaseOf(a), releaseOf(b)) || isFinal(a) - isFinal(b)),
+  );
 }

@@ -1,6 +1,6 @@
 // cluster/binary/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
 import {addressOf} from '../../base/address.ts';
-import {isOf0, minorOf} from '../../server-core/release/release.ts';
+import {isOf0, minorOf, numbersOf} from '../../server-core/release/release.ts';
 import {flagsOfDiscovery} from '../members/discovery-flag.ts';
 import {peersOf0} from '../members/start-of-0-4.ts';
 import type {ListedMember, MemberUrls, StartSpec} from '../port.ts';
@@ -89,7 +89,7 @@ export function flagsOfStart(start: RealStart): Record<string, string> {
   });
   own.sort((a, b) => a.scope.length - b.scope.length);
   for (const {scope, flag, text} of own) {
-    if (scope === '' || scope === spec.release || scope === minor) flags[flag] = text;
+    if (scope === '' || scope === numbersOf(spec.release) || scope === minor) flags[flag] = text;
   }
   return {...flags, ...start.ownUrls};
 }

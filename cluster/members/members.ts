@@ -5,7 +5,7 @@
 import {assert, must} from '../../base/assert.ts';
 import {Signal} from '../../env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isOf0, versionOf} from '../../server-core/release/release.ts';
+import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/fault-effects.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
@@ -86,7 +86,7 @@ export class Member {
 
   /** What its binary reports in /version. */
   get version(): string {
-    return this.port.versionOf(versionOf(this.release));
+    return this.port.versionOf(this.release);
   }
 
   /** What `update-peer-url` replaces the present URL by. */

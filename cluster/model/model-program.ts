@@ -1,6 +1,8 @@
 // cluster/model/model-program.ts: the model of etcd (server-core/) as the program of all members of a cluster.
+
 import {must} from '../../base/assert.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
@@ -88,7 +90,7 @@ export class ModelProgram implements MemberProgram, ModelControls {
   }
 
   versionOf(release: string): string {
-    return release;
+    return versionOf(release);
   }
 
   restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): ReturnType<MemberProgram['restore']> {

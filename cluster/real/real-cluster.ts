@@ -11,6 +11,7 @@ import type {Env} from '../../env/env.ts';
 import type {Fiber, Waitable} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
 import {type Engine, onRealMembers} from '../../history/engine.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
@@ -211,7 +212,7 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
   urls = (name: string): MemberUrls => this.processes.member(name);
   /** The same IPv4 address, written as IPv6. */
   otherPeerUrl = (name: string): string => this.processes.member(name).peerUrl.replace(/[\d.]+(?=:\d)/, '[::ffff:$&]');
-  versionOf = (release: string): string => this.binaries.get(release)?.release ?? release;
+  versionOf = (release: string): string => this.binaries.get(versionOf(release))?.release ?? versionOf(release);
 
   start(name: string, spec: StartSpec): void {
     this.processes.start(name, spec);

@@ -3,7 +3,7 @@
 // member of the step before. step-problems.ts finds steps that cannot work.
 
 import {z} from 'zod';
-import {normalizeRelease, releaseProblem} from '../../server-core/release/released.ts';
+import {memberReleaseProblem, normalizeRelease} from '../../server-core/release/released.ts';
 import {TIME_US_MAX} from '../setup/limits.ts';
 import {AUDIT_PARTS} from './audit-settings.ts';
 
@@ -15,10 +15,10 @@ export const releaseSchema = z
   .string()
   .overwrite(normalizeRelease)
   .superRefine((release, context) => {
-    const problem = releaseProblem(release, 'v2-and-v3');
+    const problem = memberReleaseProblem(release, 'v2-and-v3');
     if (problem !== undefined) context.addIssue({code: 'custom', message: problem});
   })
-  .meta({examples: ['3.5.16'], pattern: String.raw`^v?\d{1,2}\.\d{1,3}\.\d{1,3}$`});
+  .meta({examples: ['3.5.16'], pattern: String.raw`^v?\d{1,2}\.\d{1,3}\.\d{1,3}([-+][\w.+-]+)?$`});
 
 const member = z
   .string()

@@ -1,13 +1,15 @@
 // commands/campaign/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
 // defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
 // divided by the time of one of its runs. A campaign on binaries chooses its own order (guide/shares.ts).
+
 import {basename} from 'node:path';
 import {type Engine, MODEL} from '../../history/engine.ts';
 import {buildsIn, choiceOf, type PlanOverride} from '../../history/overrides.ts';
-import {releasesIn} from '../../library/file/release-range.ts';
+import {isInRange} from '../../library/file/release-range.ts';
 import {caseNames, namedCase} from '../../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
 import {scenariosOfAll} from '../../scenarios/catalog.ts';
+import {modelOf} from '../../server-core/release/released.ts';
 import {shippedCaseFiles} from './shipped-cases.ts';
 
 /** About a second each. Most shipped cases need a tenth of that, and follow them. */
@@ -88,9 +90,9 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
   for (const name of (await Promise.all(shippedCaseFiles().map((path) => caseNames(path)))).flat()) {
     const one = await namedCase(name);
     const {brokenIn} = one.options;
-    if (!releasesFor(one).includes(release) || (isModel && whyNotSimulated(one, release) !== undefined))
+    if (!releasesFor(one).includes(modelOf(release)) || (isModel && whyNotSimulated(one, release) !== undefined))
       unfit.push(name);
-    else if (brokenIn !== undefined && releasesIn(brokenIn, name).includes(release)) broken.push(name);
+    else if (brokenIn !== undefined && isInRange(release, brokenIn, name)) broken.push(name);
     else names.push(name);
   }
   const note = (reason: string, leftOut: readonly string[]): string[] =>

@@ -59,10 +59,13 @@ const newestPatch = (release: string): string => newestOf(minorOf(release));
  * The releases from one to the other. Minors between them, which no etcd may skip, get their newest patch. Throws InputError if there is no such
  * way.
  */
-export function pathThrough(given: readonly {readonly release: string; readonly option: string}[]): string[] {
+export function pathThrough(
+  given: readonly {readonly release: string; readonly option: string}[],
+  real: readonly string[] = [],
+): string[] {
   const path: string[] = [];
   for (const {release: text, option} of given) {
-    const release = releaseNamed(text, option, 'v2-and-v3');
+    const release = releaseNamed(text, option, 'v2-and-v3', real);
     const last = path.at(-1);
     if (last !== undefined) path.push(...releasesBetween(last, release));
     if (release === last) throw new InputError(`${option} ${release}: the cluster has this release already`);

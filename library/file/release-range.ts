@@ -1,11 +1,19 @@
 // library/file/release-range.ts: sets of releases as bug reports write them: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'.
 // '3.6' is every patch of that minor; '+' includes all later patches of the same minor and ends there. '2.0-2.3' and '0.4' are ranges, too.
+
 import {InputError} from '../../base/input-error.ts';
-import {type Engine, releasesWithBinary} from '../../history/engine.ts';
+import {type Engine, namedReleasesOf} from '../../history/engine.ts';
 import type {Release} from '../../server-core/release/release.ts';
-import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {compareReleases, numbersOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
-import {ALL_RELEASES, checkRelease, normalizeRelease, SIMULATED} from '../../server-core/release/released.ts';
+import {
+  ALL_RELEASES,
+  checkRelease,
+  isNewerThanTables,
+  modelOf,
+  normalizeRelease,
+  SIMULATED,
+} from '../../server-core/release/released.ts';
 
 /** One part of a range: from the first to the last release, both included. */
 interface Span {
@@ -21,8 +29,9 @@ const FORMS = "write '3.6', '3.5.16+', '3.5.1-3.5.19' or '3.4-3.7', separated by
 const ALL: readonly string[] = [...SIMULATED.values()].flat();
 
 /**
- * '3.5' is the newest patch of that minor; if the user has given binaries of it (`binaries`), the last of those. Throws
- * InputError for a release that does not exist, or that is not taken here.
+ * '3.5' is the newest patch of that minor; if the user has given binaries of it (`binaries`), the last of those. A binary
+ * need not be in the table of releases, and '3.8.0' also names one of 3.8.0-alpha.0. Throws InputError for a release that
+ * does not exist, or that is not taken here.
  */
 export function releaseNamed(
   text: string,
@@ -30,14 +39,17 @@ export function releaseNamed(
   taken: TakenReleases = 'v3',
   binaries: readonly string[] = [],
 ): string {
-  const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(normalizeRelease(text)) ?? [];
+  const name = normalizeRelease(text);
+  const [, minor = '', fixes = ''] = /^v?(\d+\.\d+)(\+.+)?$/.exec(name) ?? [];
   const newest = binaries.findLast((one) => one.startsWith(`${minor}.`)) ?? SIMULATED.get(minor)?.at(-1);
-  return checkRelease(newest === undefined ? text : `${newest}${fixes}`, place, taken);
+  const wanted = newest === undefined ? name : `${newest}${fixes}`;
+  const given = binaries.includes(wanted) ? wanted : binaries.find((one) => numbersOf(one) === wanted);
+  return given !== undefined && isNewerThanTables(given) ? given : checkRelease(wanted, place, taken);
 }
 
 /** A release that the code of a case has named for its members. Throws InputError. */
 export const releaseInCase = (text: string, engine: Engine, taken?: TakenReleases): string =>
-  releaseNamed(text, 'release', taken, releasesWithBinary(engine));
+  releaseNamed(text, 'release', taken, namedReleasesOf(engine));
 
 /** Releases that the simulator supports and that are in the range, oldest first. Throws InputError that names `place`. */
 export function releasesIn(range: string, place: string): string[] {
@@ -52,6 +64,10 @@ export function releasesIn(range: string, place: string): string[] {
     return spans.some(({from, to}) => compareReleases(from, release) <= 0 && compareReleases(release, to) <= 0);
   });
 }
+
+/** Is a release or build in the range? One that the table lacks counts as the nearest one. Throws InputError. */
+export const isInRange = (release: string, range: string, place: string): boolean =>
+  releasesIn(range, place).includes(modelOf(release));
 
 function spanOf(part: string, place: string): Span {
   const [first = '', last, ...more] = part.split('-').map((end) => end.trim());

@@ -5,14 +5,16 @@ import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {
   type Engine,
+  namedReleasesOf,
   onRealMembers,
   optionForBinary,
   releasesWithBinary,
   virtualEngineOf,
 } from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
-import {ALL_RELEASES, isV2Only} from '../../server-core/release/released.ts';
+import {ALL_RELEASES, isV2Only, modelOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type {Case} from '../api/case.ts';
 import {recordOf} from '../journal/record.ts';
@@ -72,7 +74,9 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   const {options, title, run} = one;
   const engine = etcd === undefined ? engineOfCase({...options, engine: virtualEngineOf(given)}) : onRealMembers(etcd);
   const release =
-    given.release === undefined ? releaseOn(one, engine) : releaseNamed(given.release, '--release', takenBy(one));
+    given.release === undefined
+      ? releaseOn(one, engine)
+      : releaseNamed(given.release, '--release', takenBy(one), namedReleasesOf(engine));
   const seed = given.seed ?? options.seed ?? 1;
   const done = await runCase(
     {
@@ -89,7 +93,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   given.onActs?.(done.acts);
   if (done.failure !== undefined) given.onFailure?.(done.failure);
   const broken = options.brokenIn === undefined ? [] : releasesIn(options.brokenIn, `${title}: brokenIn`);
-  const isBroken = typeof release === 'string' && broken.includes(release);
+  const isBroken = typeof release === 'string' && broken.includes(modelOf(release));
   const isSimulated = typeof release === 'string' && engine.program === 'model';
   const notSimulated = isSimulated ? whyNotSimulated(one, release) : undefined;
   return recordOf(done, {title, name, options, seed, plant: plant?.name, overrides, isBroken, notSimulated});
@@ -110,6 +114,8 @@ export function runCaseAgain(
   });
 }
 
+const byAge = (a: string, b: string): number => compareReleases(releaseOf(a), releaseOf(b));
+
 /** Without --release, a case runs on the newest of the given binaries in which it makes sense. */
 export function releaseOn(one: Case, engine: Engine): ReturnType<typeof defaultRelease> {
   const given = releasesWithBinary(engine);
@@ -117,7 +123,7 @@ export function releaseOn(one: Case, engine: Engine): ReturnType<typeof defaultR
   const {options, title} = one;
   if (typeof options.release === 'string' && given.includes(options.release)) return options.release;
   const possible = releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`);
-  const newest = possible.findLast((release) => given.includes(release));
+  const newest = given.toSorted(byAge).findLast((release) => possible.includes(modelOf(release)));
   if (newest !== undefined) return newest;
   throw new MissingProgram(
     `${title}: makes sense in ${options.appliesTo}; add ${optionForBinary(engine, 'RELEASE')} for one of these releases`,

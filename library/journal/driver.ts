@@ -31,7 +31,6 @@ import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {noteOf} from '../../history/notes.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
-import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
 import {tooManyCalls} from '../run/case-limits.ts';
@@ -481,7 +480,7 @@ export class Driver {
       ([name, release]): Endpoint => ({
         name,
         release,
-        version: this.port.versionOf(versionOf(release)),
+        version: this.port.versionOf(release),
         isVoter: true,
         servesV2: Object.keys(this.specs.get(name)?.flags ?? {}).some((flag) => ENABLE_V2.test(flag)),
       }),

@@ -5,7 +5,7 @@ import {printable} from '../../base/printable.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import type {Case, CaseBody, CaseOptions, ClusterOptions} from '../api/case.ts';
-import {releasesIn} from '../file/release-range.ts';
+import {isInRange, releasesIn} from '../file/release-range.ts';
 import {checkName} from './names.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
@@ -73,7 +73,7 @@ export function releasesFor({options, title}: Case, range?: string): string[] {
 export function whyNotSimulated({options: {notSimulated}, title}: Case, release: string): string | undefined {
   if (notSimulated === undefined) return undefined;
   const {releases, why} = notSimulated;
-  return releasesIn(releases, `${title}: notSimulated`).includes(release) ? why : undefined;
+  return isInRange(release, releases, `${title}: notSimulated`) ? why : undefined;
 }
 
 /** Is this value a case? Cases may come from another copy of the package. */

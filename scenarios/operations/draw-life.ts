@@ -5,8 +5,7 @@ import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
-import {minorOf} from '../../server-core/release/release.ts';
-import {newestOf, PLAYABLE_MINORS} from '../../server-core/release/released.ts';
+import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
 import type {Named} from '../draw.ts';
 import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../draw.ts';
 import type {Plan} from '../plan-schema.ts';
@@ -135,9 +134,9 @@ function pathOf({scenario, paths, direction, takesOneRelease = false}: LifeParts
   if (release === undefined) return path;
   if (path !== undefined) throw new InputError('give --release or --path, not both');
   if (takesOneRelease) return [release];
-  const minorBefore = PLAYABLE_MINORS[PLAYABLE_MINORS.indexOf(minorOf(release)) - 1];
-  if (direction !== undefined && minorBefore !== undefined)
-    return direction === 'up' ? [newestOf(minorBefore), release] : [release, newestOf(minorBefore)];
+  const before = releaseOfMinorBefore(release);
+  if (direction !== undefined && before !== undefined)
+    return direction === 'up' ? [before, release] : [release, before];
   const [example = []] = fc.sample(paths, {seed: 1, numRuns: 1});
   throw new InputError(
     `--release: ${scenario} needs several; name them with --path, as in --path ${example.join(',')}`,

@@ -25,10 +25,10 @@ const notesOf = ({timeline}: RunRecord): string[] =>
 
 describe('what cannot be', () => {
   test.each([
-    ['rolling-upgrade', '3.4.23,3.6.0', '3.4.23 -> 3.6.0 skips a minor; scenario skip-minor does that'],
+    ['rolling-upgrade', '3.4.23,3.6.0', '3.4.23 -> 3.6.0 skips a minor (3.5); scenario skip-minor does that'],
     ['rolling-upgrade', '3.5.16,3.4.23', 'is no upgrade; scenario rolling-downgrade goes down'],
     ['rolling-upgrade', '3.5.16', 'at least 2 releases'],
-    ['rolling-upgrade', '3.5.16,3.6.99', "this etcdsim has no etcd release '3.6.99'; the nearest is 3.6.14"],
+    ['rolling-upgrade', '3.5.16,3.6.x', "this etcdsim has no etcd release '3.6.x'"],
     ['rolling-downgrade', '2.3.8,2.2.5', 'etcd 2.3.8 has no v3 API'],
     ['rolling-downgrade', '3.5.33,3.4.45', 'a cluster can be downgraded from 3.6 on'],
     ['skip-minor', '3.4.23,3.5.16', 'two releases with a minor between them'],

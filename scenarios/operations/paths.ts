@@ -5,7 +5,12 @@ import {OptionError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
-import {minorsBetween, normalizeRelease, releaseProblem} from '../../server-core/release/released.ts';
+import {
+  memberReleaseProblem,
+  minorsBetween,
+  normalizeRelease,
+  releasesBetween,
+} from '../../server-core/release/released.ts';
 
 /** How one release follows another. */
 export type Hop = 'patch' | 'up' | 'down' | 'skip-up' | 'skip-down';
@@ -26,7 +31,7 @@ export function checkReleases(path: readonly string[], countMin: number, taken?:
     );
   }
   for (const text of path) {
-    const problem = releaseProblem(normalizeRelease(text), taken);
+    const problem = memberReleaseProblem(normalizeRelease(text), taken);
     if (problem !== undefined) throw new OptionError('--path', (option) => `${option}: ${problem}`);
   }
 }
@@ -46,9 +51,14 @@ export function checkUpgradePath(scenario: string, path: readonly string[], take
   eachHop(path, (from, to) => {
     const hop = hopOf(from, to);
     if (hop === 'up') return;
-    const isNewer = compareReleases(releaseOf(from), releaseOf(to)) < 0;
+    // Two builds of one release may follow each other in either order.
+    const isNewer = from !== to && compareReleases(releaseOf(from), releaseOf(to)) <= 0;
     if (hop === 'patch' && isNewer) return;
-    if (hop === 'skip-up') throw badHop(scenario, from, to, ' skips a minor; scenario skip-minor does that');
+    if (hop === 'skip-up') {
+      const skipped = releasesBetween(from, to).map(minorOf);
+      const named = skipped.length === 0 ? '' : ` (${skipped.join(', ')})`;
+      throw badHop(scenario, from, to, ` skips a minor${named}; scenario skip-minor does that`);
+    }
     throw badHop(scenario, from, to, ' is no upgrade; scenario rolling-downgrade goes down');
   });
 }

@@ -33,12 +33,23 @@ export function versionOf(build: string): string {
 /** The build of a release with the fixes of these known bugs. */
 export const buildOf = (release: string, fixes: readonly string[]): string => [release, ...fixes].join('+');
 
-/** The known bugs that a build fixes, by their ids; none for a release. */
-export const fixesOf = (build: string): readonly string[] => build.split('+').slice(1);
+/** Tells binaries of one release apart: the second one is `3.7.5+build2`. */
+export const numberedBuild = (release: string, number: number): string =>
+  number === 1 ? release : `${release}+build${number}`;
 
-/** Reads a release or build that was checked before; anything else is an error in our own code. */
+/** The known bugs that a build fixes, by their ids; none for a release. */
+export const fixesOf = (build: string): readonly string[] =>
+  build
+    .split('+')
+    .slice(1)
+    .filter((id) => !/^build\d+$/.test(id));
+
+/** `3.8.0-alpha.0+13766` -> `3.8.0`. */
+export const numbersOf = (build: string): string => versionOf(build).replace(/-(?:alpha|beta|rc)[.\d]*$/, '');
+
+/** Reads a release, pre-release or build that was checked before; anything else is an error in our own code. */
 export const releaseOf = remembered((text): Release => {
-  return must(parseRelease(versionOf(text)), `not a release: ${text}`);
+  return must(parseRelease(numbersOf(text)), `not a release: ${text}`);
 });
 
 /** `3.5.16` -> `3.5`. */

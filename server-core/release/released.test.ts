@@ -49,7 +49,7 @@ test('an unsupported release is rejected with the nearest supported one', () => 
   expect(checkRelease('3.5.16', '--release')).toBe('3.5.16');
   expect(checkRelease('v3.5.16', '--release')).toBe('3.5.16');
   expect(message(() => checkRelease('3.5.99', '--release'))).toBe(
-    "--release: this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.33",
+    "--release: this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.33, and a newer one runs with --binary 3.5.99",
   );
   expect(message(() => checkRelease('2.3.8', 'plan.json'))).toBe(
     'plan.json: etcd 2.3.8 has no v3 API; the scenarios upgrade-from-2 and rolling-upgrade, and the command upgrade, take it',

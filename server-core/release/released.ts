@@ -6,8 +6,8 @@ import {InputError} from '../../base/input-error.ts';
 import {idsOf} from './ledger/change.ts';
 import {ERA_CHANGES} from './ledger/era.ts';
 import {LEDGER} from './ledger/ledger.ts';
-import {ALL_MINORS, LEDGER_MINORS, V2_MINORS} from './ledger/release-set.ts';
-import {compareReleases, fixesOf, minorOf, parseRelease, releaseOf, versionOf} from './release.ts';
+import {ALL_MINORS, LEDGER_MINORS, minorsAboveLedger, V2_MINORS} from './ledger/release-set.ts';
+import {compareReleases, fixesOf, minorOf, numbersOf, parseRelease, releaseOf, versionOf} from './release.ts';
 import {RELEASED_DAYS} from './released-table.ts';
 
 /** One release. */
@@ -43,12 +43,16 @@ export const PLAYABLE_MINORS: readonly string[] = LEDGER_MINORS;
 const LAST_OF_0_4 = '0.4.9';
 
 /** How many minors the second release is above the first one: 1 from 2.3 to 3.0. */
-export const minorsBetween = (from: string, to: string): number =>
-  ALL_MINORS.indexOf(minorOf(to)) - ALL_MINORS.indexOf(minorOf(from));
+export const minorsBetween = (from: string, to: string): number => positionOf(to) - positionOf(from);
 
-/** The newest releases of the minors between two releases, in the order of the way from one to the other. */
+function positionOf(release: string): number {
+  const above = minorsAboveLedger(release);
+  return above > 0 ? ALL_MINORS.length - 1 + above : ALL_MINORS.indexOf(minorOf(release));
+}
+
+/** The newest releases of the known minors between two releases, in the order of the way from one to the other. */
 export function releasesBetween(from: string, to: string): string[] {
-  const [a, b] = [ALL_MINORS.indexOf(minorOf(from)), ALL_MINORS.indexOf(minorOf(to))];
+  const [a, b] = [positionOf(from), positionOf(to)];
   const minors = ALL_MINORS.slice(Math.min(a, b) + 1, Math.max(a, b));
   return (a < b ? minors : minors.reverse()).map((minor) => newestOf(minor));
 }
@@ -84,6 +88,22 @@ export function isPlayable(build: string): boolean {
   const released = BY_RELEASE.get(versionOf(build));
   return released !== undefined && PLAYABLE_MINORS.includes(released.minor);
 }
+
+/**
+ * Is it a release of 3.0 or later that the table lacks: a later patch or minor, or a pre-release? It keeps its own
+ * version everywhere, and is expected to behave like modelOf().
+ */
+export function isNewerThanTables(build: string): boolean {
+  return !isReleased(versionOf(build)) && (parseRelease(numbersOf(build))?.major ?? 0) >= 3;
+}
+
+/** The release whose behaviour the model has for this one. */
+export const modelOf = (build: string): string =>
+  isNewerThanTables(build) ? nearestReleased(build) : versionOf(build);
+
+/** The newest known release of the minor before; undefined: that minor has no v3 API, or is unknown too. */
+export const releaseOfMinorBefore = (release: string): string | undefined =>
+  PLAYABLE.findLast((one) => minorsBetween(one.release, release) === 1)?.release;
 
 /** The releases of a minor, oldest first; none for a minor that there is not. */
 export const releasesOf = (minor: string): readonly string[] => BY_MINOR.get(minor) ?? [];
@@ -129,21 +149,30 @@ export type TakenReleases = 'v3' | 'v2-and-v3';
 /** Why this release or build is not supported, with the nearest release that is; undefined: it is supported. */
 export function releaseProblem(build: string, taken: TakenReleases = 'v3'): string | undefined {
   const release = versionOf(build);
-  if (isPlayable(release) || (isV2Only(release) && taken === 'v2-and-v3')) {
-    const unknown = fixesOf(build).find((id) => !isFixable(id));
-    return unknown === undefined
-      ? undefined
-      : `'+${unknown}': there is no known bug ${unknown}; '${release}+13766' is ${release} with the fix of #13766`;
-  }
+  if (isPlayable(release) || (isV2Only(release) && taken === 'v2-and-v3')) return fixProblem(build);
   if (/[/:@]/.test(release)) return `'${release}' is no image of etcd with a release as its tag; write it as in 3.5.16`;
   const nearest = nearestReleased(release);
-  if (parseRelease(release) === undefined || !isReleased(release))
-    return `this etcdsim has no etcd release '${release}'; the nearest is ${nearest}`;
+  if (!isReleased(release)) {
+    const real = isNewerThanTables(release) ? `, and a newer one runs with --binary ${release}` : '';
+    return `this etcdsim has no etcd release '${release}'; the nearest is ${nearest}${real}`;
+  }
   if (isV2Only(release))
     return `etcd ${release} has no v3 API; the scenarios upgrade-from-2 and rolling-upgrade, and the command upgrade, take it`;
   if (minorOf(release) === '0.4') return `of etcd 0.4, only ${LAST_OF_0_4} is supported`;
   const [first, last] = [PLAYABLE_MINORS[0], PLAYABLE_MINORS.at(-1)];
   return `etcd ${release} is not supported; ${first} to ${last} are, and the nearest release is ${nearest}`;
+}
+
+/** The same for the members of a plan, which may be binaries that are newer than the table. */
+export const memberReleaseProblem = (build: string, taken?: TakenReleases): string | undefined =>
+  isNewerThanTables(build) ? fixProblem(build) : releaseProblem(build, taken);
+
+function fixProblem(build: string): string | undefined {
+  const release = versionOf(build);
+  const unknown = fixesOf(build).find((id) => !isFixable(id));
+  return unknown === undefined
+    ? undefined
+    : `'+${unknown}': there is no known bug ${unknown}; '${release}+13766' is ${release} with the fix of #13766`;
 }
 
 /** An image of etcd with its tag, and perhaps a digest. */

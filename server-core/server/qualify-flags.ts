@@ -24,7 +24,7 @@ import {switchesOf} from '../release/ledger/change.ts';
 import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {LEASE_CHANGES} from '../release/ledger/lease.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
-import {fixesOf, isOf0, minorOf, versionOf} from '../release/release.ts';
+import {fixesOf, isOf0, minorOf, numbersOf} from '../release/release.ts';
 import {autoCompactionOf} from './compaction-flags.ts';
 import type {AutoCompaction} from './compactor.ts';
 import type {GivenFlag} from './flag-values.ts';
@@ -277,7 +277,7 @@ export function scopesOf(flags: Flags): string[] {
 
 /** Is that release, or its minor, the one that a flag is limited to? */
 export const isInScope = (release: string, scope: string): boolean =>
-  scope === versionOf(release) || scope === minorOf(release);
+  scope === numbersOf(release) || scope === minorOf(release);
 
 /** What a member of that release is given. */
 function flagsFor(release: string, flags: Flags): GivenFlag[] {

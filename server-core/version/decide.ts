@@ -4,7 +4,7 @@
 
 import type {DowngradeInfo} from '../membership/backend-members.ts';
 import {clusterVersionOf, compareVersions, nextMinorOf} from '../membership/lower-check.ts';
-import {parseRelease, releaseOf} from '../release/release.ts';
+import {numbersOf, parseRelease, releaseOf} from '../release/release.ts';
 import {ERR_INVALID_DOWNGRADE_TARGET, ownText} from '../rpctypes/errors.ts';
 import type {VersionBehaviours} from './behaviours.ts';
 import {versionBehaviours} from './behaviours.ts';
@@ -24,7 +24,7 @@ export interface MemberVersions {
 export function minimalServerVersion(members: readonly (MemberVersions | undefined)[]): string | undefined {
   let lowest: string | undefined;
   for (const member of members) {
-    if (member === undefined || parseRelease(member.server) === undefined) return undefined;
+    if (member === undefined || parseRelease(numbersOf(member.server)) === undefined) return undefined;
     const version = clusterVersionOf(member.server);
     if (lowest === undefined || compareVersions(version, lowest) < 0) lowest = version;
   }
@@ -86,7 +86,9 @@ export function isJobDone(
   return members.every((member) => {
     const text = behaviours.lowersVersionByJob ? member?.server : member?.cluster;
     return (
-      text !== undefined && parseRelease(text) !== undefined && clusterVersionOf(text) === clusterVersionOf(target)
+      text !== undefined &&
+      parseRelease(numbersOf(text)) !== undefined &&
+      clusterVersionOf(text) === clusterVersionOf(target)
     );
   });
 }

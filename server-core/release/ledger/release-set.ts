@@ -48,9 +48,19 @@ function minorsIn(part: string): readonly string[] {
   return ALL_MINORS.slice(from, to + 1);
 }
 
-/** Is the release in the set? */
+const NEWEST_MINOR = must(ALL_MINORS.at(-1), 'there is a newest minor');
+
+/** How many minors the release is above the newest one of the ledger. Another major is always a skip. */
+export function minorsAboveLedger(release: string): number {
+  const [{major, minor}, newest] = [releaseOf(release), releaseOf(`${NEWEST_MINOR}.0`)];
+  return Math.max(0, (major - newest.major) * 1_000 + minor - newest.minor);
+}
+
+/** Is the release in the set? A later minor than the ledger has is taken for the end of its newest one. */
 export function isIn(set: string, release: string): boolean {
-  const {patch} = releaseOf(release);
-  const patches = must(patchesByMinor(set).get(minorOf(release)), 'the ledger has the minor', {release});
+  const isLater = minorsAboveLedger(release) > 0;
+  const patch = isLater ? Number.POSITIVE_INFINITY : releaseOf(release).patch;
+  const minor = isLater ? NEWEST_MINOR : minorOf(release);
+  const patches = must(patchesByMinor(set).get(minor), 'the ledger has the minor', {release});
   return patches.some(([first, last]) => first <= patch && patch <= last);
 }
