@@ -1,8 +1,8 @@
 // library/run/endless-code.ts: ends the process if the code of a case runs without end: `while (!done) await null`, or `while (true) {}`. Such
 // code blocks its thread, so neither virtual time nor Ctrl-C can reach it. Only another thread can see that. It uses the debugger's protocol
 // to find the place.
-// Guarantee: code that waits, and time that a debugger or a suspended computer takes, are not counted. The limit is in seconds of real time and
-// of processor time.
+// Guarantee: code that waits, the work of the simulation and of the supervisor, and time that a debugger or a suspended computer takes, are not
+// counted. The limit is in seconds of real time and of processor time.
 
 import inspector from 'node:inspector';
 import timers from 'node:timers';
@@ -18,14 +18,25 @@ const ADVICE =
 /** The real one: inside a case, the name becomes a virtual timer. */
 const {setInterval: realInterval} = timers;
 
-/** Changes as long as the thread of the cases is not blocked; and the number of cases whose code may run. */
-const shared = new Int32Array(new SharedArrayBuffer(8));
-const [BEATS, RUNNING] = [0, 1];
+/** Changes as long as the thread of the cases is not blocked; the number of cases whose code may run; 1 during an event. */
+const shared = new Int32Array(new SharedArrayBuffer(12));
+const [BEATS, RUNNING, IN_EVENT] = [0, 1, 2];
 let isWatched = false;
 
 /** The simulation works, or the event loop does. */
 export function beat(): void {
   Atomics.add(shared, BEATS, 1);
+}
+
+/** Executes one event of the simulation. No code of a case runs in it, and with real binaries it can take any time. */
+export function uncounted(kernel: {step(): unknown}): void {
+  Atomics.store(shared, IN_EVENT, 1);
+  try {
+    kernel.step();
+  } finally {
+    beat();
+    Atomics.store(shared, IN_EVENT, 0);
+  }
 }
 
 /** Runs the code of a case. The process ends with a message if this thread is blocked for longer than the limit in the meantime. */
@@ -67,8 +78,9 @@ function watch(): void {
   let since = process.cpuUsage();
   const tickMs = limitMs / 10;
   const timer = setInterval(() => {
+    const isInEvent = Atomics.load(shared, 2) === 1;
     const beats = Atomics.load(shared, 0);
-    if (beats !== seen || Atomics.load(shared, 1) === 0) {
+    if (isInEvent || beats !== seen || Atomics.load(shared, 1) === 0) {
       [seen, ticks, since] = [beats, 0, process.cpuUsage()];
       return;
     }
@@ -124,8 +136,10 @@ function watch(): void {
       // The process cannot end while one of its threads is paused.
       if (threadId !== 0) post('Debugger.disable');
       // Node waits for the end of this session and says so on standard error; the message is written already.
-      const exit = `process.getBuiltinModule('node:fs').closeSync(2); process.reallyExit(${exitCode})`;
-      postMain('Runtime.evaluate', {expression: exit});
+      // The descriptor must be open again: at the exit, the supervisor's FFI flushes it, and deadlocks if that fails.
+      const fs = "process.getBuiltinModule('node:fs')";
+      const silence = `${fs}.closeSync(2); ${fs}.openSync(process.getBuiltinModule('node:os').devNull, 'w')`;
+      postMain('Runtime.evaluate', {expression: `${silence}; process.reallyExit(${exitCode})`});
     };
   }
 }

@@ -10,7 +10,7 @@ import {setImmediate as realImmediate} from 'node:timers';
 import {InvariantError} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Kernel} from '../../sim/kernel.ts';
-import {beat} from './endless-code.ts';
+import {beat, uncounted} from './endless-code.ts';
 import {ForeignCall} from './errors.ts';
 import {asSeenByProgram, checkAlive, runAs} from './incarnation.ts';
 import {lineOfPlace, placeOf, userLine} from './source-place.ts';
@@ -275,7 +275,7 @@ export class Turns implements CaseTime {
       }
       throw new CaseStuck(`the case took more than ${this.limitUs / 1_000_000} s of virtual time`);
     }
-    kernel.step();
+    uncounted(kernel);
     for (const {holds, met} of this.conditions) if (holds()) met();
   }
 
