@@ -39,7 +39,7 @@ export function withEnds<Given extends PathGiven>(given: Given): Given {
   if (given.path === undefined) return given;
   const [from, ...via] = given.path.split(',');
   const to = via.pop();
-  if (to === undefined) throw new InputError(`--path ${given.path}: at least 2 releases, as in --path 3.5.9,3.6.14`);
+  if (to === undefined) throw new InputError(`--path ${given.path}: at least 2 releases, as in --path 3.5.9,3.6.18`);
   return {...given, from, to, ...(via.length === 0 ? {} : {via: via.join()})};
 }
 

@@ -76,7 +76,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addOption(oldCheck)
     .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))
     .option('--etcd <release=path>', 'a real binary for --rehearse; repeat it for each release', collect, [])
-    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.14')
+    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.18')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }
 

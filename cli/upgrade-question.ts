@@ -45,7 +45,7 @@ export async function questionOf(
   const {from, to} = given;
   const was = releases(given.was === 'none' ? undefined : given.was, '--was');
   if (to === undefined || (from === undefined && (given.dataDir ?? given.snapshot) === undefined))
-    throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.14');
+    throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.18');
   for (const {release, option} of [...releases(from, given.path === undefined ? '--from' : '--path'), ...was])
     requirePatch(release, option);
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>

@@ -7,7 +7,7 @@ export default defineCase(
   async ({cluster, client}) => {
     const leader = await cluster.leader();
     const [follower = leader] = await cluster.followers();
-    const [older, release] = isAtLeast(leader.release, '3.7') ? ['3.6', '3.6.14'] : ['3.5', '3.5.33'];
+    const [older, release] = isAtLeast(leader.release, '3.7') ? ['3.6', '3.6.18'] : ['3.5', '3.5.37'];
     await cluster.healthy();
     await client.downgrade({action: 'enable', version: `${older}.0`});
     await follower.client.get('a'); // it has applied the request now

@@ -2,7 +2,7 @@ import {defineCase} from 'etcdsim';
 import {type EtcdCluster, isAsWanted, operatorOf} from './etcd-operator.ts';
 
 /** The newest release of the next minor. */
-const NEXT: Readonly<Record<string, string>> = {'3.4': '3.5.33', '3.5': '3.6.14', '3.6': '3.7.1'};
+const NEXT: Readonly<Record<string, string>> = {'3.4': '3.5.37', '3.5': '3.6.18', '3.6': '3.7.5'};
 
 export default defineCase(
   'an operator creates, scales and upgrades a cluster and replaces a lost member, and is killed many times',

@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster, client}) => {
     const [m1] = cluster.members;
     await cluster.healthy();
-    const [older, release] = isAtLeast(m1.release, '3.7') ? ['3.6', '3.6.14'] : ['3.5', '3.5.33'];
+    const [older, release] = isAtLeast(m1.release, '3.7') ? ['3.6', '3.6.18'] : ['3.5', '3.5.37'];
     await client.downgrade({action: 'enable', version: older});
     await cluster.eventually(async () => (await m1.client.status()).storageVersion.startsWith(older));
     await cluster.sleep('10s');

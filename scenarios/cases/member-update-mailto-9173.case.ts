@@ -4,7 +4,7 @@ export default defineCase(
   '#9173: MemberUpdate with a mailto: URL ends the server, now and at every start',
   {
     members: 1,
-    appliesTo: '3.4.21-3.4.45, 3.5.5-3.5.33, 3.6, 3.7',
+    appliesTo: '3.4.21-3.4.45, 3.5.5+, 3.6, 3.7',
     brokenIn: '3.4-3.7',
     brokenAs: /failed NewURLs|URL scheme must be/,
   },

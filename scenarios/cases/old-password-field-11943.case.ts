@@ -8,7 +8,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await m1.restart({release: isAtLeast(release, '3.5') ? release : '3.5.33'});
+    await m1.restart({release: isAtLeast(release, '3.5') ? release : '3.5.37'});
     await enableAuth({cluster, client: m1.client});
     await cluster.sleep('1s');
     await assert.rejects(cluster.member('m2').client.authenticate({name: 'root', password: ''}));

@@ -12,7 +12,7 @@ export default defineCase(
   async (context) => {
     const {cluster} = context;
     const [m1, m2 = m1] = cluster.members;
-    const newest = {3.4: '3.4.45', 3.5: '3.5.33', 3.6: '3.6.14'}[m1.release.replace(/\.\d+$/, '')] ?? '';
+    const newest = {3.4: '3.4.45', 3.5: '3.5.37', 3.6: '3.6.18'}[m1.release.replace(/\.\d+$/, '')] ?? '';
     const userClient = await enableAuth(context, {type: 'write', key: 'a', rangeEnd: ''});
     await m2.restart({release: newest});
     await userClient('alice', m1)

@@ -5,7 +5,7 @@ export default defineCase(
   {
     members: 3,
     flags: {'experimental-compact-hash-check-enabled': true, 'experimental-compact-hash-check-time': '2s'},
-    appliesTo: '3.5.5-3.5.33',
+    appliesTo: '3.5.5+',
     brokenIn: '3.5.5-3.5.9',
     brokenAs: 'corrupt cluster',
   },

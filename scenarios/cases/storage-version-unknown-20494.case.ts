@@ -20,7 +20,7 @@ export default defineCase(
     await m1.wipe();
     await m1.start({release: '3.4.45', initialClusterState: 'new'});
     for (let i = 0; i < 30; i++) await client.put('a', `${i}`); // so that a snapshot contains the first change of the members
-    for (const next of ['3.5.33', release]) {
+    for (const next of ['3.5.37', release]) {
       await m1.restart({release: next});
       await cluster.sleep('10s');
     }

@@ -6,9 +6,9 @@ export default defineCase(
   async ({cluster}) => {
     const [{release}] = cluster.members;
     const snapshot = await cluster.members[0].snapshot();
-    await cluster.restore(snapshot, {members: ['m2'], release: '3.5.33'});
+    await cluster.restore(snapshot, {members: ['m2'], release: '3.5.37'});
     const [m2] = cluster.members;
-    for (const next of isAtLeast(release, '3.7') ? ['3.6.14', release] : [release, '3.7.1']) {
+    for (const next of isAtLeast(release, '3.7') ? ['3.6.18', release] : [release, '3.7.5']) {
       await m2.restart({release: next});
       await cluster.healthy();
     }

@@ -19,7 +19,7 @@ import {releasesOf} from '../plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 
-const RELEASES = ['3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.1'];
+const RELEASES = ['3.3.27', '3.4.45', '3.5.37', '3.6.18', '3.7.5'];
 const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];
 /** Each is 15 s. */
 const TTLS = ['0.25m', '15s', '14s1000ms'];

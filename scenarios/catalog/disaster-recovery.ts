@@ -43,7 +43,7 @@ export const disasterRecovery = lifeScenario({
   promise: 'without writes in between, all acknowledged writes survive',
   paths: fc.oneof(
     {weight: 12, arbitrary: SINGLE_RELEASES.map((release) => [release])},
-    {weight: 1, arbitrary: fc.constantFrom(['3.7.1', '3.6.14'], ['3.6.14', '3.4.45'], ['3.5.33', '3.4.45'])},
+    {weight: 1, arbitrary: fc.constantFrom(['3.7.5', '3.6.18'], ['3.6.18', '3.4.45'], ['3.5.37', '3.4.45'])},
   ),
   takesOneRelease: true,
   checkPath: checkRecoveryPath,

@@ -49,7 +49,7 @@ const watchesInSnapshot: Story = {
 const futureWatches: Story = {
   ...watchesInSnapshot,
   weight: 2,
-  releases: ['3.5.33', '3.6.14', '3.7.1'],
+  releases: ['3.5.37', '3.6.18', '3.7.5'],
   traffic: {...watchesInSnapshot.traffic, watcherCount: 0, workloads: {futureWatchers: 3}},
 };
 

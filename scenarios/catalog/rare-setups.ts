@@ -79,7 +79,7 @@ const manyLearners: Story = {
 const spareMachine: Story = {
   weight: 2,
   safetyUs: 8 * SECOND_US,
-  releases: ['2.3.8', '3.3.27', '3.5.33'],
+  releases: ['2.3.8', '3.3.27', '3.5.37'],
   suits: (release) => hasFlagNamed(release, 'proxy'),
   faults: none,
   cluster: {bootstrap: 'discovery-with-proxy', snapshotCount: 10_000},
@@ -112,13 +112,13 @@ const V2_CONTENT = 'detected disallowed custom content in v2store';
 const v2DataIn36: Story = {
   weight: 2,
   safetyUs: SECOND_US,
-  releases: ['3.5.33'],
+  releases: ['3.5.37'],
   suits: (release) => isSince(release, '3.5.26') && !isSince(release, '3.6.0'),
   faults: none,
   steps: (release) => [
     {kind: 'wait', us: 5 * SECOND_US},
     {kind: 'stop', member: 'm3'},
-    {kind: 'replace-binary', member: 'm3', release: '3.6.14'},
+    {kind: 'replace-binary', member: 'm3', release: '3.6.18'},
     {kind: 'start', member: 'm3', ends: [{member: 'm3', text: V2_CONTENT}]},
     {kind: 'replace-binary', member: 'm3', release},
     {kind: 'start', member: 'm3'},

@@ -46,7 +46,7 @@ function stepsOf({path, rolling, newName}: LifeDraw, restartsBefore: boolean): S
 
 const partsOf = (name: string, restartsBefore: boolean): LifeParts => ({
   scenario: name,
-  paths: fc.constant(['3.5.16', '3.5.33', '3.6.14']),
+  paths: fc.constant(['3.5.16', '3.5.37', '3.6.18']),
   checkPath: checkReplaceThenUpgradePath,
   memberCounts: [3],
   isCalm: () => true,

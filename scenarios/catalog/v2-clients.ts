@@ -9,7 +9,7 @@ import {scenario} from '../scenario.ts';
 import {mixedFaults} from './swarm.ts';
 
 const name = 'v2-clients';
-const RELEASES = ['3.0.17', '3.2.32', '3.3.27', '3.4.45', '3.5.33'];
+const RELEASES = ['3.0.17', '3.2.32', '3.3.27', '3.4.45', '3.5.37'];
 
 /** The API is off by default from 3.4 on. With any other stage, a member of 3.5 exits when it reads keys of this API from a snapshot. */
 export function flagsForV2(release: string): Readonly<Record<string, string>> {

@@ -215,10 +215,9 @@ export const UPGRADE_BUGS = {
     releases: '3.7.0-3.7.1',
     affects:
       'Members of 3.7 whose `.snap` file was deleted or damaged. The storage version stays, or the member exits.',
-    workaround: 'Keep the files in `member/snap`.',
-    story: 'The check of the log still reads this file, which 3.7 no longer needs for anything else.',
+    workaround: 'Upgrade to 3.7.2 or newer, or keep the files in `member/snap`.',
+    story: 'The check of the log still read this file, which 3.7 no longer needs for anything else.',
     sources: '#22171 #22201; storage/wal/version.go',
     notShown: 'it needs a member whose old log files were deleted, after 320 MB of writes',
-    isOpen: true,
   },
 } as const satisfies KnownBugs;

@@ -8,9 +8,9 @@ const OF_31 = ['3.1.20'];
 const OF_32 = ['3.2.32'];
 const OF_33 = ['3.3.25', '3.3.27'];
 const OF_34 = ['3.4.23', '3.4.45'];
-const OF_35 = ['3.5.26', '3.5.33'];
-const OF_36 = ['3.6.11', '3.6.14'];
-const OF_37 = ['3.7.0', '3.7.1'];
+const OF_35 = ['3.5.26', '3.5.37'];
+const OF_36 = ['3.6.11', '3.6.18'];
+const OF_37 = ['3.7.0', '3.7.5'];
 
 /** One release of each minor and more; the oldest ones are rarely drawn. */
 export const SINGLE_RELEASES: fc.Arbitrary<string> = fc.oneof(
@@ -51,12 +51,12 @@ export const SKIPPING_PATHS: fc.Arbitrary<readonly string[]> = fc.oneof(
   {
     weight: 5,
     arbitrary: fc.constantFrom(
-      ['3.3.27', '3.5.33'],
-      ['3.4.23', '3.6.14'],
+      ['3.3.27', '3.5.37'],
+      ['3.4.23', '3.6.18'],
       ['3.4.45', '3.6.11'],
-      ['3.3.25', '3.6.14'],
-      ['3.5.33', '3.7.1'],
-      ['3.4.45', '3.7.1'],
+      ['3.3.25', '3.6.18'],
+      ['3.5.37', '3.7.5'],
+      ['3.4.45', '3.7.5'],
     ),
   },
   {weight: 1, arbitrary: fc.constantFrom(['3.0.17', '3.2.32'], ['3.1.20', '3.3.27'], ['3.0.17', '3.4.45'])},

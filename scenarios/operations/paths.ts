@@ -86,14 +86,14 @@ export function checkSkipPath(scenario: string, path: readonly string[]): void {
   checkReleases(path, 2);
   const [from = '', to = ''] = path;
   if (path.length === 2 && hopOf(from, to) === 'skip-up') return;
-  throw badPath(scenario, path, 'two releases with a minor between them, the older one first, as in 3.4.23,3.6.14');
+  throw badPath(scenario, path, 'two releases with a minor between them, the older one first, as in 3.4.23,3.6.18');
 }
 
 /** One release that has learners. */
 export function checkLearnerRelease(scenario: string, path: readonly string[]): void {
   checkReleases(path, 1);
   const [release = ''] = path;
-  if (path.length !== 1) throw badPath(scenario, path, 'one release, as in --path 3.5.33');
+  if (path.length !== 1) throw badPath(scenario, path, 'one release, as in --path 3.5.37');
   if (!isSince(release, '3.4.0')) {
     throw badPath(scenario, path, 'it has no learners; 3.4 brought them');
   }
@@ -110,7 +110,7 @@ export function checkReplaceThenUpgradePath(scenario: string, path: readonly str
   checkUpgradePath(scenario, path);
   const minors = path.map((release) => minorOf(release));
   if (minors.length === 3 && minors[1] === '3.5' && minors[2] === '3.6') return;
-  throw badPath(scenario, path, 'three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.33,3.6.14');
+  throw badPath(scenario, path, 'three releases, the second of 3.5 and the third of 3.6, as in 3.5.16,3.5.37,3.6.18');
 }
 
 function eachHop(path: readonly string[], look: (from: string, to: string) => void): void {

@@ -1,5 +1,5 @@
-// server-core/release/released-table.ts: every etcd release with the day of its tag. Generated from the project's list
-// of releases; released.test.ts compares it with that list. Candidates (-rc, -alpha) are not included.
+// server-core/release/released-table.ts: every etcd release with the day of its tag. tags.long.test.ts compares it with
+// a list of etcd's tags. Days from 2026-09-22 on are those of the Go modules, in UTC. Candidates (-rc, -alpha) are not included.
 
 /** Days of a minor's patch releases, from .0 on, none missing. */
 export const RELEASED_DAYS: Readonly<Record<string, string>> = Object.freeze({
@@ -46,9 +46,10 @@ export const RELEASED_DAYS: Readonly<Record<string, string>> = Object.freeze({
     '2023-04-13 2023-05-11 2023-10-27 2023-12-07 2024-01-31 2024-03-30 2024-05-30 2024-07-19 ' +
     '2024-09-10 2024-11-12 2025-01-25 2025-03-05 2025-03-21 2025-03-27 2025-07-23 2025-09-19 ' +
     '2025-10-21 2025-11-12 2025-12-18 2026-02-13 2026-03-20 2026-04-01 2026-05-01 2026-06-01 ' +
-    '2026-07-01 2026-07-23',
+    '2026-07-01 2026-07-23 2026-09-22 2026-10-22 2026-11-18 2026-12-15',
   '3.6':
     '2025-05-15 2025-06-06 2025-07-10 2025-07-23 2025-07-25 2025-09-19 2025-11-12 2025-12-18 ' +
-    '2026-02-13 2026-03-20 2026-04-01 2026-05-01 2026-06-01 2026-07-01 2026-07-23',
-  '3.7': '2026-07-08 2026-07-23',
+    '2026-02-13 2026-03-20 2026-04-01 2026-05-01 2026-06-01 2026-07-01 2026-07-23 2026-09-22 ' +
+    '2026-10-22 2026-11-18 2026-12-16',
+  '3.7': '2026-07-08 2026-07-23 2026-09-22 2026-10-22 2026-11-18 2026-12-16',
 });

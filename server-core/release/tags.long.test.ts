@@ -10,8 +10,13 @@ const path = findShared('data/releases/etcd-releases.json');
 describe.runIf(path)("etcd's tags", () => {
   const tags = () => JSON.parse(readFileSync(path ?? '', 'utf8')) as {version: string; date: string}[];
 
-  test('every release is in the table with its day, and no other', () => {
-    expect(new Map(RELEASED.map(({release, day}) => [release, day]))).toEqual(
+  // The list of tags is a recording, so the table can have later releases.
+  test('up to the last recorded tag, every release is in the table with its day, and no other', () => {
+    const [lastDay = ''] = tags()
+      .map(({date}) => date)
+      .sort()
+      .slice(-1);
+    expect(new Map(RELEASED.filter(({day}) => day <= lastDay).map(({release, day}) => [release, day]))).toEqual(
       new Map(tags().map(({version, date}) => [version, date])),
     );
   });

@@ -11,7 +11,7 @@ import {LEDGER_MINORS, patchesByMinor} from './release-set.ts';
 import {WATCH_CHANGES} from './watch.ts';
 
 /** The newest release of each minor whose changes are in the ledger. A newer release: docs/contributors/new-minor.md. */
-const REVIEWED_UP_TO = ['3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.1'];
+const REVIEWED_UP_TO = ['3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45', '3.5.37', '3.6.18', '3.7.5'];
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const CODE = globSync('server-core/**/*.ts', {cwd: ROOT})
