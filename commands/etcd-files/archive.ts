@@ -51,7 +51,7 @@ export async function unpack(archive: string, wanted: Wanted, place: string = ar
   try {
     const target = new Target(archive, wanted);
     if (format === 'zip') await unpackZip(target);
-    else if (format === 'tar' || (await isCompressedTar(archive))) await unpackTar(target, format === 'gzip');
+    else if (await isTar(archive)) await unpackTar(target);
     else await target.write(basename(archive).replace(/(?<=[^.])\.gz$/, ''), gunzipped(archive));
     return {folder: target.folder, names: [...target.names].sort()};
   } catch (error) {
@@ -69,38 +69,79 @@ export function archiveError(error: unknown, place: string): InputError {
 }
 
 /** An error of either stream reaches the reader. */
-const gunzipped = (path: string): Readable =>
+export const gunzipped = (path: string): Readable =>
   pipeline(createReadStream(path), createGunzip({chunkSize: 1 << 18}), () => undefined);
 
-async function isCompressedTar(path: string): Promise<boolean> {
-  for await (const chunk of gunzipped(path)) return formatOfHead(chunk) === 'tar';
-  return false;
+/** Is it a tar file, with or without gzip? */
+export async function isTar(path: string): Promise<boolean> {
+  const format = formatOf(path);
+  if (format === 'gzip') for await (const chunk of gunzipped(path)) return formatOfHead(chunk) === 'tar';
+  return format === 'tar';
 }
 
-const BLOCK_SIZE = 512;
+/** The bytes of a tar file, with or without gzip. */
+export const tarBytes = (path: string): Readable =>
+  formatOf(path) === 'gzip' ? gunzipped(path) : createReadStream(path, {highWaterMark: 1 << 18});
 
-async function unpackTar(target: Target, isCompressed: boolean): Promise<void> {
-  const {archive} = target;
+export const TAR_BLOCK_SIZE = 512;
+
+export interface TarEntry {
+  readonly name: string;
+  /** As tar-stream calls it: `file`, `link`, `symlink`, `directory` and others; `sparse` cannot be read. */
+  readonly type: string;
+  readonly size: number;
+  readonly mode: number;
+  readonly linkname: string;
+  /** Where its content begins in the tar file. */
+  readonly start: number;
+  /** Can be read only until the next entry is asked for. */
+  readonly content: AsyncIterable<Buffer>;
+}
+
+/** Throws if the tar file is damaged or cut off. */
+export async function* tarEntries(bytes: AsyncIterable<Buffer>): AsyncGenerator<TarEntry> {
   const entries = (await import('tar-stream')).extract();
   let [readBytes, usedBytes] = [0, 0];
-  const source = isCompressed ? gunzipped(archive) : createReadStream(archive, {highWaterMark: 1 << 18});
-  source.on('data', ({length}: Buffer | string) => {
-    readBytes += length;
-  });
-  pipeline(source, entries as unknown as NodeJS.WritableStream, () => undefined);
+  async function* counted(): AsyncGenerator<Buffer> {
+    for await (const chunk of bytes) {
+      readBytes += chunk.length;
+      yield chunk;
+    }
+  }
+  pipeline(counted(), entries as unknown as NodeJS.WritableStream, () => undefined);
   for await (const entry of entries) {
-    const {name, type, size, linkname, pax} = entry.header;
-    usedBytes = entry.offset + BLOCK_SIZE + Math.ceil(size / BLOCK_SIZE) * BLOCK_SIZE;
+    const {name, type, size, mode, linkname, pax} = entry.header;
+    const start = entry.offset + TAR_BLOCK_SIZE;
+    usedBytes = start + Math.ceil(size / TAR_BLOCK_SIZE) * TAR_BLOCK_SIZE;
     // tar-stream has no type for GNU's old format.
-    if (type === null || Object.keys(pax ?? {}).some((key) => key.startsWith('GNU.sparse.')))
-      throw new InputError(`${archive}: it has sparse files, which cannot be read; unpack it with tar`);
-    const isFile = type === 'file' || type === 'contiguous-file';
-    if (target.wants(name) && isFile) await target.write(name, entry as AsyncIterable<Buffer>, true);
-    else if (target.wants(name) && type === 'link') target.link(name, linkname);
+    const isSparse = type === null || Object.keys(pax ?? {}).some((key) => key.startsWith('GNU.sparse.'));
+    const kind = isSparse ? 'sparse' : type === 'contiguous-file' ? 'file' : type;
+    yield {name, type: kind, size, mode, linkname: linkname ?? '', start, content: entry as AsyncIterable<Buffer>};
     entry.resume();
   }
   // Without the zeros that end it, an archive was cut between two files.
-  if (readBytes < usedBytes + BLOCK_SIZE) throw new Error('its end is missing');
+  if (readBytes < usedBytes + TAR_BLOCK_SIZE) throw new Error('its end is missing');
+}
+
+export const sparseError = (place: string): InputError =>
+  new InputError(`${place}: it has sparse files, which cannot be read; unpack it with tar`);
+
+export const tooLargeError = (place: string): InputError =>
+  new InputError(
+    `${place}: it unpacks to more than ${limitText('unpackedSize')}; unpack it yourself, and give the files`,
+  );
+
+export const leavingError = (place: string, entry: string): InputError =>
+  new InputError(
+    `${place}: the entry ${printable(entry)} leaves the folder of the archive; pack it with relative names`,
+  );
+
+async function unpackTar(target: Target): Promise<void> {
+  for await (const {name, type, linkname, content} of tarEntries(tarBytes(target.archive))) {
+    if (type === 'sparse') throw sparseError(target.archive);
+    if (target.wants(name) && type === 'file') await target.write(name, content, true);
+    else if (target.wants(name) && type === 'link') target.link(name, linkname);
+  }
 }
 
 async function unpackZip(target: Target): Promise<void> {
@@ -176,10 +217,7 @@ class Target {
 
   private count(bytes: number): void {
     this.byteCount += bytes;
-    if (this.byteCount > LIMITS.unpackedSize.value)
-      throw new InputError(
-        `${this.archive}: it unpacks to more than ${limitText('unpackedSize')}; unpack it yourself, and give the files`,
-      );
+    if (this.byteCount > LIMITS.unpackedSize.value) throw tooLargeError(this.archive);
   }
 
   /** tar stores the second name of a file as a link to the first. */
@@ -199,9 +237,7 @@ class Target {
 
   private nameOf(entry: string): string {
     if (/^([/\\]|[A-Za-z]:)/.test(entry) || entry.split(/[/\\]/).includes('..'))
-      throw new InputError(
-        `${this.archive}: the entry ${printable(entry)} leaves the folder of the archive; pack it with relative names`,
-      );
+      throw leavingError(this.archive, entry);
     return posix.normalize(entry);
   }
 }

@@ -7,6 +7,8 @@ export type FileFormat = 'bolt' | 'gzip' | 'zip' | 'tar' | 'packed' | 'text' | '
 /** Enough to tell the format of a file. */
 export const HEAD_SIZE = 512;
 
+const ZSTD = '28b52ffd';
+
 /** Format, offset and bytes in hex. */
 const MAGICS: readonly (readonly [FileFormat, number, string])[] = [
   ['bolt', 16, 'edda0ced'],
@@ -14,7 +16,7 @@ const MAGICS: readonly (readonly [FileFormat, number, string])[] = [
   ['zip', 0, '504b0304'],
   ['zip', 0, '504b0506'],
   ['tar', 257, '7573746172'],
-  ['packed', 0, '28b52ffd'], // zstd
+  ['packed', 0, ZSTD],
   ['packed', 0, 'fd377a585a00'], // xz
   ['packed', 0, '425a68'], // bzip2
   ['packed', 0, '377abcaf271c'], // 7z
@@ -38,3 +40,5 @@ export function formatOfHead(head: Buffer): FileFormat {
 }
 
 export const isArchive = (format: FileFormat): boolean => format === 'gzip' || format === 'zip' || format === 'tar';
+
+export const isZstd = (head: Buffer): boolean => head.toString('hex', 0, ZSTD.length / 2) === ZSTD;

@@ -1,0 +1,48 @@
+// commands/get-binaries/image-layer.ts: the uncompressed bytes of a layer, checked against its digest.
+import {createHash} from 'node:crypto';
+import {pipeline, type Transform} from 'node:stream';
+import zlib from 'node:zlib';
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {TAR_BLOCK_SIZE} from '../etcd-files/archive.ts';
+import {formatOfHead, isZstd} from '../etcd-files/file-format.ts';
+import {type Layer, type Layout, missingError} from './image-manifest.ts';
+
+const OPTIONS = {chunkSize: 1 << 18};
+
+/** The first bytes decide, because `docker save` gives no media type. Undefined: the layer is not compressed. */
+function decompressorFor(head: Buffer, place: string): Transform | undefined {
+  const format = formatOfHead(head);
+  if (format === 'gzip') return zlib.createGunzip(OPTIONS);
+  if (format !== 'packed') return undefined;
+  // The types are those of Node 20, which lacks this function.
+  const {createZstdDecompress} = zlib as {createZstdDecompress?: (options: object) => Transform};
+  if (isZstd(head) && createZstdDecompress !== undefined) return createZstdDecompress(OPTIONS);
+  const problem = isZstd(head) ? 'zstd, which needs Node 22.15 or newer' : 'a format other than gzip and zstd';
+  throw new InputError(
+    `${place}: a layer is compressed with ${problem}; \`skopeo copy SOURCE docker-archive:etcd.tar\` writes plain layers`,
+  );
+}
+
+/** Throws, at the latest at the end of a damaged layer. */
+export async function* layerBytes(layout: Layout, {name, digest}: Layer, place: string): AsyncGenerator<Buffer> {
+  const file = layout(name);
+  if (file === undefined) throw missingError(place, name);
+  let decompressor: Transform | undefined;
+  for await (const head of file.open()) {
+    decompressor = decompressorFor(head, place);
+    break;
+  }
+  const chunks = decompressor === undefined ? file.open() : pipeline(file.open(), decompressor, () => undefined);
+  const [algorithm = '', expected] = digest.split(':');
+  const hash = createHash(algorithm);
+  let size = 0;
+  for await (const chunk of chunks) {
+    hash.update(chunk);
+    size += chunk.length;
+    yield chunk;
+  }
+  if (hash.digest('hex') !== expected) throw new Error(`the layer ${printable(name)} has a wrong checksum`);
+  // `umoci insert` omits the padding and the end of the tar file. The digest has shown that nothing is cut off.
+  yield Buffer.alloc(3 * TAR_BLOCK_SIZE - (size % TAR_BLOCK_SIZE));
+}
