@@ -62,7 +62,10 @@ function addMerge(campaign: Command, exits: Exits): void {
 
 function addNights(command: Command): void {
   command
-    .option('--baseline <path>', 'the build before your change: only failures that are new in --binary fail the job')
+    .option(
+      '--baseline <path>',
+      'the build before your change, or a release to download: only failures that are new in --binary fail the job',
+    )
     .option(
       '--state <folder>',
       'where the root causes of earlier campaigns and their minimal reproductions are kept',

@@ -17,6 +17,7 @@ import type {BisectRow} from '../library/file/bisect.ts';
 import {isAsExpected} from '../library/file/bisect.ts';
 import {describeReleases, releasesIn} from '../library/file/release-range.ts';
 import {useBinaries} from './binary-option.ts';
+import {downloadForBisect} from './bisect-download.ts';
 import {coverageLines} from './coverage-lines.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
@@ -25,6 +26,7 @@ import {isVerbose} from './verbose.ts';
 
 export interface BisectGiven extends ReleaseChoice {
   readonly binary?: readonly string[];
+  readonly download?: boolean;
   readonly jobs?: string;
   readonly json?: boolean;
 }
@@ -32,7 +34,10 @@ export interface BisectGiven extends ReleaseChoice {
 /** Prints in which releases the cases fail; exit code 1 if a case disagrees with its `brokenIn`. */
 export async function bisectCommand(paths: readonly string[], given: BisectGiven): Promise<number> {
   const builds = buildsIn(await useBinaries(given.binary ?? []));
-  return exitCodeOfBisect(await bisectCases(withShippedCases(paths), {...given, builds}));
+  const files = withShippedCases(paths);
+  const downloaded =
+    given.download === true ? await downloadForBisect(files, {...given, builds}, parseJobs(given.jobs)) : {};
+  return exitCodeOfBisect(await bisectCases(files, {...given, builds, ...downloaded}));
 }
 
 /** Runs the cases in these files on every release, several at once, and prints the results in the order of the files. */

@@ -19,6 +19,7 @@ export function addCases(program: Command, exits: Exits): void {
     .argument('<case...>', 'case files (.ts, .js, .yaml or .json), or numbers of bugs whose cases come with etcdsim')
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .addOption(binaryOption('run only these binaries, each on the virtual clock'))
+    .option('--download', 'run the official binary of each release from 3.3 on, and download those that are missing')
     .addOption(jobsOption())
     .option('--json', 'one JSON document on standard output')
     .addHelpText('after', '\nExample: etcdsim bisect my.case.ts --releases 3.4-3.7')

@@ -59,6 +59,7 @@ export const pathOptions = (): Option[] => [
 
 /** `purpose`: what the command does with it. */
 export const binaryOption = (purpose: string): Option =>
-  new Option('--binary <path>', `${purpose}: the program, its folder or its archive; may be repeated`).argParser(
-    collect,
-  );
+  new Option(
+    '--binary <path>',
+    `${purpose}: a release to download (3.7.4), the program, its folder, its archive or a saved image; may be repeated`,
+  ).argParser(collect);

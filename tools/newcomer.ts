@@ -10,6 +10,7 @@ import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
 import {findRealBinaries} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
+import {type Mirror, startMirror} from '../commands/get-binaries/testing/mirror.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import type {Example} from './readme-examples.ts';
 import {differenceFrom, examplesIn} from './readme-examples.ts';
@@ -93,15 +94,24 @@ const OWN: readonly Example[] = [
   passes('NODE_OPTIONS=--experimental-vm-modules npx jest --testTimeout 60000 examples/jest.test.mjs'),
 ];
 
-/** The README's example with a real binary, as a user other than root. Empty where that binary is missing, and may be. */
-function withRealBinary(): Example[] {
+/** Has the release of the README's example, unless that binary is missing. No command may download from the internet. */
+async function useMirror(): Promise<Mirror> {
+  const mirror = await startMirror();
   const folder = findRealBinaries().get('3.3.25');
-  if (folder === undefined) return [];
+  if (folder !== undefined) await mirror.publish('3.3.25', {etcd: readFileSync(join(folder, 'etcd'))});
+  process.env['ETCDSIM_MIRROR'] = mirror.url;
+  process.env['no_proxy'] = [process.env['no_proxy'] ?? process.env['NO_PROXY'], '127.0.0.1'].filter(Boolean).join(',');
+  return mirror;
+}
+
+/** The README's example with a real binary, as a user other than root with an empty cache. Empty where that binary is missing, and may be. */
+function withRealBinary(): Example[] {
+  if (!findRealBinaries().has('3.3.25')) return [];
   const asUser = process.getuid?.() === 0 ? 'setpriv --reuid=65534 --regid=65534 --clear-groups ' : '';
-  const etcdsim = `${asUser}node node_modules/etcdsim/bin/etcdsim.js`;
-  const search = 'power-loss --members 1 --binary 3.3.25/etcd --seeds 1..20 --max-failures 1 --jobs 1 --no-explain';
+  const etcdsim = `XDG_CACHE_HOME="$PWD/own/cache" ${asUser}node node_modules/etcdsim/bin/etcdsim.js`;
+  const search = 'power-loss --members 1 --binary 3.3.25 --seeds 1..20 --max-failures 1 --jobs 1 --no-explain';
   return [
-    passes(`mkdir 3.3.25 && cp ${shellWord(join(folder, 'etcd'))} 3.3.25 && mkdir -m 777 own`),
+    passes('mkdir -m 777 own'),
     fails(`${etcdsim} run ${search} --out own/lost`),
     passes(`${etcdsim} replay "$(ls own/lost/power-loss-*/run.json | head -n 1)" | grep ', as recorded'`),
   ];
@@ -208,12 +218,14 @@ await runTool('newcomer', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));
   // Some commands run as another user.
   chmodSync(folder, 0o755);
+  const mirror = await useMirror();
   try {
     const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
     if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
     const results = await Promise.all(settings.map((setting) => trySetting(setting, folder, readme)));
     return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {
+    mirror.close();
     rmSync(folder, {recursive: true, force: true});
   }
 });

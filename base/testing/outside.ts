@@ -105,6 +105,15 @@ export function findPgBouncer(environment: Environment = process.env): string | 
   return found({what: 'PgBouncer', paths, remedy: 'install the package pgbouncer'}, environment);
 }
 
+/** The programs that make and convert images. */
+export function findImageTools(environment: Environment = process.env): {umoci: string; skopeo: string} | undefined {
+  const [umoci, skopeo] = ['umoci', 'skopeo'].map((what) => {
+    const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, what));
+    return found({what, paths, remedy: `install the package ${what}`}, environment);
+  });
+  return umoci === undefined || skopeo === undefined ? undefined : {umoci, skopeo};
+}
+
 /** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems, and docker-compose. */
 export function findWorkflowChecks(environment: Environment = process.env): string | undefined {
   const folder = join(

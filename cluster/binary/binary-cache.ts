@@ -1,5 +1,6 @@
 // cluster/binary/binary-cache.ts: where downloaded and unpacked binaries are kept, and which names mean a release.
 // They stay in the user's cache, so that records can be replayed later.
+import {existsSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
@@ -22,4 +23,23 @@ export function releaseNamed(text: string, place: string): string | undefined {
   if (release === undefined)
     throw new InputError(`${place}: this etcdsim knows no release of ${minor}; give the whole name, as in ${minor}.0`);
   return release;
+}
+
+/**
+ * The path for the option `binary` of the library. A simulation cannot wait for a download, so a release must already
+ * be in the cache. Throws InputError.
+ */
+export function pathOrCached(given: string, directory: string, place: string): string {
+  const path = resolve(directory, given);
+  if (/\.(?:tar|tgz|gz|zip)$/.test(given))
+    throw new InputError(
+      `${place}: only the option --binary unpacks archives and images; give the program or its folder`,
+    );
+  const release = existsSync(path) ? undefined : releaseNamed(given, place);
+  if (release === undefined) return path;
+  if (existsSync(releaseFolder(release))) return releaseFolder(release);
+  throw new InputError(
+    `${place}: etcd ${release} is not in the cache, and only commands download; ` +
+      `get it once with: npx etcdsim run healthy --binary ${release}`,
+  );
 }

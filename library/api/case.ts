@@ -19,7 +19,7 @@ export interface ClusterOptions {
 
 /** Options for real binaries on the virtual clock. */
 export interface BinaryOptions {
-  /** Run this etcd on the virtual clock, in place of the model: the program or its folder. Several are for upgrades. */
+  /** Run this etcd on the virtual clock, in place of the model: the program, its folder, or a release that `--binary` has downloaded. Several are for upgrades. */
   readonly binary?: string | readonly string[];
   /** With `binary`: more files that the members can read, for flags that the case gives them later. */
   readonly files?: readonly string[];

@@ -3,6 +3,7 @@
 import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
+import {pathOrCached} from '../../cluster/binary/binary-cache.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
@@ -25,7 +26,9 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
   const paths = [binary].flat();
   if (paths.length === 0 || engine.program === 'binary') return engine;
   if (paths.some((path) => typeof path !== 'string')) throw new InputError('binary: takes a path, or a list of paths');
-  return onBuilds(findBuilds(paths.map((path) => ({path: resolve(directory, path), place: `binary ${path}`}))));
+  return onBuilds(
+    findBuilds(paths.map((path) => ({path: pathOrCached(path, directory, `binary ${path}`), place: `binary ${path}`}))),
+  );
 }
 
 /** Throws InputError. */

@@ -33,7 +33,7 @@ const AHEAD_PER_THREAD = 64;
 
 const NO_BINARY = 'none of the binaries has a release that this case runs on; add --binary PATH';
 
-interface CaseToBisect {
+export interface CaseToBisect {
   readonly one: Case;
   /** Its file, and its place there. */
   readonly path: string;
@@ -41,6 +41,7 @@ interface CaseToBisect {
   readonly releases: readonly string[];
   /** By release; undefined: the model runs. */
   readonly builds: ReleaseChoice['builds'];
+  readonly others: ReleaseChoice['others'];
 }
 
 /** Which releases run. */
@@ -51,11 +52,13 @@ export interface ReleaseChoice {
   readonly edges?: boolean;
   /** Only those of these binaries, which run in place of the model. */
   readonly builds?: Readonly<Record<string, Build>> | undefined;
+  /** A run gets only these builds besides that of its release, because it inspects each one. Default: all. */
+  readonly others?: readonly string[] | undefined;
 }
 
 /** Throws InputError. */
 export async function casesToBisect(paths: readonly string[], choice: ReleaseChoice): Promise<CaseToBisect[]> {
-  const {builds} = choice;
+  const {builds, others} = choice;
   const chosen = (one: Case): string[] => {
     const releases = releasesFor(one, choice.releases);
     if (builds !== undefined) return releases.filter((release) => release in builds);
@@ -63,7 +66,7 @@ export async function casesToBisect(paths: readonly string[], choice: ReleaseCho
   };
   const loaded = await Promise.all(
     paths.map(async (path) =>
-      (await loadCases(path)).map((one, index) => ({path, one, index, builds, releases: chosen(one)})),
+      (await loadCases(path)).map((one, index) => ({path, one, index, builds, others, releases: chosen(one)})),
     ),
   );
   const cases = loaded.flat();
@@ -80,10 +83,13 @@ export async function* bisectEach(
   progress: JobCounter,
   bugsOf: (path: string) => readonly string[] = () => [],
 ): AsyncGenerator<CaseToBisect & {readonly rows: readonly BisectRow[]}> {
-  const jobs = cases.flatMap(({path, index, releases, builds = {}}) => {
-    const binary = Object.values(builds).map(({file}) => file);
+  const jobs = cases.flatMap(({path, index, releases, builds = {}, others}) => {
+    const binaryFor = (release: string): string[] =>
+      Object.entries(builds).flatMap(([one, {file}]) =>
+        one === release || (others?.includes(one) ?? true) ? [file] : [],
+      );
     const bugs = bugsOf(path);
-    return releases.map((release) => ({path, index, release, bugs, binary}));
+    return releases.map((release) => ({path, index, release, bugs, binary: binaryFor(release)}));
   });
   const pool = bisectPool(threadCount);
   try {
