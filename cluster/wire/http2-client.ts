@@ -17,6 +17,7 @@ import {
   writeUint32,
 } from './http2-frames.ts';
 
+const STREAMS_MAX_SETTING = 3;
 const INITIAL_WINDOW_SETTING = 4;
 const DEFAULT_WINDOW = 65_535;
 /** So large that hardly any connection ever needs an update. */
@@ -53,11 +54,23 @@ interface Stream {
   receiveWindow: number | undefined;
 }
 
+/** A stream that the server does not know yet, because it has as many as it allows. */
+interface WaitingStream {
+  readonly stream: Stream;
+  readonly headerBlock: Uint8Array;
+  readonly isLimited: boolean;
+  /** What widen() has allowed meanwhile. */
+  widening: number;
+}
+
 export class Http2Client {
   private readonly listener: ConnectionListener;
   private readonly reader = new FrameReader();
   private readonly headers = new HeaderDecoder();
   private readonly streams = new Map<number, Stream>();
+  /** They begin in the order of their numbers, as HTTP/2 requires. Go's client also lets calls wait for a stream. */
+  private readonly waiting = new Map<number, WaitingStream>();
+  private streamsMax = Number.POSITIVE_INFINITY;
   /** For each of our SETTINGS frames that the server has not acknowledged yet: who waits for that. */
   private readonly unacknowledged: ((() => void) | undefined)[] = [];
   private output: Http2Frame[] = [];
@@ -88,36 +101,58 @@ export class Http2Client {
 
   /** Returns the number of the new stream. `isLimited`: the server may send only what widen() allows. */
   open(headerBlock: Uint8Array, listener: StreamListener, isLimited: boolean): number {
-    if (isLimited && this.initialReceiveWindow > 0) this.setInitialReceiveWindow(0);
     const id = this.nextStream;
     this.nextStream += 2;
-    for (let at = 0; at < headerBlock.length; at += FRAME_SIZE_MAX) {
-      const end = at + FRAME_SIZE_MAX;
-      const flags = end < headerBlock.length ? 0 : FLAG.endHeaders;
-      this.emit(at === 0 ? FRAME.headers : FRAME.continuation, flags, id, headerBlock.subarray(at, end));
-    }
-    const receiveWindow = isLimited ? undefined : this.refilled(id, this.initialReceiveWindow);
-    const sendWindow = this.initialSendWindow;
-    this.streams.set(id, {listener, unsent: new ByteQueue(), sending: 'open', sendWindow, receiveWindow});
+    const stream: Stream = {
+      listener,
+      unsent: new ByteQueue(),
+      sending: 'open',
+      sendWindow: 0,
+      receiveWindow: undefined,
+    };
+    this.waiting.set(id, {stream, headerBlock, isLimited, widening: 0});
+    this.beginWaiting();
     return id;
+  }
+
+  private beginWaiting(): void {
+    for (const [id, {stream, headerBlock, isLimited, widening}] of this.waiting) {
+      if (this.streams.size >= this.streamsMax) return;
+      this.waiting.delete(id);
+      if (isLimited && this.initialReceiveWindow > 0) this.setInitialReceiveWindow(0);
+      for (let at = 0; at < headerBlock.length; at += FRAME_SIZE_MAX) {
+        const end = at + FRAME_SIZE_MAX;
+        const flags = end < headerBlock.length ? 0 : FLAG.endHeaders;
+        this.emit(at === 0 ? FRAME.headers : FRAME.continuation, flags, id, headerBlock.subarray(at, end));
+      }
+      if (!isLimited) stream.receiveWindow = this.refilled(id, this.initialReceiveWindow);
+      stream.sendWindow = this.initialSendWindow;
+      this.streams.set(id, stream);
+      if (widening > 0) this.widen(id, widening);
+      this.sendData(id, stream);
+    }
   }
 
   /** Does nothing after the last part, or after the end of the stream. */
   write(id: number, parts: readonly Uint8Array[], isLast: boolean): void {
-    const stream = this.streams.get(id);
+    const stream = this.streams.get(id) ?? this.waiting.get(id)?.stream;
     if (stream?.sending !== 'open') return;
     for (const part of parts) stream.unsent.push(part);
     if (isLast) stream.sending = 'ending';
-    this.sendData(id, stream);
+    if (!this.waiting.has(id)) this.sendData(id, stream);
   }
 
   /** Lets the server send that many more bytes. */
   widen(id: number, size: number): void {
-    this.emit(FRAME.windowUpdate, 0, id, writeUint32(pooledBytes(4), 0, size));
+    const waiting = this.waiting.get(id);
+    if (waiting === undefined) this.emit(FRAME.windowUpdate, 0, id, writeUint32(pooledBytes(4), 0, size));
+    else waiting.widening += size;
   }
 
   cancel(id: number): void {
+    this.waiting.delete(id);
     if (this.streams.delete(id)) this.emit(FRAME.reset, 0, id, writeUint32(pooledBytes(4), 0, CANCEL));
+    this.beginWaiting();
   }
 
   /** Asks for a sign of life, with empty settings. etcd ends a connection that sends pings while no call is open. */
@@ -135,6 +170,7 @@ export class Http2Client {
       if (frame.stream === 0) this.takeForConnection(frame);
       else this.takeForStream(frame);
     }
+    this.beginWaiting();
   }
 
   private takeForConnection({type, flags, body}: ReceivedFrame): void {
@@ -142,7 +178,7 @@ export class Http2Client {
     if (type === FRAME.windowUpdate) {
       this.sendWindow += uint31At(body, 0);
       this.sendAllData();
-    } else if (type === FRAME.goAway) this.listener.onGoAway(uint31At(body, 0));
+    } else if (type === FRAME.goAway) this.takeGoAway(uint31At(body, 0));
     else if (type === FRAME.settings && isAck) this.unacknowledged.shift()?.();
     else if (type === FRAME.settings) this.takeSettings(body);
     else if (type === FRAME.ping && !isAck) {
@@ -151,10 +187,18 @@ export class Http2Client {
     }
   }
 
+  /** No stream may begin after this frame, so those that wait are unprocessed, whatever number the server names. */
+  private takeGoAway(lastStream: number): void {
+    const [firstWaiting = Number.POSITIVE_INFINITY] = this.waiting.keys();
+    this.waiting.clear();
+    this.listener.onGoAway(Math.min(lastStream, firstWaiting - 1));
+  }
+
   private takeSettings(body: Uint8Array): void {
     for (let at = 0; at < body.length; at += 6) {
-      if (numberAt(body, at, 2) !== INITIAL_WINDOW_SETTING) continue;
-      const size = numberAt(body, at + 2, 4);
+      const [setting, size] = [numberAt(body, at, 2), numberAt(body, at + 2, 4)];
+      if (setting === STREAMS_MAX_SETTING) this.streamsMax = size;
+      if (setting !== INITIAL_WINDOW_SETTING) continue;
       for (const stream of this.streams.values()) stream.sendWindow += size - this.initialSendWindow;
       this.initialSendWindow = size;
     }

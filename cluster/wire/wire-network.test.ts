@@ -56,8 +56,11 @@ async function connect(server: Server, isHttpOnly = false): Promise<Client> {
   return {connection, next, send: (payload) => expect(connection.trySend(clientFrame(payload, 0))).toBe(true)};
 }
 
-function grpc(serve: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void): Promise<Client> {
-  const server = createHttp2Server({paddingStrategy: constants.PADDING_STRATEGY_ALIGNED});
+function grpc(
+  serve: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void,
+  settings = {},
+): Promise<Client> {
+  const server = createHttp2Server({paddingStrategy: constants.PADDING_STRATEGY_ALIGNED, settings});
   server.on('stream', (stream: ServerHttp2Stream, headers) =>
     serve(
       stream.on('error', () => undefined),
@@ -158,6 +161,40 @@ test('a stopping server finishes the calls that it names, after its ping was ans
   expect(await client.next()).toEqual({kind: 'goaway', lastId: 19});
   expect(await client.next()).toMatchObject({kind: 'reply', id: 10});
   expect([await client.next(), client.connection.ending]).toEqual([undefined, 'closed']);
+});
+
+test("calls above the server's limit of streams wait in order, and the server never sees one that gave up", async () => {
+  const seen: number[] = [];
+  const client = await grpc(
+    (stream) => {
+      seen.push(stream.id ?? 0);
+      echo(stream);
+    },
+    {maxConcurrentStreams: 1},
+  );
+  client.send({kind: 'open', id: 1, method: WATCH});
+  client.send(call(2, 200_000));
+  client.send(call(3));
+  client.send({kind: 'open', id: 4, method: WATCH, windowBytes: 100});
+  client.send({kind: 'message', id: 4, message: raw(50)});
+  client.send({kind: 'expire', id: 3});
+  expect(await client.next()).toMatchObject({kind: 'failure', id: 3, error: {code: 'DeadlineExceeded'}});
+  client.send({kind: 'half-close', id: 1});
+  expect(await client.next()).toEqual({kind: 'end', id: 1});
+  expect(bytesIn(await client.next())).toEqual(filled(200_000));
+  expect(bytesIn(await client.next())).toEqual(filled(50));
+  expect(seen).toEqual([1, 3, 7]);
+});
+
+test('a call that waits for a stream is unprocessed when the server begins to stop', async () => {
+  const stopping = (stream: ServerHttp2Stream): void => {
+    stream.session?.goaway(0, 2 ** 31 - 1);
+    stream.session?.ping(() => echo(stream));
+  };
+  const client = await grpc(stopping, {maxConcurrentStreams: 1});
+  for (const id of [10, 20]) client.send(call(id));
+  expect(await client.next()).toEqual({kind: 'goaway', lastId: 19});
+  expect(await client.next()).toMatchObject({kind: 'reply', id: 10});
 });
 
 test('a keep-alive ping is answered on the same connection', async () => {
