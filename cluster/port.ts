@@ -122,6 +122,8 @@ export interface MemberEnd {
   readonly hadStarted: boolean;
   /** What etcd itself said last, if it exited on its own. */
   readonly lastWords?: string;
+  /** The same without the fields of the log line, if `lastWords` has them. Those of real members never do. */
+  readonly sentence?: string;
   /** What a check reports if nothing explains the exit. */
   readonly finding?: Finding;
 }

@@ -1,6 +1,6 @@
 // cluster/model/model-etcd.ts: the model of etcd on one machine, over all its processes. Nothing else starts it.
 import {DiskFault} from '../../env/disk.ts';
-import {isSimulatedFailure} from '../../env/program-panic.ts';
+import {isSimulatedFailure, ProgramPanic} from '../../env/program-panic.ts';
 import type {FindingPlace} from '../../history/verdict.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
 import {memberProgram} from '../../server-core/api/etcd-program.ts';
@@ -106,6 +106,7 @@ export class ModelEtcd {
       message,
       hadStarted,
       lastWords: lastWordsOf(end),
+      ...(end.error instanceof ProgramPanic ? {sentence: end.error.text} : {}),
       cause: causeOf(end.error, this.machine),
       finding: memberFailure(this.machine.name, this.release, end, place),
     };

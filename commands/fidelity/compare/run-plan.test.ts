@@ -197,6 +197,21 @@ test('a cluster that crashes is a difference at that operation, unless the other
   expect(apart.differences).toMatchObject([{index: 1, left: 'm0: panic', right: 'm0: other'}]);
 });
 
+test('a crash of the model is compared without the fields of its log line, which a real member lacks', async () => {
+  const success = [{request_delete_range: {key: 'a', range_end: '\0'}}, {request_put: {key: 'b', value: '2'}}];
+  const plan = [
+    call('KV/Put', {key: 'b'}),
+    call('KV/Txn', {success}),
+    call('KV/Compact', {revision: 3, physical: true}),
+    call('KV/Range', {key: 'b'}),
+  ];
+  const {differences} = await compare(plan, [
+    {...(await world(1, 1, '3.5.16')), name: 'with #22376'},
+    {...(await world(2, 1, '3.4.23')), name: 'without'},
+  ]);
+  expect(differences.at(-1)).toMatchObject({left: 'm0: range failed to find revision pair', right: 'continues'});
+});
+
 test('the last message of a crashed member is that of etcd, with all members that apply the same entry as one', async () => {
   const restart: Op = {op: 'restart', member: 0, how: 'stop'};
   const lost = [call('Lease/LeaseGrant', {ID: -77, TTL: 500}), call('KV/Put', {key: 'a', lease: -77}), restart];

@@ -106,8 +106,8 @@ export async function startCompared(port: ClusterPort, options: ComparedOptions)
   const isReal = port.engine.clock === 'real';
   const addresses = members.map((member) => ({name: member, ...port.urls(member)}));
   let stopped: string | undefined;
-  port.onMemberEnd((member, {how, message}) => {
-    if (how === 'panic') stopped ??= `${member}: ${withNames(message ?? '', addresses)}`;
+  port.onMemberEnd((member, {how, message, sentence}) => {
+    if (how === 'panic') stopped ??= `${member}: ${withNames(sentence ?? message ?? '', addresses)}`;
   });
   const check = (): void => {
     if (stopped !== undefined && isPortTaken(stopped)) throw new PortTaken(stopped);
