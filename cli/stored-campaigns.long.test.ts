@@ -1,6 +1,6 @@
-// What 0.2.0 stored besides single runs opens whole: the folders and states of campaigns, a queue, and a journal.
+// What 0.2.0 and 0.3.0 stored besides single runs opens whole: the folders and states of campaigns, a queue, and a journal.
 import {execFileSync} from 'node:child_process';
-import {mkdirSync, readdirSync, readFileSync} from 'node:fs';
+import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findPostgres} from '../base/testing/outside.ts';
@@ -15,28 +15,16 @@ import {SPEC_SCHEMA} from '../commands/campaign/spec.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {resultsIn} from './testing/campaigns.ts';
-import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
+import {contentsOf, etcdsim, jsonIn, STORED_NAMES, unpackArchive, unpackStored} from './testing/stored.ts';
 
 const programs = findPostgres();
 
-/** Returns the function that gives a path in the unpacked archive. */
-function unpack(archive: string): (name: string) => string {
-  const at = unpackStored();
-  mkdirSync(at('unpacked'));
-  execFileSync('tar', ['-xf', at(`0.2.0/${archive}`), '-C', at('unpacked'), '--no-same-owner']);
-  return (name) => at(`unpacked/${name}`);
-}
-
-function contentsOf(path: string): object {
-  const {format: _, formatVersion: __, ...contents} = jsonIn(path);
-  return contents;
-}
-
 test.each([
-  ['campaign.tar', '14370', 1],
-  ['campaign-of-case.tar', 'case-wrong-step-2', 2],
+  ['0.2.0/campaign.tar', '14370', 1],
+  ['0.3.0/campaign.tar', '14370', 1],
+  ['0.2.0/campaign-of-case.tar', 'case-wrong-step-2', 2],
 ])('%s is read whole, and its merge has the same cause and runs', async (archive, name, runCount) => {
-  const at = unpack(archive);
+  const at = unpackArchive(archive);
   expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
   expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
   const state = contentsOf(at('state/state.json'));
@@ -57,24 +45,39 @@ test.each([
   expect(readState(at('state'))).toMatchObject(state);
 });
 
-test('the next campaigns replay the cause of the state: it is open, and then resolved by a later release', async () => {
-  const at = unpack('campaign.tar');
-  const common = ['healthy', '--members', '1', '--for', '1s', '--seeds', '1..1', '--accept', at('../0.2.0/accept.txt')];
-  const campaign = async (release: string) => {
-    const places = ['--state', at('state'), '--out', at('campaign'), '--id', release];
-    return JSON.parse((await etcdsim('campaign', ...common, ...places, '--release', release, '--json')).stdout);
-  };
-  const cause = {name: '14370', firstSeen: '2026-12-27'};
-  expect(await campaign('3.4.20')).toMatchObject({
-    causes: [{...cause, status: 'accepted'}],
-    trust: {replays: {failCount: 1}},
-  });
-  expect(await campaign('3.4.21')).toMatchObject({outcome: 'passed', causes: [{...cause, status: 'resolved'}]});
-  expect(readState(at('state')).nights.map(({id}) => id)).toEqual(['night-1', '3.4.20', '3.4.21']);
-  expect(resultsIn(at('campaign/earlier/2026-12-27T12-06-56'))).toEqual(resultsIn(at('../0.2.0')));
-});
+test.each(['0.2.0', '0.3.0'])(
+  'the next campaigns replay the cause of the state of %s: it is open, and then resolved by a later release',
+  async (version) => {
+    const at = unpackArchive(`${version}/campaign.tar`);
+    const [{date}] = jsonIn(at('state/state.json')).nights;
+    const earlier = jsonIn(at('campaign/campaign.json')).startedAt.slice(0, 19).replaceAll(':', '-');
+    const common = [
+      'healthy',
+      '--members',
+      '1',
+      '--for',
+      '1s',
+      '--seeds',
+      '1..1',
+      '--accept',
+      at(`../${version}/accept.txt`),
+    ];
+    const campaign = async (release: string) => {
+      const places = ['--state', at('state'), '--out', at('campaign'), '--id', release];
+      return JSON.parse((await etcdsim('campaign', ...common, ...places, '--release', release, '--json')).stdout);
+    };
+    const cause = {name: '14370', firstSeen: date};
+    expect(await campaign('3.4.20')).toMatchObject({
+      causes: [{...cause, status: 'accepted'}],
+      trust: {replays: {failCount: 1}},
+    });
+    expect(await campaign('3.4.21')).toMatchObject({outcome: 'passed', causes: [{...cause, status: 'resolved'}]});
+    expect(readState(at('state')).nights.map(({id}) => id)).toEqual(['night-1', '3.4.20', '3.4.21']);
+    expect(resultsIn(at(`campaign/earlier/${earlier}`))).toEqual(resultsIn(at(`../${version}`)));
+  },
+);
 
-test.each(STORED_NAMES.filter((name) => /^0\.2\.0\/(.*-run|small)\.json$/.test(name)))(
+test.each(STORED_NAMES.filter((name) => /^0\.[23]\.0\/(.*-run|small)\.json$/.test(name)))(
   '%s is replayed with its digest',
   async (name) => {
     const at = unpackStored();
@@ -83,17 +86,19 @@ test.each(STORED_NAMES.filter((name) => /^0\.2\.0\/(.*-run|small)\.json$/.test(n
   },
 );
 
-test('the journal of a killed server gives the run that 0.2.0 made of it', async () => {
+test.each(['0.2.0', '0.3.0'])('the journal of a killed server gives the run that %s made of it', async (version) => {
   const at = unpackStored();
-  const {digest, operations} = jsonIn(at('0.2.0/served-run.json'));
-  const {stdout} = await etcdsim('replay', at('0.2.0/served-journal.jsonl'), '--json');
+  const {digest, operations} = jsonIn(at(`${version}/served-run.json`));
+  const {stdout} = await etcdsim('replay', at(`${version}/served-journal.jsonl`), '--json');
   expect(JSON.parse(stdout)).toMatchObject({digest, operations});
 });
 
-test('the same question about an upgrade has the stored answer and steps', async () => {
-  const {safety, problems, recommended, steps} = jsonIn(unpackStored()('0.2.0/upgrade.json'));
-  const question =
-    '--from 3.4.20 --to 3.4.23 --members 1 --use plain --history fresh --flags=--max-wals=7 --plan --json';
+test.each([
+  ['0.2.0', '--history fresh --flags=--max-wals=7 --plan'],
+  ['0.3.0', '--cluster-history fresh --was none --steps'],
+])('the same question about an upgrade has the answer and steps of %s', async (version, options) => {
+  const {safety, problems, recommended, steps} = jsonIn(unpackStored()(`${version}/upgrade.json`));
+  const question = `--from 3.4.20 --to 3.4.23 --members 1 --use plain ${options} --json`;
   const {stdout} = await etcdsim('upgrade', ...question.split(' '));
   expect(JSON.parse(stdout)).toMatchObject({safety, problems, recommended, steps});
 });

@@ -4,11 +4,11 @@ import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {parseAccepted} from '../commands/campaign/results/accepted-failures.ts';
 import {decodeRunRecord} from '../history/record-text.ts';
-import {etcdsim, jsonIn, STORED_NAMES, unpackStored} from './testing/stored.ts';
+import {etcdsim, jsonIn, STORED_NAMES, STORED_OF_BINARIES, unpackStored} from './testing/stored.ts';
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect(RECORDS).toHaveLength(14));
+test('all stored records are tested', () => expect(RECORDS).toHaveLength(18));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();
@@ -23,6 +23,13 @@ test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async 
   expect(report.status).toBe(0);
   expect(readFileSync(at('page.html'), 'utf8')).toContain(stored.digest);
   if (stored.formatVersion === 1) expect(report.stderr).toContain('differs from the recorded one');
+});
+
+test.each(STORED_OF_BINARIES)('%s is read whole, and keeps its verdict without its binary', async (name) => {
+  const at = unpackStored();
+  const stored = jsonIn(at(name));
+  expect(decodeRunRecord(readFileSync(at(name), 'utf8'), name)).toMatchObject(stored);
+  expect((await etcdsim('check', at(name))).status).toBe(stored.verdict === 'violation' ? 1 : 0);
 });
 
 test('a passing record of another version passes, with a notice from each command', async () => {

@@ -1,5 +1,6 @@
 // cli/testing/stored.ts: files that releases of etcdsim wrote, and commands that run in the process of the test. The files in stored/ are
 // never written again: each folder has what users keep of one format of records, or of one release.
+import {execFileSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
@@ -11,18 +12,39 @@ import {makeProgram} from '../program.ts';
 const STORED = join(import.meta.dirname, 'stored');
 
 /** Such as `format-1/failing-run.json`. */
-export const STORED_NAMES = readdirSync(STORED).flatMap((format) =>
+const ALL_NAMES = readdirSync(STORED).flatMap((format) =>
   readdirSync(join(STORED, format)).map((name) => `${format}/${name.replace(/\.gz$/, '')}`),
 );
+
+/** The records that need a binary for a replay. */
+export const STORED_OF_BINARIES = ['binary-failing', 'binary-served', 'case', 'program'].map(
+  (name) => `0.3.0/${name}-run.json`,
+);
+
+/** All other files. */
+export const STORED_NAMES = ALL_NAMES.filter((name) => !STORED_OF_BINARIES.includes(name));
 
 /** A folder for one test, with all stored files. Returns the function that gives a path in it. */
 export function unpackStored(): (name: string) => string {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-stored-'));
   onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
   for (const format of readdirSync(STORED)) mkdirSync(join(folder, format));
-  for (const name of STORED_NAMES)
-    writeFileSync(join(folder, name), gunzipSync(readFileSync(join(STORED, `${name}.gz`))));
+  for (const name of ALL_NAMES) writeFileSync(join(folder, name), gunzipSync(readFileSync(join(STORED, `${name}.gz`))));
   return (name) => join(folder, name);
+}
+
+/** Returns the function that gives a path in the unpacked archive. The stored files are in `..`. */
+export function unpackArchive(archive: string): (name: string) => string {
+  const at = unpackStored();
+  mkdirSync(at('unpacked'));
+  execFileSync('tar', ['-xf', at(archive), '-C', at('unpacked'), '--no-same-owner']);
+  return (name) => at(`unpacked/${name}`);
+}
+
+/** A file's JSON without the name and version of its format. */
+export function contentsOf(path: string): object {
+  const {format: _, formatVersion: __, ...contents} = jsonIn(path);
+  return contents;
 }
 
 export const jsonIn = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
