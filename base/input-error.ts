@@ -41,3 +41,9 @@ export class UnusableFile extends InputError {
  * many, it ends only that run.
  */
 export class MissingProgram extends InputError {}
+
+/**
+ * A limit of this computer, such as `ulimit -v`, has stopped a real process. That is no event of the simulated world,
+ * so it ends the whole command, and never becomes a finding.
+ */
+export class HostLimit extends InputError {}

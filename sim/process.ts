@@ -4,6 +4,7 @@
 // runs nothing, not even `finally` blocks, because a killed process does not run them either.
 import {assert, must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
+import {HostLimit} from '../base/input-error.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber, FiberEnd, FiberHandle, Task, Wait, Waitable} from '../env/fiber.ts';
 import {Promised} from '../env/sync.ts';
@@ -126,6 +127,7 @@ class FiberTask<T> implements Task, KernelEvent {
       result = must(this.fiber, 'an ended fiber was resumed').next();
     } catch (error) {
       this.over();
+      if (error instanceof HostLimit) throw error;
       this.process.panic(this.name, error);
       return;
     }

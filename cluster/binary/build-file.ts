@@ -8,6 +8,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
 import {isBuiltWithGofail} from '../../sim/linux/gofail.ts';
+import {requireAddressSpace} from '../../sim/linux/host-limits.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {CannotSupervise} from '../../sim/linux/native.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
@@ -16,6 +17,8 @@ import {World} from '../../sim/world.ts';
 /** Further places of binaries, for records from another computer. Threads and child processes inherit it. */
 export const BINARIES_VARIABLE = 'ETCDSIM_BINARIES';
 
+/** etcd maps 10 GiB for its database. This is checked early, because below it Node's own threads can abort too. */
+const ADDRESS_BYTES_OF_MEMBER = 13e9;
 const VERSION_US_MAX = 10 * SECOND_US;
 const OUTPUT_SIZE_MAX = 10_000;
 
@@ -84,6 +87,7 @@ export function inspectBuild(file: string, place: string): Build {
     const bytes = readFileSync(file);
     const problem = whyNotGoProgram(bytes);
     if (problem !== undefined) throw new CannotSupervise(problem);
+    requireAddressSpace(ADDRESS_BYTES_OF_MEMBER);
     const output = supervisedOutput(file, ['etcd', '--version']);
     const version = /^etcd Version: v?(\d+\.\d+\.\d+\S*)/m.exec(output)?.[1];
     if (version === undefined) {

@@ -1,9 +1,11 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
+
 import {type Fiber, sleepUs} from '../../env/fiber.ts';
 import {E, getWord} from './abi.ts';
 import {give, type Handlers, on, onDisk, take, unsupported} from './call-support.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';
 import {OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {requireRoomToMap} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, SHARED_FD} from './layout.ts';
 import {type Arguments, NATIVE, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
@@ -103,6 +105,7 @@ function mapFile(thread: Thread, [, length, protection, flags, fd, offset]: Read
   if ((protection & PROT_WRITE) !== 0 && (flags & MAP.SHARED) !== 0)
     return unsupported(thread, 'a shared mapping of a file that can be written');
   if (offset + length > MAPPING_SLOT_BYTES) return E.NOMEM;
+  requireRoomToMap(thread.process.tracee.pid, length);
   const place = memory.map((mirror) => machine.disk.mirror(target.file, mirror));
   if (place === undefined) return E.NOMEM;
   // MAP_POPULATE would fill all of the 10 GB that etcd maps.

@@ -4,6 +4,7 @@
 // every emulated call with its result, and every byte that the program writes.
 
 import type {Digest} from '../../base/digest.ts';
+import type {HostLimit} from '../../base/input-error.ts';
 import type {Disk} from '../../env/disk.ts';
 import type {Env} from '../../env/env.ts';
 import {Deadline, type Fiber, NEVER, sleepUs} from '../../env/fiber.ts';
@@ -11,7 +12,7 @@ import type {Connection} from '../../env/network.ts';
 import type {HostNames} from '../host-names.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
-import {type CallName, E, NR, nameOfCall, SIG, words} from './abi.ts';
+import {type CallName, E, NR, nameOfCall, SIG} from './abi.ts';
 import {Breakpoints} from './breakpoints.ts';
 import {unsupported} from './call-support.ts';
 import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
@@ -19,11 +20,13 @@ import {PATH_CALLS} from './calls-paths.ts';
 import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
+import {needsClockJitter} from './go-fips.ts';
 import {GoMonitor} from './go-monitor.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
+import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
 import {launch} from './launch.ts';
-import {scratch, sys} from './native.ts';
+import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {ProcessClock} from './process-clock.ts';
 import {guardSelects} from './select-guard.ts';
@@ -46,7 +49,6 @@ for (const [name, handler] of Object.entries({...PROCESS_CALLS, ...DESCRIPTOR_CA
 
 /** How far a process may be ahead of its machine when it makes a call. */
 const AHEAD_US_MAX = 50;
-const RLIMIT_CPU = 0;
 
 /** A program has ended on its own, and not with exit code 0 or by SIGTERM. */
 export class ProgramExited extends Error {
@@ -117,6 +119,9 @@ class SupervisedProcess implements Supervision {
   private readonly process: Process;
   private readonly leaveCore: () => void;
   private threadCount = 0;
+  private cpuSeconds = 0;
+  /** It has printed that the kernel refused it something, and this limit is set. */
+  private suspectedLimit: HostLimit | undefined;
   private hasLoadedFunctions = false;
   private isReleased = false;
 
@@ -132,6 +137,7 @@ class SupervisedProcess implements Supervision {
     this.monitor = new GoMonitor(machine.kernel);
     const output = new Output((text) => {
       this.digest.text(text);
+      this.suspectedLimit ??= limitBehind(text);
       const failpoint = failpointIn(text);
       if (failpoint === undefined) spec.output(text);
       return failpoint !== undefined && env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
@@ -139,6 +145,7 @@ class SupervisedProcess implements Supervision {
     this.descriptors = [new Descriptor(), output, output];
     this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {
+      if (needsClockJitter(spec.path, spec.variables?.['GODEBUG'])) this.clock.addJitter(this.randomBytes(8));
       const variables = goEnvironment(withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []));
       this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
     } catch (error) {
@@ -146,8 +153,7 @@ class SupervisedProcess implements Supervision {
       this.leaveCore();
       throw error;
     }
-    // A soft limit without a hard one sends SIGXCPU after each second of CPU time, which shows a thread that spins.
-    sys(NR.prlimit64, this.tracee.pid, RLIMIT_CPU, scratch(words(1, -1)).address);
+    signalEachCpuSecond(this.tracee.pid);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);
@@ -231,9 +237,15 @@ class SupervisedProcess implements Supervision {
     thread.wake(false, E.INTR);
   }
 
+  usedCpuSecond(): void {
+    requireCpuSecond(++this.cpuSeconds);
+  }
+
   end(status: ExitStatus): void {
+    const isClean = 'code' in status ? status.code === 0 : status.signal === SIG.TERM;
+    if (!isClean && this.suspectedLimit !== undefined) throw this.suspectedLimit;
     this.spec.exited?.(status);
-    if ('code' in status ? status.code === 0 : status.signal === SIG.TERM) this.process.finish({how: 'stop'});
+    if (isClean) this.process.finish({how: 'stop'});
     else this.process.panic('main', new ProgramExited(status));
   }
 

@@ -26,6 +26,11 @@ export class ProcessClock {
     setWord(page.ints, CLOCK.limit, Number.MAX_SAFE_INTEGER);
   }
 
+  /** From now on, readings are late by up to 255 ns, which these eight bytes choose. The clock still never goes back. */
+  addJitter(random: Uint8Array): void {
+    this.page.bytes.set(random, CLOCK.jitter);
+  }
+
   /** The machine's monotonic clock. */
   get machineUs(): number {
     return this.machine.monotonicUs();

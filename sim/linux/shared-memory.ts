@@ -4,6 +4,7 @@
 import {writeSync} from 'node:fs';
 import type {FileMirror} from '../disk-content.ts';
 import {NR, PAGE_BYTES} from './abi.ts';
+import {exceeded, limitOf} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
 import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
 
@@ -16,17 +17,24 @@ export interface MappingPlace {
   readonly address: number;
 }
 
-const fileOffsetOf = (slot: number): number => (slot + 1) * MAPPING_SLOT_BYTES;
-
 export class SharedMemory {
   readonly fd: number;
   readonly clockPage: NativeMemory;
   /** For each slot in use, the function that stops following its file. */
   private readonly slots = new Map<number, () => void>();
 
+  /**
+   * The size of a slot in the file. `ulimit -f` also applies to a sparse file, so slots may be smaller than their
+   * mappings. Those then overlap, which does no harm: a program reads only as far as its own file goes.
+   */
+  private readonly slotBytes: number;
+
   constructor() {
+    const pages = Math.floor(limitOf('fileSize') / (MAPPING_SLOTS + 1) / PAGE_BYTES);
+    this.slotBytes = Math.min(MAPPING_SLOT_BYTES, pages * PAGE_BYTES);
+    this.requireRoom(PAGE_BYTES);
     this.fd = sys(NR.memfd_create, scratch('etcdsim').address, MFD_CLOEXEC);
-    sys(NR.ftruncate, this.fd, fileOffsetOf(MAPPING_SLOTS));
+    sys(NR.ftruncate, this.fd, this.fileOffsetOf(MAPPING_SLOTS));
     this.clockPage = mapNative(PAGE_BYTES, this.fd);
   }
 
@@ -35,9 +43,12 @@ export class SharedMemory {
     let slot = 0;
     while (this.slots.has(slot)) slot++;
     if (slot === MAPPING_SLOTS) return undefined;
-    const fileOffset = fileOffsetOf(slot);
+    const fileOffset = this.fileOffsetOf(slot);
     const stop = follow({
-      write: (offset, bytes) => void writeSync(this.fd, bytes, 0, bytes.length, fileOffset + offset),
+      write: (offset, bytes) => {
+        this.requireRoom(offset + bytes.length);
+        writeSync(this.fd, bytes, 0, bytes.length, fileOffset + offset);
+      },
       truncate: (sizeBytes) => this.clear(slot, sizeBytes),
     });
     this.slots.set(slot, stop);
@@ -50,8 +61,18 @@ export class SharedMemory {
     if (this.slots.delete(slot)) this.clear(slot, 0);
   }
 
+  private fileOffsetOf(slot: number): number {
+    return (slot + 1) * this.slotBytes;
+  }
+
+  private requireRoom(sizeBytes: number): void {
+    if (sizeBytes <= this.slotBytes || this.slotBytes === MAPPING_SLOT_BYTES) return;
+    throw exceeded('fileSize', `it must be ${MAPPING_SLOTS + 1} times the size of the largest database`);
+  }
+
   private clear(slot: number, from: number): void {
-    sys(NR.fallocate, this.fd, PUNCH_HOLE_KEEP_SIZE, fileOffsetOf(slot) + from, MAPPING_SLOT_BYTES - from);
+    this.requireRoom(from + 1);
+    sys(NR.fallocate, this.fd, PUNCH_HOLE_KEEP_SIZE, this.fileOffsetOf(slot) + from, this.slotBytes - from);
   }
 
   /** The clock page must not be used afterwards. */

@@ -107,5 +107,7 @@ export interface Supervision extends SocketPlace {
   install(descriptor: Descriptor): number;
   randomBytes(length: number): Uint8Array;
   signal(signal: number, thread?: OtherThread): void;
+  /** It has got SIGXCPU. Throws HostLimit. */
+  usedCpuSecond(): void;
   end(status: ExitStatus): void;
 }

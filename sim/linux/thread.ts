@@ -113,6 +113,7 @@ export class Thread implements Wait {
       if (trap === 'passed') {
         signal = 0;
       } else if (signal === SIG.XCPU) {
+        process.usedCpuSecond();
         // A thread that reads the clock is only busy, and will be preempted.
         if (ticks !== process.clock.ticks()) cpuSeconds = 0;
         ticks = process.clock.ticks();

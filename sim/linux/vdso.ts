@@ -5,7 +5,7 @@
 import {int32s, NR, PAGE_BYTES, words} from './abi.ts';
 
 /** Offsets in the clock page. Times are nanoseconds. `selects` is the counter of sim/linux/select-guard.ts. */
-export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32} as const;
+export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32, jitter: 40} as const;
 
 // biome-ignore format: one instruction per line
 const clockGettime = (page: number): Buffer => Buffer.from([
@@ -18,7 +18,12 @@ const clockGettime = (page: number): Buffer => Buffer.from([
   0xb8, NR.clock_gettime, 0, 0, 0,      //        mov  eax, clock_gettime
   0x0f, 0x05,                           //        syscall
   0xc3,                                 //        ret
-  0x85, 0xff,                           // read:  test edi, edi          CLOCK_REALTIME?
+  0x48, 0x89, 0xc2,                     // read:  mov  rdx, rax
+  0x48, 0x0f, 0xaf, 0x51, CLOCK.jitter, //        imul rdx, [rcx + jitter]
+  0x48, 0x0f, 0xaf, 0xd2,               //        imul rdx, rdx
+  0x48, 0xc1, 0xea, 0x38,               //        shr  rdx, 56           less than a step; 0 if jitter is 0
+  0x48, 0x01, 0xd0,                     //        add  rax, rdx
+  0x85, 0xff,                           //        test edi, edi          CLOCK_REALTIME?
   0x75, 0x04,                           //        jnz  split
   0x48, 0x03, 0x41, CLOCK.wallOffset,   //        add  rax, [rcx + wallOffset]
   0x31, 0xd2,                           // split: xor  edx, edx
