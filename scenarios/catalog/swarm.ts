@@ -1,4 +1,4 @@
-// Each seed enables a random subset of all faults; no combination may violate a guarantee. Swarm testing (Groce and
+// Each seed enables a random subset of the kinds of faults in draw.ts; no combination may violate a guarantee. Swarm testing (Groce and
 // others, ISSTA 2012): omitting some kinds finds more than always using all of them.
 
 import * as fc from 'fast-check';
@@ -26,7 +26,7 @@ export const mixedFaults = fc.oneof(
 
 export const swarm = faultScenario({
   name: 'swarm',
-  summary: 'a random subset of all kinds of faults, chosen separately for each seed',
+  summary: 'a random subset of the faults of processes, networks, disks and clocks, chosen separately for each seed',
   promise: 'safety during all faults, and progress after them',
   memberCounts: [1, 3, 3, 3, 5],
   safetyUs,

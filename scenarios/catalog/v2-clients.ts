@@ -19,7 +19,7 @@ export function flagsForV2(release: string): Readonly<Record<string, string>> {
 
 export const v2Clients = scenario({
   name,
-  summary: 'clients of the v2 API, in releases from 3.0 to 3.5, during a random subset of all kinds of faults',
+  summary: 'clients of the v2 API, in releases from 3.0 to 3.5, during the faults of swarm',
   promise: 'writes and quorum reads are linearizable, and watches omit no event',
   hasPlainTraffic: true,
   plansFor: (choice) => {

@@ -4,10 +4,22 @@ import type {Sections} from './markdown.ts';
 /** The counts. `read` gets a path from the root. */
 export function figureSections(read: (path: string) => string): Sections {
   const explained = read('tools/explained-results.md').match(/^\| `.*$/gm) ?? [];
-  const [, table = ''] = /^\| real etcd \| calls compared.*\n((?:\|.*\n)+)/m.exec(read('docs/accuracy.md')) ?? [];
+  const accuracy = read('docs/accuracy.md');
+  const [, table = ''] = /^\| real etcd \| calls compared.*\n((?:\|.*\n)+)/m.exec(accuracy) ?? [];
   const calls = (table.match(/\d+,\d{3}/g) ?? []).map((cell) => Number(cell.replace(',', '')));
   if (calls.length === 0) throw new Error('docs/accuracy.md has no table of compared calls');
+  const figure = (pattern: RegExp): number => {
+    const found = pattern.exec(accuracy)?.[1];
+    if (found === undefined) throw new Error(`docs/accuracy.md has no figure that matches ${pattern}`);
+    return Number(found.replaceAll(',', ''));
+  };
   return {
+    'blind-count': figure(/^\| blind \| (\d+) regressions/m),
+    'blind-found-count': figure(/\*\*(\d+) were called new/),
+    'track-record-count': figure(/^\| known bugs \| the (\d+) rows/m),
+    'track-record-found-count': figure(/^\| known bugs \|.*\| (\d+) found/m),
+    'night-failed-count': figure(/\*\*(\d+) of its [\d,]+ runs failed/),
+    'night-run-count': figure(/\*\*\d+ of its ([\d,]+) runs failed/),
     'compared-call-count': calls.reduce((sum, count) => sum + count),
     'explained-count': explained.length,
     'rightly-explained-count': explained.filter((row) => row.endsWith('| right |')).length,
