@@ -25,10 +25,10 @@ export const LIMITS = {
   unpackedSize: {value: 65_536 * MIB, unit: 'bytes', what: "etcd's files in an archive, when they are unpacked"},
   // The archive of a release has about 25 MB.
   downloadSize: {value: 1_024 * MIB, unit: 'bytes', what: 'the archive of a release that is downloaded'},
-  // Their list is kept in memory. An image of a whole Linux distribution with compilers has about 100,000.
-  imageFiles: {value: 200_000, unit: 'count', what: 'files and folders in all layers of an image'},
-  imageNames: {value: 16 * MIB, unit: 'characters', what: 'the paths of these files, and the targets of their links'},
-  // Registries refuse larger manifests.
+  // Their list is kept in memory. At this limit, unpacking needs about 250 MB.
+  imageFiles: {value: 100_000, unit: 'count', what: 'files and folders in all layers of an image'},
+  imageNames: {value: 8 * MIB, unit: 'characters', what: 'the paths of these files, and the targets of their links'},
+  // Real ones have a few KB.
   imageDocument: {value: 4 * MIB, unit: 'bytes', what: 'a manifest or the configuration of an image'},
   yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
   // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.

@@ -69,7 +69,7 @@ export function archiveError(error: unknown, place: string): InputError {
 }
 
 /** An error of either stream reaches the reader. */
-export const gunzipped = (path: string): Readable =>
+const gunzipped = (path: string): Readable =>
   pipeline(createReadStream(path), createGunzip({chunkSize: 1 << 18}), () => undefined);
 
 /** Is it a tar file, with or without gzip? */
@@ -123,7 +123,7 @@ export async function* tarEntries(bytes: AsyncIterable<Buffer>): AsyncGenerator<
   if (readBytes < usedBytes + TAR_BLOCK_SIZE) throw new Error('its end is missing');
 }
 
-export const sparseError = (place: string): InputError =>
+const sparseError = (place: string): InputError =>
   new InputError(`${place}: it has sparse files, which cannot be read; unpack it with tar`);
 
 export const tooLargeError = (place: string): InputError =>
