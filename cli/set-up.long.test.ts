@@ -39,6 +39,11 @@ describe.runIf(binary !== undefined)('a binary', () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining(`(ulimit ${limit})`)]);
   });
 
+  test('has a campaign under a limit on addresses that its threads could not share', async () => {
+    const {code, stdout} = await limited('-v 14000000', 'campaign', ...RUN, '--seeds=1..2', '--jobs=2', '--out=shared');
+    expect([code, stdout]).toEqual([0, expect.stringContaining('PASSED')]);
+  });
+
   test('answers more concurrent calls than it allows streams', async () => {
     const {verdict} = await runCase({members: 1, binary, flags: {'max-concurrent-streams': '2'}}, async ({client}) => {
       await client.put('a', 'b');

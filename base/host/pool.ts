@@ -5,6 +5,7 @@ import {availableParallelism, totalmem} from 'node:os';
 import {Worker} from 'node:worker_threads';
 import {InputError} from '../input-error.ts';
 import {printable} from '../printable.ts';
+import {hasRoomForThreads} from './address-space.ts';
 import {watchEvents} from './endless-event.ts';
 import type {WorkerAnswer} from './pool-worker.ts';
 
@@ -160,7 +161,9 @@ export class Pool<Input, Output> {
       eventSecondsMax,
       needsProcess,
     } = this.options;
-    const worker: RunningWorker = (needsProcess?.(input) === true ? startProcess : startThread)(
+    // Each process has the limit on addresses for itself.
+    const isProcess = needsProcess?.(input) === true || !hasRoomForThreads(threadCount);
+    const worker: RunningWorker = (isProcess ? startProcess : startThread)(
       program,
       {heapMbMax, eventSecondsMax},
       (answer) => this.answered.get(worker)?.(answer as WorkerAnswer<Output>),

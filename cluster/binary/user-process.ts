@@ -8,6 +8,7 @@ import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
 import {SIG} from '../../sim/linux/abi.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
+import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 import {framesOf} from '../../sim/linux/go-table.ts';
 import {type LinuxProcess, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {CannotSupervise} from '../../sim/linux/native.ts';
@@ -115,7 +116,10 @@ export class UserProcess {
       const [innermost] = framesOf(this.path, error.addresses);
       this.refuse(`${innermost?.name} loops without a system call, so no other goroutine gets a turn`);
     } else if (error instanceof CannotSupervise) this.refuse(error.message);
-    else if (this.hasFailed && lacked !== undefined) this.refuse(`it failed, and ${lacked} is not supported`);
+    else if (this.hasFailed && lacked !== undefined) {
+      const advice = hasRaceDetector(this.path) ? '; build it without -race' : '';
+      this.refuse(`it failed, and ${lacked} is not supported${advice}`);
+    }
     this.output.end();
     this.spec.ended();
     this.ended.resolve();

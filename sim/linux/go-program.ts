@@ -16,14 +16,5 @@ export function whyNotGoProgram(file: Buffer): string | undefined {
   if (machine !== MACHINE_X86_64)
     return `it is a program for ${MACHINES[machine] ?? 'another architecture'}, not for x86-64`;
   if (get64(file, 40) > file.length) return 'the file is incomplete';
-  if (!file.includes('runtime.goexit')) return 'it is not a Go program';
-  // The race detector's own runtime makes calls that are not emulated, and only one thread runs at a time anyway.
-  return buildSetting(file, '-race') === 'true' ? 'it was built with -race; build it without that flag' : undefined;
-}
-
-/** A setting that `go version -m` prints, such as `-race`. Go records them since 1.18. */
-export function buildSetting(file: Buffer, name: string): string | undefined {
-  const prefix = `\nbuild\t${name}=`;
-  const at = file.indexOf(prefix);
-  return at < 0 ? undefined : file.toString('latin1', at + prefix.length, file.indexOf('\n', at + 1));
+  return file.includes('runtime.goexit') ? undefined : 'it is not a Go program';
 }

@@ -20,7 +20,7 @@ import {PATH_CALLS} from './calls-paths.ts';
 import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
-import {needsClockJitter} from './go-fips.ts';
+import {hasRaceDetector, needsClockJitter} from './go-build.ts';
 import {GoMonitor} from './go-monitor.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
@@ -200,7 +200,7 @@ class SupervisedProcess implements Supervision {
       }
       if (traps.armed.length > 0) yield* trapsAtCall(thread, call, 'before');
       if (this.isReleased) return;
-      const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, `system call ${nameOfCall(call)}`);
+      const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call));
       result = typeof outcome === 'number' ? outcome : yield* outcome;
       if (traps.armed.length > 0 && !this.isReleased) yield* trapsAtCall(thread, call, 'after');
       digest.u32(nowUs);
@@ -208,6 +208,10 @@ class SupervisedProcess implements Supervision {
       digest.u32(result);
       if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
     }
+  }
+
+  private describe(call: number): string {
+    return `system call ${nameOfCall(call)}${hasRaceDetector(this.spec.path) ? ' in a build with -race' : ''}`;
   }
 
   install(descriptor: Descriptor): number {

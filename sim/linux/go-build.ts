@@ -1,0 +1,52 @@
+// sim/linux/go-build.ts: the settings of a Go program's build that matter to the supervisor.
+import {readFileSync, statSync} from 'node:fs';
+
+/** An error of Go's entropy source for FIPS mode. Older releases of Go use getrandom, and their runs must not change. */
+const JITTER_SOURCE = 'entropy: repetition count health test failed';
+
+interface BuildFacts {
+  readonly hasRaceDetector: boolean;
+  readonly hasJitterSource: boolean;
+  /** From `//go:debug`, go.mod or GOFIPS140. */
+  readonly defaultDebug: string;
+}
+
+const known = new Map<string, BuildFacts>();
+
+/** A setting that `go version -m` prints. Go records them since 1.18. */
+function buildSetting(file: Buffer, name: string): string | undefined {
+  const prefix = `\nbuild\t${name}=`;
+  const at = file.indexOf(prefix);
+  return at < 0 ? undefined : file.toString('latin1', at + prefix.length, file.indexOf('\n', at + 1));
+}
+
+/** A run asks for each start, so a file is read again only after it has changed. */
+function factsOf(path: string): BuildFacts | undefined {
+  const stat = statSync(path, {throwIfNoEntry: false});
+  if (stat?.isFile() !== true) return undefined;
+  const key = `${stat.ino} ${stat.size} ${stat.ctimeMs} ${path}`;
+  if (!known.has(key)) {
+    const file = readFileSync(path);
+    const defaultDebug = buildSetting(file, 'DefaultGODEBUG') ?? '';
+    known.set(key, {
+      hasRaceDetector: buildSetting(file, '-race') === 'true',
+      hasJitterSource: file.includes(JITTER_SOURCE),
+      defaultDebug,
+    });
+  }
+  return known.get(key);
+}
+
+/** The race detector has a runtime of its own, which makes calls that are not emulated. */
+export const hasRaceDetector = (path: string): boolean => factsOf(path)?.hasRaceDetector === true;
+
+/**
+ * Since Go 1.26, FIPS mode takes its entropy from the jitter of the clock, and panics if all readings are equally far
+ * apart, as ours are. `debug`: the program's variable GODEBUG.
+ */
+export function needsClockJitter(path: string, debug = ''): boolean {
+  const facts = factsOf(path);
+  if (facts?.hasJitterSource !== true) return false;
+  const mode = `${facts.defaultDebug},${debug}`.split(',').findLast((setting) => setting.startsWith('fips140='));
+  return mode !== undefined && mode !== 'fips140=off';
+}
