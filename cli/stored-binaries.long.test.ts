@@ -3,17 +3,18 @@ import {execFileSync} from 'node:child_process';
 import {readdirSync} from 'node:fs';
 import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
-import {findRealBinaries} from '../base/testing/outside.ts';
+import {findCurrentBinaries, findRealBinaries} from '../base/testing/outside.ts';
 import {BINARIES_VARIABLE, sha256Of} from '../cluster/binary/build-file.ts';
 import {readFound} from '../commands/campaign/causes/found.ts';
 import {readManifest} from '../commands/campaign/output/manifest.ts';
 import {readState} from '../commands/campaign/state/state.ts';
 import {readStoredPlans} from '../commands/campaign/state/stored-plans.ts';
-import {resultsIn} from './testing/campaigns.ts';
+import {resultsIn, startEtcdsim} from './testing/campaigns.ts';
 import {contentsOf, etcdsim, jsonIn, STORED_OF_BINARIES, unpackArchive, unpackStored} from './testing/stored.ts';
 
 vi.setConfig({testTimeout: 600_000});
 const folder = findRealBinaries().get('3.3.25');
+const current = findCurrentBinaries().get('3.6.18');
 
 /** That etcd is linked dynamically, and a digest is promised only with the C library of the recording. */
 const RECORDED_C_LIBRARY = 'glibc 2.36';
@@ -63,4 +64,13 @@ describe.runIf(folder !== undefined)('with that binary', () => {
     const isFailed = jsonIn(at(name)).verdict === 'violation';
     expect((await etcdsim('known-bugs', 'accept', at(name), '--hash')).status).toBe(isFailed ? 0 : 2);
   });
+});
+
+test.runIf(current !== undefined)('the plan of `clients`, which is for 3.6, runs with a program', async () => {
+  const plan = ['0.3.0/plan-clients.json', '--seed', '1', '--set', 'cluster.release=3.6.18', '--binary', current];
+  const args = ['run', ...plan, '--no-explain', '--json', '--', join(current, 'etcdctl'), 'get', 'a'];
+  const {stdout, stderr} = await startEtcdsim(args, unpackStored()('.')).end();
+  expect(stdout, stderr).not.toBe('');
+  // One request is over before the first fault.
+  expect(JSON.parse(stdout)).toMatchObject({program: {exitCode: 0}, findings: [{rule: 'program-without-faults'}]});
 });

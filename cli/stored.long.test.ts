@@ -84,7 +84,8 @@ test('another digest is an error only if the same code wrote the record as it is
   expect(await replay(withCommit({...made, digest: '0'.repeat(16)}))).toEqual([4, 'not-deterministic']);
 });
 
-test.each(STORED_NAMES.filter((name) => /plan-|case\.yaml|format-2\/(passing|case)-run/.test(name)))(
+// The plan of `clients` needs a program, so stored-binaries.long.test.ts runs it.
+test.each(STORED_NAMES.filter((name) => /plan-(?!clients)|case\.yaml|format-2\/(passing|case)-run/.test(name)))(
   '%s runs',
   async (name) => {
     const at = unpackStored();
