@@ -4,12 +4,11 @@ import {ALWAYS_GIVEN} from '../cluster/setup/environment.ts';
 import type {MemberConfig} from '../commands/upgrade/config/member-config.ts';
 import type {UserFlags} from '../commands/upgrade/flags.ts';
 import {decisiveFlags, uncheckedFlags} from '../commands/upgrade/flags.ts';
-import {releaseNamed} from '../library/file/release-range.ts';
 import {flagsWith, formsOf} from '../server-core/release/flag-forms.ts';
-import {newestOf} from '../server-core/release/released.ts';
+import {isNewerThanTables, modelOf, newestOf} from '../server-core/release/released.ts';
 import {LISTENER_FLAGS} from '../server-core/server/listeners.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
-import {withKnownReleases} from './upgrade-releases.ts';
+import {anyReleaseNamed, withExactReleases} from './upgrade-releases.ts';
 
 interface Configured {
   /** Undefined: no image names one. */
@@ -26,8 +25,10 @@ const EXTRA_LISTENERS = [LISTENER_FLAGS.http, LISTENER_FLAGS.metrics];
 export function configuredBy(paths: readonly string[], wanted: string | undefined): Configured {
   const configs = configsGiven({config: paths});
   const known =
-    wanted === undefined ? withKnownReleases<{from?: string}>({}, configs) : {given: {from: wanted}, notes: []};
-  const release = known.given.from === undefined ? undefined : releaseNamed(known.given.from, '--config', 'v2-and-v3');
+    wanted === undefined ? withExactReleases<{from?: string}>({}, configs) : {given: {from: wanted}, notes: []};
+  const named = known.given.from === undefined ? undefined : anyReleaseNamed(known.given.from, '--config', 'v2-and-v3');
+  const isReplaced = wanted === undefined && named !== undefined && isNewerThanTables(named);
+  const release = isReplaced ? modelOf(named) : named;
   const running = release ?? newestOf();
   const {flags} = flagsGiven({}, configs, [running]);
   const isKept = (name: string, text: string): boolean =>
@@ -41,6 +42,7 @@ export function configuredBy(paths: readonly string[], wanted: string | undefine
   const tls = tlsOf(configs);
   const notes = [
     ...known.notes,
+    ...(isReplaced ? [`This etcdsim does not know ${named} of your image, and simulates ${release} instead.`] : []),
     ...(decisive.length === 0 ? [] : [`Not simulated, and omitted from your configuration: ${decisive.join(', ')}.`]),
     ...tls.notes,
     ...new Set(configs.flatMap(({unread}) => unread.map(({what}) => `Not read from your configuration: ${what}.`))),

@@ -10,17 +10,19 @@ import {answerDocument} from '../commands/upgrade/document/answer-document.ts';
 import {pagePath, writePage} from '../commands/upgrade/page/write-page.ts';
 import {planOf} from '../commands/upgrade/plan/plan-of.ts';
 import {withTls} from '../commands/upgrade/tls/examine-tls.ts';
+import {withUnknownReleases} from '../commands/upgrade/unknown-releases.ts';
+import {stagesRun} from '../commands/upgrade/walk.ts';
 import {buildsAt} from './binary-option.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from './exit-code.ts';
 import {parseJobs} from './jobs.ts';
 import {withEnds} from './release-path.ts';
-import {requireBuilds, withBinaries} from './upgrade-binaries.ts';
+import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import {configsGiven} from './upgrade-config.ts';
 import type {EndpointsGiven, Live} from './upgrade-endpoints.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
 import {type QuestionGiven, questionOf} from './upgrade-question.ts';
-import {withKnownReleases} from './upgrade-releases.ts';
+import {withExactReleases} from './upgrade-releases.ts';
 import {searched} from './upgrade-search.ts';
 import {parseSeedsOrCount, seedsText} from './values.ts';
 
@@ -33,6 +35,7 @@ export interface UpgradeGiven extends QuestionGiven, EndpointsGiven {
   readonly check?: boolean;
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
+  readonly download?: boolean;
   readonly json?: boolean;
 }
 
@@ -63,17 +66,19 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const configs = configsGiven(typed);
   const builds =
     typed.binary === undefined || typed.binary.length === 0 ? [] : await buildsAt(typed.binary, '--binary');
-  const {given, notes: releaseNotes} = withKnownReleases(typed, configs);
-  const {from, json = false, plan = false, check = false} = given;
+  const names = builds.map(([release]) => release);
+  const {given, notes: releaseNotes} = withExactReleases(typed, configs, names);
+  const {from, json = false, plan = false, check = false, download = false} = given;
   const etcd = binariesOf(given.etcd);
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
-  const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, live);
+  const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, {live, binaries: names});
   if (check) await requireCheck(upgrade, etcd);
   else if (given.etcd.length > 0)
     throw new InputError('--etcd is for --rehearse, which runs the upgrade on real servers');
-  if (builds.length > 0) requireBuilds(upgrade, builds, from === undefined);
   const page = given.out === undefined ? undefined : pagePath(given.out);
+  const binaries =
+    builds.length > 0 || download ? await requireBuilds(upgrade, {builds, download}, from === undefined) : undefined;
   const withInputs = (found: UpgradeAnswer): UpgradeAnswer =>
     withTls(withConfigs(found, configs), live?.certificates ?? [], Date.now());
   const beforeRuns = withWrongLists(withInputs(answerWithoutRuns(upgrade)));
@@ -83,13 +88,14 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     seeds,
     threadCount,
     beforeRuns,
-    hasBinaries: builds.length > 0,
+    hasBinaries: binaries !== undefined,
   });
-  const decided = builds.length === 0 ? simulated : await withBinaries(simulated, builds, configs);
-  const answer = await completeAnswer(withInputs(decided));
+  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs);
+  const answer = withUnknownReleases(await completeAnswer(withInputs(decided)), stagesRun(upgrade));
   const real = check ? await checkLines(answer, etcd) : undefined;
   const notes = [
     ...releaseNotes,
+    ...buildNotes(builds),
     ...routeNotes,
     ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
     ...(data?.notes ?? []),

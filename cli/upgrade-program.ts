@@ -72,6 +72,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .optionsGroup('Real etcd:')
     .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))
+    .option('--download', 'as --binary, and download the official release wherever a route has no binary')
     .addOption(rehearse)
     .addOption(oldCheck)
     .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))

@@ -10,16 +10,15 @@ import type {Allowed, Method, Property, Setting} from '../commands/upgrade/setti
 import {METHODS, PROPERTIES} from '../commands/upgrade/setting.ts';
 import type {UserData} from '../commands/upgrade/user-data.ts';
 import {allowedWith} from '../commands/upgrade/user-data.ts';
-import {releaseNamed} from '../library/file/release-range.ts';
 import {listed} from '../reports/format.ts';
-import {newestOf, releasesOf} from '../server-core/release/released.ts';
+import {isNewerThanTables, newestOf, releasesOf} from '../server-core/release/released.ts';
 import type {ConfigGiven} from './upgrade-config.ts';
 import {flagsGiven, walDirsGiven} from './upgrade-config.ts';
 import type {DataGiven} from './upgrade-data.ts';
 import {readGivenData} from './upgrade-data.ts';
 import type {Live} from './upgrade-endpoints.ts';
 import {withLiveFacts} from './upgrade-endpoints.ts';
-import type {ReleasesGiven} from './upgrade-releases.ts';
+import {anyReleaseNamed, type ReleasesGiven} from './upgrade-releases.ts';
 
 export interface QuestionGiven extends ReleasesGiven, ConfigGiven, DataGiven {
   readonly by: string;
@@ -39,7 +38,7 @@ interface Question {
 export async function questionOf(
   given: QuestionGiven,
   configs: readonly MemberConfig[],
-  live?: Live,
+  {live, binaries = []}: {readonly live?: Live | undefined; readonly binaries?: readonly string[]} = {},
 ): Promise<Question> {
   if (given.by === 'restoring') return restoreQuestion(given, configs, live);
   const {from, to} = given;
@@ -49,7 +48,7 @@ export async function questionOf(
   for (const {release, option} of [...releases(from, given.path === undefined ? '--from' : '--path'), ...was])
     requirePatch(release, option);
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
-    releaseNamed(release, option, 'v2-and-v3'),
+    anyReleaseNamed(release, option, 'v2-and-v3'),
   );
   const data = await readGivenData(given, {
     from,
@@ -58,13 +57,15 @@ export async function questionOf(
     known: live?.facts,
   });
   if (given.dataDir !== undefined) refuseWithData(given);
-  const path = pathThrough([
+  const now = anyReleaseNamed(from ?? data?.release ?? '', '--from', 'v2-and-v3');
+  const stops = [
     ...was,
-    {release: from ?? data?.release ?? '', option: '--from'},
+    {release: now, option: '--from'},
     ...releases(given.via, '--via'),
     {release: to, option: '--to'},
-  ]);
-  const now = releaseNamed(from ?? data?.release ?? '', '--from', 'v2-and-v3');
+  ];
+  const unknown = stops.map(({release}) => release).filter(isNewerThanTables);
+  const path = pathThrough(stops, [...binaries, ...unknown]);
   const facts = withLiveFacts(data?.facts, live);
   const ahead = path.slice(path.indexOf(now));
   // The database of a snapshot is past these releases, so only the generated clusters go through them.
@@ -99,8 +100,8 @@ async function restoreQuestion(given: QuestionGiven, configs: readonly MemberCon
   if (unused !== undefined)
     throw new InputError(`--${unused} has no effect with --by restoring, which starts from --snapshot alone; omit it`);
   if (to === undefined) throw new InputError('--by restoring: add --to with the release of the restored cluster');
-  const release = releaseNamed(to, '--to');
-  const saved = from === undefined ? undefined : releaseNamed(from, '--from');
+  const release = anyReleaseNamed(to, '--to');
+  const saved = from === undefined ? undefined : anyReleaseNamed(from, '--from');
   const data = await readGivenData(given, {from: saved, next: [release], configuredWalDirs: [], known: live?.facts});
   if (data?.snapshot === undefined)
     throw new InputError('--by restoring: add --snapshot with the backup, or --endpoints and --fetch-snapshot');

@@ -4,8 +4,10 @@ import {configOf, SAMPLES} from '../commands/upgrade/config/testing/samples.ts';
 import {usualIn} from '../commands/upgrade/setting.ts';
 import {failureOf} from '../commands/upgrade/walk.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
+import type {PathGiven} from './release-path.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
-import {withKnownReleases} from './upgrade-releases.ts';
+import {questionOf} from './upgrade-question.ts';
+import {withExactReleases} from './upgrade-releases.ts';
 
 test.each([
   ['3.5.16-0', '3.5.16'],
@@ -13,8 +15,8 @@ test.each([
   ['3.4.23-4+b4', '3.4.23'],
   ['etcd:3.5.16-0', '3.5.16'],
   ['example.com:5000/a/etcd:3.5.16-debian-12-r3@sha256:01ab', '3.5.16'],
-  ['example.com/etcd:3.5', '3.5.33'],
-  ['latest', '3.7.1'],
+  ['example.com/etcd:3.5', '3.5.37'],
+  ['latest', '3.7.5'],
   ['3.5.2+13766', '3.5.2+13766'],
 ])('%s is %s', (text, release) => {
   expect(releaseNamed(text, '--release')).toBe(release);
@@ -31,19 +33,14 @@ test.each([
 });
 
 test.each([
-  [
-    {from: '3.5.16-0', to: '3.6.99'},
-    {from: '3.5.16', to: '3.6.14'},
-    '3.6.99 is newer than this etcdsim, and was simulated as 3.6.14',
-  ],
   [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
-  [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
+  [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6.18'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
   [{kubernetes: '1.29.6', to: '3.6'}, {from: '3.5.12'}, 'kubeadm 1.29.6 installs etcd 3.5.12.'],
   [{kubernetes: '1.29.9', to: '3.6'}, {from: '3.5.12'}, 'Kubernetes 1.29.9 was taken as 1.29.6'],
   [{kubernetes: '1.29.15', to: '3.6'}, {from: '3.5.16'}, 'kubeadm 1.29.15 installs etcd 3.5.16.'],
   [{kubernetes: '1.32,1.33,1.34'}, {from: '3.5.16', via: '3.5.24', to: '3.6.5'}, 'Kubernetes 1.32 was taken as 1.32.0'],
 ])('upgrade %j', (typed, expected, note) => {
-  const {given, notes} = withKnownReleases(typed, []);
+  const {given, notes} = withExactReleases(typed, []);
   expect(given).toMatchObject(expected);
   expect(notes[0]).toContain(note);
 });
@@ -53,15 +50,46 @@ test.each([
   [{from: '3.5.16', kubernetes: '1.99'}, 'known for 1.29 to 1.37'],
   [{from: '3.5.16', kubernetes: 'v1.33.1+k3s1'}, "only kubeadm's etcd is known"],
   [{from: '3.5.16', to: '3.6', kubernetes: '1.34'}, 'given twice'],
-  [{from: '3.6.98', to: '3.6.99'}, 'nothing to try'],
+  [{from: '3.5.16', kubernetes: '1.32.0'}, 'nothing to try'],
 ])('upgrade %j is rejected', (typed, message) => {
-  expect(() => withKnownReleases(typed, [])).toThrow(message);
+  expect(() => withExactReleases(typed, [])).toThrow(message);
+});
+
+const MAIN = '3.8.0-alpha.0';
+
+const routeOf = async (typed: PathGiven, binaries: readonly string[] = []): Promise<string> => {
+  const {given} = withExactReleases({...typed, by: 'in-place', config: []}, [], binaries);
+  const {upgrade} = await questionOf(given, [], {binaries});
+  return upgrade.route.map(({release}) => release).join();
+};
+
+test.each<[PathGiven, string[], string]>([
+  [{from: '3.5.16-0', to: '3.6.99'}, [], '3.5.16,3.6.99'],
+  [{from: '3.7.98', to: '3.7.99'}, [], '3.7.98,3.7.99'],
+  [{from: '3.6.18', to: '3.8'}, [], '3.6.18,3.7.5,3.8.0'],
+  [{from: '3.7.5', via: '3.8.1', to: '3.9.2'}, [], '3.7.5,3.8.1,3.9.2'],
+  [{from: '3.7.5', to: '3.8.0'}, ['3.7.5', MAIN], `3.7.5,${MAIN}`],
+  [{from: MAIN, to: '3.7'}, ['3.7.4', MAIN], `${MAIN},3.7.4`],
+  [{from: '3.6.18', to: '3.8'}, ['3.6.18', '3.7.4', MAIN], `3.6.18,3.7.4,${MAIN}`],
+  [{from: '3.7.1', to: '3.7'}, ['3.7.1'], '3.7.1,3.7.5'],
+  [{from: '3.7.5', to: '3.7.5'}, ['3.7.5', '3.7.5+build2'], '3.7.5,3.7.5+build2'],
+  [{from: '3.8.0', to: '3.8.0'}, [MAIN, `${MAIN}+build2`], `${MAIN},${MAIN}+build2`],
+])('%j with the binaries %j has the route %s', async (typed, binaries, route) => {
+  expect(await routeOf(typed, binaries)).toBe(route);
+});
+
+test.each([
+  [{from: '3.7.5', to: '3.9.2'}, 'that skips 3.8'],
+  [{from: '3.10.0', to: '3.7.5'}, 'that skips 3.9'],
+  [{from: '3.7.5', to: '3.7.5'}, 'has this release already'],
+])('%j has no route', async (typed, message) => {
+  await expect(routeOf(typed)).rejects.toThrow(message);
 });
 
 test('the image is the start, unless --from gives another', () => {
   const configs = [configOf(SAMPLES.kubeadm)];
-  expect(withKnownReleases({to: '3.6'}, configs)).toEqual({given: {from: '3.5.16', to: '3.6'}, notes: []});
-  expect(withKnownReleases({from: '3.5.9', to: '3.6'}, configs).notes[0]).toContain('has 3.5.16');
+  expect(withExactReleases({to: '3.6'}, configs)).toEqual({given: {from: '3.5.16', to: '3.6.18'}, notes: []});
+  expect(withExactReleases({from: '3.5.9', to: '3.6'}, configs).notes[0]).toContain('has 3.5.16');
 });
 
 test('--flags takes a whole command line, hides its token, and needs its configuration file', () => {

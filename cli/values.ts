@@ -2,7 +2,7 @@
 import {InputError} from '../base/input-error.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
 import type {TakenReleases} from '../server-core/release/released.ts';
-import {checkRelease} from '../server-core/release/released.ts';
+import {checkRelease, isNewerThanTables, normalizeRelease} from '../server-core/release/released.ts';
 
 /** A seed: a whole number from 0 to 2^53 - 1. */
 export function parseSeed(text: string, option = '--seed'): number {
@@ -89,7 +89,10 @@ export function parseBinary(text: string): {readonly release: string; readonly p
     throw new InputError(
       `--etcd ${text}: add the patch of the binary, as in 3.5.16=PATH; \`etcd --version\` prints it`,
     );
-  return {release: checkRelease(text.slice(0, at), '--etcd', 'v2-and-v3'), path: text.slice(at + 1)};
+  const name = normalizeRelease(text.slice(0, at));
+  // The binary shows that its release exists, also if the table lacks it.
+  const release = isNewerThanTables(name) ? name : checkRelease(name, '--etcd', 'v2-and-v3');
+  return {release, path: text.slice(at + 1)};
 }
 
 /** `--release`. A minor is its newest patch, or that of a real binary of the user (`real`). */

@@ -30,7 +30,7 @@ import {stepsOf} from './steps.ts';
 import type {TlsExamination} from './tls/examination.ts';
 import {flagAdvice, problemOf} from './words.ts';
 
-/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, or a setting is not simulated or not known. */
+/** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, a setting is not simulated or not known, or a release is not known. */
 export type Safety = 'no-problem-found' | 'not-safe-if' | 'not-safe' | 'undecided';
 
 export type {Problem};
@@ -41,6 +41,14 @@ export interface OutdatedLists {
   /** Undefined: for every cluster. */
   readonly condition: string | undefined;
   readonly workaround: NonNullable<Problem['workaround']>;
+}
+
+export interface UnknownRelease {
+  readonly release: string;
+  /** The model had the behaviour of this release, with the version of the unknown one. */
+  readonly simulatedAs: string;
+  /** A route with it has a result on real binaries. */
+  readonly isTried: boolean;
 }
 
 export interface UpgradeAnswer {
@@ -55,6 +63,8 @@ export interface UpgradeAnswer {
   readonly restartProblems?: readonly RestartProblem[];
   /** With `--binary`. */
   readonly binaries?: BinaryResults;
+  /** Absent: the model knows every release of the route. */
+  readonly unknownReleases?: readonly UnknownRelease[];
   /** Absent: no input shows TLS. */
   readonly tls?: TlsExamination;
   /** What can give etcd a setting that no run had. */

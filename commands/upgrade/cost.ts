@@ -11,6 +11,7 @@ import {flagsOnRoute} from './flags.ts';
 import type {KeptLog} from './raft-log.ts';
 import {keptLog} from './raft-log.ts';
 import type {Stage} from './route.ts';
+import {modelFor} from './route.ts';
 import type {StepOptions} from './steps.ts';
 import {stepsOf} from './steps.ts';
 
@@ -71,7 +72,8 @@ async function interruptionOf(
   const releases = route.map(({release}) => release);
   const flags = {'snapshot-count': SNAPSHOT_COUNT, ...flagsOnRoute(releases, options.flags, false)};
   let result: (Writes & {readonly endUs: number}) | undefined;
-  const run = await runCase({members: memberCount, release: route[0].release, flags}, async ({cluster}) => {
+  const setup = {members: memberCount, release: route[0].release, flags, engine: modelFor(route)};
+  const run = await runCase(setup, async ({cluster}) => {
     const executor = new Executor(cluster, new Clients(cluster, 'plain'), options.flags);
     const meanwhile = {isLeaderFirst: false, afterMember: () => cluster.sleep(PAUSE)};
     await cluster.healthy();

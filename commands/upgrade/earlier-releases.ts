@@ -1,7 +1,6 @@
 // commands/upgrade/earlier-releases.ts: most clusters are older than their release, and what the earlier minor wrote can
 // stop the next one. So unless the inputs show the history, a route must also pass for a cluster that was upgraded before.
-import {minorOf} from '../../server-core/release/release.ts';
-import {newestOf, PLAYABLE_MINORS} from '../../server-core/release/released.ts';
+import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
 import type {SearchResult} from './data-search.ts';
 import {explore} from './explore.ts';
 import type {Runs, Upgrade} from './runs.ts';
@@ -11,10 +10,10 @@ import type {Problem} from './solve.ts';
 import {onRouteOf, solve, withHiddenProblems} from './solve.ts';
 import {conditionOf} from './words.ts';
 
-/** The newest patch of the minor before. Empty up to 3.0. */
+/** The newest patch of the minor before. Empty up to 3.0, and if that minor is not known. */
 export function minorBefore(release: string): string[] {
-  const minor = PLAYABLE_MINORS[PLAYABLE_MINORS.indexOf(minorOf(release)) - 1];
-  return minor === undefined ? [] : [newestOf(minor)];
+  const before = releaseOfMinorBefore(release);
+  return before === undefined ? [] : [before];
 }
 
 /** An earlier release acts only through what it has left on the disks. Everything else was tried without it. */

@@ -1,6 +1,6 @@
 // commands/upgrade/release-notes.ts: what the last release of a route does differently than the present one, from the ledger and the known bugs. No run
 // shows it, because the simulated clients are not the user's.
-import {releasesIn} from '../../library/file/release-range.ts';
+import {isInRange} from '../../library/file/release-range.ts';
 import {issueNumber} from '../../reports/format.ts';
 import {AUTH_BUGS} from '../../scenarios/known-bugs/auth.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -103,12 +103,11 @@ function regressions(from: string, to: string, {hasAuth, v2KeyCount}: Known): Re
   const bugs = ENTRIES.filter(({bugIn, notice}) => bugIn !== undefined && notice === undefined);
   const known = [...KNOWN_BUGS].flatMap(([id, {releases, title, isByDesign}]): Regression[] => {
     if (isByDesign === true || (hasAuth === false && id in AUTH_BUGS) || (lacksV2 && V2_IDS.has(id))) return [];
-    const affected = releasesIn(releases, id);
     // A bug of upgrades lists the releases that they start from; the ledger has those with the defect.
     const has = (release: string): boolean =>
       id in UPGRADE_BUGS
         ? bugs.some((bug) => idsOf(bug).includes(id) && isOn(bug, release))
-        : affected.includes(release);
+        : isInRange(release, releases, id);
     return isNew(has) ? [{id, isKnownBug: true, title, ...fixOf(has)}] : [];
   });
   const others = bugs.flatMap((bug): Regression[] => {

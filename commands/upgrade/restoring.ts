@@ -1,14 +1,12 @@
 // commands/upgrade/restoring.ts: `--by restoring`: a new cluster on any release, from the user's snapshot file.
 import {hasTrailer} from '../../server-core/datadir/db-file.ts';
-import {minorOf} from '../../server-core/release/release.ts';
-import {newestOf} from '../../server-core/release/released.ts';
-import type {Alternative, Stage} from './route.ts';
+import {type Alternative, newestPatch, type Stage} from './route.ts';
 import type {Upgrade} from './runs.ts';
 
 /** What can make a restore work, in the order in which the obstacles appear. */
 export function restoreAlternatives({backup, facts}: Upgrade, [from, to]: readonly Stage[]): Alternative[] {
   if (from === undefined || to === undefined) return [];
-  const newest = newestOf(minorOf(to.release));
+  const newest = newestPatch(to.release);
   const all: readonly (readonly [isPossible: boolean, change: Partial<Stage>, advice: string])[] = [
     [
       backup !== undefined && !hasTrailer(backup.length) && to.skipsHashCheck !== true,

@@ -1,12 +1,19 @@
 // commands/upgrade/route.ts: which releases an upgrade or a downgrade passes, and the changes of a route that can avoid a problem.
 
 import {InputError} from '../../base/input-error.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {hopOf} from '../../scenarios/operations/paths.ts';
 import {isOn} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {compareReleases, isSince, minorOf, releaseOf} from '../../server-core/release/release.ts';
-import {isV2Only, newestOf, releasesBetween} from '../../server-core/release/released.ts';
+import {
+  isNewerThanTables,
+  isV2Only,
+  minorsBetween,
+  releasesBetween,
+  releasesOf,
+} from '../../server-core/release/released.ts';
 import type {Method} from './setting.ts';
 
 /** A release on the way, and what is done on it before the next one. */
@@ -39,6 +46,19 @@ export const currentStage = (route: readonly Stage[], now: string | undefined): 
 export const stagesFrom = (route: readonly Stage[], now: string | undefined): readonly Stage[] =>
   route.slice(currentStage(route, now));
 
+/** The releases of a route that the model does not know. */
+export const unknownIn = (route: readonly Stage[]): string[] => [
+  ...new Set(route.map(({release}) => release).filter(isNewerThanTables)),
+];
+
+/** The model, which otherwise rejects a release that it does not know as a typing mistake. */
+export const modelFor = (route: readonly Stage[]): VirtualEngine => ({
+  clock: 'virtual',
+  program: 'model',
+  view: 'inside',
+  newer: unknownIn(route),
+});
+
 /** After the move to this stage, member lists can lack names and client URLs until all members restart (outdated-lists.ts). */
 export function outdatesLists(route: readonly Stage[], stage: number): boolean {
   const [from, to] = [route[stage - 1]?.release, route[stage]?.release];
@@ -52,12 +72,15 @@ export const FIRST_WAY_BACK = '3.4.32';
 /** A member started like this takes a snapshot within this number of writes. */
 export const SNAPSHOT_SOON = {snapshotCount: 10, writeCount: 15};
 
-/** The newest patch of the same minor. */
-const newestPatch = (release: string): string => newestOf(minorOf(release));
+/** The newest patch of the same minor. That is the release itself if the table has none after it. */
+export function newestPatch(release: string): string {
+  const newest = releasesOf(minorOf(release)).at(-1);
+  return newest !== undefined && isNewer(newest, release) ? newest : release;
+}
 
 /**
- * The releases from one to the other. Minors between them, which no etcd may skip, get their newest patch. Throws InputError if there is no such
- * way.
+ * The releases from one to the other. Minors between them, which no etcd may skip, get the user's binary (`real`) or their newest patch.
+ * Throws InputError if there is no such way.
  */
 export function pathThrough(
   given: readonly {readonly release: string; readonly option: string}[],
@@ -67,12 +90,35 @@ export function pathThrough(
   for (const {release: text, option} of given) {
     const release = releaseNamed(text, option, 'v2-and-v3', real);
     const last = path.at(-1);
-    if (last !== undefined) path.push(...releasesBetween(last, release));
+    if (last !== undefined) path.push(...stopsBetween(last, {release, option}, real));
     if (release === last) throw new InputError(`${option} ${release}: the cluster has this release already`);
     path.push(release);
   }
   for (const [i, to] of path.entries()) checkHop(path[i - 1] ?? to, to);
   return path;
+}
+
+function stopsBetween(
+  from: string,
+  {release: to, option}: {readonly release: string; readonly option: string},
+  real: readonly string[],
+): string[] {
+  const distance = minorsBetween(from, to);
+  const candidates = [...releasesBetween(from, to), ...real];
+  const stops: string[] = [];
+  for (let step = Math.sign(distance); step !== distance; step += Math.sign(distance)) {
+    const stop = candidates.findLast((one) => minorsBetween(from, one) === step);
+    if (stop === undefined) {
+      const {major, minor} = releaseOf(stops.at(-1) ?? from);
+      const skipped = `${major}.${minor + Math.sign(distance)}`;
+      throw new InputError(
+        `${option} ${to}: from ${from}, that skips ${skipped}, and etcd supports only one minor at a time. ` +
+          `This etcdsim knows no release of ${skipped}; name one, as in --via ${skipped}.0`,
+      );
+    }
+    stops.push(stop);
+  }
+  return stops;
 }
 
 function checkHop(from: string, to: string): void {
@@ -215,4 +261,4 @@ export function mergedRoute(route: readonly Stage[], others: readonly (readonly 
 
 const isNewer = (one: string, other: string): boolean => compareReleases(releaseOf(one), releaseOf(other)) > 0;
 
-const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);

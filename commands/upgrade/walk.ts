@@ -22,7 +22,7 @@ import type {DataSetting} from './on-data.ts';
 import {OnData} from './on-data.ts';
 import {makePast, snapshotFlags, userFlagsIn} from './past.ts';
 import type {Stage} from './route.ts';
-import {currentStage} from './route.ts';
+import {currentStage, modelFor} from './route.ts';
 import type {StepOptions} from './steps.ts';
 import {pastStepsOf, stepsOf} from './steps.ts';
 import {Trial} from './trial.ts';
@@ -91,7 +91,7 @@ export async function failureOf(
   const current = currentStage(route, now);
   const [first] = stagesRun(walk);
   const cluster = {
-    ...binaries,
+    ...(binaries ?? (options.etcd === undefined && {engine: modelFor(route)})),
     members: data.length || Number(setting.members),
     release: must(first, 'a route has a stage').release,
     flags: {

@@ -1,6 +1,6 @@
 // scenarios/known-bugs/catalogue.ts: all known bugs of etcd. How to add one: docs/contributors/new-minor.md, part 2.
 import {releasesIn} from '../../library/file/release-range.ts';
-import {isFixable} from '../../server-core/release/released.ts';
+import {isFixable, modelOf} from '../../server-core/release/released.ts';
 import {AUTH_BUGS} from './auth.ts';
 import {ETCD_2_BUGS} from './etcd-2.ts';
 import type {KnownBug, KnownBugs} from './known-bug.ts';
@@ -41,4 +41,4 @@ const FIXABLE: readonly (readonly [id: string, releases: readonly string[]])[] =
 
 /** Ids of the known bugs of these releases that a simulated member can have alone, or not have. Those that fewer releases have come first. */
 export const fixableBugsIn = (releases: readonly string[]): string[] =>
-  FIXABLE.flatMap(([id, affected]) => (releases.some((release) => affected.includes(release)) ? [id] : []));
+  FIXABLE.flatMap(([id, affected]) => (releases.some((release) => affected.includes(modelOf(release))) ? [id] : []));

@@ -31,6 +31,7 @@ export function scopeSection(
     ...(isSnapshot ? triedWithSnapshot(answer) : hasData ? triedWithData(answer) : tried(answer)),
     ...assumed.map((text) => paragraph(text, 'Assumed')),
     ...notes.map((text) => paragraph(text)),
+    ...unknownBlocks(answer),
     ...tlsBlocks(answer),
     paragraph(`${listed(notTried(answer))}.`, 'Not tried'),
     ...leftOutLines(answer.leftOut?.filter(({name}) => UNTRIED[name] === undefined)).map((line) =>
@@ -98,6 +99,16 @@ function triedWithSnapshot({runCount}: UpgradeAnswer): Block[] {
   const text = `${counted(runCount, 'simulated upgrade')}: of members on copies of your database, with logs that etcdsim made, and of clusters that fit what was read.`;
   return [paragraph(text, 'Tried')];
 }
+
+/** The verdict names the releases that no binary has run. */
+const unknownBlocks = ({unknownReleases = []}: UpgradeAnswer): Block[] =>
+  unknownReleases
+    .filter(({isTried}) => isTried)
+    .map(({release, simulatedAs}) =>
+      paragraph(
+        `This etcdsim does not know ${release}. Your binary ran as it is, but the simulated upgrades and the lists of changes and bugs are those of ${simulatedAs}.`,
+      ),
+    );
 
 function tlsBlocks({tls}: UpgradeAnswer): Block[] {
   const {examined = [], unexamined = [], notes = []} = tls ?? {};

@@ -2,14 +2,15 @@
 
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
-import {counted} from '../../../reports/format.ts';
+import {counted, listed} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import type {Alternative} from '../route.ts';
-import {beginsWith, stagesFrom} from '../route.ts';
+import {beginsWith, capitalized, stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import type {Allowed} from '../setting.ts';
+import {untriedIn} from '../unknown-releases.ts';
 import {choiceText, chosenIn} from '../words.ts';
 import {configProblemsOf, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
@@ -59,6 +60,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
     ...(answer.binaries?.disagreements ?? []).map(printable),
     ...passingRoute(answer),
     ...whyUndecided(answer),
+    ...untriedItems(answer),
     ...unreadItems(answer),
     ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
     ...regressionWarning(answer),
@@ -68,11 +70,16 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
 }
 
 function headlineOf(
-  {safety, upgrade, tls}: UpgradeAnswer,
+  answer: UpgradeAnswer,
   reason: Reason | undefined,
   need: string | undefined,
 ): Pick<Verdict, 'headline' | 'condition' | 'summary'> {
-  const isOpen = (tls?.unexamined.length ?? 0) > 0;
+  const {safety, upgrade, tls} = answer;
+  const untried = untriedIn(answer).map(({release}) => release);
+  const gaps = [
+    ...(untried.length === 0 ? [] : [`what changed in ${listed(untried)} was not tried`]),
+    ...((tls?.unexamined.length ?? 0) > 0 ? ['TLS was not examined'] : []),
+  ];
   if (reason === undefined) {
     const needs =
       need === undefined ? '' : `, ${safety === 'no-problem-found' ? 'but only with' : 'which needs'} ${need}`;
@@ -80,11 +87,11 @@ function headlineOf(
       upgrade.by === 'restoring' && safety === 'no-problem-found'
         ? ': the backup restores, and the cluster accepts writes'
         : '';
-    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${restores}${isOpen ? '; TLS was not examined' : ''}`;
+    const headline = `${WORDS[safety]}  ${pathText(upgrade.route)}${needs}${restores}${gaps.map((gap) => `; ${gap}`).join('')}`;
     return {headline, condition: undefined, summary: headline};
   }
   const {condition, text} = need === undefined ? reason : downgradeReason(reason, need);
-  const summary = `${text}.${isOpen ? ' TLS was not examined.' : ''}`;
+  const summary = `${[text, ...gaps.map(capitalized)].join('. ')}.`;
   return {
     headline: `${condition === undefined ? 'NOT SAFE.' : `NOT SAFE IF ${condition}.`} ${summary}`,
     condition,
@@ -188,4 +195,14 @@ function whyUndecided({safety, undecided: all, states = [], unsimulatedFlags = [
   if (unsimulatedFlags.length === 0) return [];
   const result = safety === 'undecided' && all.length === 0 ? ' The runs without found no problem.' : '';
   return [`etcdsim does not simulate ${unsimulatedFlags.join(' ')}, which can change the result.${result}`];
+}
+
+function untriedItems(answer: UpgradeAnswer): string[] {
+  const untried = untriedIn(answer);
+  if (untried.length === 0) return [];
+  const {safety, undecided, binaries} = answer;
+  const simulated = listed(untried.map(({release, simulatedAs}) => `${release} as ${simulatedAs}`));
+  const result = safety === 'undecided' && undecided.length === 0 ? ', and found no problem' : '';
+  const next = binaries === undefined ? ' To try the real releases, add --binary for each one, or --download.' : '';
+  return [`This etcdsim does not know every release of the route. It simulated ${simulated}${result}.${next}`];
 }

@@ -1,4 +1,5 @@
 // commands/upgrade/on-binaries/binary-run.ts: what real binaries did on one route of an answer.
+import {isSince, versionOf} from '../../../server-core/release/release.ts';
 import type {WalkFailure} from '../failure.ts';
 
 export interface BinaryRun {
@@ -13,6 +14,18 @@ export interface BinaryRun {
 }
 
 export const ONLY_BINARIES_FAIL = 'The model does not show that failure of the binaries. They decide.';
+
+/** The supervisor runs no older release, and a build with a suffix is none that etcd has published. */
+export const canDownload = (release: string): boolean => isSince(release, '3.3.0') && versionOf(release) === release;
+
+/** What the user can do about releases without a binary. */
+export function howToAdd(missing: readonly string[]): string {
+  const other = missing.find((release) => !canDownload(release));
+  if (other === undefined) return `add ${missing.map((release) => `--binary ${release}`).join(' ')}, or --download`;
+  return isSince(other, '3.3.0')
+    ? `add --binary PATH with your build of ${other}`
+    : `--binary takes only 3.3 and newer, so use --rehearse for ${other}`;
+}
 
 export interface BinarySetup {
   readonly hasTls: boolean;

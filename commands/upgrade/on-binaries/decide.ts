@@ -1,10 +1,9 @@
 // commands/upgrade/on-binaries/decide.ts: the verdict after real binaries have run.
 // Guarantee: a route on which they fail is never recommended, and a run without a result makes no answer green.
-import {listed} from '../../../reports/format.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {safetyOf} from '../answer.ts';
 import {stepsOf} from '../steps.ts';
-import {type BinaryRun, type BinarySetup, ONLY_BINARIES_FAIL} from './binary-run.ts';
+import {type BinaryRun, type BinarySetup, howToAdd, ONLY_BINARIES_FAIL} from './binary-run.ts';
 import {isGivenToBinaries} from './member-settings.ts';
 
 const hasFailed = ({failure}: BinaryRun): boolean => failure !== undefined && failure.isUndecided !== true;
@@ -32,7 +31,7 @@ function resultOf(run: BinaryRun, problems: readonly Problem[]): string {
         : 'with unchanged flags';
   const result =
     missing.length > 0
-      ? `not run; add --binary with ${listed(missing)}`
+      ? `not run; ${howToAdd(missing)}`
       : failure === undefined
         ? 'passes'
         : `${failure.isUndecided === true ? 'no result' : 'fails'}: ${failure.message}`;

@@ -66,6 +66,11 @@ function wantedRuns(answer: UpgradeAnswer, configs: readonly MemberConfig[]): Wa
   ];
 }
 
+/** The releases that runRoutes() needs for all of its routes. */
+export const releasesWanted = (answer: UpgradeAnswer, configs: readonly MemberConfig[]): string[] => [
+  ...new Set(wantedRuns(answer, configs).flatMap(({upgrade}) => stagesRun(upgrade).map(({release}) => release))),
+];
+
 export async function runRoutes(answer: UpgradeAnswer, binaries: UserBinaries): Promise<BinaryRun[]> {
   const known = new Map<string, WalkFailure | undefined>();
   const run = async (upgrade: Route, setting: DataSetting, seed = 1): Promise<WalkFailure | undefined> => {

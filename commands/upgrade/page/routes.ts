@@ -5,6 +5,7 @@ import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {doneOn} from '../document/problems.ts';
 import type {Stage} from '../route.ts';
 import {stagesFrom} from '../route.ts';
+import {untriedIn} from '../unknown-releases.ts';
 
 type Move = NonNullable<RouteStop['move']>;
 
@@ -12,7 +13,7 @@ export function routesOf(answer: UpgradeAnswer): DrawnRoute[] {
   const {upgrade, problems, recommended, safety, undecided, unsimulatedFlags = []} = answer;
   const ofConfigs = answer.configProblems ?? [];
   const hasProblems = problems.length + ofConfigs.length > 0 || answer.outdatedLists !== undefined;
-  const isOpen = safety === 'undecided' || undecided.length + unsimulatedFlags.length > 0;
+  const isOpen = safety === 'undecided' || undecided.length + unsimulatedFlags.length + untriedIn(answer).length > 0;
   const passed: Move = isOpen ? {tone: 'open', labels: ['undecided']} : {tone: 'good', labels: ['no problem found']};
   const stages = stagesFrom(upgrade.route, upgrade.now);
   const placed = problems.map((problem) => ({...problem, at: placeOf(problem, upgrade.route, stages)}));

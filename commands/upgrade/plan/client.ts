@@ -1,7 +1,8 @@
 // commands/upgrade/plan/client.ts: the lines for the steps that talk to the cluster, and the shell in which they work.
+
 import {unreachable} from '../../../base/assert.ts';
 import type {PlanLine} from '../../../reports/upgrade-page.ts';
-import {isSince} from '../../../server-core/release/release.ts';
+import {isSince, versionOf} from '../../../server-core/release/release.ts';
 import type {Api, ClusterStep} from '../steps.ts';
 import {apiOf} from '../steps.ts';
 import {byHand, prose, shell, until, wordOr} from './lines.ts';
@@ -127,7 +128,7 @@ export function clusterLines(step: ClusterStep, site: Site, release: string | un
 
 /** From 2.1 on, the answer also has the cluster version, which can look like a release. */
 const versionPattern = (api: Api, release: string): string =>
-  api === 'v3' ? `-F '"etcdserver":"${release}"'` : `-Fw ${release}`;
+  api === 'v3' ? `-F '"etcdserver":"${versionOf(release)}"'` : `-Fw ${versionOf(release)}`;
 
 /** The v2 mode of etcdctl has other variables for TLS, and the v2 API has its own users. */
 function v2Lines({tls}: Site): PlanLine[] {
