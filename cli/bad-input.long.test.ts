@@ -87,7 +87,7 @@ test.each([
   [['run', 'healthy', '--release', '0.4.6'], '--release: of etcd 0.4, only 0.4.9 is supported'],
   [
     ['run', 'healthy', '--set', 'cluster.release="3.5.99"'],
-    "this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.33",
+    "this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.37",
   ],
   [['run', 'healthy', '--seed', '1', '--trace', '--json'], '--trace and --json cannot be combined'],
   [['run', 'healthy', '--max-failures', '3'], '--max-failures needs a number of seeds or a time limit'],

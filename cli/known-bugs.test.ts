@@ -58,7 +58,9 @@ test('the list names the bugs with their releases, all or those of one release',
 test('the list and an explanation say which releases were examined only in part', async () => {
   const listOf = async (given) => (await run(() => knownBugsCommand(given))).text;
   expect(await listOf({release: '3.0.5'})).toMatch(/may lack bugs of them:\n {2}3\.0\.5: only the changelogs, .*$/);
-  expect(await listOf({})).toMatch(/\n {2}0\.4-2\.3: only .*\n {2}3\.0-3\.1: only .*\n {2}3\.2-3\.3: only .*$/);
+  expect(await listOf({})).toMatch(
+    /\n {2}0\.4-2\.3: only .*\n {2}3\.0-3\.1: only .*\n {2}3\.2-3\.3: only .*\n {2}3\.5\.34\+, .*$/,
+  );
   expect(await listOf({release: '3.5.7'})).not.toContain('were examined');
   const firstOf = async (release) => JSON.parse(await listOf({release, json: true}))[0].partlyExamined;
   expect([await firstOf('3.0.5'), await firstOf('3.5.7')]).toMatchObject([[{releases: '3.0.5'}], []]);

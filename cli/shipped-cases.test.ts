@@ -29,7 +29,7 @@ test.each([...KNOWN_BUGS])('%s says who is affected and what to do, in whole sen
 });
 
 test('the newest release with a bug', () => {
-  expect([newestAffected('18667'), newestAffected('19557')]).toEqual(['3.6.14', '3.5.19']);
+  expect([newestAffected('18667'), newestAffected('19557')]).toEqual(['3.6.18', '3.5.19']);
 });
 
 test.each([

@@ -68,7 +68,7 @@ test.each(['chain-upgrade', 'chain-downgrade', 'rolling-upgrade', 'rolling-downg
   (name) => {
     const {overrides} = on('3.6.5');
     const plan = planOf(name, {seed: 1, overrides: [...overrides, {path: 'history', value: 'fresh'}]});
-    expect(plan.cluster.release).toBe(name.includes('downgrade') ? '3.6.5' : '3.5.33');
-    expect(releasesOf(plan).toSorted()).toEqual(['3.5.33', '3.6.5']);
+    expect(plan.cluster.release).toBe(name.includes('downgrade') ? '3.6.5' : '3.5.37');
+    expect(releasesOf(plan).toSorted()).toEqual(['3.5.37', '3.6.5']);
   },
 );

@@ -30,13 +30,13 @@ function runsWith(errorOf: (setting: Setting) => string | undefined): Runs {
   runs.failureOf = async (_upgrade, setting) => {
     const error = errorOf(setting);
     if (error === undefined) return undefined;
-    const exit = error === 'exit' ? {exit: {release: '3.6.14', message: error}} : {};
+    const exit = error === 'exit' ? {exit: {release: '3.6.18', message: error}} : {};
     return {stage: 1, done: 0, check: 'cluster-life', rule: 'step-rejected', error, message: error, ...exit} as const;
   };
   return runs;
 }
 
-const UPGRADE = upgradeOf('3.5.33 3.6.14');
+const UPGRADE = upgradeOf('3.5.37 3.6.18');
 const conditionsOf = (causes: readonly Cause[]) =>
   causes.map(({ways}) => ways.map(({conditions}) => conditions.join()));
 
@@ -63,7 +63,7 @@ test.each([
   const {failureOf} = runs;
   runs.failureOf = async (upgrade, setting, options) =>
     options?.fixes?.includes('19557') ? undefined : {...(await failureOf(upgrade, setting)), acted};
-  expect((await explore(upgradeOf('3.5.19 3.6.14'), runs)).causes).toMatchObject([expected]);
+  expect((await explore(upgradeOf('3.5.19 3.6.18'), runs)).causes).toMatchObject([expected]);
 });
 
 test('a problem of the usual cluster comes before a worse one that has a condition', async () => {
@@ -85,21 +85,21 @@ test('a problem that another one hides is named, too, and one route has both wor
       exit: {release: '', message: error},
     }) as const;
   runs.failureOf = async ({route}, {writes}) => {
-    if (!route.some(({release}) => release === '3.5.33')) return exit(1, 'too many learners');
+    if (!route.some(({release}) => release === '3.5.37')) return exit(1, 'too many learners');
     const {snapshot, again} = route.at(-2) ?? {};
     return snapshot || (again && writes !== 'many-before') ? undefined : exit(route.length - 1, 'cannot parse');
   };
-  const upgrade = upgradeOf('3.5.16 3.6.14 3.7.1');
+  const upgrade = upgradeOf('3.5.16 3.6.18 3.7.5');
   const {problems, route} = await solve(upgrade, (await explore(upgrade, runs)).causes, runs);
   expect(problems.map(({cause: {ways}, foundOn}) => [ways[0].failure.stage, foundOn?.length])).toEqual([
     [1, undefined],
     [2, 4],
   ]);
-  expect(route).toEqual([...routeOf('3.5.16 3.5.33'), {release: '3.6.14', snapshot: true}, {release: '3.7.1'}]);
+  expect(route).toEqual([...routeOf('3.5.16 3.5.37'), {release: '3.6.18', snapshot: true}, {release: '3.7.5'}]);
 });
 
 test('a stage of a changed route belongs to the move of the same minor', () => {
-  const [route, changed] = [routeOf('3.5.16 3.6.3 3.7.1'), routeOf('3.5.16 3.5.33 3.6.14 3.7.1')];
+  const [route, changed] = [routeOf('3.5.16 3.6.3 3.7.5'), routeOf('3.5.16 3.5.37 3.6.18 3.7.5')];
   expect(changed.map((_, stage) => stageIn(route, changed, stage))).toEqual([0, 0, 1, 2]);
 });
 
@@ -119,13 +119,13 @@ const factsOf = (stored: readonly boolean[], more: Partial<ClusterFacts> = {}): 
 
 test('facts rule out settings, but not those that the user chose', () => {
   const narrow = (path: string, facts: ClusterFacts, chosen = {}) => fitting(chosen, {...upgradeOf(path), facts});
-  const stale = narrow('3.5.16 3.6.14', factsOf([false, true, true], {hasAuth: false}));
+  const stale = narrow('3.5.16 3.6.18', factsOf([false, true, true], {hasAuth: false}));
   expect(usualIn(stale)).toMatchObject({members: '3', past: 'promoted-learner'});
   expect([stale.members, stale.use]).toEqual([['3'], ['plain', 'health', 'auth-status', 'leases']]);
-  expect(narrow('3.5.16 3.6.14', factsOf([false]), {members: ['5']}).members).toEqual(['5']);
-  expect(narrow('3.5.16 3.6.14', factsOf([false])).past).not.toContain('promoted-learner');
+  expect(narrow('3.5.16 3.6.18', factsOf([false]), {members: ['5']}).members).toEqual(['5']);
+  expect(narrow('3.5.16 3.6.18', factsOf([false])).past).not.toContain('promoted-learner');
   // These do not show whether a member was promoted, or a removed one matters, too.
-  expect(narrow('3.5.33 3.6.14', factsOf([false])).past).toEqual(PROPERTIES.past);
-  expect(narrow('3.5.16 3.6.14', factsOf([false], {sources: ['endpoints']})).past).toEqual(PROPERTIES.past);
+  expect(narrow('3.5.37 3.6.18', factsOf([false])).past).toEqual(PROPERTIES.past);
+  expect(narrow('3.5.16 3.6.18', factsOf([false], {sources: ['endpoints']})).past).toEqual(PROPERTIES.past);
   expect(narrow('3.5.16 3.6.3', factsOf([false])).past).toEqual(PROPERTIES.past);
 });

@@ -51,7 +51,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
   expect(await answerOf('3.6.0', moved, {sample: RARELY})).toMatchObject({
     cure: undefined,
     certainty: 'unknown',
-    alsoIn: ['3.6.14', '3.7.1'],
+    alsoIn: ['3.6.18', '3.7.5'],
   });
   const once = {runs: 60, failing: [0]};
   expect(await answerOf('3.6.0', () => 'passes', {sample: once})).toMatchObject({cure: undefined, isUndecided: true});
@@ -60,7 +60,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
 test('a release that fails earlier in another way, or that has the failure again later, fixes nothing', async () => {
   expect((await answerOf('3.6.0', () => 'cut-short')).cure).toBeUndefined();
   const hidden = ({move}: Difference): Ending => (move?.to.startsWith('3.6.') ? 'passes' : 'fails');
-  expect((await answerOf('3.5.33', hidden)).cure).toBeUndefined();
+  expect((await answerOf('3.5.37', hidden)).cure).toBeUndefined();
 });
 
 test('a release on which no run gets to the place of the failure fixes nothing; single runs may miss it', async () => {
@@ -72,7 +72,7 @@ test('a release on which no run gets to the place of the failure fixes nothing; 
 });
 
 test('a change whose bug did not occur is not named', async () => {
-  const answer = await answerOf('3.6.14', fixedIn('3.7.0', '18667'), {
+  const answer = await answerOf('3.6.18', fixedIn('3.7.0', '18667'), {
     bugs: ['18667'],
     conditionOf: (ids) => ({kind: ids.includes('18667') ? 'absent' : 'no-place'}),
   });

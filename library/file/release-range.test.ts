@@ -40,7 +40,7 @@ test.each([
 });
 
 test('a minor alone is its newest patch', () => {
-  expect(releaseNamed('3.5', 'release')).toBe('3.5.33');
+  expect(releaseNamed('3.5', 'release')).toBe('3.5.37');
   expect(releaseNamed('2.3', 'release', 'v2-and-v3')).toBe('2.3.8');
 });
 

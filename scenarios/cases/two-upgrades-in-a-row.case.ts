@@ -1,16 +1,23 @@
-import {defineCase, isAtLeast} from 'etcdsim';
+import {defineCase} from 'etcdsim';
+import {beginWith, TWO_CLUSTERS} from './v2-keys.ts';
 
 export default defineCase(
   '#21263: two upgrades in a short time stop 3.7 from starting',
-  {members: 1, appliesTo: '3.6-3.7', brokenIn: '3.6, 3.7', brokenAs: 'unmarshal should never fail'},
+  {
+    members: 1,
+    appliesTo: '3.7',
+    brokenIn: '3.7.0-3.7.3',
+    brokenAs: 'unmarshal should never fail',
+    accept: TWO_CLUSTERS,
+  },
   async ({cluster}) => {
-    const [{release}] = cluster.members;
-    const snapshot = await cluster.members[0].snapshot();
-    await cluster.restore(snapshot, {members: ['m2'], release: '3.5.37'});
-    const [m2] = cluster.members;
-    for (const next of isAtLeast(release, '3.7') ? ['3.6.18', release] : [release, '3.7.5']) {
-      await m2.restart({release: next});
+    const [m1] = cluster.members;
+    const {release} = m1;
+    await beginWith(m1, '3.5.37');
+    for (const next of ['3.6.18', release]) {
       await cluster.healthy();
+      await m1.restart({release: next});
     }
+    await cluster.healthy();
   },
 );

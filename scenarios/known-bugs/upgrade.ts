@@ -59,15 +59,15 @@ export const UPGRADE_BUGS = {
   },
   'v2-entries-in-3.7': {
     title: 'Two upgrades in a short time stop 3.7 from starting',
-    releases: '3.6, 3.7',
+    releases: '3.7.0-3.7.3',
     affects:
       'Clusters that upgrade from 3.5 to 3.6 and, within 10,000 log entries, to 3.7: `unmarshal should never fail`. The data is not damaged: 3.6 still starts.',
-    workaround: 'Start 3.6 once with --snapshot-count=10 and write 15 keys; then start 3.7.',
+    workaround:
+      'Upgrade to 3.7.4 or newer. Or start 3.6 once with --snapshot-count=10 and write 15 keys; then start 3.7.',
     story:
-      '3.5 publishes names and versions as entries in an old form. 3.7 cannot read them any more, even if they are applied already.',
-    sources: '#21263, 073d46a55; etcdserver/server.go: applyEntryNormal',
+      '3.5 publishes names and versions as entries in an old form. 3.7.0 to 3.7.3 cannot read them, even if they are applied already.',
+    sources: '#21263, 073d46a55; etcdserver/server.go: applyEntryNormal; real 3.7.3 exits, and real 3.7.4 starts',
     case: 'two-upgrades-in-a-row',
-    isOpen: true,
   },
   '12988': {
     title: 'A member of 3.6 ends all members of 3.4',

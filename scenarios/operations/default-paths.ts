@@ -31,7 +31,7 @@ const fromLater34 = (path: readonly string[]): readonly string[] =>
     : path;
 
 /**
- * Two or three minors in a row. After 3.5 the end of the log has entries that 3.7 cannot read, so paths to 3.7 start at 3.6.
+ * Two or three minors in a row. After 3.5 the end of the log has entries that 3.7.0 cannot read, so paths to 3.7 start at 3.6.
  */
 export const UPGRADE_PATHS: fc.Arbitrary<readonly string[]> = fc.oneof(
   {weight: 8, arbitrary: neighbours([OF_33, OF_34, OF_35, OF_36], 2, 3).map(fromLater34)},

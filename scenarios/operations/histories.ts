@@ -59,7 +59,7 @@ export function histories(path: readonly string[], memberCount: number): fc.Arbi
   if (memberCount > 1) weighted.push({weight: 1, arbitrary: fc.constant<string>('forced-new')});
   if (hasLearners(release)) weighted.push({weight: 1, arbitrary: fc.constant<string>('promoted-learner')});
   const {major, minor} = releaseOf(release);
-  // A cluster that was upgraded from 3.5 a moment ago cannot be upgraded to 3.7: its log has entries that 3.7 cannot read.
+  // A cluster that was upgraded from 3.5 a moment ago cannot be upgraded to 3.7.0 to 3.7.3, which cannot read its log.
   const leadsTo37 = path.some((one) => isSince(one, '3.7.0'));
   // Nor can one from 3.3 be upgraded to 3.6, which exits on entries of health checks in the log.
   const leadsFrom33To36 = minorOf(release) === '3.4' && path.some((one) => isSince(one, '3.6.0'));

@@ -4,8 +4,12 @@ import {planOf, runScenario} from '../run-scenario.ts';
 import type {Jump} from './skips.ts';
 import {jumpOf} from './skips.ts';
 
-const NEWEST = ['3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.1'];
-const PAIRS = NEWEST.flatMap((from, index) => NEWEST.slice(index + 2).map((to) => [from, to] as const));
+const NEWEST = ['3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45', '3.5.33', '3.6.14', '3.7.5'];
+const PAIRS = [
+  ...NEWEST.flatMap((from, index) => NEWEST.slice(index + 2).map((to) => [from, to] as const)),
+  ['3.4.45', '3.7.3'] as const,
+  ['3.5.33', '3.7.3'] as const,
+];
 
 /** How many processes end as their releases do, of three members. */
 const ENDINGS: Record<Jump, number> = {

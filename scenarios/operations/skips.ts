@@ -4,6 +4,7 @@
 import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
+import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {RollingOptions} from './paths.ts';
 import {rollingSteps} from './paths.ts';
@@ -23,7 +24,7 @@ export type Jump =
    * support (1301).
    */
   | 'older-members-end'
-  /** 3.7 reads no entries of the v2 API, and members up to 3.5 have left some in the log: names, the cluster's version, health checks. */
+  /** Up to 3.7.3, 3.7 reads no entries of the v2 API, and members up to 3.5 have left some in the log: names, the cluster's version, health checks. */
   | 'newer-member-ends'
   /** 3.6 exits on reads of the v2 store, which health checks up to 3.4.28 have left in the log (etcd-io/etcd#17009). */
   | 'newer-member-ends-on-reads';
@@ -38,10 +39,10 @@ const CATCH_UP_US = 4_000_000;
 
 /** The result of replacing a release by one that is more than a minor away. */
 export function jumpOf(from: string, to: string): Jump {
-  // 3.7 reads the log before it publishes its name, so it exits first, and the older ones continue.
-  if (isSince(to, '3.7.0')) return isSince(from, '3.6.0') ? 'works' : 'newer-member-ends';
+  // Such a release reads the log before it publishes its name, so it exits first, and the older ones continue.
+  if (switchesOf(VERSION_CHANGES, to).readsNoV2Requests) return isSince(from, '3.6.0') ? 'works' : 'newer-member-ends';
   if (minorOf(to) === '3.6' && !switchesOf(HTTP_CHANGES, from).healthReadsV3) return 'newer-member-ends-on-reads';
-  if (minorOf(to) === '3.6' && !isSince(from, '3.5.0')) return 'older-members-end';
+  if (isSince(to, '3.6.0') && !isSince(from, '3.5.0')) return 'older-members-end';
   return minorOf(from) === '3.0' && isSince(to, '3.4.0') ? 'newer-members-wait' : 'works';
 }
 

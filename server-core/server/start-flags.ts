@@ -1,5 +1,6 @@
 // server-core/server/start-flags.ts: the stages of --v2-deprecation, which decide whether a member starts with data of the v2 API.
 import {switchesOf} from '../release/ledger/change.ts';
+import {MEMBERSHIP_CHANGES} from '../release/ledger/membership.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
 import {VERSION_CHANGES} from '../release/ledger/version.ts';
 
@@ -15,13 +16,14 @@ export interface V2Stages {
 }
 
 export function v2StagesOf(release: string): V2Stages {
-  const {hasDowngrades: is35, exitsAtV2Keys, readsNoV2Requests} = switchesOf(VERSION_CHANGES, release);
+  const {hasDowngrades: is35, exitsAtV2Keys} = switchesOf(VERSION_CHANGES, release);
+  const {dropsV2Store} = switchesOf(MEMBERSHIP_CHANGES, release);
   const skips: V2Stage[] = switchesOf(START_CHANGES, release).skipsV2Check ? ['write-only-skip-check'] : [];
   const early: V2Stage[] = exitsAtV2Keys ? [] : ['not-yet'];
   const known: V2Stage[] = is35 ? [...early, 'write-only', ...skips, 'write-only-drop-data', 'gone'] : [];
   return Object.freeze({
     known,
     default: exitsAtV2Keys ? 'write-only' : 'not-yet',
-    honoured: readsNoV2Requests ? [] : exitsAtV2Keys ? skips : known,
+    honoured: dropsV2Store ? [] : exitsAtV2Keys ? skips : known,
   });
 }

@@ -124,8 +124,17 @@ export const VERSION_PROBES: Probes<typeof VERSION_CHANGES> = {
     },
   },
   readsNoV2Requests: {
-    others: ['3.5.33', '3.6.14'],
-    show: async (context) => (await upgraded(context, '3.5.33', '3.6.14', releaseOfProbe(context))).isServing,
+    others: ['3.5.37', '3.6.18'],
+    show: async (context) => (await upgraded(context, '3.5.37', '3.6.18', releaseOfProbe(context))).isServing,
+  },
+  skipsV2Reads: {
+    others: ['3.4.23'],
+    show: async (context) => {
+      const member = await upgraded(context, '3.4.23');
+      await member.http('/health');
+      await member.restart({release: releaseOfProbe(context)});
+      return member.isServing;
+    },
   },
   downgradeReadsSnapFile: {notShown: 'needs a log from which old segments were deleted: more than 320 MB'},
 };

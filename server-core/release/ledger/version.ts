@@ -131,8 +131,15 @@ export const VERSION_CHANGES = {
     see: '3.5 -> 3.6 -> 3.7 with few writes',
     where: 'etcdserver/server.go: applyEntryNormal',
     ids: '#21263 v2-entries-in-3.7',
-    bugIn: '3.7',
+    bugIn: '3.7.0-3.7.3',
     notice: 'none',
+  },
+  skipsV2Reads: {
+    what: 'A read of the v2 API in the log, as health checks up to 3.4.28 wrote it, does not end the member. A write of a v2 key still does.',
+    see: 'GET /health on 3.4.23, then 3.7.4',
+    where: 'seen on real 3.7.4; the same is assumed for the SYNC requests of 3.0',
+    ids: 'v2-entries-in-3.7',
+    since: '3.7.4+',
   },
   downgradeReadsSnapFile: {
     what: 'The check before a downgrade reads the newest .snap file, which 3.7 does not need otherwise. Without it, the member exits.',
