@@ -40,6 +40,7 @@ export default defineConfig({
     // No test may download from the internet, so the mirror is a closed port, and no proxy stands before it.
     env: {
       NO_COLOR: '1',
+      XDG_STATE_HOME: fileURLToPath(new URL('node_modules/.cache/etcdsim-state', import.meta.url)),
       ETCDSIM_PROGRESS: '0',
       ETCDSIM_CORES: '1',
       ETCDSIM_MIRROR: 'http://127.0.0.1:1',

@@ -47,3 +47,9 @@ export class MissingProgram extends InputError {}
  * so it ends the whole command, and never becomes a finding.
  */
 export class HostLimit extends InputError {}
+
+/** A record needs a program or a case that is not here, or that this user has not named. The message has the option. */
+export class FileNotNamed extends InputError {}
+
+/** The binaries are there, but a tool next to them is missing, or they reject a flag. */
+export class SetupProblem extends MissingProgram {}

@@ -1,38 +1,40 @@
 // cli/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
+
 import {must} from '../base/assert.ts';
 import {InputError} from '../base/input-error.ts';
 import {compareBuilds} from '../cluster/binary/changed-functions.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
-import {type Build, buildsIn, type PlanOverride} from '../history/overrides.ts';
+import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../history/overrides.ts';
 import {counted} from '../reports/format.ts';
-import {buildsAt} from './binary-option.ts';
+import {missingRestoreTool} from '../scenarios/setup-problem.ts';
 
 export interface Baseline {
   readonly inSpec: NonNullable<CampaignSpec['baseline']>;
   /** With its path on this machine. */
   readonly build: Build;
   /** For the user: what is compared with what. */
-  readonly note: string;
+  readonly notes: readonly string[];
 }
 
-const named = ({version, sha256}: Build): string => `etcd ${version} (${sha256.slice(0, 8)})`;
+const named = (build: Build): string => `etcd ${nameOfBuild(build)}`;
 
 /** `overrides`: those of `--binary`. Throws InputError. */
-export async function baselineAt(path: string, overrides: readonly PlanOverride[]): Promise<Baseline> {
+export function baselineOf([release, build]: readonly [string, Build], overrides: readonly PlanOverride[]): Baseline {
   const builds = buildsIn(overrides);
   if (builds === undefined)
     throw new InputError(
-      `--baseline ${path}: it is the build before a change; add the build after it with --binary PATH`,
+      `--baseline ${build.file}: it is the build before a change; add the build after it with --binary PATH`,
     );
-  const [release, build] = must((await buildsAt([path], '--baseline'))[0], 'a path has a build');
   // Older binaries are only the start of upgrades.
   const replaces = release in builds ? release : must(Object.keys(builds).at(-1), 'there is a build');
   const tested = must(builds[replaces], 'it is one of the builds');
   const compared = compareBuilds(tested, build);
   const changed = compared.kind === 'compared' ? [...compared.changed] : [];
-  const {sha256, version} = build;
-  const inSpec = {build: {sha256, version}, release, replaces, changed};
-  return {inSpec, build, note: `${named(tested)}; ${differenceText(compared, build)}`};
+  const {sha256, version, commit} = build;
+  const inSpec = {build: {sha256, version, ...(commit !== undefined && {commit})}, release, replaces, changed};
+  const lacked = missingRestoreTool(replaces, tested) === undefined ? missingRestoreTool(release, build) : undefined;
+  const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
+  return {inSpec, build, notes: [`${named(tested)}; ${differenceText(compared, build)}`, ...ofTool]};
 }
 
 function differenceText(compared: ReturnType<typeof compareBuilds>, baseline: Build): string {

@@ -41,8 +41,12 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
   };
   return {
     continued: (runCount) => tell(`continuing after ${counted(runCount, 'run')}`),
-    selfCheck: ({isFound, runCount}: NonNullable<Manifest['selfCheck']>) =>
-      tell(`self-check: deliberate defect ${isFound ? 'found after' : 'not found in'} ${counted(runCount, 'run')}`),
+    selfCheck: ({isFound, runCount, failure}: NonNullable<Manifest['selfCheck']>) =>
+      tell(
+        failure === undefined
+          ? `self-check: deliberate defect ${isFound ? 'found after' : 'not found in'} ${counted(runCount, 'run')}`
+          : `self-check: the build fails: ${failure}`,
+      ),
     replays: ({count, passCount, failCount}) => {
       const rest = count - passCount - failCount;
       const parts = [

@@ -12,8 +12,8 @@ import {engineOf, optionForBinary, releasesWithBinary} from '../history/engine.t
 import {binaryOverride} from '../history/overrides.ts';
 import {isCasePath} from '../library/file/run-file.ts';
 import {counted} from '../reports/format.ts';
-import {useBinaries} from './binary-option.ts';
-import {baselineAt} from './campaign-baseline.ts';
+import {buildsAt, useBinaries} from './binary-option.ts';
+import {baselineOf} from './campaign-baseline.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
 import {overridesOf, type PlanGiven, viewOverride} from './plan-options.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from './values.ts';
@@ -64,8 +64,9 @@ export async function wantedCampaign(
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
-  const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [])});
-  const baseline = given.baseline === undefined ? undefined : await baselineAt(given.baseline, builds);
+  const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
+  const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [], before?.[1])});
+  const baseline = before && baselineOf(before, builds);
   const engine = engineOf({
     overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
@@ -77,7 +78,7 @@ export async function wantedCampaign(
     throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
   const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(typed), given);
   const overrides = [...ofPlans, ...builds];
-  const {targets, skipped, cases, notes} = await targetsOf(names, {
+  const {targets, skipped, untested, cases, notes} = await targetsOf(names, {
     releases,
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
@@ -85,6 +86,7 @@ export async function wantedCampaign(
     code: codeName(),
     targets,
     skipped,
+    untested,
     cases,
     binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
@@ -100,7 +102,7 @@ export async function wantedCampaign(
       binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path])),
       baseline: baseline?.build,
     },
-    notes: [baseline?.note, ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
+    notes: [...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
   };
 }
 

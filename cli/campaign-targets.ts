@@ -2,7 +2,7 @@
 
 import {relative, sep} from 'node:path';
 import {readText} from '../base/host/files.ts';
-import {InputError} from '../base/input-error.ts';
+import {InputError, SetupProblem} from '../base/input-error.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../commands/campaign/all.ts';
 import {hashOfFile} from '../commands/campaign/queue/local-files.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
@@ -40,7 +40,7 @@ interface Fit {
   readonly takesTurns?: true;
 }
 
-export interface Targets extends Pick<CampaignSpec, 'targets' | 'skipped' | 'cases'> {
+export interface Targets extends Pick<CampaignSpec, 'targets' | 'skipped' | 'untested' | 'cases'> {
   /** What was skipped, for the user. */
   readonly notes: readonly string[];
 }
@@ -70,15 +70,25 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   const unfit = fits.filter(({releases}) => releases.length === 0);
   const wrong = unfit.length === fits.length ? unfit[0] : unfit.find(({scenario}) => given.includes(scenario));
   if (wrong !== undefined) throw wrong.refused[0]?.error;
+  const untested = unfit.flatMap(({scenario, refused: [first]}) =>
+    first?.error instanceof SetupProblem ? [{scenario, why: first.error.message}] : [],
+  );
+  const others = fits.filter((fit) => !untested.some(({scenario}) => scenario === fit.scenario));
+  const skipped = unfit.filter((fit) => others.includes(fit)).map(({scenario}) => scenario);
   return {
     targets: inTurns(fits),
-    skipped: unfit.length === 0 ? undefined : unfit.map(({scenario}) => scenario),
+    skipped: skipped.length === 0 ? undefined : skipped,
+    untested: untested.length === 0 ? undefined : untested,
     cases: files.map((name) => ({
       name,
       hash: hashOfFile(name),
       ...(DATA_FILE.test(name) ? {text: readText(name)} : {}),
     })),
-    notes: [...(isVerbose() ? notesOn(fits) : summaryOf(fits)), ...shipped.notes],
+    notes: [
+      ...untested.map(({scenario, why}) => `Not testing ${scenario}: ${why}.`),
+      ...(isVerbose() ? notesOn(others) : summaryOf(others)),
+      ...shipped.notes,
+    ],
   };
 }
 

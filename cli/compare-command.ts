@@ -11,7 +11,7 @@ import {RULES, rulesLines} from '../commands/fidelity/compare/rules.ts';
 import {type CompareJob, equalAmong} from '../commands/fidelity/compare-seeds.ts';
 import {buildsIn} from '../history/overrides.ts';
 import {shellWord} from '../reports/reproduce.ts';
-import {checkRelease} from '../server-core/release/released.ts';
+import {checkRelease, isNewerThanTables} from '../server-core/release/released.ts';
 import {useBinaries} from './binary-option.ts';
 import {pauseBusy, showsProgress} from './busy.ts';
 import {EXIT_OK, EXIT_VIOLATION} from './exit-code.ts';
@@ -105,9 +105,7 @@ async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pic
   const builds = Object.entries(
     buildsIn(await useBinaries([...binary, ...(older === undefined ? [] : [older])])) ?? {},
   );
-  const found = await Promise.all(
-    builds.map(async ([release, build]) => ({...(await findEtcd(build.file, undefined)), release, build})),
-  );
+  const found = builds.map(([release, build]) => ({path: build.file, goMinor: build.goMinor ?? 0, release, build}));
   const [newest, before, ...others] = found.toReversed();
   if (newest === undefined || others.length > 0)
     throw new InputError('--binary: compare takes one binary, or two for sequences with an upgrade');
@@ -139,7 +137,8 @@ async function comparedAlone(job: CompareJob): Promise<Comparison> {
 
 /** The release to simulate: the binary's own, or another one, to see what differences look like. */
 function simulatedRelease({release, self}: CompareGiven, etcd: EtcdBinary): string {
-  if (release === undefined) return checkRelease(etcd.release, `--etcd ${etcd.path}`);
+  if (release === undefined)
+    return isNewerThanTables(etcd.release) ? etcd.release : checkRelease(etcd.release, `--etcd ${etcd.path}`);
   const named = parseRelease(release, [etcd.release]);
   if (self === true && named !== etcd.release) {
     throw new InputError(`--release ${release}: with --self nothing is simulated, and the binary is ${etcd.release}`);

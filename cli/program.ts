@@ -77,7 +77,7 @@ export function makeProgram(): Command {
   addDiskFaults(program);
   addReal(program, exits);
   addCompletion(program);
-  addBinariesOfRecords(program);
+  addFilesOfRecords(program);
   addPorts(program);
   for (const command of program.commands.flatMap((one) => [one, ...one.commands]))
     if (['run', 'campaign', 'merge', 'serve', 'bisect'].includes(command.name())) addVerbose(command);
@@ -88,14 +88,26 @@ export function makeProgram(): Command {
   return program;
 }
 
-/** A record names its binaries by their hashes. These commands can be told where the files are now. */
-function addBinariesOfRecords(program: Command): void {
-  for (const command of program.commands) {
-    if (!['replay', 'explain', 'logs', 'report'].includes(command.name())) continue;
-    command.addOption(binaryOption('where a binary of the record is now')).hook('preAction', async () => {
+/** A record is data: etcdsim executes a program or a case of it only if the user has named that file, now or before. */
+function addFilesOfRecords(program: Command): void {
+  for (const command of program.commands.flatMap((one) => [one, ...one.commands])) {
+    const name = command.name();
+    if (['explain', 'cause', 'accept'].includes(name)) {
+      command
+        .option('--case <file>', 'the case of the record, which may then be executed')
+        .hook('preAction', async () => {
+          const {case: file} = command.opts<{readonly case?: string}>();
+          if (file !== undefined) await (await import('../library/file/load-case.ts')).loadCases(file);
+        });
+    }
+    if (!['replay', 'explain', 'logs', 'report', 'check', 'cause', 'accept'].includes(name)) continue;
+    const option = binaryOption('a binary or Go program of the record, which may then be executed');
+    command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
-      if (binary !== undefined)
-        await (await import('./binary-option.ts')).useBinariesFor(command.args[0] ?? '', binary);
+      if (binary === undefined) return;
+      const {useBinaries, useBinariesFor} = await import('./binary-option.ts');
+      // `check` takes many files, and journals that are too large to be read whole.
+      await (name === 'check' ? useBinaries(binary) : useBinariesFor(command.args[0] ?? '', binary));
     });
   }
 }

@@ -30,9 +30,10 @@ export async function reportCommand(
   if (holds === 'another run' && RUN_FILES.includes(basename(out)) && existsSync(join(folder, 'run.json')))
     throw new InputError(`${out}: this folder has another run; name another file with --out`);
   let exitCode = EXIT_OK;
-  const steps = recordedSteps(record, () => {
-    printNotice(path, `${differenceText(record)} The page shows the recorded run, without messages between members.`);
-    if (isOfThisCode(record)) exitCode = EXIT_ERROR;
+  const steps = recordedSteps(record, (lacked) => {
+    const why = lacked === undefined ? differenceText(record) : `${lacked.message}.`;
+    printNotice(path, `${why} The page shows the recorded run, without messages between members.`);
+    if (lacked === undefined && isOfThisCode(record)) exitCode = EXIT_ERROR;
   });
   const page = await renderRunPage(record, {program: programName(), record: path}, steps);
   // `explain` writes both files.

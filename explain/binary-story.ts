@@ -1,10 +1,12 @@
 // explain/binary-story.ts: what the explanation of a failure has in addition if the members are binaries: Go stacks with
 // the changed functions marked, the members' logs, the command for `git bisect run`, and the cause in the model.
+
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import {changedPlaces, withCoverage} from '../cluster/binary/etcd-functions.ts';
 import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isDifference} from '../history/findings/same-failure.ts';
+import {namesOfReleases} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {optionsFor, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story.ts';
@@ -57,6 +59,7 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
     !small.findings.some(isDifference);
   const {runCount = 0, diagnosis = undefined} = isTried ? await tryOnModel([small, original]) : {};
   const binary = {
+    builds: namesOfReleases(story.run.releases, overridesFor(engine)),
     changed: changed && places.flatMap((place) => shownFrames([place], [])),
     model: runCount === 0 ? undefined : {runCount, cause: diagnosis && causeOf(diagnosis)},
   };

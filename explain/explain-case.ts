@@ -1,6 +1,5 @@
 // explain/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
 
-import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
@@ -10,6 +9,7 @@ import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {isNamedCase} from '../library/file/named-case.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
 import {optionsFor, replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
@@ -59,7 +59,7 @@ export async function explainCase(
   // A record from another machine has no code, but its journal can be made smaller.
   const source = record.scenario.replace(/#\d+$/, '');
   const isServed = isServedPlan(record.plan);
-  const missingFile = isServed || existsSync(source) ? undefined : source;
+  const missingFile = isServed || isNamedCase(source) ? undefined : source;
   const events = explanationEvents(virtualEngineOf(record));
   const causeIn = async (run: RunRecord): Promise<Verdict> =>
     diagnose(await repeatableOf(run, path), new Budget(events * CAUSE_SHARE));

@@ -14,8 +14,32 @@ export interface Build {
   readonly sha256: string;
   /** What it says of itself, such as 3.8.0-alpha.0. */
   readonly version: string;
+  /** Absent if its build has not recorded one. */
+  readonly commit?: string;
+  /** The minor of the Go that built it: 26 for go1.26.8. */
+  readonly goMinor?: number;
+  /** The flags that it accepts, and its feature gates. Absent in the records of etcdsim 0.3.0. */
+  readonly flags?: readonly string[];
+  readonly gates?: readonly string[];
   /** It was built with gofail. */
   readonly hasFailpoints?: true;
+}
+
+/** '3.8.0-alpha.0 (commit c34dc7ee)'. Two builds of a release differ at least in their hashes. */
+export const nameOfBuild = ({
+  version,
+  commit,
+  sha256,
+}: Pick<Build, 'version' | 'sha256'> & {readonly commit?: string | undefined}): string =>
+  `${version} (${commit === undefined ? `SHA-256 ${sha256.slice(0, 8)}` : `commit ${commit.slice(0, 9)}`})`;
+
+/** The releases of a run for people: those that were binaries have the names of their builds. */
+export function namesOfReleases(releases: readonly string[], overrides: readonly PlanOverride[] = []): string[] {
+  const builds = new Map(Object.entries(buildsIn(overrides) ?? {}));
+  return releases.map((release) => {
+    const build = builds.get(release);
+    return build === undefined ? release : nameOfBuild(build);
+  });
 }
 
 /** A Go program of the user, which runs next to binaries. The hash identifies it, and the path is where it was. */
@@ -68,9 +92,19 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 
 /** A record is the user's input, so the value may have any form. */
 function buildIn(value: unknown): Build {
-  const {file, sha256, version, hasFailpoints} = Object(value) as Readonly<Record<string, unknown>>;
-  const build = {file: String(file), sha256: String(sha256), version: String(version)};
-  return hasFailpoints === true ? {...build, hasFailpoints} : build;
+  const {file, sha256, version, commit, goMinor, flags, gates, hasFailpoints} = Object(value) as Readonly<
+    Record<string, unknown>
+  >;
+  return {
+    file: String(file),
+    sha256: String(sha256),
+    version: String(version),
+    ...(typeof commit === 'string' && {commit}),
+    ...(typeof goMinor === 'number' && {goMinor}),
+    ...(Array.isArray(flags) && {flags: flags.map(String)}),
+    ...(Array.isArray(gates) && {gates: gates.map(String)}),
+    ...(hasFailpoints === true && {hasFailpoints}),
+  };
 }
 
 /** This program is a client of the members. */

@@ -119,7 +119,15 @@ export interface Coverage {
 
 /** What says whether the outcome can be trusted. An absent part does not apply to this command. */
 export interface Trust {
-  readonly selfCheck?: {readonly defect: string; readonly isFound: boolean; readonly runCount: number} | undefined;
+  /** `failure`: what the binary did in place of showing the defect. */
+  readonly selfCheck?:
+    | {
+        readonly defect: string;
+        readonly isFound: boolean;
+        readonly runCount: number;
+        readonly failure?: string | undefined;
+      }
+    | undefined;
   /** Of --min-runs. */
   readonly runsMin?: number | undefined;
   /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */
@@ -150,13 +158,20 @@ export interface CampaignReport {
   readonly failOn: FailOn;
   /** The build before the change, and the Go functions that differ from it. */
   readonly baseline?:
-    | {readonly version: string; readonly sha256: string; readonly changed: readonly string[]}
+    | {
+        readonly version: string;
+        readonly sha256: string;
+        readonly commit?: string | undefined;
+        readonly changed: readonly string[];
+      }
     | undefined;
   /** The command line; quoted for a shell. */
   readonly command: string;
   /** Version and commit of etcdsim. */
   readonly codeVersion: string;
   readonly releases: readonly string[];
+  /** Of binaries: each of `releases` with its commit or hash. */
+  readonly builds?: readonly string[] | undefined;
   /** '2026-12-17'. Absent: the command has no state, so no cause is called new. */
   readonly date?: string | undefined;
   /** Real time; after a merge, that of the longest shard. */
@@ -169,6 +184,8 @@ export interface CampaignReport {
   readonly scenarios: readonly ReportedScenario[];
   /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
   readonly skipped?: readonly string[] | undefined;
+  /** Scenarios that could not start: because of the set-up, or on both builds. */
+  readonly untested?: readonly {readonly scenario: string; readonly why: string}[] | undefined;
   /** Oldest first; the last one is this night. */
   readonly nights: readonly Night[];
   readonly trust: Trust;

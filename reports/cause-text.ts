@@ -19,7 +19,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
       return [
         cause.missingFile === undefined
           ? 'Root cause: unknown. Too few runs fail to tell, or the search reached its limit. `known-bugs cause` searches longer.'
-          : `Root cause: unknown. The search needs the code of the case, and ${cause.missingFile} does not exist.`,
+          : `Root cause: unknown. The search needs the code of the case, ${cause.missingFile}. If you have and trust it, add --case FILE.`,
       ];
     case 'new':
       return [

@@ -87,7 +87,9 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
           '',
           guarantee.check === 'expectation'
             ? OWN_ASSERTION
-            : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
+            : guarantee.check === 'model'
+              ? `Expected, although etcd does not promise it: ${guarantee.text}.`
+              : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
         ];
   if (story.second !== undefined) lines.push(secondNote(story.second).join(': '));
   if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
@@ -101,7 +103,11 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
     `${isSmall ? 'Minimal reproduction' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
   );
   if (page !== undefined) lines.push(`  open       ${page}`);
-  lines.push(`  reproduce  ${reproduce}`, `  original   ${run.command}`, `  etcd       ${run.releases.join(', ')}`);
+  lines.push(
+    `  reproduce  ${reproduce}`,
+    `  original   ${run.command}`,
+    `  etcd       ${(story.binary?.builds ?? run.releases).join(', ')}`,
+  );
   if (logs.length > 0) lines.push(`  logs       ${logs.join(' ')}`);
   if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)

@@ -155,6 +155,8 @@ export interface Story {
   readonly output?: readonly string[] | undefined;
   /** Present if the members are binaries. */
   readonly binary?: {
+    /** Each of `run.releases` with its commit or hash. */
+    readonly builds?: readonly string[] | undefined;
     /** The functions that differ from the baseline, and that the small run executes. Absent: there is no baseline. */
     readonly changed?: readonly StoryFrame[] | undefined;
     /** The same failure on the model of the release. `cause` absent: none of its runs fails in this way. */

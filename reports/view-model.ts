@@ -8,6 +8,7 @@ import {engineOf} from '../history/engine.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
 import {describeAction} from '../history/operator-step.ts';
+import {namesOfReleases} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from './describe.ts';
 import {findingViews} from './finding-view.ts';
@@ -63,7 +64,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     digest: record.digest,
     codeVersion: record.codeVersion,
     plant: record.plant,
-    releases: record.releases,
+    releases: namesOfReleases(record.releases, record.overrides),
     // No seed gives the requests of real clients again.
     reproduce: record.plan['served'] === undefined ? reproduceLine(record, place.program) : replayLine(place),
     replay: replayLine(place),

@@ -19,12 +19,13 @@ export function parseOverride(text: string): PlanOverride {
 
 /**
  * Returns the plan with the overrides. Throws an InputError with all mistakes: unknown names, and values that do not fit. `adapt` changes the
- * result before it is checked for limits.
+ * result before it is checked for limits, and `prepare` before it is read.
  */
 export function applyOverrides(
   plan: Plan,
   overrides: readonly PlanOverride[],
   adapt: (changed: Plan) => Plan = (changed) => changed,
+  prepare: (changed: unknown) => unknown = (changed) => changed,
 ): Plan {
   if (overrides.length === 0) return plan;
   const copy: Json = structuredClone(plan);
@@ -35,7 +36,7 @@ export function applyOverrides(
     const isFlag = path.startsWith(FLAGS) && (typeof value === 'number' || typeof value === 'boolean');
     setAt(copy, path, isFlag ? String(value) : value);
   }
-  return parsePlan(adapt(parseRecordedPlan(copy, '--set')), '--set');
+  return parsePlan(adapt(parseRecordedPlan(prepare(copy), '--set')), '--set');
 }
 
 type Json = Record<string, unknown>;

@@ -37,6 +37,12 @@ const cluster = z.strictObject({
     .describe(
       'more flags for every member, without dashes: {"max-learners": "2"}; `3.6:max-learners` is for members of 3.6 only, and `cloud-config` takes a document with a section coreos.etcd2',
     ),
+  binaryFlags: z
+    .record(z.string(), z.string())
+    .optional()
+    .describe(
+      'flags and variables that only --binary takes, such as {"ETCD_VERIFY": "all"}; with --binary, they can also stand in `flags`',
+    ),
   bootstrap: z
     .enum(['static', 'discovery', 'discovery-with-proxy'])
     .default('static')

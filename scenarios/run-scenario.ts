@@ -6,11 +6,12 @@ import {InputError, OptionError} from '../base/input-error.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
 import {clientOf, type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {planFileIn, settingsIn} from '../history/overrides.ts';
+import {buildsIn, planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
 import {hasAudit} from './audits.ts';
+import {withBinaryFlags, withoutLackedFlags} from './binary-flags.ts';
 import {ALL_SCENARIOS} from './catalog.ts';
 import {drawPlan, withinMemory} from './draw.ts';
 import {withFlags} from './draw-flags.ts';
@@ -23,6 +24,7 @@ import {parsePlan, planSchema, releasesOf} from './plan.ts';
 import {runPlan} from './run-plan.ts';
 import type {DrawChoice, Scenario} from './scenario.ts';
 import {findScenario} from './scenario.ts';
+import {missingTool} from './setup-problem.ts';
 
 export interface RunScenarioOptions {
   readonly seed: number;
@@ -37,7 +39,9 @@ export interface RunScenarioOptions {
 export function planOf(scenarioName: string, {seed, overrides: given = []}: RunScenarioOptions): Plan {
   const overrides = settingsIn(given);
   const own = planFileIn(given);
-  if (own !== undefined) return applyOverrides(parsePlan(own.plan, own.file), overrides);
+  const builds = buildsIn(given);
+  const prepare = builds === undefined ? (plan: unknown) => plan : withBinaryFlags;
+  if (own !== undefined) return applyOverrides(parsePlan(prepare(own.plan), own.file), overrides, undefined, prepare);
   const scenario = findScenario(ALL_SCENARIOS, scenarioName);
   const {choice: chosen, rest} = splitOverrides(overrides);
   const engine = engineOf({overrides: given});
@@ -51,21 +55,24 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
       arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed} : from),
       seedOfPlan,
     );
-    if (clientOf(engine) !== undefined) return applyOverrides(besideProgram(withOwnClients(drawn)), rest);
+    if (clientOf(engine) !== undefined)
+      return applyOverrides(besideProgram(withOwnClients(drawn)), rest, undefined, prepare);
     const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
     const used = hasUsers(drawn.traffic) ? busy : withoutSlowLogins(busy, engine);
-    const changed = applyOverrides(used, rest, isRateFixed ? undefined : withinMemory);
+    const fitting = hasAudit(used) ? withoutLackedFlags(used, {}, builds) : used;
+    const changed = applyOverrides(fitting, rest, isRateFixed ? undefined : withinMemory, prepare);
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;
     const fixed = new Set(rest.map(({path}) => path));
     const given = new Set(overrides.map(({path}) => path));
     const isFixed = (path: string) => given.has(path) || given.has(path.split('.')[0] ?? path);
     const rare = withSituations(changed, seedOfPlan, {isFixed});
-    return withFlags(rare, seedOfPlan, fixed);
+    return withoutLackedFlags(withFlags(rare, seedOfPlan, fixed), changed.cluster.flags, builds);
   };
   const plan = draw(choice);
-  const isRunnable = binaries.length === 0 || releasesOf(plan).every((release) => binaries.includes(release));
-  // A drawn history may begin with an older release, which is not among the given ones.
+  const hasBinaries = binaries.length === 0 || releasesOf(plan).every((release) => binaries.includes(release));
+  const isRunnable = hasBinaries && (builds === undefined || missingTool(plan, builds) === undefined);
+  // A drawn history may begin with an older release, which is not among the given ones, or with a restore.
   return isRunnable || chosen.history !== undefined || plan.history === 'fresh'
     ? plan
     : draw({...choice, history: 'fresh'});

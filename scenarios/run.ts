@@ -12,6 +12,7 @@ import {TesterPrograms} from '../cluster/members/process-failure.ts';
 import type {StepComparison} from '../cluster/operator/look.ts';
 import {Operator} from '../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../cluster/port.ts';
+import {joinFlags} from '../cluster/setup/unsimulated-flags.ts';
 import {joiningNames} from '../cluster/steps/steps.ts';
 import {startBackground} from '../cluster/traffic/background-traffic.ts';
 import {trafficClient} from '../cluster/traffic/traffic-client.ts';
@@ -260,7 +261,15 @@ export class Run implements EndingRun {
 
 /** The command line of every member. `release`: only flags that it has; simulated members of every release have all of these settings. */
 function flagsOf(
-  {tickMs, electionTicks, snapshotCount, snapshotCatchUpEntries, backendBatchLimit, flags}: Plan['cluster'],
+  {
+    tickMs,
+    electionTicks,
+    snapshotCount,
+    snapshotCatchUpEntries,
+    backendBatchLimit,
+    flags,
+    binaryFlags,
+  }: Plan['cluster'],
   release: string | undefined,
 ): Readonly<Record<string, string>> {
   const settings: readonly (readonly [value: number, ...names: string[]])[] = [
@@ -275,7 +284,7 @@ function flagsOf(
     const name = names.find(isKnown);
     return name === undefined ? [] : [[name, `${value}`] as const];
   });
-  return {...Object.fromEntries(known), ...flags};
+  return {...Object.fromEntries(known), ...(release === undefined ? flags : joinFlags(flags, binaryFlags))};
 }
 
 /** --force-new-cluster drops all entries after the stored commit index. After an election, some of them can be committed. etcd: restartAsStandaloneNode. */

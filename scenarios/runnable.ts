@@ -8,12 +8,16 @@ import {checkRelease} from '../server-core/release/released.ts';
 import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan.ts';
 import {planOf} from './run-scenario.ts';
+import {setupProblemOf} from './setup-problem.ts';
 
 /** The plans of these first seeds stand for a scenario. */
 const SEEDS_TRIED = 30;
 
 /** Throws InputError if the plan has a release whose binary was not given, or that the model does not know. */
 export function requireBinaries(plan: Plan, engine: Engine): void {
+  const [flag] = Object.keys(plan.cluster.binaryFlags ?? {});
+  if (flag !== undefined && !offers(engine, 'functions'))
+    throw new InputError(`cluster.binaryFlags: ${flag} is only for a binary on the virtual clock; add --binary PATH`);
   if (engine.program === 'model') {
     for (const release of releasesOf(plan)) checkRelease(release, 'the plan', 'v2-and-v3');
     return;
@@ -42,6 +46,8 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
   const seeds = engine === MODEL || isOwnPlan ? [seed] : Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
   const plans = seeds.map((one) => planOf(scenario, {seed: one, overrides}));
   for (const plan of plans) requireBinaries(plan, engine);
+  const lacking = plans.flatMap((plan) => setupProblemOf(plan, engine) ?? []);
+  if (lacking.length > plans.length / 2) throw lacking[0];
   const hindered = plans.flatMap(({faults}) => {
     const obstacles = faults.flatMap((fault) => obstacleTo(fault, engine) ?? []);
     const toleratedCount = isOwnPlan ? faults.length - 1 : faults.length / 2;

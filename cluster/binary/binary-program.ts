@@ -1,7 +1,8 @@
 // cluster/binary/binary-program.ts: real binaries of etcd as the program of all members of a simulated cluster.
 
 import {posix} from 'node:path';
-import {InputError, MissingProgram} from '../../base/input-error.ts';
+import {InputError, MissingProgram, SetupProblem} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import type {Env} from '../../env/env.ts';
 import {after, type Fiber, select} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
@@ -24,16 +25,19 @@ import type {MemberEnd, StartSpec} from '../port.ts';
 import type {Launch} from '../setup/deployment.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
+import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
+import {flagsOfBinary} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
-import {lastWordsIn, reasonIn} from './last-words.ts';
+import {isAboutFlags, lastWordsIn, reasonIn} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
-import {argumentsOf, flagsOfStart} from './real-flags.ts';
+import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
 import {UserProcess, type UserProcessSpec} from './user-process.ts';
 
 interface RunningEtcd {
   readonly release: string;
+  readonly flags: StartSpec['flags'];
   readonly path: string;
   readonly process: LinuxProcess;
   readonly output: ProcessOutput;
@@ -127,7 +131,7 @@ export class BinaryProgram implements MemberProgram {
       },
     };
     const process = startLinuxProcess(machine, `etcd ${release}`, spec, this.turnOf(name, given, servesPeers));
-    const etcd: RunningEtcd = {release, path, process, output, accepting, hasDiskFailed: false};
+    const etcd: RunningEtcd = {release, flags, path, process, output, accepting, hasDiskFailed: false};
     this.running.set(name, etcd);
   }
 
@@ -154,8 +158,10 @@ export class BinaryProgram implements MemberProgram {
     const {cluster, files} = this;
     const {deployment} = this.options;
     const flags = this.flagsOf(machine, spec);
-    if (deployment === undefined)
-      return {args: argumentsOf(flags), variables: splitEnvironment(spec.flags).variables, files};
+    if (deployment === undefined) {
+      const own = flagsOfBinary(flags, spec.release, this.buildOf(spec.release), TUNING_FLAGS);
+      return {args: argumentsOf(own), variables: splitEnvironment(spec.flags).variables, files};
+    }
     const {peerUrl} = cluster.urls(machine);
     return deployment.launchOf({machine, peerUrl, release: spec.release, flags, names: cluster.sim.network.names});
   }
@@ -259,6 +265,10 @@ export class BinaryProgram implements MemberProgram {
     }
     const message = reasonIn(lastWordsIn(output.text)) || error.message;
     const {stack} = output;
+    if (!hadStarted && stack === undefined && this.hasRejectedFlags(etcd)) {
+      const problem = `etcd ${this.versionOf(release)} rejects its flags: ${printable(message)}`;
+      this.cluster.historyOf(member).recorder.obstacle ??= new SetupProblem(problem);
+    }
     // etcd notices damaged data at many places, each with a message of its own.
     const isOfDisk = etcd.hasDiskFailed || this.cluster.sim.machine(member).disk.hasLied;
     return {
@@ -269,6 +279,11 @@ export class BinaryProgram implements MemberProgram {
       cause: isOfDisk ? 'disk' : stack === undefined ? 'refusal' : 'crash',
       finding: finding('member-exited', {member, release, error: message, stack, ...place}),
     };
+  }
+
+  /** That a new release rejects a flag can be what a plan or an upgrade tests. Then the model rejects it too. */
+  private hasRejectedFlags({release, flags, output}: RunningEtcd): boolean {
+    return this.options.deployment === undefined && isAboutFlags(output.text) && !isRejectedByModel(release, flags);
   }
 
   versionOf(release: string): string {

@@ -3,7 +3,10 @@
 import {createHash} from 'node:crypto';
 import {accessSync, constants, readFileSync, statSync} from 'node:fs';
 import {delimiter} from 'node:path';
-import {InputError} from '../../base/input-error.ts';
+import {must} from '../../base/assert.ts';
+import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
+import {FileNotNamed, InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
@@ -11,8 +14,10 @@ import {isBuiltWithGofail} from '../../sim/linux/gofail.ts';
 import {requireAddressSpace} from '../../sim/linux/host-limits.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {CannotSupervise} from '../../sim/linux/native.ts';
+import {ThreadSpins} from '../../sim/linux/thread.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
+import {describeBinary} from './ask-binary.ts';
 
 /** Further places of binaries, for records from another computer. Threads and child processes inherit it. */
 export const BINARIES_VARIABLE = 'ETCDSIM_BINARIES';
@@ -20,9 +25,12 @@ export const BINARIES_VARIABLE = 'ETCDSIM_BINARIES';
 /** etcd maps 10 GiB for its database. This is checked early, because below it Node's own threads can abort too. */
 const ADDRESS_BYTES_OF_MEMBER = 13e9;
 const VERSION_US_MAX = 10 * SECOND_US;
-const OUTPUT_SIZE_MAX = 10_000;
+/** Several times the help of etcd. */
+const OUTPUT_SIZE_MAX = 100_000;
 
 const hashes = new Map<string, string>();
+/** By hash. */
+const inspected = new Map<string, Build>();
 
 /** Undefined: there is no such file. A run asks for each start, so a file is read again only after it has changed. */
 export function sha256Of(path: string): string | undefined {
@@ -36,20 +44,66 @@ export function sha256Of(path: string): string | undefined {
 
 export const otherPlaces = (): string[] => process.env[BINARIES_VARIABLE]?.split(delimiter) ?? [];
 
-/** The first of these paths, or of those in the variable, whose file has this hash. */
-export const fileWithHash = (paths: readonly string[], sha256: string): string | undefined =>
-  [...paths, ...otherPlaces()].find((path) => path !== '' && sha256Of(path) === sha256);
+/**
+ * A file with this hash that the user has named, now or in an earlier command. A record's own path is only preferred
+ * among those: whoever made the record could have put anything there, or next to it, where the tools are.
+ */
+export function namedFileWith(sha256: string, preferred: string): string | undefined {
+  const named = [...otherPlaces(), ...namedPaths(sha256)];
+  const ordered = named.includes(preferred) ? [preferred, ...named] : named;
+  return ordered.find((path) => path !== '' && sha256Of(path) === sha256);
+}
+
+/** Why a file of a record is not executed; follows its path. */
+export function whyNotUsed(file: string, sha256: string): string {
+  const found = sha256Of(file);
+  if (found === undefined) return 'is missing';
+  return found === sha256 ? 'is named only by the record, so etcdsim does not execute it' : 'is another file now';
+}
+
+const goPrograms = new Set<string | undefined>();
+
+/** Returns the path. Throws InputError: GitHub's artifacts, for example, lose the permission to execute. */
+export function requireGoProgram(file: string, place: string = file): string {
+  const bytes = goPrograms.has(sha256OfReadable(file, place)) ? undefined : readFileSync(file);
+  const problem = bytes && whyNotGoProgram(bytes);
+  if (!mayAccess(file, constants.X_OK))
+    throw new InputError(`${place}: the file cannot be executed: ${problem ?? 'run chmod +x on it'}`);
+  if (problem !== undefined) throw cannotRun(place, problem);
+  goPrograms.add(sha256Of(file));
+  return file;
+}
+
+function sha256OfReadable(file: string, place: string): string | undefined {
+  if (!mayAccess(file, constants.R_OK)) throw new InputError(`${place}: the file cannot be executed: no permission`);
+  return sha256Of(file);
+}
+
+const cannotRun = (place: string, reason: string): InputError =>
+  new InputError(
+    `${place}: cannot run on the virtual clock: ${reason}. ` +
+      'An etcd that runs on this computer can be tested in real time with --etcd RELEASE=PATH',
+  );
+
+/** The user has named this program, so a record with its hash may execute it. Returns the hash. */
+export function rememberProgram(file: string): string {
+  const sha256 = must(sha256Of(file), 'the file was found before', {file});
+  rememberNamed(sha256, file);
+  return sha256;
+}
 
 /** The path of the file with this hash. Throws InputError: another file would give another run. */
 export function locateBuild({file, sha256, version}: Build): string {
-  const found = fileWithHash([file], sha256);
-  if (found !== undefined) return found;
+  const found = namedFileWith(sha256, file);
+  if (found !== undefined) return requireGoProgram(found);
   const others = otherPlaces();
-  const problem = sha256Of(file) === undefined ? 'is missing' : 'is another file now';
   const given = others.length === 0 ? '' : `, and ${others.join(', ')} has another hash`;
-  throw new InputError(
-    `this run needs the binary of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ${problem}${given}. ` +
-      'Give that binary with --binary PATH, or try the plan on another one: run --plan RECORD --binary PATH',
+  throw new FileNotNamed(
+    printable(
+      `this run needs the binary of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ` +
+        `${whyNotUsed(file, sha256)}${given}. ` +
+        'Give that binary with --binary PATH, or try the plan on another one: run --plan RECORD --binary PATH',
+    ),
   );
 }
 
@@ -70,43 +124,46 @@ export function supervisedOutput(path: string, argv: readonly string[], variable
   } finally {
     program.release();
   }
+  if (end?.how === 'panic' && end.error instanceof ThreadSpins) return `${output}${end.error.message}`;
   if (end?.how === 'panic' && !(end.error instanceof ProgramExited))
     throw new CannotSupervise(end.error instanceof Error ? end.error.message : end.message);
   return output;
 }
 
-/** Reads the version and the hash of a program. `place` begins each message. Throws InputError. */
-export function inspectBuild(file: string, place: string): Build {
-  try {
-    accessSync(file, constants.R_OK | constants.X_OK);
-  } catch {
-    const problem = isReadable(file) ? (whyNotGoProgram(readFileSync(file)) ?? 'run chmod +x on it') : 'no permission';
-    throw new InputError(`${place}: the file cannot be executed: ${problem}`);
-  }
+/**
+ * Asks a binary that the user has named about itself. `place` begins each message. A build that crashes or hangs before
+ * it prints its version is taken for one like `baseline`, so that its runs show the regression. Throws InputError.
+ */
+export function inspectBuild(file: string, place: string, baseline?: Build): Build {
+  const sha256 = rememberProgram(requireGoProgram(file, place));
+  const known = inspected.get(sha256);
+  if (known !== undefined) return {...known, file};
   try {
     const bytes = readFileSync(file);
-    const problem = whyNotGoProgram(bytes);
-    if (problem !== undefined) throw new CannotSupervise(problem);
     requireAddressSpace(ADDRESS_BYTES_OF_MEMBER);
-    const output = supervisedOutput(file, ['etcd', '--version']);
-    const version = /^etcd Version: v?(\d+\.\d+\.\d+\S*)/m.exec(output)?.[1];
-    if (version === undefined) {
-      const [said = ''] = output.trim().split('\n');
-      throw new InputError(`${place}: this is not etcd: for --version it prints '${said.slice(0, 200)}'`);
+    const ask = (args: readonly string[]): string => supervisedOutput(file, ['etcd', ...args]);
+    const output = ask(['--version']);
+    const own = {file, sha256, ...(isBuiltWithGofail(bytes) && {hasFailpoints: true as const})};
+    const said = describeBinary(output, bytes, ask);
+    if (said !== undefined) {
+      inspected.set(sha256, {...own, ...said});
+      return {...own, ...said};
     }
-    return {file, sha256: sha256Of(file) ?? '', version, ...(isBuiltWithGofail(bytes) ? {hasFailpoints: true} : {})};
+    const [line = ''] = output.trim().split('\n');
+    const printed = line === '' ? 'nothing' : `'${printable(line.slice(0, 200))}'`;
+    if (!bytes.includes('/etcdmain.Main'))
+      throw new InputError(`${place}: this is not etcd: for --version it prints ${printed}`);
+    if (baseline === undefined)
+      throw new InputError(`${place}: this build of etcd does not start: for --version it prints ${printed}`);
+    return {...own, version: baseline.version};
   } catch (error) {
-    if (!(error instanceof CannotSupervise)) throw error;
-    throw new InputError(
-      `${place}: cannot run on the virtual clock: ${error.message}. ` +
-        'An etcd that runs on this computer can be tested in real time with --etcd RELEASE=PATH',
-    );
+    throw error instanceof CannotSupervise ? cannotRun(place, error.message) : error;
   }
 }
 
-function isReadable(file: string): boolean {
+function mayAccess(file: string, mode: number): boolean {
   try {
-    accessSync(file, constants.R_OK);
+    accessSync(file, mode);
     return true;
   } catch {
     return false;

@@ -41,12 +41,12 @@ const RELEASE_IN_VERSION = /^\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[.\d]*\d)?/;
 
 /**
  * The builds by the name that plans have for each, oldest first. That is its own version, whether or not the model knows
- * it. Builds of one release keep their order, and get numbers. Throws InputError.
+ * it. Builds of one release keep their order, and get numbers. `baseline`: see inspectBuild(). Throws InputError.
  */
-export function findBuilds(given: readonly GivenBuild[]): Readonly<Record<string, Build>> {
+export function findBuilds(given: readonly GivenBuild[], baseline?: Build): Readonly<Record<string, Build>> {
   const builds = new Map<string, Build>();
   for (const {path, place} of given) {
-    const build = inspectBuild(programAt(path, place), place);
+    const build = inspectBuild(programAt(path, place), place, baseline);
     const [release = ''] = RELEASE_IN_VERSION.exec(build.version) ?? [];
     if (!isSince(release, OLDEST_RELEASE))
       throw new InputError(`${place}: etcd ${build.version} is older than 3.3; run it with --etcd RELEASE=PATH`);

@@ -3,7 +3,7 @@
 // of 3.4) and zap's JSON (3.5 on).
 
 const ENDING =
-  /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|"level":"(panic|fatal)"| [CF] \| |(etcdmain: |"error":")failed to join discovery/;
+  /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|^SIG[A-Z]+: |"level":"(panic|fatal)"| [CF] \| |(etcdmain: |"error":")failed to join discovery/;
 /** Also Go's own logger, which 2.0 and 2.1 have. */
 const CAPNSLOG = /^(?:\S+ \S+ [A-Z] \||\d{4}\/\d\d\/\d\d \S+) (?:[\w/.-]+: )?(.*)$/;
 /** Up to 3.4, around the reason why a flag was rejected. */
@@ -41,3 +41,9 @@ function zapFields(line: string): string | undefined {
     return undefined;
   }
 }
+
+/** Has etcd exited while it read its flags and variables? etcd: etcdmain/config.go, startEtcdOrProxyV2. */
+export const isAboutFlags = (log: string): boolean =>
+  /^(?:flag provided but not defined|invalid (?:boolean )?value )|failed to verify flags|error verifying flags/m.test(
+    log,
+  );

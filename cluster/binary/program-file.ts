@@ -1,13 +1,15 @@
 // cluster/binary/program-file.ts: from what the user says about a Go program to its description in a record, and back
 // to its file.
+
 import {accessSync, constants, readdirSync, readFileSync, statSync} from 'node:fs';
 import {basename, delimiter, join, posix, resolve} from 'node:path';
 import {explained} from '../../base/host/file-failure.ts';
-import {InputError} from '../../base/input-error.ts';
+import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
+import {printable} from '../../base/printable.ts';
 import type {GoProgram} from '../../history/overrides.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
-import {BINARIES_VARIABLE, fileWithHash, sha256Of} from './build-file.ts';
+import {namedFileWith, rememberProgram, requireGoProgram, whyNotUsed} from './build-file.ts';
 
 export interface GivenProgram {
   /** The program and its arguments. */
@@ -44,7 +46,7 @@ export function inspectProgram({command, variables, files, directory}: GivenProg
   } catch {
     throw new InputError(`${name}: the file cannot be executed; run chmod +x on it`);
   }
-  return {file, sha256: sha256Of(file) ?? '', args, variables, files: readFiles(files, directory)};
+  return {file, sha256: rememberProgram(file), args, variables, files: readFiles(files, directory)};
 }
 
 /** A name without a slash is looked up as a shell does it. */
@@ -79,11 +81,12 @@ function readFiles(paths: readonly string[], directory: string): Record<string, 
 
 /** The path of the file with the program's hash. Throws InputError: another file would give another run. */
 export function locateProgram({file, sha256}: GoProgram): string {
-  const found = fileWithHash([file, resolve(basename(file))], sha256);
-  if (found !== undefined) return found;
-  throw new InputError(
-    `this run needs the program with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ` +
-      `${isFile(file) ? 'is another file now' : 'is missing'}. Put it into the current folder, or its path into ` +
-      `${BINARIES_VARIABLE}. To try the plan on another build: run RECORD --seeds 1..20 -- PROGRAM`,
+  const found = namedFileWith(sha256, file);
+  if (found !== undefined) return requireGoProgram(found);
+  throw new FileNotNamed(
+    printable(
+      `this run needs the program with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ${whyNotUsed(file, sha256)}. ` +
+        'Give that program with --binary PATH, or try the plan on another build: run RECORD --seeds 1..20 -- PROGRAM',
+    ),
   );
 }

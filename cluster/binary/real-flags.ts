@@ -1,10 +1,12 @@
 // cluster/binary/real-flags.ts: the command line of a real etcd: the one table of flags that every release needs or must not get.
+
 import {addressOf} from '../../base/address.ts';
 import {isOf0, minorOf, numbersOf} from '../../server-core/release/release.ts';
 import {flagsOfDiscovery} from '../members/discovery-flag.ts';
 import {peersOf0} from '../members/start-of-0-4.ts';
 import type {ListedMember, MemberUrls, StartSpec} from '../port.ts';
 import {splitEnvironment} from '../setup/environment.ts';
+import {realNameOf} from '../setup/start-flags.ts';
 
 export interface RealStart extends MemberUrls {
   readonly name: string;
@@ -31,6 +33,13 @@ const OF_MINOR: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '3.4': {logger: 'zap', 'log-outputs': 'stderr', 'log-level': 'warn', 'bcrypt-cost': '4'},
 };
 const LATER = {'log-level': 'warn', 'bcrypt-cost': '4'};
+/** etcdsim sets these to make runs cheaper or more varied, so a binary that lacks one runs without it. */
+export const TUNING_FLAGS: readonly string[] = [
+  ...Object.keys(LATER),
+  'backend-batch-limit',
+  'experimental-snapshot-catchup-entries',
+  'snapshot-catchup-entries',
+];
 const CLUSTER_TOKEN = 'etcd-cluster';
 const SCOPED = /^(?:(\d+\.\d+(?:\.\d+)?):)?(.*)$/;
 
@@ -89,7 +98,8 @@ export function flagsOfStart(start: RealStart): Record<string, string> {
   });
   own.sort((a, b) => a.scope.length - b.scope.length);
   for (const {scope, flag, text} of own) {
-    if (scope === '' || scope === numbersOf(spec.release) || scope === minor) flags[flag] = text;
+    if (scope === '') flags[realNameOf(spec.release, flag) ?? flag] = text;
+    else if (scope === numbersOf(spec.release) || scope === minor) flags[flag] = text;
   }
   return {...flags, ...start.ownUrls};
 }

@@ -11,7 +11,7 @@ import type {ProcessEnd} from '../../sim/process.ts';
 import {DATA_DIR, type MemberProgram, type ProgramPlace} from '../members/member-program.ts';
 import {type BackupSpec, type MigrateSpec, type RestoreSpec, ToolInterrupted} from '../port.ts';
 import type {Launch} from '../setup/deployment.ts';
-import {locateBuild, supervisedOutput} from './build-file.ts';
+import {locateBuild, requireGoProgram, supervisedOutput} from './build-file.ts';
 import {
   backupCommand,
   migrateCommand,
@@ -145,7 +145,7 @@ export class SupervisedTools {
     const build = this.buildOf(command.release);
     const path = toolNextTo(locateBuild(build), command);
     if (!this.checked.has(path)) {
-      const output = supervisedOutput(path, [basename(path), versionArgument(command)], variables);
+      const output = supervisedOutput(requireGoProgram(path), [basename(path), versionArgument(command)], variables);
       requireToolVersion(command, path, output, build.version);
       this.checked.add(path);
     }

@@ -2,7 +2,7 @@
 // arguments, and how to read its messages.
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
-import {InputError, MissingProgram} from '../../base/input-error.ts';
+import {SetupProblem} from '../../base/input-error.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {type BackupSpec, type ListedMember, type MigrateSpec, RESTORED_TOKEN, type RestoreSpec} from '../port.ts';
 
@@ -27,6 +27,10 @@ export type RestoreOptions = Pick<RestoreSpec, 'release' | 'initialCluster' | 't
   readonly skipsHashCheck?: boolean | undefined;
 };
 
+/** etcdctl of 3.6 cannot restore. */
+export const restoreTools = (release: string): string[] =>
+  isSince(release, '3.6.0') ? ['etcdutl'] : ['etcdutl', 'etcdctl'];
+
 export const restoreCommand = (
   {name, peerUrl}: ListedMember,
   {file, dataDir}: {readonly file: string; readonly dataDir: string},
@@ -41,8 +45,7 @@ export const restoreCommand = (
 ): ToolCommand => ({
   name: 'snapshot-restore',
   release,
-  // etcdctl of 3.6 cannot restore.
-  tools: isSince(release, '3.6.0') ? ['etcdutl'] : ['etcdutl', 'etcdctl'],
+  tools: restoreTools(release),
   api: '3',
   args: [
     'snapshot',
@@ -77,11 +80,14 @@ export const backupCommand = (dataDir: string, into: string, {release, withV3}: 
 });
 
 /** The tool in the folder of that binary of etcd. Throws InputError if there is none. */
-export function toolNextTo(etcd: string, {name, release, tools}: ToolCommand): string {
+export function toolNextTo(
+  etcd: string,
+  {name, release, tools}: Pick<ToolCommand, 'name' | 'release' | 'tools'>,
+): string {
   const folder = dirname(etcd);
   const file = tools.find((one) => existsSync(join(folder, one)));
   if (file === undefined)
-    throw new MissingProgram(`${name} with ${release} needs ${tools.join(' or ')}, which is not in ${folder}`);
+    throw new SetupProblem(`${name} with ${release} needs ${tools.join(' or ')}, which is not in ${folder}`);
   return join(folder, file);
 }
 
@@ -91,7 +97,7 @@ export const versionArgument = ({api}: ToolCommand): string => (api === '2' ? '-
 export function requireToolVersion({name, release}: ToolCommand, tool: string, output: string, version: string): void {
   // 2.x prints `etcdctl version 2.3.8`.
   const found = /^etcd(?:utl|ctl) version:? (\S+)/m.exec(output)?.[1];
-  if (found !== version) throw new InputError(`${name} with ${release}: ${tool} is ${found ?? 'no etcd tool'}`);
+  if (found !== version) throw new SetupProblem(`${name} with ${release}: ${tool} is ${found ?? 'no etcd tool'}`);
 }
 
 /** Begins the line with the reason. After a panic, the last line is one of its stack. */

@@ -6,6 +6,7 @@ import {checkProgram} from '../../checkers/program.ts';
 import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/run-evidence.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {withDifference} from '../../history/counted-difference.ts';
+import {hasServed} from '../../history/failed-start.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
 import type {LeaseCheckpoints} from '../../history/lease-log.ts';
@@ -63,7 +64,7 @@ export function judgeRun(run: FinishedRun): Judgement {
   const found = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
   const findings = inDoubt(found, run.port.unsupported ?? []);
   const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
-  const differences = isInDoubt || run.history === 'cut' ? [] : (run.port.differences?.() ?? []);
+  const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
   const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine.difference : undefined;
   if (differences.length > 0)
@@ -74,6 +75,12 @@ export function judgeRun(run: FinishedRun): Judgement {
     findings: findings.map((finding) => withReason(finding, cluster)),
     evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
   };
+}
+
+function hangsAtStart({port, watched}: FinishedRun): Finding[] {
+  const {rule, member, atUs, stack} = watched[0] ?? {};
+  if (rule !== 'thread-spins' || member === undefined || hasServed(port.recorder)) return [];
+  return [makeFinding('start-hangs', {member, atUs, stack, expectation: 'start'})];
 }
 
 /** After a system call that a real kernel would have answered differently, no failure can be blamed on etcd. */

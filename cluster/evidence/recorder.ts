@@ -1,6 +1,7 @@
 // cluster/evidence/recorder.ts: records the history: calls, responses, and events of members.
 
 import {must} from '../../base/assert.ts';
+import type {InputError} from '../../base/input-error.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
@@ -49,6 +50,8 @@ export class Recorder {
   program: ProgramLog | undefined;
   /** What the run has skipped. Code that skips something adds it; the record lists it. */
   readonly leftOut = new Set<LeftOutName>();
+  /** A problem of the set-up that the run has met. If the run then fails, that is no verdict about etcd. */
+  obstacle: InputError | undefined;
   /** False: nothing is omitted or excused because of a known bug of etcd. */
   hasExemptions = true;
   /** When a client last got the result of an operation. */

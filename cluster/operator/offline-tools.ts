@@ -1,6 +1,6 @@
 // cluster/operator/offline-tools.ts: etcd's tools for the files of members, repeated when a fault interrupts them.
 
-import type {InputError} from '../../base/input-error.ts';
+import {InputError} from '../../base/input-error.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs, until} from '../../env/fiber.ts';
@@ -43,7 +43,11 @@ function* repeated(
   }
 }
 
-const textOf = (failure: string | Error): string => (typeof failure === 'string' ? failure : failure.message);
+/** A tool that is missing, or of another release, has not failed: the set-up is wrong. */
+function textOf({recorder}: ClusterPort, failure: string | Error): string {
+  if (failure instanceof InputError) recorder.obstacle ??= failure;
+  return typeof failure === 'string' ? failure : failure.message;
+}
 
 /** etcdutl snapshot restore on a new machine. It begins again with an empty folder if a fault interrupts it. */
 export function* restoreOnMachine(
@@ -56,7 +60,7 @@ export function* restoreOnMachine(
     run: () => machines.port.restore(name, snapshot, spec),
     clean: () => machines.port.files.remove(name, ''),
   });
-  return failure === undefined ? undefined : {kind: 'tool-failed', error: textOf(failure)};
+  return failure === undefined ? undefined : {kind: 'tool-failed', error: textOf(machines.port, failure)};
 }
 
 /** `etcdctl migrate` on the files of a member. */
@@ -67,7 +71,7 @@ export function* migrateOnMachine(
   spec: MigrateSpec,
 ): Fiber<StepFailure | undefined> {
   const failure = yield* repeated(env, machines, member, {run: () => machines.port.migrate(member, spec)});
-  return failure === undefined ? undefined : {kind: 'tool-failed', member, error: textOf(failure)};
+  return failure === undefined ? undefined : {kind: 'tool-failed', member, error: textOf(machines.port, failure)};
 }
 
 /** The files of a backup. */
@@ -94,5 +98,7 @@ export function* saveBackup(
   const problem = backupProblem(release, withV3, isUp);
   if (problem !== undefined) return problem;
   const saved = yield* until(port.backup(name, {release, withV3}));
-  return saved instanceof Error || typeof saved === 'string' ? {kind: 'tool-failed', error: textOf(saved)} : saved;
+  return saved instanceof Error || typeof saved === 'string'
+    ? {kind: 'tool-failed', error: textOf(port, saved)}
+    : saved;
 }

@@ -18,9 +18,10 @@ export const ALWAYS_GIVEN: readonly string[] = [
   'initial-cluster-state',
 ];
 
-/** The command line, and the environment variables. */
+/** The command line, and the environment variables: names in capitals. */
 export function splitEnvironment(flags: Flags): {readonly commandLine: Flags; readonly variables: Flags} {
-  const isVariable = ([name]: readonly [string, string]): boolean => name.startsWith(PREFIX);
+  const isVariable = ([name]: readonly [string, string]): boolean =>
+    name.startsWith(PREFIX) || /^[A-Z][A-Z\d_]+$/.test(name);
   const entries = Object.entries(flags);
   return {
     commandLine: Object.fromEntries(entries.filter((entry) => !isVariable(entry))),
@@ -42,7 +43,9 @@ export function readEnvironment(
   const shadowed: string[] = [];
   for (const [variable, text] of Object.entries(variables)) {
     const name = variable.slice(PREFIX.length).toLowerCase().replaceAll('_', '-');
-    if (!hasFlagNamed(release, name)) continue;
+    // A variable for Go's runtime is left among the flags, so that the model rejects it.
+    if (!variable.startsWith(PREFIX)) read[variable] = text;
+    if (!variable.startsWith(PREFIX) || !hasFlagNamed(release, name)) continue;
     if (given.has(name)) shadowed.push(variable);
     else if (text !== '') read[name] = text;
   }

@@ -47,9 +47,16 @@ export function configOfFlags(release: string, given: Flags): Partial<ServerConf
   return {...options, flags: Object.fromEntries(rest), shadowedVariables};
 }
 
+/** The model takes both names of these settings in every release. Undefined: a binary of this one has neither. */
+export function realNameOf(release: string, name: string): string | undefined {
+  const option = NUMBERS.get(name);
+  if (option === undefined || hasFlagNamed(release, name)) return name;
+  return [...NUMBERS].find(([other, set]) => set === option && hasFlagNamed(release, other))?.[0];
+}
+
 /** One of these flags that the model takes in every release, and that a binary of this one would reject. */
 export const flagOnlyOfModel = (release: string, flags: Flags): string | undefined =>
-  [...NUMBERS.keys()].find((name) => name in flags && !hasFlagNamed(release, name));
+  Object.keys(flags).find((name) => realNameOf(release, name) === undefined);
 
 /** The listeners that a command line and its environment give. */
 export const listenersOfStart = ({

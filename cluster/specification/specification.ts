@@ -1,6 +1,7 @@
 // cluster/specification/specification.ts: the model as the specification of binaries. It collects what the members of one
 // raft log show during a run. At the end, the model of their release executes the committed entries, and every response,
 // watch event and stored state is compared with the result.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -13,6 +14,7 @@ import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
 import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
 import type {CommittedLog} from '../evidence/committed-log.ts';
 import {configOfFlags} from '../setup/start-flags.ts';
+import {splitUnsimulated} from '../setup/unsimulated-flags.ts';
 import {compareEvents, creationOf, watchesOn} from './compare-events.ts';
 import {OTHER_REVISION, ResponseComparison} from './compare-responses.ts';
 import {kindOfField} from './first-difference.ts';
@@ -37,7 +39,7 @@ const hasExactIndex = (release: string): boolean => switchesOf(VERSION_CHANGES, 
 function settingsOf(release: string, flags: Readonly<Record<string, string>>): ModelSettings {
   try {
     const given = configOfFlags(release, flags);
-    const outcome = qualifyFlags(release, given.flags ?? {});
+    const outcome = qualifyFlags(release, splitUnsimulated(release, given.flags ?? {}).simulated);
     const all = {...(outcome.kind === 'ok' ? outcome.settings : {}), ...given};
     const names = ['tickMs', 'electionTicks', 'maxTxnOps', 'maxLearners', 'quotaBackendBytes'] as const;
     return {release, ...Object.fromEntries(names.flatMap((name) => (name in all ? [[name, all[name]]] : [])))};

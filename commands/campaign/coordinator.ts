@@ -17,7 +17,7 @@ import type {LocalFiles} from './queue/local-files.ts';
 import type {PlannedQueue} from './queue/queue.ts';
 import {work} from './queue/work.ts';
 import type {CampaignResults} from './results/campaign-results.ts';
-import {selfCheck} from './self-check.ts';
+import {mayRunAfter, selfCheck} from './self-check.ts';
 import type {RunKey} from './spec.ts';
 import type {Stopper} from './stopper.ts';
 
@@ -158,7 +158,7 @@ export class Coordinator {
       this.file = {...this.file, selfCheck: result};
       log.selfCheck(result);
     }
-    if (this.file.selfCheck?.isFound !== true) return 'self-check';
+    if (!mayRunAfter(this.file.selfCheck)) return 'self-check';
     await this.threads.drain(() => results.causes.isReplaying);
     this.checkLimits();
     if (openQueue === undefined)
@@ -195,7 +195,7 @@ export class Coordinator {
    */
   private share(): void {
     const {threadCount, stopper, openQueue} = this.options;
-    if (this.folder === undefined || this.file.selfCheck?.isFound !== true) return;
+    if (this.folder === undefined || !mayRunAfter(this.file.selfCheck)) return;
     const isLate = stopper.secondsLeft < Math.min(CAUSES_FIRST_SECONDS, this.limitSeconds / 3);
     const hasShare = this.threads.explainedSeconds < this.runSeconds + HEAD_START_SECONDS;
     const needsNoThreadForRuns = isLate || openQueue !== undefined;

@@ -5,11 +5,13 @@ import {isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
 import type {Manifest} from './output/manifest.ts';
-import type {Job} from './runs/job.ts';
+import {decidingFinding, type Job} from './runs/job.ts';
 import {type BlocksOptions, runJobs} from './runs/run-jobs.ts';
 
 const PLANT = 'stale-read';
 const RUNS_MAX = 20;
+/** A binary that fails in another way so often will not show the defect. */
+const FAILURES_MAX = 3;
 
 /** Followers with slow disks lag, so nearly every seed shows the defect at once. */
 const PLAN = {
@@ -54,15 +56,24 @@ export async function selfCheck(
   );
   let isFound = false;
   let runCount = 0;
+  const failures: string[] = [];
   await runJobs({
     ...options,
     jobs,
     threadCount: 1,
-    isEnough: () => isFound,
-    onResult: ({verdict, findings}) => {
+    isEnough: () => isFound || failures.length >= FAILURES_MAX,
+    onResult: (result) => {
       runCount++;
-      isFound = verdict === 'violation' && findings.some(showsDefect);
+      isFound ||= result.verdict === 'violation' && result.findings.some(showsDefect);
+      if (release !== undefined && ['violation', 'unknown'].includes(result.verdict))
+        failures.push(decidingFinding(result).message);
     },
   });
-  return isFound || runCount === RUNS_MAX ? {plant, isFound, runCount} : undefined;
+  if (isFound) return {plant, isFound, runCount};
+  if (failures.length >= FAILURES_MAX) return {plant, isFound, runCount, failure: failures[0]};
+  return runCount === RUNS_MAX ? {plant, isFound, runCount} : undefined;
 }
+
+/** A binary that has failed in the self-check is tested all the same, so that its failure gets a cause and a record. */
+export const mayRunAfter = (result: Manifest['selfCheck']): boolean =>
+  result?.isFound === true || result?.failure !== undefined;

@@ -3,26 +3,23 @@
 
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {join, relative} from 'node:path';
-import {fileURLToPath} from 'node:url';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {loadCases} from '../../library/file/load-case.ts';
+import {SHIPPED_CASES_FOLDER} from '../../library/file/named-case.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 
-/** In the package, this code is in dist/. */
-const ROOT = new URL(import.meta.url.endsWith('.ts') ? '../../' : '../', import.meta.url);
-const FOLDER = fileURLToPath(new URL('scenarios/cases/', ROOT));
 const CASE_FILE = /\.case\.(ts|yaml)$/;
 const TITLE = /defineCase\(\s*(['"`]).*?(?<!\\)\1|^title:.*/gm;
 const NUMBER = /^#?\d+$/;
 
-const pathOf = (file: string): string => relative('.', join(FOLDER, file));
+const pathOf = (file: string): string => relative('.', join(SHIPPED_CASES_FOLDER, file));
 
 /** The paths of all files with cases, relative to the current folder. */
 export const shippedCaseFiles = (): string[] =>
-  readdirSync(FOLDER)
+  readdirSync(SHIPPED_CASES_FOLDER)
     .filter((file) => CASE_FILE.test(file))
     .sort()
     .map(pathOf);
@@ -33,8 +30,8 @@ function filesNumbered(text: string): string[] {
   const number = text.replace('#', '');
   const inName = new RegExp(`(?<!CVE-.*)-${number}[-.]\\D`);
   const inTitle = new RegExp(`#${number}\\b`);
-  const titlesIn = (file: string) => readFileSync(join(FOLDER, file), 'utf8').match(TITLE)?.join() ?? '';
-  const files = readdirSync(FOLDER).filter((file) => CASE_FILE.test(file));
+  const titlesIn = (file: string) => readFileSync(join(SHIPPED_CASES_FOLDER, file), 'utf8').match(TITLE)?.join() ?? '';
+  const files = readdirSync(SHIPPED_CASES_FOLDER).filter((file) => CASE_FILE.test(file));
   return files.filter((file) => inName.test(file) || inTitle.test(titlesIn(file))).sort();
 }
 

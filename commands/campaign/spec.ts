@@ -21,6 +21,8 @@ export const SPEC_SCHEMA = z.object({
     .min(1),
   /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
   skipped: z.array(z.string()).optional(),
+  /** Those that a problem of the set-up keeps from running, such as a missing tool. */
+  untested: z.array(z.object({scenario: z.string(), why: z.string()})).optional(),
   /** The files of the cases. `hash`: see hashOfFile(). `text`: the contents, if they are data and no code. */
   cases: z.array(z.object({name: z.string(), hash: z.string(), text: z.string().optional()})),
   /** Not empty: all members are real. */
@@ -31,8 +33,8 @@ export const SPEC_SCHEMA = z.object({
   /** The build before the change. */
   baseline: z
     .object({
-      build: z.object({sha256: z.string(), version: z.string()}),
-      /** What it is judged as, and the release of the binary in whose place it runs. */
+      build: z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()}),
+      /** Its release, and the release of the binary in whose place it runs. */
       release: z.string(),
       replaces: z.string(),
       /** The functions whose code differs. Empty also if the builds cannot be compared. */

@@ -24,7 +24,7 @@ import {type Counts, compareSeeds, type Pair} from './significance.ts';
 
 export interface Baseline {
   readonly build: Build;
-  /** What it is judged as, and the release of the binary in whose place it runs. */
+  /** Its release, and the release of the binary in whose place it runs. */
   readonly release: string;
   readonly replaces: string;
 }
@@ -83,6 +83,29 @@ function engineWith(engine: VirtualEngine, {build, release, replaces}: Baseline)
   return onBuilds(Object.fromEntries(entries), engine.difference);
 }
 
+/** The run of a record on the baseline, with the same seed. Undefined: the baseline cannot make it. */
+export async function runOnBaseline(record: RunRecord, baseline: Baseline): Promise<RunRecord | undefined> {
+  const {release, replaces} = baseline;
+  try {
+    if (isCasePlan(record.plan)) return await caseOnBaseline(record, baseline, record.seed);
+    const own = parseRecordedPlan(record.plan, 'a plan');
+    const plan = release === replaces ? own : movedPlan(own, {from: replaces, to: release});
+    const engine = engineWith(virtualEngineOf(record), baseline);
+    return plan && runExperiment({engine, plan, seed: record.seed}).record;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+function caseOnBaseline(record: RunRecord, baseline: Baseline, seed: number): Promise<RunRecord> {
+  const {plant: _, ...unplanted} = record;
+  const before = {...unplanted, overrides: overridesFor(engineWith(virtualEngineOf(record), baseline))};
+  const named = record.overrides?.find(({path}) => path === 'cluster.release')?.value;
+  const release = typeof named !== 'string' ? undefined : named === baseline.replaces ? baseline.release : named;
+  return runCaseAgain(before, {seed, release});
+}
+
 async function comparePlan(
   {engine, plan, seed, plant, finding}: FailedRun,
   baseline: Baseline,
@@ -114,17 +137,13 @@ function lackedFunction({faults}: Plan, engine: VirtualEngine, {build, replaces}
 async function compareCase(record: RunRecord, baseline: Baseline, givesUp: GivesUp): Promise<BaselineComparison> {
   const finding = mainFinding(record);
   if (finding === undefined) throw new InputError(`${record.scenario}: this run did not fail`);
-  const {plant: _, ...unplanted} = record;
-  const before = {...unplanted, overrides: overridesFor(engineWith(virtualEngineOf(record), baseline))};
-  const named = record.overrides?.find(({path}) => path === 'cluster.release')?.value;
-  const release = typeof named !== 'string' ? undefined : named === baseline.replaces ? baseline.release : named;
   const charged = (again: RunRecord): RunRecord => {
     spend(costOf(again));
     return again;
   };
   const pairs = pairsOf(finding, record.seed, {
     onBuild: async (seed) => charged(await runCaseAgain(record, {seed})),
-    onBaseline: async (seed) => charged(await runCaseAgain(before, {seed, release})),
+    onBaseline: async (seed) => charged(await caseOnBaseline(record, baseline, seed)),
   });
   return compareSeeds(pairs, givesUp);
 }

@@ -1,8 +1,7 @@
 // explain/repeat/repeat-record.ts: repeats a recorded run and compares it with its record, for every command that needs more than the record has.
 // Guarantee: a recorded failure never becomes `ok`. If it does not recur, other seeds are tried, and without success the verdict is `unknown`.
 
-import {existsSync} from 'node:fs';
-import {InputError} from '../../base/input-error.ts';
+import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {isRepeatable, overridesFor, virtualEngineOf} from '../../history/engine.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
@@ -10,6 +9,7 @@ import {describeAbsence, describeNotFound} from '../../history/findings/rules/en
 import {planFileOverride, withoutBinaries} from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
+import {isNamedCase} from '../../library/file/named-case.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import type {ReplayOptions} from '../../library/journal/replay.ts';
@@ -70,7 +70,8 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
     return {record, digest: sim.digest(), trace: sim.trace.lines};
   } catch (error) {
     // Inputs are tied to the numbers of events, which only the code that recorded them is sure to reach.
-    if (isOfThisCode(record) || (record.excerpt !== undefined && error instanceof InputError)) throw error;
+    const isOfInput = error instanceof FileNotNamed || (record.excerpt !== undefined && error instanceof InputError);
+    if (isOfThisCode(record) || isOfInput) throw error;
     return {record, digest: undefined, trace: []};
   }
 }
@@ -131,7 +132,9 @@ async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}
   const file = recorded.scenario.replace(/#\d+$/, '');
   const isServed = readCasePlan(recorded.plan, place).served !== undefined;
   const first =
-    !isServed && existsSync(file) && (runsCode || /\.(ya?ml|json)$/i.test(file)) ? await fromFile(recorded) : undefined;
+    !isServed && isNamedCase(file) && (runsCode || /\.(ya?ml|json)$/i.test(file))
+      ? await fromFile(recorded)
+      : undefined;
   if (first !== undefined) {
     const run = async (seed: number) => (seed === recorded.seed ? first : runCaseAgain(recorded, {seed}));
     return {run, canFail: true, note: `The case was run from ${file}.`};

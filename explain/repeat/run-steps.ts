@@ -1,6 +1,6 @@
 // explain/repeat/run-steps.ts: what members of a recorded run sent to each other, and how their logs grew: for the page of the run. The record has
 // neither, so the run is replayed, which takes as long as the run did.
-import {InputError} from '../../base/input-error.ts';
+import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -18,14 +18,19 @@ const SHARE_BEFORE = 0.8;
 
 /**
  * Messages and logs of the run, without heartbeats; of a long run those around its first finding. Undefined: the run is too long, was made by real
- * binaries, or this version of etcdsim runs it in another way, which calls `onDifference`.
+ * binaries, or this version of etcdsim runs it in another way, which calls `onDifference`. So does a program that this user has not
+ * named, with the error.
  */
-export function recordedSteps(record: RunRecord, onDifference?: () => void): RecordedSteps | undefined {
+export function recordedSteps(
+  record: RunRecord,
+  onDifference?: (lacked?: FileNotNamed) => void,
+): RecordedSteps | undefined {
   const isLong = record.statistics.eventCount > EVENT_COUNT_MAX || record.excerpt !== undefined;
   if (isLong || !isRepeatable(record)) return undefined;
   const steps = new StepRecording();
-  if (replayedDigest(record, steps) !== record.digest) {
-    onDifference?.();
+  const replayed = replayedDigest(record, steps);
+  if (replayed !== record.digest) {
+    onDifference?.(replayed instanceof FileNotNamed ? replayed : undefined);
     return undefined;
   }
   const aboutUs = Math.min(...record.findings.map(({atUs = Number.POSITIVE_INFINITY}) => atUs));
@@ -50,10 +55,11 @@ export function recordedSteps(record: RunRecord, onDifference?: () => void): Rec
   };
 }
 
-function replayedDigest(record: RunRecord, steps: StepRecording): string | undefined {
+function replayedDigest(record: RunRecord, steps: StepRecording): string | FileNotNamed | undefined {
   try {
     return playRecord(record, 'the record', {steps}).digest;
   } catch (error) {
+    if (error instanceof FileNotNamed) return error;
     // A record of another version can have a plan that this one does not run. Its page is then made from the record alone.
     if (error instanceof InputError) return undefined;
     throw error;

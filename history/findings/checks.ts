@@ -22,8 +22,8 @@ const CHECKS = {
   model: {
     ...NO_GUARANTEE,
     title: 'The binary *behaves differently* from the model',
-    guarantee: 'the same committed entries give the same responses, events and stored state as in the release',
-    source: 'the model of that release',
+    guarantee: 'the same committed entries give the same responses, events and stored state as in the model',
+    source: 'The model of the release',
     isBroad: true,
   },
   program: {

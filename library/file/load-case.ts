@@ -1,4 +1,5 @@
 // library/file/load-case.ts: cases from files: TypeScript and JavaScript by their default export, YAML and JSON as data.
+
 import {statSync} from 'node:fs';
 import {dirname, extname, resolve} from 'node:path';
 import {readText} from '../../base/host/text-file.ts';
@@ -10,6 +11,7 @@ import {defineCase, isCase} from '../run/define-case.ts';
 import {setPlace} from '../run/source-place.ts';
 import {checkCaseFile} from './case-file.ts';
 import {importCase} from './import-case.ts';
+import {rememberCase} from './named-case.ts';
 import {play} from './play.ts';
 import {unitWarnings} from './unit-warnings.ts';
 
@@ -22,6 +24,7 @@ const DATA = /^\.(yaml|yml|json)$/i;
 export async function loadCases(path: string, warn?: Warn): Promise<Case[]> {
   if (statSync(path, {throwIfNoEntry: false})?.isFile() !== true)
     throw new InputError(`${path}: there is no such file`);
+  rememberCase(path);
   const cases = await loadFrom(path, warn);
   if (cases.length === 0) throw new InputError(`${path}: there is no case in this file`);
   return cases;

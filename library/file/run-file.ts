@@ -1,6 +1,8 @@
 // library/file/run-file.ts: runs a case from its file, by name, so that a worker thread can do it: functions do not cross threads.
 
-import {InputError, MissingProgram} from '../../base/input-error.ts';
+import {existsSync} from 'node:fs';
+import {FileNotNamed, InputError, MissingProgram} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {
@@ -23,6 +25,7 @@ import {defaultRelease, whyNotSimulated} from '../run/define-case.ts';
 import type {Omissions} from '../run/omissions.ts';
 import {runCase} from '../run/simulate.ts';
 import {loadCases} from './load-case.ts';
+import {isNamedCase} from './named-case.ts';
 import {releaseNamed, releasesIn} from './release-range.ts';
 
 /** Does this name a case file, and not a scenario? */
@@ -99,11 +102,16 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   return recordOf(done, {title, name, options, seed, plant: plant?.name, overrides, isBroken, notSimulated});
 }
 
-/** Runs the case of a record again from its file, with these changes. */
-export function runCaseAgain(
+/** Runs the case of a record again from its file, with these changes. Throws InputError. */
+export async function runCaseAgain(
   {scenario, seed, plant, overrides}: RunRecord,
   changes: Partial<CaseFileRun>,
 ): Promise<RunRecord> {
+  if (!isNamedCase(scenario)) {
+    const file = printable(scenario.replace(/#\d+$/, ''));
+    const why = existsSync(file) ? 'only the record names it, so add --case FILE' : 'there is no such file';
+    throw new FileNotNamed(`${file}: the code of this case is needed, but ${why}`);
+  }
   const release = overrides?.find(({path}) => path === 'cluster.release')?.value;
   return runCaseFile(scenario, {
     seed,

@@ -219,7 +219,10 @@ async function runIn(
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
   const {missing, programs} = cluster.driver;
-  const mistake = [missing, programs?.obstacle, failure, ...rejected].find((error) => error instanceof InputError);
+  const obstacle = failure === undefined ? undefined : cluster.port.recorder.obstacle;
+  const mistake = [missing, programs?.obstacle, obstacle, failure, ...rejected].find(
+    (error) => error instanceof InputError,
+  );
   if (mistake !== undefined) {
     if (!(keepsMistake && hasStarted && canFinishAfter(mistake))) {
       cluster.driver.hasEnded = true;

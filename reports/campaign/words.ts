@@ -1,5 +1,7 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
 
+import {groupBy} from '../../base/group-by.ts';
+import {nameOfBuild} from '../../history/overrides.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import {comparisonText} from './baseline-words.ts';
@@ -48,12 +50,13 @@ const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[]
 
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
 export function reasonText(report: CampaignReport): string {
-  const {scenarios, skipped = []} = report;
+  const {scenarios, skipped = [], untested = []} = report;
   const idleCount = idleScenarios(report).length;
   return [
     outcomeText(report),
     ...remainingCauses(report),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
+    ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
   ].join('; ');
 }
@@ -223,13 +226,14 @@ export function smallText({small}: ReportedCause): string {
 
 /** What ran, when and with what, in short parts. */
 export function contextParts(report: CampaignReport): string[] {
-  const {date, shard, seconds, releases, codeVersion, baseline} = report;
+  const {date, shard, seconds, codeVersion, baseline} = report;
+  const releases = report.builds ?? report.releases;
   return [
     date !== undefined && dayText(date),
     shard !== undefined && `shard ${shard}`,
     seconds !== undefined && timeText(seconds),
     releases.length > 0 && `etcd ${someOf(releases)}`,
-    baseline !== undefined && `baseline ${baseline.version} (${baseline.sha256.slice(0, 8)})`,
+    baseline !== undefined && `baseline ${nameOfBuild(baseline)}`,
     `etcdsim ${codeVersion}`,
   ].filter((part) => part !== false);
 }
@@ -263,6 +267,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     minimumRow(report),
     scenarioRow(report),
     skippedRow(report),
+    ...untestedRows(report),
     replayRow(report),
     counts('errors of etcdsim itself', totalOf(report, 'errorCount'), 'bad'),
     counts('runs without a verdict', totalOf(report, 'unknownCount'), 'bad'),
@@ -296,6 +301,7 @@ export function selfCheckRow({date, trust: {selfCheck}}: CampaignReport): TrustR
     return date === undefined ? undefined : {label: 'self-check', text: 'no result', tone: 'bad'};
   const runs = counted(selfCheck.runCount, 'run');
   const label = `deliberate defect ${selfCheck.defect}`;
+  if (selfCheck.failure !== undefined) return {label: 'self-check', text: selfCheck.failure, tone: 'bad'};
   return selfCheck.isFound
     ? {label, text: `found after ${runs}`, tone: 'good'}
     : {label, text: `not found in ${runs}`, tone: 'bad'};
@@ -342,6 +348,15 @@ function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {
     tone: 'warn',
     items: skipped,
   };
+}
+
+/** One for each reason. */
+function untestedRows({untested = []}: CampaignReport): TrustRow[] {
+  return [...groupBy(untested, ({why}) => why)].map(([why, all]) => ({
+    label: `not tested: ${someOf(all.map(({scenario}) => scenario))}`,
+    text: why,
+    tone: 'bad',
+  }));
 }
 
 function replayRow({trust: {replays}}: CampaignReport): TrustRow | undefined {

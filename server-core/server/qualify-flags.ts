@@ -267,6 +267,18 @@ export function qualifyFlags(release: string, flags: Flags): FlagOutcome {
   return {kind: 'ok', settings};
 }
 
+/** False: only a real etcd can take it. A mistake that the model can name counts as simulated, so that it is named. */
+export function isSimulatedFlag(release: string, name: string, text: string): boolean {
+  if (name.startsWith('-') || SET_ELSEWHERE.has(renamedFrom(name) ?? name)) return true;
+  try {
+    qualifyFlags(release, {[name]: text});
+    return true;
+  } catch (error) {
+    if (error instanceof InputError) return false;
+    throw error;
+  }
+}
+
 /** `3.6:max-learners`; a `v` in front of the release is ignored. */
 const SCOPED = /^(?:v?(\d+\.\d+(?:\.\d+)?):)?(.*)$/;
 

@@ -20,7 +20,7 @@ export const NR = {
   utimensat: 280, epoll_pwait: 281, fallocate: 285, accept4: 288, eventfd2: 290, epoll_create1: 291, dup3: 292,
   pipe2: 293, inotify_init1: 294, prlimit64: 302, getcpu: 309, process_vm_readv: 310, process_vm_writev: 311,
   renameat2: 316, seccomp: 317, getrandom: 318, memfd_create: 319, copy_file_range: 326, statx: 332, rseq: 334,
-  io_uring_setup: 425, pidfd_open: 434, clone3: 435, faccessat2: 439,
+  io_uring_setup: 425, pidfd_open: 434, clone3: 435, faccessat2: 439, access: 21, readlink: 89, set_tid_address: 218,
 } as const;
 
 export type CallName = keyof typeof NR;

@@ -14,7 +14,7 @@ interface BuildFacts {
 const known = new Map<string, BuildFacts>();
 
 /** A setting that `go version -m` prints. Go records them since 1.18. */
-function buildSetting(file: Buffer, name: string): string | undefined {
+export function buildSetting(file: Buffer, name: string): string | undefined {
   const prefix = `\nbuild\t${name}=`;
   const at = file.indexOf(prefix);
   return at < 0 ? undefined : file.toString('latin1', at + prefix.length, file.indexOf('\n', at + 1));

@@ -1,9 +1,11 @@
 // sim/linux/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
 // filter that the supervisor has made.
+
 import {readFileSync} from 'node:fs';
 import {BREAKPOINT, get64, getWord, NR, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
 import {SEGMENT_HEADER_BYTES} from './elf-file.ts';
 import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
+import {requireLoaderCall} from './loader-calls.ts';
 import {CannotSupervise, HostCallError, scratch, spawnProcess, sys} from './native.ts';
 import {seccompFilter} from './seccomp.ts';
 import {ARGUMENT_REGS, EVENT, REG, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
@@ -91,26 +93,31 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   const regs = tracee.getRegs(pid);
   const auxiliary = readAuxiliary(tracee, getWord(regs, REG.rsp));
   moveExecutable(tracee, auxiliary);
-  setWord(regs, REG.rsp, writeStack(tracee, spec, auxiliary));
+  const {top, variablesAt} = writeStack(tracee, spec, auxiliary);
+  setWord(regs, REG.rsp, top);
   tracee.setRegs(pid, regs);
 
-  // The dynamic loader needs the host's files and rdtsc, so it runs before the filter is installed.
+  const filter = seccompFilter();
+  tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
+  // With this, a filter needs no privileges.
+  inject(tracee, NR.prctl, PRCTL.SET_NO_NEW_PRIVS, 1);
+  inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
+
   const entry = auxiliary.get(AUX.ENTRY) ?? 0;
   if (getWord(regs, REG.rip) !== entry) {
     const code = tracee.patchCode(entry, Uint8Array.of(BREAKPOINT));
-    runToTrap(tracee);
+    // The loader and the C library obey variables such as LD_PRELOAD, so until the entry point each has another name.
+    for (const address of variablesAt) tracee.poke(address, Buffer.from('_'));
+    runToTrap(tracee, EVENT.NONE, requireLoaderCall);
+    for (const [index, address] of variablesAt.entries())
+      tracee.poke(address, Buffer.from(spec.variables[index] ?? ''));
     tracee.patchCode(entry, code);
     setWord(tracee.getRegs(pid, regs), REG.rip, entry);
     tracee.setRegs(pid, regs);
   }
 
-  const filter = seccompFilter();
-  tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
-  // Old releases of Go seed their random numbers with rdtsc.
+  // Old releases of Go seed their random numbers with rdtsc. The loader needs the real one.
   inject(tracee, NR.prctl, PRCTL.SET_TSC, PRCTL.TSC_SIGSEGV);
-  // With this, a filter needs no privileges.
-  inject(tracee, NR.prctl, PRCTL.SET_NO_NEW_PRIVS, 1);
-  inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
 }
 
 /** Adds a page of code to a process that has not begun. */
@@ -138,9 +145,11 @@ function inject(tracee: Tracee, call: number, ...args: readonly number[]): void 
   tracee.setRegs(pid, saved);
 }
 
-function runToTrap(tracee: Tracee, event: number = EVENT.NONE): void {
+function runToTrap(tracee: Tracee, event: number = EVENT.NONE, atCall?: (tracee: Tracee) => void): void {
   for (;;) {
     const status = tracee.run(tracee.pid);
+    if (stopEvent(status) === EVENT.SECCOMP) atCall?.(tracee);
+    if (stopEvent(status) === EVENT.CLONE) throw new CannotSupervise('it starts a thread while it is loaded');
     if (stopSignal(status) === SIG.TRAP && stopEvent(status) === event) return;
     if (stopSignal(status) === SIG.SEGV) throw new CannotSupervise('it crashed while it was loaded');
   }
@@ -181,8 +190,14 @@ function moveExecutable(tracee: Tracee, auxiliary: Auxiliary): void {
   for (const key of [AUX.PHDR, AUX.ENTRY]) auxiliary.set(key, (auxiliary.get(key) ?? 0) - base + EXECUTABLE_BASE);
 }
 
-/** Returns the new stack pointer. Nothing on this stack shows the program's path, the user or the host's environment. */
-function writeStack(tracee: Tracee, {argv, variables, random}: LaunchSpec, ofKernel: Auxiliary): number {
+interface Stack {
+  /** The new stack pointer. */
+  readonly top: number;
+  readonly variablesAt: readonly number[];
+}
+
+/** Nothing on this stack shows the program's path, the user or the host's environment. */
+function writeStack(tracee: Tracee, {argv, variables, random}: LaunchSpec, ofKernel: Auxiliary): Stack {
   let top = STACK + STACK_BYTES;
   const push = (bytes: Uint8Array): number => {
     top = Math.floor((top - bytes.length) / 16) * 16;
@@ -195,5 +210,9 @@ function writeStack(tracee: Tracee, {argv, variables, random}: LaunchSpec, ofKer
     ...kept.flatMap((key) => [key, ofKernel.get(key) ?? 0]),
     ...[AUX.CLKTCK, 100, AUX.RANDOM, push(random), AUX.SYSINFO_EHDR, VDSO, 0, 0],
   ];
-  return push(words(argv.length, ...pushAll(argv), ...pushAll(variables), ...auxiliary));
+  const [argumentsAt, variablesAt] = [pushAll(argv), pushAll(variables)];
+  return {
+    top: push(words(argv.length, ...argumentsAt, ...variablesAt, ...auxiliary)),
+    variablesAt: variablesAt.slice(0, -1),
+  };
 }

@@ -22,7 +22,7 @@ import {isFixable} from '../../../server-core/release/released.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {keyOfLine, lineOf} from '../output/result-line.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
-import {jobOf} from '../queue/local-files.ts';
+import {baselineOf, jobOf} from '../queue/local-files.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
@@ -310,10 +310,10 @@ export class CampaignCauses {
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */
   private nextComparison({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
     const {spec, local} = this.options;
-    if (spec.baseline === undefined || local?.baseline === undefined) return undefined;
+    const baseline = baselineOf(spec, local);
+    if (baseline === undefined) return undefined;
     const groups = [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one));
     if (groups.length === 0 || this.failingCount >= spec.limits.stopAfter) return undefined;
-    const baseline = {build: local.baseline, release: spec.baseline.release, replaces: spec.baseline.replaces};
     // Those without a verdict come first, and of those, the ones that have failed most often.
     const orderOf = (a: Group, b: Group): number =>
       Number(isCompared(a)) - Number(isCompared(b)) ||

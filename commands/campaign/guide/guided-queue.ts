@@ -13,7 +13,7 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {folderOfRun} from '../output/result-store.ts';
 import {jobOf, type LocalFiles} from '../queue/local-files.ts';
 import type {Block} from '../queue/queue.ts';
-import type {Job, JobResult} from '../runs/job.ts';
+import {CANNOT_RUN, type Job, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {guessedWork} from './guessed-work.ts';
@@ -173,7 +173,11 @@ export class GuidedQueue {
 
   private learn({run, job, lane}: Chosen, line: ResultLine): void {
     const {functions = [], calls = {}, eventCount = 0, findings = [], verdict} = line;
-    const {known} = this.laneOf(lane);
+    const own = this.laneOf(lane);
+    own.learn({couldRun: line.rule !== CANNOT_RUN});
+    // Each shipped case has its own needs.
+    if (lane !== CASES_LANE && own.cannotRun) this.shares.remove(lane);
+    const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
     const added = this.kept.reach(functions);
     for (const name of added) this.known.set(name, this.known.size);

@@ -4,6 +4,8 @@ import type {RunKey, RunOrder} from '../spec.ts';
 
 /** The runs among which the cheapest is chosen. */
 const WINDOW = 6;
+/** After so many runs that could not start, and none that could, the others are not tried. */
+const FAILED_STARTS_MAX = 2;
 
 export type Target = Omit<RunKey, 'seed'>;
 
@@ -15,6 +17,8 @@ export class Lane {
   private readonly upcoming: {readonly run: RunKey; readonly work: number}[] = [];
   /** Each function that its runs have reached, with its place in the order in which they were learned. */
   readonly known = new Map<string, number>();
+  private failedStartCount = 0;
+  private hasRun = false;
 
   constructor(order: RunOrder, targets: readonly Target[], workOf: (run: RunKey) => number) {
     this.order = order;
@@ -26,6 +30,15 @@ export class Lane {
   /** What the next run will roughly cost. */
   get nextWork(): number {
     return this.upcoming[0]?.work ?? 0;
+  }
+
+  learn({couldRun}: {readonly couldRun: boolean}): void {
+    if (couldRun) this.hasRun = true;
+    else this.failedStartCount++;
+  }
+
+  get cannotRun(): boolean {
+    return !this.hasRun && this.failedStartCount >= FAILED_STARTS_MAX;
   }
 
   /** Undefined: it has no more runs. */

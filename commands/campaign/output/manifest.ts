@@ -30,8 +30,10 @@ const SCHEMA = z.object({
    */
   runCount: z.number().optional(),
   replayCount: z.number().optional(),
-  /** Absent: it has no result yet. */
-  selfCheck: z.object({plant: z.string(), isFound: z.boolean(), runCount: z.number()}).optional(),
+  /** Absent: it has no result yet. `failure`: what the binary did in place of the deliberate defect, such as a panic. */
+  selfCheck: z
+    .object({plant: z.string(), isFound: z.boolean(), runCount: z.number(), failure: z.string().optional()})
+    .optional(),
   /** It is the result of a merge of this number of shards; the lists have the numbers of shards. */
   merged: z.object({count: z.number(), missing: z.array(z.number()), repeated: z.array(z.number())}).optional(),
 });

@@ -44,7 +44,7 @@ export interface ResultLine {
   readonly faulted?: readonly string[];
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
-  /** Of a run of a campaign that is ok: one difference from the model for each signature. */
+  /** Of a run of a campaign without a violation: one difference from the model for each signature. */
   readonly differences?: readonly Identity[];
   /** By `run --accept`. */
   readonly accepted?: boolean;

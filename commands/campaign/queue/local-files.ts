@@ -7,6 +7,7 @@ import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
+import type {Baseline} from '../../../explain/baseline/compare-failure.ts';
 import {type Build, binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
@@ -42,6 +43,10 @@ export async function checkedBinary(given: Binary): Promise<Binary & {readonly h
   return {release: given.release, path, hash: hashOfFile(path)};
 }
 
+/** Undefined: the campaign has none, or this machine lacks its file. */
+export const baselineOf = ({baseline}: CampaignSpec, {baseline: build}: LocalFiles = {}): Baseline | undefined =>
+  baseline && build && {build, release: baseline.release, replaces: baseline.replaces};
+
 /** The job of a run. A failed one returns its record, and no page: its cause gets one. */
 export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {
   const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
@@ -60,6 +65,7 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
     wantRecordOfDifference: true,
     hasNoPage: true,
     isOneOfMany: spec.targets.length > 1,
+    baseline: baselineOf(spec, local),
   };
   return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

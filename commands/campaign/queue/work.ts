@@ -67,7 +67,7 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(functions.length === 0 ? {} : {functions}),
   };
   const {differences = [], eventCount} = result;
-  if (verdict === 'ok' && differences.length > 0)
+  if ((verdict === 'ok' || verdict === 'unknown') && differences.length > 0)
     return {
       line: {...line, eventCount, differences: identitiesOf({verdict: 'violation', findings: differences})},
       record,

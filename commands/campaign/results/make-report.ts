@@ -4,6 +4,8 @@
 
 import {groupBy} from '../../../base/group-by.ts';
 import {engineOf} from '../../../history/engine.ts';
+import {buildsIn, namesOfReleases} from '../../../history/overrides.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
 import {isFailing} from '../../../reports/campaign/words.ts';
 import type {
   CampaignReport,
@@ -79,15 +81,21 @@ export function makeReport(input: ReportInput): CampaignReport {
     command,
     codeVersion: spec.code,
     releases: tally.releases,
+    ...(buildsIn(spec.overrides) && {builds: namesOfReleases(tally.releases, spec.overrides)}),
     date: hasState ? tonight.date : undefined,
     seconds,
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
     causes,
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
-    skipped: tally.skipped.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(tally.skipped)],
+    ...skippedOf(spec, tally),
     nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
     trust: {
-      selfCheck: selfCheck && {defect: selfCheck.plant, isFound: selfCheck.isFound, runCount: selfCheck.runCount},
+      selfCheck: selfCheck && {
+        defect: selfCheck.plant,
+        isFound: selfCheck.isFound,
+        runCount: selfCheck.runCount,
+        failure: selfCheck.failure,
+      },
       runsMin: spec.limits.minRuns,
       replays: hasState
         ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}
@@ -109,6 +117,21 @@ export function makeReport(input: ReportInput): CampaignReport {
     },
   };
 }
+
+/** A scenario of which only some seeds could not run is tested, and gets a warning. */
+function skippedOf(spec: Manifest['spec'], tally: Tally): Pick<CampaignReport, 'skipped' | 'untested'> {
+  const lacking = [...tally.skipped].filter(([name]) => !hasRun(name, tally));
+  const ofCases = new Map(lacking.filter(([name]) => isCasePath(name)));
+  const found = lacking.filter(([name]) => !isCasePath(name)).map(([scenario, why]) => ({scenario, why}));
+  const untested = [...(spec.untested ?? []), ...found];
+  return {
+    skipped: ofCases.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(ofCases)],
+    ...(untested.length > 0 && {untested}),
+  };
+}
+
+const hasRun = (name: string, tally: Tally): boolean =>
+  tally.scenarios.some(({scenario, runCount}) => scenario === name && runCount > 0);
 
 /** Moves the runs that experiments have accepted out of the violations. */
 function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
@@ -159,11 +182,13 @@ function outcomeOf(
 ): Pick<CampaignReport, 'outcome' | 'reason'> {
   const {file, tally, interruption, doubts: [doubt] = []} = input;
   const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
-  if (file.selfCheck?.isFound === false) return {outcome: 'etcdsim-failed'};
+  const {isFound, failure} = file.selfCheck ?? {};
+  if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
+  if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
   if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
@@ -183,6 +208,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
         : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
     return `The cause ${name} stays open: ${why}.`;
   });
+  for (const [name, why] of input.tally.skipped)
+    if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)

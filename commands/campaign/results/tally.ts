@@ -1,8 +1,10 @@
 // commands/campaign/results/tally.ts: the totals of a campaign by scenario, and its first failed runs. They do not
 // depend on the order in which results arrive, and their size does not grow with the number of runs.
+
 import type {Availability} from '../../../history/availability.ts';
 import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history/left-out.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
 import type {ReportedScenario} from '../../../reports/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -62,7 +64,7 @@ export class Tally {
   /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
   readonly functions = new Set<string>();
   readonly plans: StoredPlan[] = [];
-  /** The shipped cases of `all` that have turned out to need something that these members lack, with the reason. */
+  /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
@@ -78,9 +80,10 @@ export class Tally {
     this.optional = needsEveryCase ? new Set() : this.inTurns;
   }
 
-  /** Such a line is no run. What the user has named is never skipped: its verdict is `unknown`. */
+  /** Such a line is no run. A case that the user has named is never skipped: its verdict is `unknown`. */
   isSkipped(line: ResultLine): boolean {
-    return line.rule === CANNOT_RUN && this.inTurns.has(keyOfLine(line).scenario);
+    const {scenario} = keyOfLine(line);
+    return line.rule === CANNOT_RUN && (this.inTurns.has(scenario) || !isCasePath(scenario));
   }
 
   add(line: ResultLine, details?: RunDetails): void {

@@ -8,12 +8,14 @@ import {LIMITS, limitText} from '../../../base/limits.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
+import {type Baseline, runOnBaseline} from '../../../explain/baseline/compare-failure.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
 import {logFilesOf, writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {withRepeated} from '../../../explain/repeat/repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
 import {recordedSteps} from '../../../explain/repeat/run-steps.ts';
 import type {Availability} from '../../../history/availability.ts';
+import {hasFailedAtStart} from '../../../history/failed-start.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
 import type {LeftOut} from '../../../history/left-out.ts';
@@ -48,6 +50,8 @@ export interface Job {
   readonly acceptedFixes?: readonly string[] | undefined;
   /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
   readonly isOneOfMany?: boolean | undefined;
+  /** A run that fails at its start on this build too has tested nothing. */
+  readonly baseline?: Baseline | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
   /** With it, the calls of these functions are counted. */
@@ -147,6 +151,10 @@ export async function runJob(job: Job): Promise<JobResult> {
     const {run, otherDigest, failureLines} = made;
     if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
       throw mistakeIn(run, job, failureLines);
+    if (await failsOnBothAtStart(run, job)) {
+      const thrown = `it fails at its start on both builds: ${decidingFinding(run).message}`;
+      return resultWithoutRun(job, finding(CANNOT_RUN, {thrown}), seconds());
+    }
     const {scenario, seed, verdict, findings, releases, digest} = run;
     const {simulatedUs, eventCount, operationCount, marks, situations, availability} = run.statistics;
     const result = {
@@ -185,6 +193,12 @@ export async function runJob(job: Job): Promise<JobResult> {
     if (error instanceof InputError) throw error;
     return failedResult(job, error, seconds());
   }
+}
+
+async function failsOnBothAtStart(run: RunRecord, {baseline, caseFile = run.scenario}: Job): Promise<boolean> {
+  if (baseline === undefined || !hasFailedAtStart(run)) return false;
+  const before = await runOnBaseline({...run, scenario: caseFile}, baseline);
+  return before !== undefined && hasFailedAtStart(before);
 }
 
 /** The result of a job that threw an exception, or whose thread crashed. */

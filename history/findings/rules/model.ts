@@ -24,6 +24,8 @@ const DATABASE_MOMENTS = {
 export type DatabaseMoment = keyof typeof DATABASE_MOMENTS;
 
 export const MODEL_RULES = {
+  /** It loops, which can also be a limit of the supervisor. So only a baseline that starts makes this a regression. */
+  'start-hangs': rule('model', ({member}: Names<'member' | 'expectation'>) => `${member} hangs at its start`),
   /** `call`: the method with its request. `field`: where the responses differ. */
   'response-differs': differs<Names<'call' | 'field'>>(({call, field}) => `in the response to ${call}, ${field} is`),
   'events-differ': differs<Names<'call' | 'field'>>(({call, field}) => `in the events of ${call}, ${field} is`),

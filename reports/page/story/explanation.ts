@@ -16,7 +16,7 @@ export function guarantee(story: Story): HTMLElement | undefined {
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
       : note(
-          'What etcd guarantees',
+          rule.check === 'model' ? 'What was expected' : 'What etcd guarantees',
           rule.text,
           h('span', {class: 'muted'}, `${rule.source}. Check: `, h('code', {}, rule.check)),
         ),

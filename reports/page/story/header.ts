@@ -10,11 +10,11 @@ import {emphasized, textNodes} from './text.ts';
 type Fact = readonly (Node | string)[];
 
 export function storyHeader(
-  {title, emphasis, why, cause, run, original, small}: Story,
+  {title, emphasis, why, cause, run, original, small, binary}: Story,
   links: StoryLinks,
 ): HTMLElement {
   const facts: Fact[] = [
-    ['etcd ', strong(run.releases.join(' → '))],
+    ['etcd ', strong((binary?.builds ?? run.releases).join(' → '))],
     causeFact(cause),
     [strong(run.scenario), ` seed ${run.seed}`],
     sizeFact(original, small),

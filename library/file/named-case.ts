@@ -1,0 +1,26 @@
+// library/file/named-case.ts: whether the case that a record names may be loaded. A case is code, or can name a binary,
+// so the user must have named its file before. It is remembered by its path, because its owner keeps editing it.
+import {existsSync, realpathSync} from 'node:fs';
+import {dirname} from 'node:path';
+import {fileURLToPath} from 'node:url';
+import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
+
+/** In the package, this code is in dist/. */
+const ROOT = new URL(import.meta.url.endsWith('.ts') ? '../../' : '../', import.meta.url);
+export const SHIPPED_CASES_FOLDER = fileURLToPath(new URL('scenarios/cases', ROOT));
+
+const isShipped = (file: string): boolean => dirname(file) === SHIPPED_CASES_FOLDER;
+
+/** `path`: of a file that exists. */
+export function rememberCase(path: string): void {
+  const file = realpathSync(path);
+  if (!isShipped(file)) rememberNamed(file, file);
+}
+
+/** `name`: a path, perhaps with the number of a case. False also if there is no such file. */
+export function isNamedCase(name: string): boolean {
+  const path = name.replace(/#\d+$/, '');
+  if (!existsSync(path)) return false;
+  const file = realpathSync(path);
+  return isShipped(file) || namedPaths(file).length > 0;
+}
