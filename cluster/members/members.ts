@@ -263,7 +263,8 @@ export class Members implements FaultedMembers {
     member.exited(end);
     const {cause, message = ''} = end;
     const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
-    const isPlanned = cause === 'refusal' && isExpected(member, message);
+    // What the model reports as a refusal can be a panic of a binary, which has a stack and so counts as a crash.
+    const isPlanned = (cause === 'refusal' || cause === 'crash') && isExpected(member, message);
     const isRemoved =
       port.recorder.hasExemptions &&
       !member.isWanted &&
