@@ -69,7 +69,7 @@ test('with real binaries', () => {
 test('a minor is its newest patch, and each result names the release', () => {
   const run = (seeds: string, ...more: string[]) =>
     etcdsim(['run', 'healthy', '--for', '1s', '--release', '3.5', '--seeds', seeds, ...more]).stdout;
-  expect(run('20')).toMatch(/^--seeds 20 is seed 20 alone.*\nhealthy seed 20: ok, .*, etcd 3\.5\.33\n/);
-  expect(run('1..2')).toMatch(/ etcd\nhealthy .* 3\.5\.33\n/);
+  expect(run('20')).toMatch(/^--seeds 20 is seed 20 alone.*\nhealthy seed 20: ok, .*, etcd 3\.5\.37\n/);
+  expect(run('1..2')).toMatch(/ etcd\nhealthy .* 3\.5\.37\n/);
   expect(JSON.parse(run('1..2', '--json'))).toMatchObject({releases: ['3.5.37'], seeds: {first: 1, last: 2}});
 });

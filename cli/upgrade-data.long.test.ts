@@ -167,7 +167,7 @@ test.runIf(KUBEADM !== undefined)(
   async () => {
     expect(spawnSync('tar', ['-xzf', KUBEADM, '-C', folder, '--wildcards', '*aged/*']).status).toBe(0);
     const {stdout} = await run('3.5.16', '3.6.18', ['aged/cp1', 'aged/cp2', 'aged/cp3']);
-    expect(stdout).toMatch(/^NOT SAFE\. On 3\.6\.14, restart every member once more\./);
+    expect(stdout).toMatch(/^NOT SAFE\. On 3\.6\.18, restart every member once more\./);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain('no member fails for it on this route');
   },
 );

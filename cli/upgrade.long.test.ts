@@ -95,7 +95,7 @@ test.runIf(REAL !== undefined)(
     // m2 and m3 get the data of m1.
     const {status, stdout, stderr} = upgrade('--data-dir', join(folder, 'm1'), '--to', '3.6.18');
     expect([status, stderr]).toEqual([1, '']);
-    expect(stdout).toMatch(/^NOT SAFE\. Upgrade to 3\.5\.33 first/);
+    expect(stdout).toMatch(/^NOT SAFE\. Upgrade to 3\.5\.37 first/);
     expect(stdout).toContain('exits with "membership: too many learner members in cluster"');
     expect(stdout).toMatch(/has no directory here; it gets the data of \w+\./);
     rmSync(folder, {recursive: true});
