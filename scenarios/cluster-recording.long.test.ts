@@ -129,13 +129,13 @@ describe('outdated copies of the member list', () => {
     expect(findings[0]?.message).toMatch(/learner/);
   });
 
-  test('new 3.5.33 members inherit the copy, and 3.6 misses a name in it; a restart before the upgrade helps', () => {
+  test('new 3.5.37 members inherit the copy, and 3.6 misses a name in it; a restart before the upgrade helps', () => {
     const {findings} = lifeOf('replace-then-upgrade', 1);
     expect(findings).toMatchObject([
       {
         check: 'cluster-life',
         because: 'attributes-missing',
-        message: expect.stringMatching(/not enough started members; m7 \(3\.6\.14\) lists m4 without a name/),
+        message: expect.stringMatching(/not enough started members; m7 \(3\.6\.18\) lists m4 without a name/),
       },
     ]);
     expect(lifeOf('replace-restart-upgrade', 1).findings).toEqual([]);

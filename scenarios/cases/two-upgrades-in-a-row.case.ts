@@ -8,7 +8,7 @@ export default defineCase(
     appliesTo: '3.7',
     brokenIn: '3.7.0-3.7.3',
     brokenAs: 'unmarshal should never fail',
-    accept: TWO_CLUSTERS,
+    accept: [...TWO_CLUSTERS, {check: 'leader-completeness', why: 'm1 starts a second cluster'}],
   },
   async ({cluster}) => {
     const [m1] = cluster.members;
