@@ -25,6 +25,7 @@ export function addCampaign(program: Command, exits: Exits): void {
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
   addNights(campaign.optionsGroup('Results:'));
+  addChange(campaign.optionsGroup('Changed lines, with --baseline:'));
   addMerge(campaign, exits);
 }
 
@@ -83,6 +84,18 @@ function addNights(command: Command): void {
     )
     .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
     .option('--json', 'print one JSON document');
+}
+
+function addChange(campaign: Command): void {
+  campaign
+    .option(
+      '--diff <file>',
+      'aim at the lines that this unified diff changes, and report those that never ran; - reads standard input',
+    )
+    .option(
+      '--git-range <a..b>',
+      'the same for the diff between two commits in the current folder, as in origin/main...HEAD',
+    );
 }
 
 function addLimits(campaign: Command): void {

@@ -15,16 +15,16 @@ import {counted} from '../reports/format.ts';
 import {buildsAt, useBinaries} from './binary-option.ts';
 import {baselineOf} from './campaign-baseline.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
+import {type DiffGiven, givenDiff} from './diff-option.ts';
 import {overridesOf, type PlanGiven, viewOverride} from './plan-options.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from './values.ts';
 
 /** The options as commander returns them. */
-export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'> {
+export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'>, DiffGiven {
   readonly exemptions?: boolean | undefined;
   readonly release: readonly string[];
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
-  readonly baseline?: string;
   readonly plant?: string;
   readonly time?: string;
   readonly seeds?: string;
@@ -63,10 +63,11 @@ export async function wantedCampaign(
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+  const diff = await givenDiff(given);
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
   const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [], before?.[1])});
-  const baseline = before && baselineOf(before, builds);
+  const baseline = before && baselineOf(before, builds, diff);
   const engine = engineOf({
     overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });

@@ -42,8 +42,8 @@ export interface BinaryParts {
 export async function withBinaryParts(story: Story, {original, small, changed}: BinaryFailure): Promise<BinaryParts> {
   const engine = virtualEngineOf(small);
   if (engine.program === 'model') return {story, logs: new Map()};
-  const counted = changed === undefined ? undefined : [];
-  const {result: logs, functions: ran = []} = await withCoverage(counted, async () => memberLogsOf(small));
+  const {result: logs, functions = [], calls = {}} = await withCoverage(changed, async () => memberLogsOf(small));
+  const ran = [...functions, ...Object.keys(calls)];
   const events = story.events.map(({stack, ...event}) => ({
     ...event,
     ...(stack === undefined ? {} : {stack: shownFrames(stack, changed ?? [])}),

@@ -113,8 +113,28 @@ export interface CoveredFunctions {
 /** Of the Go functions of etcd, raft and bbolt, without generated code. */
 export interface Coverage {
   readonly packages: readonly (CoveredFunctions & {readonly name: string})[];
-  /** Those that differ from the baseline. `notMeasured`: more of them, in generated code or in other libraries. */
-  readonly changed?: (CoveredFunctions & {readonly notMeasured: readonly string[]}) | undefined;
+  /**
+   * Those that differ from the baseline, also in libraries. `notMeasured`: more of them, in Go's standard library or in
+   * assembly. `movedCount`: how many more differ only in offsets.
+   */
+  readonly changed?:
+    | (CoveredFunctions & {readonly notMeasured: readonly string[]; readonly movedCount?: number | undefined})
+    | undefined;
+}
+
+export interface ReportedLine {
+  /** As in the diff. */
+  readonly file: string;
+  readonly line: number;
+  readonly function: string;
+  readonly hasRun: boolean;
+}
+
+export interface ChangedLines {
+  /** Those that have code in the binary, by file and in ascending order. */
+  readonly lines: readonly ReportedLine[];
+  /** Sentences about the parts of the diff that do not fit the binary. */
+  readonly warnings: readonly string[];
 }
 
 /** What says whether the outcome can be trusted. An absent part does not apply to this command. */
@@ -146,6 +166,8 @@ export interface Trust {
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Of binaries on the virtual clock. */
   readonly coverage?: Coverage | undefined;
+  /** With --diff or --git-range. */
+  readonly changedLines?: ChangedLines | undefined;
   /** Anything else that a reader must know, in sentences. */
   readonly warnings?: readonly string[] | undefined;
 }

@@ -5,6 +5,7 @@ import {createHash} from 'node:crypto';
 import {z} from 'zod';
 import {must} from '../../base/assert.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
+import {CHANGE_FIELDS} from '../../cluster/binary/change.ts';
 
 const whole = z.number().int().min(0);
 
@@ -37,8 +38,7 @@ export const SPEC_SCHEMA = z.object({
       /** Its release, and the release of the binary in whose place it runs. */
       release: z.string(),
       replaces: z.string(),
-      /** The functions whose code differs. Empty also if the builds cannot be compared. */
-      changed: z.array(z.string()),
+      ...CHANGE_FIELDS,
     })
     .optional(),
   /** Of all shards together. Without `last`, only a limit ends the campaign. */

@@ -1,8 +1,9 @@
 // reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
-// new ones first.
+// new ones first, and then those for changed lines that never ran.
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted} from '../format.ts';
+import {type MissedRange, missedRanges} from './coverage-rows.ts';
 import {causeText, firstLine, isFailing, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
@@ -13,6 +14,8 @@ interface Annotation {
   readonly level: (typeof LEVELS)[number];
   readonly title: string;
   readonly lines: readonly string[];
+  /** GitHub shows it at these lines of the pull request. */
+  readonly range?: MissedRange;
 }
 
 /** The commands, without line ends. */
@@ -20,13 +23,31 @@ export function annotationLines(report: CampaignReport): string[] {
   const all = sortedCauses(report).map((cause) => annotationOf(cause, report));
   const isTold = report.outcome === 'passed' || (report.outcome === 'failed' && all[0]?.level === 'error');
   if (!isTold) all.unshift({level: 'error', title: 'etcdsim campaign', lines: [firstLine(report)]});
-  return LEVELS.flatMap((level) => {
+  const {lines: changed = [], warnings = []} = report.trust.changedLines ?? {};
+  if (warnings.length > 0) all.push({level: 'warning', title: 'The diff may not fit the builds', lines: warnings});
+  all.push(...missedRanges(changed).map(missedAnnotation));
+  return LEVELS.flatMap((level): Annotation[] => {
     const own = all.filter((one) => one.level === level);
     if (own.length <= KEPT_MAX) return own;
-    const title = `${counted(own.length - KEPT_MAX + 1, 'cause')} more`;
+    const rest = own.slice(KEPT_MAX - 1);
+    const placeCount = rest.filter(({range}) => range !== undefined).length;
+    const title = [
+      ...(rest.length === placeCount ? [] : [`${counted(rest.length - placeCount, 'cause')} more`]),
+      ...(placeCount === 0 ? [] : [`changed lines never ran in ${counted(placeCount, 'more place')}`]),
+    ].join(', and ');
     return [...own.slice(0, KEPT_MAX - 1), {level, title, lines: ['The job summary and index.html list them.']}];
-  }).map(({level, title, lines}) => `::${level} title=${property(title)}::${lines.map(data).join('%0A')}`);
+  }).map(({level, title, lines, range}) => {
+    const place = range === undefined ? '' : `file=${property(range.file)},line=${range.first},endLine=${range.last},`;
+    return `::${level} ${place}title=${property(title)}::${lines.map(data).join('%0A')}`;
+  });
 }
+
+const missedAnnotation = (range: MissedRange): Annotation => ({
+  level: 'warning',
+  title: 'Changed code that never ran',
+  lines: [`No run executed this part of ${range.function}, so the campaign says nothing about it.`],
+  range,
+});
 
 function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation {
   const share = shareText(cause, report);

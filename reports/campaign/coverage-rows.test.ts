@@ -15,9 +15,9 @@ test('each package has a line, which names functions only if the package has run
 });
 
 test('changed functions that did not run, or were not measured, are named', () => {
-  const changed = {count: 4, neverRan: ['lease.(*lessor).Checkpoint'], notMeasured: ['grpc.Dial']};
+  const changed = {count: 4, neverRan: ['lease.(*lessor).Checkpoint'], notMeasured: ['sort.Sort'], movedCount: 370};
   expect(changedText({packages, changed})).toBe(
-    '3 of 4; not executed: lease.(*lessor).Checkpoint; not measured, in generated code or other libraries: grpc.Dial',
+    "3 of 4; not executed: lease.(*lessor).Checkpoint; not measured, in Go's own library or in assembly: sort.Sort; in 370 other functions, only offsets have moved",
   );
   expect(changedText({packages})).toBeUndefined();
 });

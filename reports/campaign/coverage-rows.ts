@@ -1,6 +1,7 @@
 // reports/campaign/coverage-rows.ts: the coverage of a binary, in words.
-import type {Coverage, CoveredFunctions} from '../campaign-report.ts';
-import {grouped} from '../format.ts';
+import type {ChangedLines, Coverage, CoveredFunctions, ReportedLine} from '../campaign-report.ts';
+import {counted, grouped} from '../format.ts';
+import type {TrustRow} from './trust-row.ts';
 
 const NAMES_SHOWN = 5;
 
@@ -15,12 +16,56 @@ function someOf(names: readonly string[]): string {
 /** A pass says nothing about a changed function that never ran, so the terminal and the job summary have this line. */
 export function changedText({changed}: Coverage): string | undefined {
   if (changed === undefined) return undefined;
-  const {neverRan, notMeasured} = changed;
+  const {neverRan, notMeasured, movedCount = 0} = changed;
   return [
     executed(changed),
     ...(neverRan.length === 0 ? [] : [`not executed: ${someOf(neverRan)}`]),
-    ...(notMeasured.length === 0 ? [] : [`not measured, in generated code or other libraries: ${someOf(notMeasured)}`]),
+    ...(notMeasured.length === 0 ? [] : [`not measured, in Go's own library or in assembly: ${someOf(notMeasured)}`]),
+    ...(movedCount === 0 ? [] : [`in ${counted(movedCount, 'other function')}, only offsets have moved`]),
   ].join('; ');
+}
+
+/** Changed lines of one function that never ran, with no changed line between them that did. */
+export interface MissedRange extends Pick<ReportedLine, 'file' | 'function'> {
+  readonly first: number;
+  last: number;
+}
+
+/** A longer gap between two changed lines probably has code that was not changed, and that may have run. */
+const GAP_LINES_MAX = 2;
+
+export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
+  const ranges: MissedRange[] = [];
+  let open: MissedRange | undefined;
+  for (const {file, line, function: name, hasRun} of lines) {
+    if (hasRun) open = undefined;
+    else if (open?.file === file && open.function === name && line - open.last <= GAP_LINES_MAX + 1) open.last = line;
+    else {
+      open = {file, function: name, first: line, last: line};
+      ranges.push(open);
+    }
+  }
+  return ranges;
+}
+
+const placeOf = ({file, first, last}: MissedRange): string => `${file}:${first}${last === first ? '' : `-${last}`}`;
+
+export const missedText = (range: MissedRange): string => `${placeOf(range)} in ${range.function}`;
+
+export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
+  const missed = missedRanges(lines);
+  const ran = `${grouped(lines.filter(({hasRun}) => hasRun).length)} of ${grouped(lines.length)}`;
+  const text = missed.length === 0 ? ran : `${ran}; never ran: ${someOf(missed.map(placeOf))}`;
+  return [
+    {
+      label: 'changed lines that were executed',
+      text: lines.length === 0 ? 'no changed line with code was found in the binary' : text,
+      tone: missed.length === 0 && warnings.length === 0 ? 'good' : 'warn',
+      isAlwaysShown: true,
+      items: missed.map(missedText),
+    },
+    ...warnings.map((warning) => ({label: 'warning', text: warning, tone: 'warn' as const})),
+  ];
 }
 
 /** The total, and a line for each package with the functions that never ran. */

@@ -3,7 +3,7 @@
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {counted} from '../format.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
-import type {TrustRow} from './words.ts';
+import type {TrustRow} from './trust-row.ts';
 import {
   causeText,
   firstLine,

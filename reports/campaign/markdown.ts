@@ -3,6 +3,7 @@
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
+import {missedRanges, missedText} from './coverage-rows.ts';
 import {
   causeText,
   contextParts,
@@ -19,13 +20,16 @@ import {
 export const SUMMARY_BYTES_MAX = 1024 * 1024;
 const TEXT_LENGTH_MAX = 1000;
 const NIGHTS_SHOWN = 14;
+const RANGES_SHOWN = 200;
 const SIGNS = {good: '✓', warn: '!', bad: '✗'} as const;
 const CUT = '\nThe rest does not fit here: see index.html.\n';
 
 /** The text, with at most that many bytes. Causes give way to "Can it be trusted?", the last ones first. */
 export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES_MAX): string {
   const head = `## ${text(firstLine(report))}\n\n${text(contextParts(report).join(' · '))}\n`;
-  const rest = [nightsTable(report), trustTable(report), scenarioTable(report)].filter((part) => part !== '');
+  const rest = [nightsTable(report), trustTable(report), missedLines(report), scenarioTable(report)].filter(
+    (part) => part !== '',
+  );
   const causes = sortedCauses(report).map((cause) => causePart(cause, report));
   const reserved = Math.min(bytesOf(rest.join('')), bytesMax / 2);
   const start = within([head, ...causes], bytesMax - reserved);
@@ -75,6 +79,14 @@ function nightsTable({nights, date}: CampaignReport): string {
 function trustTable(report: CampaignReport): string {
   const rows = trustRows(report).map(({label, text: answer, tone}) => [label, `${SIGNS[tone]} ${answer}`]);
   return `\n### Can it be trusted?\n\n${table(['what', 'result'], rows, '---')}`;
+}
+
+function missedLines({trust}: CampaignReport): string {
+  const all = missedRanges(trust.changedLines?.lines ?? []).map(missedText);
+  if (all.length === 0) return '';
+  const more = all.length > RANGES_SHOWN ? [`and ${grouped(all.length - RANGES_SHOWN)} more: see index.html`] : [];
+  const list = codeBlock([...all.slice(0, RANGES_SHOWN), ...more], 'text');
+  return `\n<details><summary>Changed lines that never ran</summary>\n${list}\n</details>\n`;
 }
 
 function scenarioTable({scenarios}: CampaignReport): string {

@@ -5,7 +5,8 @@ import {nameOfBuild} from '../../history/overrides.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import {comparisonText} from './baseline-words.ts';
-import {changedText, packageLines} from './coverage-rows.ts';
+import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
+import type {TrustRow} from './trust-row.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   passed: 'PASSED',
@@ -238,17 +239,6 @@ export function contextParts(report: CampaignReport): string[] {
   ].filter((part) => part !== false);
 }
 
-/** One answer to "Can it be trusted?". */
-export interface TrustRow {
-  readonly label: string;
-  readonly text: string;
-  readonly tone: 'good' | 'warn' | 'bad';
-  /** The terminal has it even if it is good. */
-  readonly isAlwaysShown?: boolean | undefined;
-  /** What was counted. */
-  readonly items?: readonly string[] | undefined;
-}
-
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
   const {situations, pairCount, coverage, warnings = []} = report.trust;
@@ -274,6 +264,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
+    ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,

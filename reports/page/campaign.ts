@@ -1,4 +1,5 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
+import type {TrustRow} from '../campaign/trust-row.ts';
 import {
   causeText,
   contextParts,
@@ -11,7 +12,6 @@ import {
   smallText,
   sortedCauses,
   statusWord,
-  type TrustRow,
   tagOf,
   totalOf,
   trustRows,

@@ -7,9 +7,9 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
 import {World} from '../world.ts';
 import {Coverage} from './coverage.ts';
-import {changedFunctions} from './go-diff.ts';
 import {tableOf} from './go-table.ts';
 import {startLinuxProcess} from './linux-process.ts';
+import {changedFunctions} from './x86-64/go-diff.ts';
 
 const go = findGo();
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-go-'));
@@ -36,7 +36,7 @@ const ADDED: [string, string] = [
 const ownOf = (path: string) => tableOf(path).functions.filter(({name}) => name.startsWith('main.'));
 const changedBetween = (before: string, after: string) =>
   changedFunctions(tableOf(before), tableOf(after))
-    .map(({name}) => name)
+    .edited.map(({name}) => name)
     .filter((name) => !name.startsWith('main.init'));
 
 function run(path: string, {coverage, at, action, hasTable = true} = {}) {
@@ -92,7 +92,11 @@ describe.runIf(go !== undefined)('a small Go program', () => {
 
   test('the calls of chosen functions are counted, and that does not change the run either', () => {
     const thrice = build('thrice', ['if err != nil {', 'admit(nil, 0)\nadmit(nil, 0)\nif err != nil {']);
-    const coverage = new Coverage(tableOf(thrice), ownOf(thrice), ['main.admit', 'main.release']);
+    const counted = ['main.admit', 'main.release'].map((name) => ({
+      name,
+      addresses: [tableOf(thrice).named(name).address],
+    }));
+    const coverage = new Coverage(tableOf(thrice), ownOf(thrice), counted);
     expect(run(thrice, {coverage}).digest).toBe(run(thrice).digest);
     expect([...coverage.calls]).toEqual([['main.admit', 3]]);
   });

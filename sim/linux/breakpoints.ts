@@ -5,11 +5,11 @@ import type {FunctionTrap, TrapAction} from '../function-traps.ts';
 import {BREAKPOINT, getWord, setWord, words} from './abi.ts';
 import type {CoveredCode} from './coverage.ts';
 import {framesOf, type GoFunction, type GoTable} from './go-table.ts';
-import {type StallPoint, stallPointOf} from './goroutine-stall.ts';
 import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {REG} from './tracee.ts';
 import {act} from './trap-action.ts';
+import {type StallPoint, stallPointOf} from './x86-64/goroutine-stall.ts';
 
 interface Site {
   readonly function: GoFunction;
@@ -47,13 +47,15 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     this.process.tracee.writeCode(address, bytes);
   }
 
-  uncover(address: number): void {
+  refresh(address: number): void {
     this.update(address);
   }
 
   /** Before a thread runs. */
   followTraps(): void {
-    const {armed} = this.process.machine.traps;
+    const {machine, spec} = this.process;
+    spec.coverage?.beforeRun?.(machine.kernel.nowUs);
+    const {armed} = machine.traps;
     if (armed === this.traps) return;
     const before = this.sites;
     this.traps = armed;
@@ -75,7 +77,7 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     if (!this.isWanted(address)) return 'foreign';
     setWord(regs, REG.rip, address);
     tracee.setRegs(thread.tid, regs);
-    spec.coverage?.reached(address);
+    spec.coverage?.reached(address, machine.name, machine.kernel.nowUs);
     const entering = this.entering.get(thread);
     if (entering?.point.afterCall === address) return this.stall(thread, entering);
     const site = this.sites.get(address);
@@ -126,8 +128,8 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   private stepOver(thread: Thread, address: number): void {
     if (!this.isWanted(address)) return;
     this.write(address, this.table.file.read(address, 1));
-    this.process.tracee.step(thread.tid);
-    this.update(address);
+    // An instruction that faults, as with a nil pointer, must fault again for Go to see it, so it loses its breakpoint.
+    if (this.process.tracee.step(thread.tid)) this.update(address);
   }
 
   private isWanted(address: number): boolean {

@@ -1,6 +1,6 @@
-// sim/linux/coverage.ts: which functions of a Go program have run. Each gets a breakpoint that is removed at its first
-// hit, in all processes, or later if its calls are counted. That takes no virtual time, so a run is the same with and
-// without it.
+// sim/linux/coverage.ts: which functions of a Go program have run, and which of some other places. Each gets a
+// breakpoint that is removed at its first hit, in all processes, or later if its hits are counted. That takes no virtual
+// time, so a run is the same with and without it.
 import {BREAKPOINT} from './abi.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
@@ -13,32 +13,55 @@ const ALL_CALLS_MAX = 2_000;
 /** The code of one process. */
 export interface CoveredCode {
   write(address: number, bytes: Uint8Array): void;
-  /** The breakpoint at this address is not needed for coverage any more. */
-  uncover(address: number): void;
+  /** The observer has begun or ceased to await this address. */
+  refresh(address: number): void;
 }
 
-export class Coverage {
+/** It learns where the processes of one program are, and changes nothing in them. */
+export interface CodeObserver {
+  attach(code: CoveredCode): void;
+  detach(code: CoveredCode): void;
+  /** A thread is about to run. */
+  beforeRun?(nowUs: number): void;
+  awaits(address: number): boolean;
+  /** For each breakpoint that is hit, also one that it does not await. */
+  reached(address: number, machine: string, nowUs: number): void;
+}
+
+/** Code whose executions are counted, such as a function or a line. */
+export interface CountedPlace {
+  readonly name: string;
+  /** Each must be the start of an instruction. */
+  readonly addresses: readonly number[];
+}
+
+export class Coverage implements CodeObserver {
   /** In the order of their first calls. */
   readonly ran = new Set<GoFunction>();
-  /** How often each counted function was called, by its name, up to a limit. */
+  /** How often each counted place was reached, by its name, up to a limit. */
   readonly calls = new Map<string, number>();
-  private readonly counted: ReadonlySet<string>;
   private readonly table: GoTable;
-  private readonly missing: Map<number, GoFunction>;
+  private readonly functions: ReadonlyMap<number, GoFunction>;
+  private readonly counted = new Map<number, string[]>();
+  private readonly callsMax: number;
+  /** In ascending order. */
+  private readonly missing: Set<number>;
   private readonly processes = new Set<CoveredCode>();
 
-  /** `functions`: in the order of their addresses. `counted`: the names of those whose calls are counted. */
-  constructor(table: GoTable, functions: readonly GoFunction[], counted: readonly string[] = []) {
+  constructor(table: GoTable, functions: readonly GoFunction[], counted: readonly CountedPlace[] = []) {
     this.table = table;
-    this.counted = new Set(counted);
-    this.missing = new Map(functions.map((one) => [one.address, one]));
+    this.functions = new Map(functions.map((one) => [one.address, one]));
+    for (const {name, addresses} of counted)
+      for (const address of addresses) this.counted.set(address, [...(this.counted.get(address) ?? []), name]);
+    this.callsMax = Math.min(CALLS_MAX, ALL_CALLS_MAX / counted.length);
+    this.missing = new Set([...this.functions.keys(), ...this.counted.keys()].sort((a, b) => a - b));
   }
 
   /** The process must have no other breakpoints yet. */
   attach(code: CoveredCode): void {
     this.processes.add(code);
     const groups: number[][] = [];
-    for (const address of this.missing.keys()) {
+    for (const address of this.missing) {
       const group = groups.at(-1);
       if (group !== undefined && address - (group.at(-1) as number) <= GAP_BYTES_MAX) group.push(address);
       else groups.push([address]);
@@ -60,15 +83,13 @@ export class Coverage {
   }
 
   reached(address: number): void {
-    const one = this.missing.get(address);
-    if (one === undefined) return;
-    this.ran.add(one);
-    if (this.counted.has(one.name)) {
-      const count = (this.calls.get(one.name) ?? 0) + 1;
-      this.calls.set(one.name, count);
-      if (count < Math.min(CALLS_MAX, ALL_CALLS_MAX / this.counted.size)) return;
-    }
+    if (!this.missing.has(address)) return;
+    const one = this.functions.get(address);
+    if (one !== undefined) this.ran.add(one);
+    const names = this.counted.get(address) ?? [];
+    for (const name of names) this.calls.set(name, (this.calls.get(name) ?? 0) + 1);
+    if (names.some((name) => (this.calls.get(name) ?? 0) < this.callsMax)) return;
     this.missing.delete(address);
-    for (const code of this.processes) code.uncover(address);
+    for (const code of this.processes) code.refresh(address);
   }
 }

@@ -109,14 +109,36 @@ export class GoTable {
   /** The source of an instruction, innermost first. Before Go 1.20, an inlined function has the name of its caller. */
   framesAt(address: number): GoFrame[] {
     const outer = this.at(address);
-    if (outer === undefined) return [];
-    const frames: GoFrame[] = [];
-    for (let pc: number | undefined = address - outer.address; pc !== undefined; ) {
-      const inlined = this.inlinedAt(outer, pc);
-      frames.push({name: shortName(inlined?.fullName ?? outer.fullName), ...this.placeOf(outer, pc)});
-      pc = inlined?.parentPc;
-    }
-    return frames;
+    return outer === undefined ? [] : this.sourceOf(outer)(address);
+  }
+
+  /** framesAt() for many instructions of one function, whose tables it reads only once. */
+  sourceOf(outer: GoFunction): (address: number) => GoFrame[] {
+    const {bytes} = this.file;
+    const tree = this.treeOf(outer);
+    const fileAt = this.reader(bytes.readUInt32LE(outer.entry + ENTRY.files));
+    const lineAt = this.reader(bytes.readUInt32LE(outer.entry + ENTRY.lines));
+    const indexAt = this.reader(tree?.indexes ?? 0);
+    return (address) => {
+      const frames: GoFrame[] = [];
+      for (let pc: number | undefined = address - outer.address; pc !== undefined; ) {
+        const number = fileAt(pc);
+        const index: number = indexAt(pc);
+        const inlined: InlinedCall | undefined =
+          tree === undefined || index < 0 ? undefined : this.inlined(tree.offset, index);
+        const place = number < 0 ? {file: '', line: 0} : {file: this.fileOf(outer, number), line: lineAt(pc)};
+        frames.push({name: inlined === undefined ? outer.name : shortName(inlined.fullName), ...place});
+        pc = inlined?.parentPc;
+      }
+      return frames;
+    };
+  }
+
+  /** The files from which a function has code: its own, and those of inlined functions. */
+  filesOf(one: GoFunction): string[] {
+    const numbers = new Set<number>();
+    for (const {value} of this.values(this.file.bytes.readUInt32LE(one.entry + ENTRY.files))) numbers.add(value);
+    return [...numbers].filter((number) => number >= 0).map((number) => this.fileOf(one, number));
   }
 
   /** The full names of the functions that were inlined into this one. Empty before Go 1.20. */
@@ -127,20 +149,11 @@ export class GoTable {
     return Array.from({length: count}, (_, index) => this.inlined(tree.offset, index).fullName);
   }
 
-  private placeOf({entry}: GoFunction, pc: number): Omit<GoFrame, 'name'> {
+  private fileOf({entry}: GoFunction, number: number): string {
     const {bytes} = this.file;
     const {units, files} = this.parts;
-    const number = this.valueAt(bytes.readUInt32LE(entry + ENTRY.files), pc);
-    if (number < 0) return {file: '', line: 0};
     const unit = this.layout === LAYOUT.go2 ? 0 : bytes.readUInt32LE(entry + ENTRY.unit);
-    const file = this.file.textAt(files + bytes.readUInt32LE(units + (unit + number) * 4));
-    return {file, line: this.valueAt(bytes.readUInt32LE(entry + ENTRY.lines), pc)};
-  }
-
-  private inlinedAt(outer: GoFunction, pc: number): InlinedCall | undefined {
-    const tree = this.treeOf(outer);
-    const index = tree === undefined ? -1 : this.valueAt(tree.indexes, pc);
-    return tree === undefined || index < 0 ? undefined : this.inlined(tree.offset, index);
+    return this.file.textAt(files + bytes.readUInt32LE(units + (unit + number) * 4));
   }
 
   private inlined(tree: number, index: number): InlinedCall {
@@ -181,10 +194,18 @@ export class GoTable {
     return starts.find(fits) ?? -1;
   }
 
-  /** -1: none. `pc` counts from the start of the function. */
-  private valueAt(table: number, pc: number): number {
-    for (const {value, untilPc} of this.values(table)) if (pc < untilPc) return value;
-    return -1;
+  /** Reads a table only as far as it is asked. `pc` counts from the start of the function. -1: it has no value. */
+  private reader(table: number): (pc: number) => number {
+    const rest = this.values(table);
+    const read: {readonly value: number; readonly untilPc: number}[] = [];
+    return (pc) => {
+      while ((read.at(-1)?.untilPc ?? 0) <= pc) {
+        const next = rest.next();
+        if (next.done === true) return -1;
+        read.push(next.value);
+      }
+      return read[read.findLastIndex(({untilPc}) => untilPc <= pc) + 1]?.value ?? -1;
+    };
   }
 
   /** A table is a list of pairs of varints: a change of the value, and the number of bytes for which it holds. */

@@ -4,7 +4,7 @@ import type {Disk, DiskFaultCode} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import type {Machine} from '../machine.ts';
-import type {Coverage} from './coverage.ts';
+import type {CodeObserver} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {GoMonitor} from './go-monitor.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
@@ -47,7 +47,7 @@ export interface LinuxSpec {
    */
   functions?(): FunctionSpec | undefined;
   /** Present: it learns which of those functions run. */
-  readonly coverage?: Coverage | undefined;
+  readonly coverage?: CodeObserver | undefined;
   /** A goroutine that loops around a `select` is preempted. That needs the table of functions, which takes time. */
   readonly guardsSelects?: boolean;
   /** Returns what the program uses in place of a connection that it has dialled. */

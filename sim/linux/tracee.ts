@@ -92,11 +92,14 @@ export class Tracee {
     return this.wait(tid);
   }
 
-  /** Executes one instruction, which is no system call. */
-  step(tid: number): void {
-    // The supervisor has asked for SIGXCPU. An instruction that faults is not executed, and faults again later.
-    do sys(NR.ptrace, REQUEST.SINGLESTEP, tid);
-    while (stopSignal(this.wait(tid)) === SIG.XCPU);
+  /** Executes one instruction, which is no system call. False: it has caused a segmentation fault. */
+  step(tid: number): boolean {
+    for (;;) {
+      sys(NR.ptrace, REQUEST.SINGLESTEP, tid);
+      const signal = stopSignal(this.wait(tid));
+      // The supervisor has asked for SIGXCPU. An instruction that faults is not executed, and faults again later.
+      if (signal !== SIG.XCPU) return signal !== SIG.SEGV;
+    }
   }
 
   runToEndOfCall(): void {

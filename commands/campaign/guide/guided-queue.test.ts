@@ -49,7 +49,7 @@ function campaign(spec, count, options = {}) {
       const functions = [...functionsOf(one.run), ...(more[scenario] ?? [])];
       const fields = queue.fieldsOf(one.run, {
         functions,
-        calls: called,
+        calls: {...called, ...options.lineCalls?.[scenario]},
         faulted: options.faultedIn?.(one.run),
         eventCount: WORK[scenario],
       });
@@ -173,4 +173,14 @@ test('the next night begins with the stored plan that reaches a changed function
   expect(stored.flatMap(({functions}) => functions).sort()).toEqual([...tally.functions].sort());
   const [{plan}] = campaign({...specOf([CHANGED]), seeds: {first: 1000}}, 1, {stored});
   expect(plan).toEqual(first.find(({run}) => run.scenario === 'power-loss').plan);
+});
+
+test('with a diff, the scenario that reaches the changed line gets most runs, not the busiest caller of its function', () => {
+  const diff = {lines: [{file: 'wal/repair.go', line: 7, function: CHANGED}]};
+  const spec = {...specOf(), baseline: {changed: [CHANGED], diff}};
+  const callCounts = {'power-loss': 200, healthy: 1};
+  const unreached = campaign(spec, 100, {callCounts}).slice(50);
+  expect(countOf(unreached, 'power-loss')).toBeGreaterThan(35);
+  const reached = campaign(spec, 100, {callCounts, lineCalls: {healthy: {'wal/repair.go:7': 1}}}).slice(50);
+  expect(countOf(reached, 'healthy')).toBeGreaterThan(40);
 });

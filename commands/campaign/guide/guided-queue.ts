@@ -16,6 +16,7 @@ import type {Block} from '../queue/queue.ts';
 import {CANNOT_RUN, type Job, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
+import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
 import {GUIDE_AHEAD} from './guide.ts';
 import {jobWithPlan, KeptPlans} from './kept-plans.ts';
@@ -49,6 +50,7 @@ export class GuidedQueue {
   private readonly options: GuidedOptions;
   private readonly order: RunOrder;
   private readonly changed: ReadonlySet<string>;
+  private readonly aim: Aim;
   private readonly kept: KeptPlans;
   private readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
@@ -66,6 +68,7 @@ export class GuidedQueue {
     this.options = options;
     this.order = new RunOrder(spec);
     this.changed = new Set(spec.baseline?.changed);
+    this.aim = new Aim(spec.baseline?.diff?.lines ?? []);
     this.kept = new KeptPlans([...this.changed]);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
@@ -160,6 +163,7 @@ export class GuidedQueue {
         wantLogs: true,
         measuresCoverage: true,
         counted: spec.baseline?.changed,
+        diff: spec.baseline?.diff,
       };
       const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.kept.vary(drawn);
       const job = plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), 'run.json'));
@@ -172,7 +176,9 @@ export class GuidedQueue {
   }
 
   private learn({run, job, lane}: Chosen, line: ResultLine): void {
-    const {functions = [], calls = {}, eventCount = 0, findings = [], verdict} = line;
+    const {functions = [], eventCount = 0, findings = [], verdict} = line;
+    const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
+    for (const name of replaced) this.shares.forget(name);
     const own = this.laneOf(lane);
     own.learn({couldRun: line.rule !== CANNOT_RUN});
     // Each shipped case has its own needs.
@@ -181,16 +187,16 @@ export class GuidedQueue {
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
     const added = this.kept.reach(functions);
     for (const name of added) this.known.set(name, this.known.size);
-    const changed = functions.filter((name) => this.changed.has(name));
+    const isAimed = Object.keys(calls).length > 0 || functions.some((name) => this.changed.has(name));
     const signatureCount = this.signatures.size;
     if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
     const hasNewFailure = this.signatures.size > signatureCount;
     const firstFaulted = (line.faulted ?? []).filter((name) => !this.faulted.has(name));
     for (const name of firstFaulted) this.faulted.add(name);
-    const news = {newFunctionCount: added.length, newFaultCount: firstFaulted.length};
+    const news = {newFunctionCount: added.length + Number(hasNewLine), newFaultCount: firstFaulted.length};
     this.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
     // Variations of a failed run would mostly fail in the same way.
-    if (verdict !== 'ok' || isCasePath(run.scenario) || added.length + changed.length === 0) return;
+    if (verdict !== 'ok' || isCasePath(run.scenario) || (added.length === 0 && !isAimed)) return;
     this.kept.keep(run.scenario, {
       plan: planOf(run.scenario, job),
       functions: this.kept.notable(functions, added),

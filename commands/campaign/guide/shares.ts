@@ -25,7 +25,7 @@ export interface RunYield {
   readonly newFaultCount: number;
   /** It failed in a way in which no earlier run has. */
   readonly hasNewFailure: boolean;
-  /** How often it has called each changed function. */
+  /** How often it has called each changed function, and reached each changed line. */
   readonly calls: Readonly<Record<string, number>>;
 }
 
@@ -56,6 +56,11 @@ export class Shares {
     const calls = new Map(changed.map((one) => [one, 1]));
     const counts = {startedCount: 0, endedCount: 0, work: 0, gain: 0};
     this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), functions: new Set(), calls, ...counts});
+  }
+
+  /** The calls of this function are no aim any more. */
+  forget(name: string): void {
+    for (const {calls} of this.accounts.values()) calls.delete(name);
   }
 
   /** It has no more runs. */
@@ -104,7 +109,7 @@ export class Shares {
   }
 }
 
-/** Each changed function that has run gets an equal part, which its callers divide by their rates. */
+/** Each changed function or line that has run gets an equal part, which its callers divide by their rates. */
 function aimsOf(informed: readonly Account[]): Map<Account, number> {
   const names = [...new Set(informed.flatMap(({calls}) => [...calls.keys()]))];
   if (names.length === 0) return new Map();

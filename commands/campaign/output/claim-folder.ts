@@ -10,6 +10,7 @@ import {makeFolder} from '../../../base/host/write-file.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {CLAIM_FILE} from '../../../explain/repeat/run-folder.ts';
 import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
+import {COVER_PROFILE} from '../../../reports/campaign/cover-profile.ts';
 import {listed} from '../../../reports/format.ts';
 import type {Found} from '../causes/found.ts';
 import type {CampaignSpec} from '../spec.ts';
@@ -22,6 +23,7 @@ const OWN_NAMES = [
   'index.html',
   'junit.xml',
   'summary.md',
+  COVER_PROFILE,
   'causes',
   'causes.json',
   'replays',
@@ -98,6 +100,7 @@ function requireSame(out: string, before: CampaignSpec, spec: CampaignSpec): voi
     'scenarios or releases': ({targets}) => targets,
     'contents of cases': ({cases}) => cases,
     binaries: ({binaries}) => binaries,
+    'the baseline or the diff': ({baseline}) => [baseline],
     settings: ({overrides, plant}) => [overrides, plant],
     seeds: ({seeds}) => seeds,
     [`--shard (${before.shard.index}/${before.shard.count})`]: ({shard}) => shard,

@@ -38,7 +38,7 @@ export interface ResultLine {
   readonly pairs?: readonly string[];
   /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */
   readonly functions?: readonly string[];
-  /** How often those that differ from the baseline were called, up to a limit. */
+  /** How often those that differ from the baseline were called, and changed lines (`file:line`) ran, up to a limit. */
   readonly calls?: Readonly<Record<string, number>>;
   /** Of a run of a guided campaign: the functions at which a fault has acted. */
   readonly faulted?: readonly string[];

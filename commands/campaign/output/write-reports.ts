@@ -9,6 +9,7 @@ import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import {renderCampaignPage} from '../../../reports/bundle.ts';
 import {annotationLines} from '../../../reports/campaign/annotations.ts';
+import {COVER_PROFILE, coverProfile} from '../../../reports/campaign/cover-profile.ts';
 import {junitXml} from '../../../reports/campaign/junit.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../../reports/campaign/markdown.ts';
 import {finalLines, logLine} from '../../../reports/campaign/terminal.ts';
@@ -31,11 +32,14 @@ async function orWarn<T>(what: string, warn: Warn, write: () => Promise<T>): Pro
   }
 }
 
-/** Replaces junit.xml, summary.md and index.html, each completely or not at all. */
+/** Replaces junit.xml, summary.md, index.html and the cover profile, each completely or not at all. */
 export async function writeReports(folder: string, report: CampaignReport, warn: Warn = toStderr): Promise<void> {
   const makers = {'junit.xml': junitXml, 'summary.md': summaryMarkdown, [PAGE]: renderCampaignPage};
   for (const [name, make] of Object.entries(makers))
     await orWarn(name, warn, async () => writeText(join(folder, name), await make(report)));
+  const lines = report.trust.changedLines?.lines;
+  if (lines !== undefined)
+    await orWarn(COVER_PROFILE, warn, async () => writeText(join(folder, COVER_PROFILE), coverProfile(lines)));
 }
 
 /** For `run --junit`. */

@@ -28,6 +28,7 @@ export interface WorkOptions extends BlocksOptions {
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
   const {guided, local} = options;
   const measuresCoverage = offers(engineOf(queue.spec), 'functions');
+  const measured = {measuresCoverage, counted: queue.spec.baseline?.changed, diff: queue.spec.baseline?.diff};
   const stored = new Set<string>();
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, stored);
@@ -37,7 +38,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const block = guided?.take() ?? (await queue.take());
     if (typeof block === 'string') return block;
     return {
-      jobs: block.runs.map((run) => guided?.jobOf(run) ?? {...jobOf(queue.spec, run, local), measuresCoverage}),
+      jobs: block.runs.map((run) => guided?.jobOf(run) ?? {...jobOf(queue.spec, run, local), ...measured}),
       finish: async (made) => {
         const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
@@ -53,7 +54,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 
 /** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
-  const {verdict, record, logs, findings} = result;
+  const {verdict, record, logs, findings, calls = {}} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
@@ -65,6 +66,7 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(reached.length === 0 ? {} : {reached}),
     ...(pairs.length === 0 ? {} : {pairs}),
     ...(functions.length === 0 ? {} : {functions}),
+    ...(Object.keys(calls).length === 0 ? {} : {calls}),
   };
   const {differences = [], eventCount} = result;
   if ((verdict === 'ok' || verdict === 'unknown') && differences.length > 0)

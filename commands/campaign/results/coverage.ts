@@ -1,10 +1,13 @@
-// commands/campaign/results/coverage.ts: the functions of a binary that a campaign has executed, by package.
+// commands/campaign/results/coverage.ts: the functions of a binary that a campaign has executed, by package, and
+// the changed lines.
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {nameOfLine} from '../../../cluster/binary/change.ts';
 import {functionsOf, type KnownFunctions} from '../../../cluster/binary/etcd-functions.ts';
 import {buildsIn} from '../../../history/overrides.ts';
-import type {Coverage} from '../../../reports/campaign-report.ts';
+import type {ChangedLines, Coverage} from '../../../reports/campaign-report.ts';
 import type {CampaignSpec} from '../spec.ts';
+import type {Tally} from './tally.ts';
 
 const known = new WeakMap<CampaignSpec, KnownFunctions | undefined>();
 
@@ -14,7 +17,7 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
   const builds = buildsIn(spec.overrides) ?? {};
   const build = builds[spec.baseline?.replaces ?? ''] ?? Object.values(builds).at(-1);
   try {
-    known.set(spec, build && functionsOf(build));
+    known.set(spec, build && functionsOf(build, spec.baseline?.changed ?? []));
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
     known.set(spec, undefined);
@@ -23,18 +26,26 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
 }
 
 /** Undefined: nothing was measured. */
-export function coverageOf(spec: CampaignSpec, ran: ReadonlySet<string>): Coverage | undefined {
-  const functions = ran.size === 0 ? undefined : functionsIn(spec);
+export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 'called'>): Coverage | undefined {
+  const functions = tally.functions.size === 0 ? undefined : functionsIn(spec);
   if (functions === undefined) return undefined;
-  const {names, inlinedInto} = functions;
-  const hasRun = (name: string): boolean => [name, ...(inlinedInto.get(name) ?? [])].some((one) => ran.has(one));
+  const {names, measurable, inlinedInto} = functions;
+  const hasRun = (name: string): boolean =>
+    [name, ...(inlinedInto.get(name) ?? [])].some((one) => tally.functions.has(one) || tally.called.has(one));
   const partOf = (all: readonly string[]) => ({count: all.length, neverRan: all.filter((name) => !hasRun(name))});
   const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
-  const measured = new Set(names);
-  const changed = spec.baseline?.changed ?? [];
+  const measured = new Set(measurable);
+  const {changed = [], movedCount} = spec.baseline ?? {};
   const notMeasured = changed.filter((name) => !measured.has(name));
   return {
     packages: [...byPackage].map(([name, all]) => ({name, ...partOf(all)})),
-    changed: changed.length === 0 ? undefined : {...partOf(changed.filter((name) => measured.has(name))), notMeasured},
+    changed: changed.length === 0 ? undefined : {...partOf(measurable), notMeasured, movedCount},
   };
+}
+
+/** Undefined: the campaign has no diff. The spec has all that this needs, so a merge does not need the binary. */
+export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, 'called'>): ChangedLines | undefined {
+  if (baseline?.diff === undefined) return undefined;
+  const {lines, warnings} = baseline.diff;
+  return {lines: lines.map(({addresses: _, ...line}) => ({...line, hasRun: called.has(nameOfLine(line))})), warnings};
 }

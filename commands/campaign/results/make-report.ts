@@ -31,7 +31,7 @@ import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
-import {coverageOf} from './coverage.ts';
+import {changedLinesOf, coverageOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import type {Tally} from './tally.ts';
 
@@ -104,7 +104,8 @@ export function makeReport(input: ReportInput): CampaignReport {
       isInterrupted: !isFinished(file),
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
-      coverage: coverageOf(spec, tally.functions),
+      coverage: coverageOf(spec, tally),
+      changedLines: changedLinesOf(spec, tally),
       situations:
         engineOf(spec).program === 'model' && isSimulated
           ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}

@@ -64,6 +64,8 @@ export class Tally {
   /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
   readonly functions = new Set<string>();
   readonly plans: StoredPlan[] = [];
+  /** The changed functions and lines that have run. */
+  readonly called = new Set<string>();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   private readonly inTurns: ReadonlySet<string>;
@@ -143,7 +145,8 @@ export class Tally {
     return leftOutOf(counts.keys()).map((part) => ({...part, runCount: counts.get(part.name) ?? 0}));
   }
 
-  private addCoverage(scenario: string, {functions: given = [], plan, verdict}: ResultLine): void {
+  private addCoverage(scenario: string, {functions: given = [], calls = {}, plan, verdict}: ResultLine): void {
+    for (const name of Object.keys(calls)) this.called.add(name);
     const functions = given.filter((name) => !this.functions.has(name));
     for (const name of functions) this.functions.add(name);
     if (plan !== undefined && verdict === 'ok' && functions.length > 0) this.plans.push({scenario, plan, functions});

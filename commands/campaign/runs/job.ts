@@ -5,6 +5,7 @@ import {join} from 'node:path';
 import {writeText} from '../../../base/host/files.ts';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
+import type {Change} from '../../../cluster/binary/change.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
@@ -56,6 +57,8 @@ export interface Job {
   readonly measuresCoverage?: boolean | undefined;
   /** With it, the calls of these functions are counted. */
   readonly counted?: readonly string[] | undefined;
+  /** With it, the executions of these lines are counted too. */
+  readonly diff?: Change['diff'];
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -147,7 +150,7 @@ export async function runJob(job: Job): Promise<JobResult> {
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
-    const {result: made, ...covered} = await withCoverage(counted, () => runOnceOrTwice(job));
+    const {result: made, ...covered} = await withCoverage(counted, () => runOnceOrTwice(job), job.diff);
     const {run, otherDigest, failureLines} = made;
     if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
       throw mistakeIn(run, job, failureLines);

@@ -1,8 +1,8 @@
-// sim/linux/goroutine-stall.ts: where one goroutine can stall while the others run.
+// sim/linux/x86-64/goroutine-stall.ts: where one goroutine can stall while the others run.
 // Most functions begin with a check of the stack. If that fails, they save their arguments, call the runtime, and begin
 // again. At that call the runtime knows every pointer of the goroutine. So the supervisor takes that branch, and calls
 // entersyscallblock and exitsyscall in place of morestack: to Go, the goroutine is in a slow system call.
-import type {GoFunction, GoTable} from './go-table.ts';
+import type {GoFunction, GoTable} from '../go-table.ts';
 
 export interface StallPoint {
   /** Where the function saves its arguments. */

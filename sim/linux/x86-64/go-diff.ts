@@ -1,8 +1,9 @@
-// sim/linux/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
+// sim/linux/x86-64/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the displacements that refer to them. Those are recognised
 // without decoding instructions: each differing byte must be a part of one, and both must point to the same thing.
-import {BREAKPOINT} from './abi.ts';
-import type {GoFunction, GoTable} from './go-table.ts';
+import {BREAKPOINT} from '../abi.ts';
+import type {GoFunction, GoTable} from '../go-table.ts';
+import {stepsOf} from './moved-offsets.ts';
 
 const DISPLACEMENT_BYTES = 4;
 const CALL = 0xe8;
@@ -23,18 +24,34 @@ interface Side {
   readonly code: Buffer;
 }
 
-/** Functions of `after` that are new or have changed, in the order of their addresses. */
-export function changedFunctions(before: GoTable, after: GoTable): GoFunction[] {
+/** Functions of the later build, in the order of their addresses. */
+export interface ChangedFunctions {
+  /** They are new, or do something else. */
+  readonly edited: GoFunction[];
+  /** They differ only in offsets, as after a change of a struct. Using another field or variable looks the same. */
+  readonly moved: GoFunction[];
+}
+
+export function changedFunctions(before: GoTable, after: GoTable): ChangedFunctions {
   const earlier = new Map<string, GoFunction[]>();
   for (const one of before.functions) earlier.set(one.fullName, [...(earlier.get(one.fullName) ?? []), one]);
   const sideOf = (table: GoTable, one: GoFunction): Side => ({table, address: one.address, code: table.codeOf(one)});
   const compared = after.functions.map((one) => {
     const old = earlier.get(one.fullName)?.shift();
-    return {one, uses: old && movedData(sideOf(before, old), sideOf(after, one))};
+    return {one, old, uses: old && movedData(sideOf(before, old), sideOf(after, one))};
   });
   const isUsualMove = usualMoves(compared.flatMap(({uses}) => uses ?? []));
-  return compared.filter(({uses}) => uses?.every(isUsualMove) !== true).map(({one}) => one);
+  const changed: ChangedFunctions = {edited: [], moved: []};
+  for (const {one, old, uses} of compared) {
+    if (uses?.every(isUsualMove) === true) continue;
+    const isMoved = old !== undefined && uses === undefined && hasSameSteps(stepsOf(before, old), stepsOf(after, one));
+    changed[isMoved ? 'moved' : 'edited'].push(one);
+  }
+  return changed;
 }
+
+const hasSameSteps = (before: string | undefined, after: string | undefined): boolean =>
+  before !== undefined && before === after;
 
 /** Undefined: the code differs in more than displacements. */
 function movedData(before: Side, after: Side): DataUse[] | undefined {
