@@ -15,7 +15,7 @@ import {withShippedCases} from '../commands/campaign/shipped-cases.ts';
 import type {StopLimits} from '../commands/campaign/stopper.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {requireEmpty} from '../commands/etcd-files/data-dir-files.ts';
-import {engineOf, MODEL} from '../history/engine.ts';
+import {engineOf, MODEL, repeatingOverrides} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
 import {
   binariesIn,
@@ -26,6 +26,7 @@ import {
   planFileIn,
   programIn,
   programOverride,
+  scheduleOverride,
 } from '../history/overrides.ts';
 import type {Repeated, RunRecord} from '../history/run-record.ts';
 import {releaseNamed} from '../library/file/release-range.ts';
@@ -69,6 +70,7 @@ export interface RunArguments extends PathGiven, ProgramGiven {
   /** No option: what the words after `--` have given. */
   readonly program?: readonly PlanOverride[];
   readonly failOnDifference?: string;
+  readonly schedule?: '1' | '2';
   readonly compare?: boolean;
   readonly shrink?: boolean;
   readonly asCase?: boolean;
@@ -99,7 +101,8 @@ const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, w
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
   const program = programOverrides(typed);
-  const builds = [...(await useBinaries(typed.binary ?? [])), ...countedDifference(typed)];
+  const schedule = typed.schedule === '1' ? [scheduleOverride(1)] : [];
+  const builds = [...(await useBinaries(typed.binary ?? [])), ...schedule, ...countedDifference(typed)];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
   return runGiven(withShippedCases(names), {...withPath(typed, real), ...release, builds, program});
@@ -159,7 +162,7 @@ async function runRecord(recorded: RunRecord, file: string, typed: RunArguments)
   const isUnchanged = typed.plant === recorded.plant && changes.length === 0;
   // Without other members, the plan runs on the binaries that it was recorded with.
   const hasMembers = viewOverride(typed).length + (typed.etcd?.length ?? 0) > 0 || typed.release !== undefined;
-  const {overrides = []} = recorded;
+  const overrides = repeatingOverrides(recorded);
   const ofRecord = programIn(overrides);
   // The same holds for its program.
   const program = typed.command === undefined && ofRecord !== undefined ? {program: [programOverride(ofRecord)]} : {};

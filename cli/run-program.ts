@@ -70,6 +70,12 @@ function addFailures(run: Command): void {
       'do not count the failures listed there; `etcdsim known-bugs accept run.json` prints lines',
     )
     .option('--fail-on-difference <what>', 'with --binary: this difference from the model is a violation')
+    .addOption(
+      hiddenOption('--schedule <version>', '1: order the events as etcdsim 0.3.0 did, to repeat its runs').choices([
+        '1',
+        '2',
+      ]),
+    )
     .option('--bisect', 'for `git bisect run`: stop at the first failure; exit with 125 if there is no result')
     .option('--no-explain', 'only list the findings of failed runs; do not search for root causes or shrink')
     .addOption(hiddenOption('--shrink', 'with a run.json: the same as `etcdsim explain run.json`'))

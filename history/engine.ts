@@ -1,6 +1,7 @@
 // history/engine.ts: what executes a run. Three questions are separate: which clock the members run on, which program
 // they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
 // it offers.
+import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
 import {
   BLACK_BOX_OVERRIDE,
   type Build,
@@ -14,6 +15,8 @@ import {
   type PlanOverride,
   programIn,
   programOverride,
+  scheduleIn,
+  scheduleOverride,
 } from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
@@ -24,6 +27,8 @@ export type Engine =
       readonly view: 'inside' | 'outside';
       /** Releases that a case may name although the model does not know them. Each behaves like the nearest known one. */
       readonly newer?: readonly string[];
+      /** Absent: the newest. */
+      readonly schedule?: ScheduleVersion;
     }
   | {
       readonly clock: 'virtual';
@@ -35,6 +40,7 @@ export type Engine =
       readonly difference?: string | undefined;
       /** The user's program, which is a client in the runs of plans. */
       readonly client?: GoProgram | undefined;
+      readonly schedule?: ScheduleVersion;
     }
   | {
       readonly clock: 'real';
@@ -78,6 +84,20 @@ export const onRealMembers = (binaries: Readonly<Record<string, string>>): Engin
 /** Records, jobs and campaigns store the user's choice of an engine among their overrides. */
 interface WithOverrides {
   readonly overrides?: readonly PlanOverride[] | undefined;
+  /** Present in a record or journal. If such a file has no `schedule`, it is from before there were several. */
+  readonly format?: string;
+  readonly schedule?: ScheduleVersion | undefined;
+}
+
+/** The version of the schedule that repeats a run. */
+export const scheduleOf = ({overrides = [], format, schedule}: WithOverrides): ScheduleVersion =>
+  schedule ?? scheduleIn(overrides) ?? (format === undefined ? SCHEDULE_VERSION : 1);
+
+/** The overrides of a stored run, for a run that is to repeat it. */
+export function repeatingOverrides(run: WithOverrides): PlanOverride[] {
+  const {overrides = []} = run;
+  const isNamed = scheduleOf(run) === scheduleOf({overrides});
+  return isNamed ? [...overrides] : [...overrides, scheduleOverride(scheduleOf(run))];
 }
 
 export function engineOf({overrides = []}: WithOverrides): Engine {
@@ -86,19 +106,24 @@ export function engineOf({overrides = []}: WithOverrides): Engine {
 }
 
 /** The engine that repeats a run. A run in real time cannot be repeated, so the model runs its plan instead. */
-export function virtualEngineOf({overrides = []}: WithOverrides): VirtualEngine {
+export function virtualEngineOf(run: WithOverrides): VirtualEngine {
+  const {overrides = []} = run;
   const builds = buildsIn(overrides);
-  if (builds !== undefined) return onBuilds(builds, differenceIn(overrides), programIn(overrides));
-  return isBlackBox(overrides) ? BLACK_BOX : MODEL;
+  const ofModel = isBlackBox(overrides) ? BLACK_BOX : MODEL;
+  const engine = builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides));
+  const schedule = scheduleOf(run);
+  return schedule === SCHEDULE_VERSION ? engine : {...engine, schedule};
 }
 
 /** The overrides that choose this engine. */
 export function overridesFor(engine: VirtualEngine): PlanOverride[] {
-  if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE] : [];
+  const schedule = engine.schedule === undefined ? [] : [scheduleOverride(engine.schedule)];
+  if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE, ...schedule] : schedule;
   const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
   const {difference, client} = engine;
   return [
     ...builds,
+    ...schedule,
     ...(difference === undefined ? [] : [differenceOverride(difference)]),
     ...(client === undefined ? [] : [programOverride(client)]),
   ];

@@ -1,6 +1,7 @@
 // history/overrides.ts: what the user chose for a run besides scenario and seed: settings, a plan file, and the engine.
 // Records keep all of them in one list of paths and values. Only this file reads and writes the prefixes that
 // distinguish them there.
+import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
 
 /** As it is stored. For a setting: a place in the plan, dots between the names, and the JSON value to put there. */
 export interface PlanOverride {
@@ -64,6 +65,7 @@ export type Choice =
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
   | {readonly kind: 'program'; readonly program: GoProgram}
   | {readonly kind: 'difference'; readonly about: string}
+  | {readonly kind: 'schedule'; readonly version: ScheduleVersion}
   | {readonly kind: 'black-box'};
 
 const PLAN_FILE = 'plan:';
@@ -71,6 +73,7 @@ const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
 const DIFFERENCE = 'engine:difference';
 const PROGRAM = 'engine:program';
+const SCHEDULE = 'engine:schedule';
 
 /** Replaces the whole plan. */
 export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
@@ -130,11 +133,18 @@ export const differenceOverride = (about: string): PlanOverride => ({path: DIFFE
 export const differenceIn = (overrides: readonly PlanOverride[]): string | undefined =>
   overrides.map(choiceOf).find((choice) => choice.kind === 'difference')?.about;
 
+/** The run has the schedule of an earlier etcdsim. */
+export const scheduleOverride = (version: ScheduleVersion): PlanOverride => ({path: SCHEDULE, value: version});
+
+export const scheduleIn = (overrides: readonly PlanOverride[]): ScheduleVersion | undefined =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'schedule')?.version;
+
 /** `--no-exemptions`. It is a field of the plan, so a plan that is reduced or kept has it too. */
 export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: false};
 
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
+  if (path === SCHEDULE) return {kind: 'schedule', version: value === 1 ? 1 : SCHEDULE_VERSION};
   if (path === PROGRAM) return {kind: 'program', program: programOf(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
@@ -150,9 +160,9 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
-/** The same as overrides, with the difference that counts in their runs. */
+/** The same as overrides, with the difference that counts in their runs, and their schedule. */
 export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
-  overrides.filter((override) => ['build', 'difference'].includes(choiceOf(override).kind));
+  overrides.filter((override) => ['build', 'difference', 'schedule'].includes(choiceOf(override).kind));
 
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {

@@ -179,6 +179,8 @@ export const runRecordSchema = z.strictObject({
   formatVersion: z.union([z.literal(1), z.literal(2), z.literal(RUN_RECORD_VERSION)]),
   /** The version of etcdsim that wrote it. */
   codeVersion: z.string(),
+  /** The version of the rules that turn the seed into an order of events. Absent: 1. */
+  schedule: optional(z.literal([1, 2])),
   scenario: z.string(),
   /** A whole number below 2^53. */
   seed: z.int().min(0),

@@ -55,6 +55,7 @@ function optionFor(choice: Choice): string {
   if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
   if (choice.kind === 'program') return programOptions(choice.program);
+  if (choice.kind === 'schedule') return `--schedule ${choice.version}`;
   if (choice.kind === 'black-box') return '--black-box';
   if (choice.kind === 'difference') return `--fail-on-difference ${shellWord(choice.about)}`;
   const {path, value} = choice;

@@ -1,12 +1,15 @@
 // sim/kernel.ts: virtual time and the order of all events. A 4-ary heap in typed arrays, ordered by (time, tie-break,
-// sequence). Time is an integer number of microseconds; idle time is skipped. The tie-break is drawn from the
-// `schedule` stream, so events of the same instant run in every order across seeds.
+// sequence). Time is an integer number of microseconds; idle time is skipped. The seed decides for each microsecond
+// whether its events run in the order in which they were scheduled, or in the opposite one. So both orders of two events
+// occur across seeds, and a third event changes neither. Schedule 1 draws a tie-break for each event instead.
 // Guarantee: the order of events is a pure function of the seed and of what was scheduled; each event changes the
 // digest.
+
 import {assert, InvariantError} from '../base/assert.ts';
 import {showEvent} from '../base/current-event.ts';
 import {Digest} from '../base/digest.ts';
 import type {Random} from '../base/random.ts';
+import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
 
 /** An event at a point in time. One object may be scheduled many times; `argument` identifies the occurrence. */
 export interface KernelEvent {
@@ -26,6 +29,7 @@ export class Kernel {
   /** Events fired so far; the number of the event that is being fired, counting from 1. */
   eventCount = 0;
   readonly digest = new Digest();
+  readonly version: ScheduleVersion;
   private readonly schedule_: Random;
   private traceIdCount = 0;
   private sequenceCount = 0;
@@ -45,11 +49,12 @@ export class Kernel {
   private freeCount = 0;
   private slotCount = 0;
 
-  constructor(schedule: Random) {
+  constructor(schedule: Random, version: ScheduleVersion = SCHEDULE_VERSION) {
+    this.version = version;
     this.schedule_ = schedule;
   }
 
-  /** The stream for everything that is the scheduler's choice. */
+  /** The stream for the scheduler's choices, unless a machine has its own. */
   get schedule(): Random {
     return this.schedule_;
   }
@@ -68,8 +73,9 @@ export class Kernel {
   at(timeUs: number, event: KernelEvent, argument: number): void {
     if (!(timeUs >= this.nowUs)) throw new InvariantError('an event in the past', {timeUs, nowUs: this.nowUs});
     const slot = this.freeCount > 0 ? (this.free[--this.freeCount] as number) : this.newSlot();
-    this.ties[slot] = this.schedule_.int32();
-    this.sequences[slot] = this.sequenceCount++;
+    const sequence = this.sequenceCount++;
+    if (this.version === 1) this.ties[slot] = this.schedule_.int32();
+    this.sequences[slot] = this.version !== 1 && this.schedule_.at(timeUs, 0) < 0 ? -sequence : sequence;
     this.events[slot] = event;
     this.arguments_[slot] = argument;
     if (this.isRootEmpty) this.fillRoot(slot, timeUs);

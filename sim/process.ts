@@ -2,9 +2,11 @@
 // after a delay drawn from the `schedule` stream: some microseconds, rarely milliseconds (a starved goroutine, a
 // garbage-collection pause). A paused process (SIGSTOP) keeps its wake-ups until it continues. After its end a process
 // runs nothing, not even `finally` blocks, because a killed process does not run them either.
+
 import {assert, must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import {HostLimit} from '../base/input-error.ts';
+import {type Random, scaled} from '../base/random.ts';
 import type {Env} from '../env/env.ts';
 import type {Fiber, FiberEnd, FiberHandle, Task, Wait, Waitable} from '../env/fiber.ts';
 import {Promised} from '../env/sync.ts';
@@ -37,6 +39,8 @@ export interface ProcessHost {
   readonly kernel: Kernel;
   readonly clock: MachineClock;
   readonly scheduling: SchedulingOptions;
+  /** For the delays of wake-ups. */
+  readonly schedule: Random;
 }
 
 const PARKED = 0;
@@ -95,7 +99,7 @@ class FiberTask<T> implements Task, KernelEvent {
     const {armed} = this;
     if (armed !== undefined && armed.virtualUs <= virtualUs) return;
     this.armed = {virtualUs, later: armed};
-    this.process.host.kernel.at(virtualUs + this.process.drawDelayUs(), this, virtualUs);
+    this.process.host.kernel.at(virtualUs + this.process.drawDelayUs(virtualUs), this, virtualUs);
   }
 
   fire(argument: number): void {
@@ -170,6 +174,11 @@ export class Process {
   readonly host: ProcessHost;
   /** Frees what the process holds outside the simulation. */
   beforeEnd: (() => void) | undefined;
+  /**
+   * A delay depends only on the time of its wake-up. That is for the threads of a real program: which of them does
+   * something, and how often one wakes up for nothing, differs between two builds.
+   */
+  drawsByTime = false;
   private end_: ProcessEnd | undefined;
   private paused = false;
   private kept: {readonly event: KernelEvent; readonly argument: number}[] = [];
@@ -240,17 +249,21 @@ export class Process {
   }
 
   /** The delay of a starved wake-up; mostly 0, because few are. */
-  drawStarvedUs(): number {
+  drawStarvedUs(atUs: number = this.host.kernel.nowUs): number {
     const {starvedOneIn, starvedUsMax} = this.host.scheduling;
-    const {schedule} = this.host.kernel;
-    return starvedOneIn > 0 && schedule.below(starvedOneIn) === 0 ? 1 + schedule.below(starvedUsMax) : 0;
+    return starvedOneIn > 0 && this.below(starvedOneIn, atUs, 0) === 0 ? 1 + this.below(starvedUsMax, atUs, 1) : 0;
   }
 
-  drawDelayUs(): number {
+  drawDelayUs(atUs: number = this.host.kernel.nowUs): number {
     const {delayUsMax} = this.host.scheduling;
-    const starvedUs = this.drawStarvedUs();
+    const starvedUs = this.drawStarvedUs(atUs);
     if (starvedUs > 0) return starvedUs;
-    return delayUsMax <= 1 ? delayUsMax : 1 + this.host.kernel.schedule.below(delayUsMax);
+    return delayUsMax <= 1 ? delayUsMax : 1 + this.below(delayUsMax, atUs, 2);
+  }
+
+  private below(countMax: number, atUs: number, index: number): number {
+    const {schedule} = this.host;
+    return scaled(this.drawsByTime ? schedule.at(atUs, index) : schedule.int32(), countMax);
   }
 }
 

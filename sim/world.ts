@@ -1,8 +1,10 @@
 // sim/world.ts: one virtual world: kernel, network, machines, trace. It does not depend on etcd.
 // Guarantee: a run is a pure function of the options, the programs and the seed; digest() identifies a run.
+
 import {assert, must} from '../base/assert.ts';
-import type {Random} from '../base/random.ts';
-import {Random as RandomStreams} from '../base/random.ts';
+import type {Random, StreamFamily} from '../base/random.ts';
+import {Random as RandomStreams, reseed} from '../base/random.ts';
+import type {ScheduleVersion} from '../base/schedule-version.ts';
 import type {DiskOptions} from './disk.ts';
 import {Kernel} from './kernel.ts';
 import type {LinkOptions} from './link.ts';
@@ -15,6 +17,7 @@ import {TraceRecorder} from './trace.ts';
 export interface WorldOptions {
   /** A whole number below 2^53. */
   readonly seed: number;
+  readonly schedule?: ScheduleVersion | undefined;
   /** Keep every trace line; the run is the same, but slower. */
   readonly traced?: boolean;
   readonly scheduling?: Partial<SchedulingOptions>;
@@ -29,17 +32,18 @@ export class World {
   readonly trace: TraceRecorder;
   readonly network: SimNetwork;
   readonly scheduling: SchedulingOptions;
+  private readonly timing: StreamFamily = {salt: '', streams: []};
   private readonly machineByName = new Map<string, Machine>();
   private readonly endListeners: ProcessEndListener[] = [];
 
-  constructor({seed, traced = false, scheduling = {}, link = {}}: WorldOptions) {
+  constructor({seed, schedule, traced = false, scheduling = {}, link = {}}: WorldOptions) {
     this.random = RandomStreams.fromSeed(seed);
     this.scheduling = Object.freeze({...SCHEDULING_DEFAULTS, ...scheduling});
-    this.kernel = new Kernel(this.random.stream('schedule'));
+    this.kernel = new Kernel(this.random.stream('schedule', this.timing), schedule);
     this.trace = new TraceRecorder(this.kernel, traced);
     this.network = new SimNetwork({
       kernel: this.kernel,
-      random: this.random.stream('network'),
+      random: this.random.stream('network', this.timing),
       trace: this.trace,
       link,
     });
@@ -54,6 +58,7 @@ export class World {
         network: this.network,
         trace: this.trace,
         random: this.random,
+        timing: this.timing,
         scheduling: this.scheduling,
         onProcessEnd: (...event) => {
           for (const listener of this.endListeners) listener(...event);
@@ -78,6 +83,15 @@ export class World {
   /** Called for every process that ends, in the event in which it ends. */
   onProcessEnd(listener: ProcessEndListener): void {
     this.endListeners.push(listener);
+  }
+
+  /**
+   * The run stays as it is until that time. After it, scheduling, network and disks get other random numbers. The
+   * programs keep theirs, so clients send the same requests as far as they can.
+   */
+  reseedAt(timeUs: number, salt: string): void {
+    const {kernel} = this;
+    kernel.at(timeUs, {traceId: 0, fire: () => reseed(this.timing, salt)}, 0);
   }
 
   get nowUs(): number {

@@ -50,6 +50,7 @@ interface RunningEtcd {
 }
 
 const HEAD_START_US_MAX = 1_000_000;
+const MEMBERS_WITH_FULL_HEAP = 3;
 
 const listenUrl = (port: number, scheme = 'http'): string => `${scheme}://0.0.0.0:${port}`;
 
@@ -98,7 +99,7 @@ export class BinaryProgram implements MemberProgram {
     const build = this.buildOf(release);
     const path = locateBuild(build);
     const machine = cluster.sim.machine(name);
-    const {log} = options;
+    const {log, runView} = options;
     const output = new ProcessOutput(
       log &&
         ((line) => log({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line})),
@@ -115,6 +116,8 @@ export class BinaryProgram implements MemberProgram {
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),
       beforeRun: options.stacks && (() => this.dumpIfDue()),
+      onOutput: runView && ((atUs, call) => runView.output(name, atUs, call)),
+      isOneOfMany: given.initialCluster.length > MEMBERS_WITH_FULL_HEAP,
       keepsAllCores: options.keepsAllCores,
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => {

@@ -26,7 +26,9 @@ import type {EndOfRun, MemberEnd, StartSpec} from '../port.ts';
 import {writesUpTo} from '../specification/committed-writes.ts';
 import {type SeenProcess, tapCalls} from '../specification/seen-calls.ts';
 import {Specification} from '../specification/specification.ts';
+import {storedState} from '../specification/stored-state.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
+import type {RunView} from './run-view.ts';
 
 const DATABASE = `${snapFolder(DATA_DIR)}/db`;
 
@@ -66,14 +68,21 @@ export class BinaryView extends OutsideView {
   /** False: nobody looks at the members, because they are being served, or began with large data. */
   private readonly isObserved: boolean;
   private readonly steps: StepRecording | undefined;
+  private readonly runView: RunView | undefined;
   private areMessagesHidden = false;
 
   constructor(
     cluster: SeenCluster & ProgramPlace,
-    options: OutsideViewOptions & {readonly isObserved: boolean; readonly steps?: StepRecording | undefined},
+    options: OutsideViewOptions & {
+      readonly isObserved: boolean;
+      readonly steps?: StepRecording | undefined;
+      readonly runView?: RunView | undefined;
+    },
   ) {
     super(cluster, options);
     this.steps = options.steps;
+    this.runView = options.runView;
+    this.runView?.attach(cluster.sim, () => this.viewDatabases());
     this.place = cluster;
     this.isObserved = options.isObserved;
     this.lineages = new LogLineages(() => cluster.place());
@@ -196,14 +205,25 @@ export class BinaryView extends OutsideView {
 
   private keepDatabase({disk, lineage, process, seen}: Data, moment: DatabaseMoment): void {
     const file = disk.image(DATABASE);
-    if (file !== undefined && seen !== undefined && process?.isForeign !== true)
-      lineage.specification.stored(seen, file, this.place.nowUs(), moment);
+    if (file === undefined || seen === undefined || process?.isForeign === true) return;
+    const atUs = this.place.nowUs();
+    const state = lineage.specification.stored(seen, file, atUs, moment);
+    if (state !== undefined) this.runView?.stored.push({member: seen.member, atUs, state});
+  }
+
+  private viewDatabases(): void {
+    for (const [member, {disk}] of this.data) {
+      const file = disk.image(DATABASE);
+      const state = file && storedState(file);
+      if (state !== undefined) this.runView?.stored.push({member, atUs: this.place.nowUs(), state});
+    }
   }
 
   /** For a new connection of a client to the member. */
   tapOf(member: string): PayloadTap | undefined {
     const {lineage, seen} = this.data.get(member) ?? {};
-    return lineage && seen && tapCalls(seen, lineage.specification.owners, this.place.nowUs);
+    const ofModel = lineage && seen && tapCalls(seen, lineage.specification.owners, this.place.nowUs);
+    return this.runView?.tap(member, this.place.nowUs, ofModel) ?? ofModel;
   }
 
   /** Where the members have behaved differently from the model. Only one log without damage can be its input. */

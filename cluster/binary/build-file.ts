@@ -118,7 +118,13 @@ export function supervisedOutput(path: string, argv: readonly string[], variable
   const collect = (text: string): void => {
     output = (output + text).slice(0, OUTPUT_SIZE_MAX);
   };
-  const program = startLinuxProcess(world.addMachine('localhost'), 'version', {path, argv, variables, output: collect});
+  const program = startLinuxProcess(world.addMachine('localhost'), 'version', {
+    path,
+    argv,
+    variables,
+    isBrief: true,
+    output: collect,
+  });
   try {
     world.runUntil(VERSION_US_MAX, () => end === undefined);
   } finally {

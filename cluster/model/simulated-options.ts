@@ -1,10 +1,12 @@
 // cluster/model/simulated-options.ts: what a caller can choose for a simulated cluster, and what it can receive from it.
+
 import type {FileData} from '../../env/file-image.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
+import type {RunView} from '../binary/run-view.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import type {MemberAddresses} from '../port.ts';
 import type {Deployment} from '../setup/deployment.ts';
@@ -43,6 +45,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly keepsAllCores?: boolean;
   /** Records each step of the members. The run is the same with and without it. */
   readonly steps?: StepRecording | undefined;
+  /** For binaries: it keeps what a comparison with another build needs. */
+  readonly runView?: RunView | undefined;
   /** For binaries. It ends the members, so the rest of the run means nothing. */
   readonly stacks?: StacksRequest | undefined;
   /** Receives what the members log. The run is the same with and without it. */

@@ -21,6 +21,7 @@ import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {BinaryProgram} from '../binary/binary-program.ts';
 import {BinaryView} from '../binary/binary-view.ts';
+import {takeView} from '../binary/run-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
@@ -75,13 +76,14 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   private faultHost: Host | undefined;
   private endOfHistory: Fingerprint | undefined;
 
-  constructor(options: SimulatedOptions) {
+  constructor(given: SimulatedOptions) {
     super();
+    const options = given.engine?.program === 'binary' ? {...given, runView: takeView()} : given;
     this.options = options;
     this.engine = options.engine ?? MODEL;
     this.isObserved = options.isObserved !== false;
     this.addresses = new Map(options.addresses);
-    this.sim = new World(options);
+    this.sim = new World({...options, schedule: this.engine.schedule});
     this.trace = this.sim.trace;
     this.network = this.sim.network;
     if (options.steps !== undefined && this.engine.program === 'model') this.tapClients(options.steps.calls);
@@ -105,7 +107,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.view =
       this.engine.program === 'model'
         ? (this.inside ?? new OutsideView(this, outside))
-        : new BinaryView(this, {...outside, isObserved, steps: options.steps});
+        : new BinaryView(this, {...outside, isObserved, steps: options.steps, runView: options.runView});
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 

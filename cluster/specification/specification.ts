@@ -96,9 +96,10 @@ export class Specification {
   }
 
   /** The database as this process has left it, or has it now. */
-  stored(process: SeenProcess, file: FileData, atUs: number, moment: DatabaseMoment): void {
+  stored(process: SeenProcess, file: FileData, atUs: number, moment: DatabaseMoment): StoredState | undefined {
     const stored = storedState(file);
     if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, moment, stored});
+    return stored;
   }
 
   /** A database keeps the members as an earlier release has stored them, so no single release explains them. */

@@ -93,6 +93,16 @@ function revisionDifference({revisions, compactingTo}: StoredState, rows: Rows, 
   return undefined;
 }
 
+/** Of two databases with the same consistent index; `expected` is that of `other`. */
+export function differenceOfStored(own: StoredState, other: StoredState): Mismatch | undefined {
+  const rows: Rows = (_bucket, visit) => {
+    for (const [key, value] of other.revisions) visit(key, value);
+  };
+  // A compaction that is in progress has removed more on one side.
+  const above = Math.max(own.compactingTo, other.compactingTo);
+  return revisionDifference(own, rows, above) ?? firstDifference(own.parts, other.parts);
+}
+
 /** The first difference in each part. Only revisions above `above` are compared, and the other parts that `counts`. */
 export function storedDifferences(
   stored: StoredState,

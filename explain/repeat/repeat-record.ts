@@ -3,7 +3,7 @@
 
 import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
-import {isRepeatable, overridesFor, virtualEngineOf} from '../../history/engine.ts';
+import {isRepeatable, overridesFor, repeatingOverrides, virtualEngineOf} from '../../history/engine.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {describeAbsence, describeNotFound} from '../../history/findings/rules/end-of-run.ts';
 import {planFileOverride, withoutBinaries} from '../../history/overrides.ts';
@@ -59,7 +59,7 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
   const {seed, plant} = record;
   if (plant !== undefined) findPlant(plant);
   if (!isCasePlan(record.plan)) {
-    const overrides = record.overrides && withoutBinaries(record.overrides);
+    const overrides = withoutBinaries(repeatingOverrides(record));
     const outcome = runPlan(parseRecordedPlan(record.plan, place), {...observers, seed, plant, overrides});
     return {record: outcome.record, digest: outcome.record.digest, trace: outcome.trace};
   }

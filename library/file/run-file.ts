@@ -11,6 +11,7 @@ import {
   onRealMembers,
   optionForBinary,
   releasesWithBinary,
+  repeatingOverrides,
   virtualEngineOf,
 } from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -103,16 +104,15 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
 }
 
 /** Runs the case of a record again from its file, with these changes. Throws InputError. */
-export async function runCaseAgain(
-  {scenario, seed, plant, overrides}: RunRecord,
-  changes: Partial<CaseFileRun>,
-): Promise<RunRecord> {
+export async function runCaseAgain(record: RunRecord, changes: Partial<CaseFileRun>): Promise<RunRecord> {
+  const {scenario, seed, plant} = record;
+  const overrides = repeatingOverrides(record);
   if (!isNamedCase(scenario)) {
     const file = printable(scenario.replace(/#\d+$/, ''));
     const why = existsSync(file) ? 'only the record names it, so add --case FILE' : 'there is no such file';
     throw new FileNotNamed(`${file}: the code of this case is needed, but ${why}`);
   }
-  const release = overrides?.find(({path}) => path === 'cluster.release')?.value;
+  const release = overrides.find(({path}) => path === 'cluster.release')?.value;
   return runCaseFile(scenario, {
     seed,
     overrides,

@@ -17,6 +17,8 @@ const headSchema = z.strictObject({
   format: z.literal(JOURNAL_FORMAT),
   formatVersion: z.literal(JOURNAL_VERSION),
   codeVersion: z.string(),
+  /** As in a record. Absent: 1. */
+  schedule: z.literal([1, 2]).optional(),
   seed: z.int().min(0),
   plant: z.string().optional(),
   accept: z.array(z.strictObject({check: z.string(), why: z.string()})).optional(),

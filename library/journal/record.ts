@@ -10,7 +10,7 @@ import {findPlant} from '../../cluster/plants.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
-import {overridesFor, virtualEngineOf} from '../../history/engine.ts';
+import {overridesFor, scheduleOf, virtualEngineOf} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
@@ -75,9 +75,10 @@ export function readCasePlan(plan: Readonly<Record<string, unknown>>, place: str
 
 /** The world in which the inputs of a record, or of a journal, give the recorded run. Throws InputError for an unknown plant. */
 export function worldOf(
-  {seed, plant, overrides}: Pick<RunRecord, 'seed' | 'plant' | 'overrides'>,
+  run: Pick<RunRecord, 'seed' | 'plant' | 'overrides' | 'schedule'> & {readonly format?: string},
   {keyFiles, served, world}: Pick<CasePlan, 'keyFiles' | 'served' | 'world'>,
 ): SimulatedOptions & {readonly keyFiles: ReadonlyMap<string, Uint8Array>} {
+  const {seed, plant} = run;
   const files = new Map(Object.entries(keyFiles).map(([path, base64]) => [path, fromBase64(base64)]));
   // The record of a served run names the keys of etcdsim, and does not contain them.
   if (served !== undefined) for (const [path, bytes] of KEY_FILES) files.set(OWN_KEY + path, bytes);
@@ -87,7 +88,7 @@ export function worldOf(
     // A served cluster must know its leader, and its replay must have the same requests.
     ...(served === undefined ? {} : {asksForStatus: true}),
     seed,
-    engine: virtualEngineOf({overrides}),
+    engine: virtualEngineOf(run),
     keyFiles: files,
     ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
   };
@@ -145,6 +146,7 @@ export function recordOf(run: RecordedRun, given: RecordedCase): RunRecord {
     format: RUN_RECORD_FORMAT,
     formatVersion: RUN_RECORD_VERSION,
     codeVersion: CODE_VERSION,
+    schedule: scheduleOf(run.engine?.clock === 'virtual' ? run.engine : {overrides}),
     scenario: name,
     seed,
     members: [...run.members],

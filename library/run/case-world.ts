@@ -26,9 +26,10 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
   const paths = [binary].flat();
   if (paths.length === 0 || engine.program === 'binary') return engine;
   if (paths.some((path) => typeof path !== 'string')) throw new InputError('binary: takes a path, or a list of paths');
-  return onBuilds(
+  const ofCase = onBuilds(
     findBuilds(paths.map((path) => ({path: pathOrCached(path, directory, `binary ${path}`), place: `binary ${path}`}))),
   );
+  return engine.schedule === undefined ? ofCase : {...ofCase, schedule: engine.schedule};
 }
 
 /** Throws InputError. */

@@ -30,6 +30,9 @@ const futex: Handler = (thread, [address, operation, value, timeout]) => {
   if (command !== FUTEX.WAIT && command !== FUTEX.WAIT_BITSET) return unsupported(thread, `futex operation ${command}`);
   if (tracee.peekInts(address, 4)[0] !== (value | 0)) return E.AGAIN;
   const timeoutUs = timeout === 0 ? Number.POSITIVE_INFINITY : readDurationUs(thread, timeout);
+  // sysmon waits for the next timer. It has nothing to do then, and a timer more would change when it sees a slow call.
+  if (clock.isSteady && timeout !== 0 && thread.process.monitor.isSysmon(thread))
+    return thread.process.monitor.sleep(thread, timeoutUs);
   const fromUs = command === FUTEX.WAIT_BITSET ? clock.readUs((operation & FUTEX.REALTIME) !== 0) : 0;
   return waitOnFutex(thread, address, timeoutUs - fromUs);
 };

@@ -43,10 +43,18 @@ function giveEvents(thread: Thread, epoll: Epoll, into: number, countMax: number
   return (found.length * 4) / EVENT_BYTES;
 }
 
+/**
+ * Go rounds timeouts down to milliseconds, and polls again for the rest. A wait that ends at a tick makes each timer
+ * fire at the first tick after it, however often other timers have woken the thread before.
+ */
+function timeoutUsOf({process}: Thread, ms: number): number {
+  const {nowUs, isSteady} = process.clock;
+  return isSteady ? process.tickBefore(nowUs + ms * 1_000) - nowUs : (ms + 1) * 1_000;
+}
+
 function* waitForEvents(thread: Thread, epoll: Epoll, into: number, countMax: number, ms: number): Fiber<number> {
   epoll.waiters.add(thread);
-  // Go rounds timeouts down to milliseconds, and would poll again for the rest.
-  const result = yield* thread.block(ms < 0 ? Number.POSITIVE_INFINITY : (ms + 1) * 1_000);
+  const result = yield* thread.block(ms < 0 ? Number.POSITIVE_INFINITY : timeoutUsOf(thread, ms));
   epoll.waiters.delete(thread);
   return result === E.INTR ? result : giveEvents(thread, epoll, into, countMax);
 }

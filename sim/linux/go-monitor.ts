@@ -32,6 +32,10 @@ export class GoMonitor implements KernelEvent {
     this.traceId = kernel.nextTraceId();
   }
 
+  isSysmon(thread: Thread): boolean {
+    return thread === this.sysmon;
+  }
+
   /** nanosleep of any thread. */
   *sleep(thread: Thread, us: number): Fiber<number> {
     if (us === POLL_US) this.sysmon ??= thread;

@@ -24,7 +24,7 @@ export interface LaunchSpec {
 /** Keys of the auxiliary vector. */
 const AUX = {PHDR: 3, PHENT: 4, PHNUM: 5, PAGESZ: 6, BASE: 7, ENTRY: 9, CLKTCK: 17, RANDOM: 25, SYSINFO_EHDR: 33};
 const PROT = {READ_WRITE: 3, READ_EXECUTE: 5} as const;
-const MAP = {SHARED: 1, PRIVATE_ANONYMOUS: 0x22, FIXED_NOREPLACE: 0x100000} as const;
+const MAP = {SHARED: 1, PRIVATE_ANONYMOUS: 0x22, NORESERVE: 0x4000, FIXED_NOREPLACE: 0x100000} as const;
 const PRCTL = {SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38} as const;
 const SECCOMP = {SET_MODE_FILTER: 1, SPEC_ALLOW: 4} as const;
 const MREMAP_TO_FIXED = 3;
@@ -87,7 +87,7 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   const {pid} = tracee;
   const anonymous = MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS;
   inject(tracee, NR.mmap, STACK, CLOCK_PAGE - STACK, PROT.READ_WRITE, anonymous, -1, 0);
-  inject(tracee, NR.mmap, CLOCK_PAGE, PAGE_BYTES, PROT.READ_WRITE, MAP.FIXED_NOREPLACE | MAP.SHARED, SHARED_FD, 0);
+  mapMemory(tracee, CLOCK_PAGE, PAGE_BYTES, 'clock page');
   tracee.poke(VDSO, vdsoImage(CLOCK_PAGE));
   inject(tracee, NR.mprotect, VDSO, PAGE_BYTES, PROT.READ_EXECUTE);
   const regs = tracee.getRegs(pid);
@@ -126,6 +126,12 @@ export function mapCode(tracee: Tracee, address: number, code: Uint8Array): void
   inject(tracee, NR.mmap, address, PAGE_BYTES, PROT.READ_WRITE, flags, -1, 0);
   tracee.poke(address, code);
   inject(tracee, NR.mprotect, address, PAGE_BYTES, PROT.READ_EXECUTE);
+}
+
+/** Adds writable memory to a process that has not begun. */
+export function mapMemory(tracee: Tracee, address: number, length: number, content: 'zeros' | 'clock page'): void {
+  const [kind, fd] = content === 'zeros' ? [MAP.PRIVATE_ANONYMOUS | MAP.NORESERVE, -1] : [MAP.SHARED, SHARED_FD];
+  inject(tracee, NR.mmap, address, length, PROT.READ_WRITE, MAP.FIXED_NOREPLACE | kind, fd, 0);
 }
 
 /** Makes the stopped process execute one system call. */

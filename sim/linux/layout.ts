@@ -5,10 +5,18 @@ import {PAGE_BYTES} from './abi.ts';
 /** Where a position-independent executable is moved to. */
 export const EXECUTABLE_BASE = 0x1000_0000_0000;
 
+/** A free page within the reach of a jump from this address of a program. Go's linker puts a fixed program at 4 MiB. */
+export const belowProgram = (address: number): number =>
+  address > EXECUTABLE_BASE ? EXECUTABLE_BASE - PAGE_BYTES : 0x10_0000;
+
 /** Each mapping of a virtual file gets one slot from here on. */
 export const MAPPINGS_BASE = 0x2000_0000_0000;
 export const MAPPING_SLOT_BYTES = 2 ** 38;
 export const MAPPING_SLOTS = 64;
+
+/** The table of x86-64/steady-runtime.ts. Only the pages that are used take memory. */
+export const POINTER_NUMBERS = 0x6e00_0000_0000;
+export const POINTER_NUMBERS_BYTES = 2 ** 28;
 
 export const STACK = 0x6f00_0000_0000;
 export const STACK_BYTES = 8 << 20;

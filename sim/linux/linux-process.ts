@@ -10,6 +10,7 @@ import type {Env} from '../../env/env.ts';
 import {Deadline, type Fiber, NEVER, sleepUs} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import type {HostNames} from '../host-names.ts';
+import type {Kernel} from '../kernel.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
 import {type CallName, E, NR, nameOfCall, SIG} from './abi.ts';
@@ -28,6 +29,7 @@ import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.
 import {launch} from './launch.ts';
 import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
+import {isOutput} from './outputs.ts';
 import {ProcessClock} from './process-clock.ts';
 import {guardSelects} from './select-guard.ts';
 import {SharedMemory} from './shared-memory.ts';
@@ -42,6 +44,7 @@ import {
 import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
 import {trapsAtCall} from './trap-action.ts';
+import {steadyRuntime} from './x86-64/steady-runtime.ts';
 
 const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});
 for (const [name, handler] of Object.entries({...PROCESS_CALLS, ...DESCRIPTOR_CALLS, ...PATH_CALLS, ...SOCKET_CALLS}))
@@ -91,11 +94,20 @@ export function startLinuxProcess(
 }
 
 /**
+ * Features of the processor choose Go's hash function, the ciphers of TLS, and how the collector counts its work. Samples of
+ * the heap draw random numbers.
+ */
+const STEADY_SETTINGS = ['cpu.all=off', 'memprofilerate=0'];
+const TICK_US = 1_000;
+const INCARNATION_STRIDE = 0x3779_b9b1;
+
+/**
  * With several Ps, Go's runtime has loops that wait for another thread without a system call. Asynchronous preemption
  * would need signals at arbitrary instructions. The resolver of the C library would read the host's files.
  */
-function goEnvironment({GODEBUG: given, ...others}: Readonly<Record<string, string>>): string[] {
-  const debug = [...(given === undefined ? [] : [given]), 'asyncpreemptoff=1', 'netdns=go'].join(',');
+function goEnvironment({GODEBUG: given, ...others}: Readonly<Record<string, string>>, kernel: Kernel): string[] {
+  const own = ['asyncpreemptoff=1', 'netdns=go', ...(kernel.version === 1 ? [] : STEADY_SETTINGS)];
+  const debug = [...(given === undefined ? [] : [given]), ...own].join(',');
   return Object.entries({...others, GOMAXPROCS: '1', GODEBUG: debug}).map(([name, text]) => `${name}=${text}`);
 }
 
@@ -118,6 +130,9 @@ class SupervisedProcess implements Supervision {
   readonly selectGuard: ThreadTraps | undefined;
   private readonly process: Process;
   private readonly leaveCore: () => void;
+  private readonly tickPhaseUs: number;
+  /** The moment of the last random bytes, and how many words it has given. */
+  private readonly drawn = {atUs: -1, count: 0};
   private threadCount = 0;
   private cpuSeconds = 0;
   /** It has printed that the kernel refused it something, and this limit is set. */
@@ -133,7 +148,12 @@ class SupervisedProcess implements Supervision {
     this.spec = spec;
     this.names = machine.names;
     this.digest = machine.kernel.digest;
-    this.clock = new ProcessClock(env.clock, this.memory.clockPage);
+    // Go's entropy source for FIPS needs a clock that moves between two readings.
+    const needsJitter = needsClockJitter(spec.path, spec.variables?.['GODEBUG']);
+    const isSteady = machine.kernel.version !== 1 && !needsJitter;
+    process.drawsByTime = isSteady;
+    this.clock = new ProcessClock(env.clock, this.memory.clockPage, isSteady ? machine.entropy : undefined);
+    this.tickPhaseUs = isSteady ? env.random.below(TICK_US) : 0;
     this.monitor = new GoMonitor(machine.kernel);
     const output = new Output((text) => {
       this.digest.text(text);
@@ -145,8 +165,11 @@ class SupervisedProcess implements Supervision {
     this.descriptors = [new Descriptor(), output, output];
     this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {
-      if (needsClockJitter(spec.path, spec.variables?.['GODEBUG'])) this.clock.addJitter(this.randomBytes(8));
-      const variables = goEnvironment(withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []));
+      if (needsJitter) this.clock.addJitter(this.randomBytes(8));
+      const variables = goEnvironment(
+        withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []),
+        machine.kernel,
+      );
       this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
     } catch (error) {
       this.memory.close();
@@ -154,6 +177,7 @@ class SupervisedProcess implements Supervision {
       throw error;
     }
     signalEachCpuSecond(this.tracee.pid);
+    if (isSteady && spec.isBrief !== true) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);
@@ -200,8 +224,11 @@ class SupervisedProcess implements Supervision {
       }
       if (traps.armed.length > 0) yield* trapsAtCall(thread, call, 'before');
       if (this.isReleased) return;
+      const isVisible = clock.isSteady && isOutput(call, this.descriptors[thread.args[0] | 0]);
+      if (isVisible) spec.onOutput?.(this.machine.kernel.nowUs, call);
       const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call));
       result = typeof outcome === 'number' ? outcome : yield* outcome;
+      if (clock.isSteady && !this.isReleased) clock.passCall(isVisible);
       if (traps.armed.length > 0 && !this.isReleased) yield* trapsAtCall(thread, call, 'after');
       digest.u32(nowUs);
       digest.u32(thread.id * HANDLERS.length + call);
@@ -222,8 +249,21 @@ class SupervisedProcess implements Supervision {
   }
 
   randomBytes(length: number): Uint8Array {
-    const ints = Int32Array.from({length: (length + 3) >> 2}, () => this.env.random.int32());
+    const ints = Int32Array.from({length: (length + 3) >> 2}, () => this.randomInt());
     return new Uint8Array(ints.buffer, 0, length);
+  }
+
+  /** With a steady clock, an added call of getrandom changes only what the same microsecond draws after it. */
+  private randomInt(): number {
+    const {clock, drawn} = this;
+    if (!clock.isSteady) return this.env.random.int32();
+    if (drawn.atUs !== clock.nowUs) Object.assign(drawn, {atUs: clock.nowUs, count: 0});
+    // Negative indexes, because the clock page has the first ones. A machine's clock begins again after a power cut.
+    return this.machine.entropy.at(drawn.atUs + this.process.id * INCARNATION_STRIDE, -++drawn.count);
+  }
+
+  tickBefore(machineUs: number): number {
+    return machineUs - ((machineUs + this.tickPhaseUs) % TICK_US);
   }
 
   accepts(port: number): void {

@@ -2,10 +2,10 @@
 // reading of the clock. client-go has such loops. A real kernel would preempt the goroutine after some time, but real
 // time must not change a run. So the process counts its calls of `runtime.selectgo`, and stops after many in a row.
 import type {Fiber} from '../../env/fiber.ts';
-import {BREAKPOINT, getWord, int32s, PAGE_BYTES, words} from './abi.ts';
+import {BREAKPOINT, getWord, int32s, words} from './abi.ts';
 import {tableOf} from './go-table.ts';
 import {mapCode} from './launch.ts';
-import {CLOCK_PAGE, EXECUTABLE_BASE} from './layout.ts';
+import {belowProgram, CLOCK_PAGE} from './layout.ts';
 import type {Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {REG} from './tracee.ts';
@@ -13,8 +13,6 @@ import {CLOCK} from './vdso.ts';
 
 /** Since Go 1.18 the function begins with `lea r12, [rsp - size]`, so that register is free before it. */
 const FIRST_INSTRUCTION = {start: '4c8da424', bytes: 8} as const;
-/** Go's linker puts a program with a fixed address at 4 MiB. A jump reaches 2 GiB. */
-const BELOW_FIXED_PROGRAM = 0x10_0000;
 const JUMP_BYTES = 5;
 /** sysmon preempts a goroutine that has run for this long. */
 const PREEMPTION_US = 10_000;
@@ -39,7 +37,7 @@ export function guardSelects({spec, tracee}: Pick<Supervision, 'spec' | 'tracee'
   const entry = table?.named('runtime.selectgo')?.address;
   const first = entry === undefined ? undefined : table?.file.read(entry, FIRST_INSTRUCTION.bytes);
   if (entry === undefined || first?.toString('hex').startsWith(FIRST_INSTRUCTION.start) !== true) return undefined;
-  const detour = entry > EXECUTABLE_BASE ? EXECUTABLE_BASE - PAGE_BYTES : BELOW_FIXED_PROGRAM;
+  const detour = belowProgram(entry);
   const afterCount = detour + COUNT_DOWN.length;
   mapCode(tracee, detour, Buffer.concat([COUNT_DOWN, first, jump(afterCount + first.length, entry + first.length)]));
   tracee.patchCode(entry, jump(entry, detour));

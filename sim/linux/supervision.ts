@@ -58,6 +58,12 @@ export interface LinuxSpec {
   readonly ignoresSyncs?: boolean;
   /** Receives standard output and standard error. */
   output(text: string): void;
+  /** One of the calls of outputs.ts begins, at this time of the world. */
+  readonly onOutput?: ((atUs: number, call: number) => void) | undefined;
+  /** More than three processes run at once, so each gets less memory. */
+  readonly isOneOfMany?: boolean | undefined;
+  /** It only prints something and exits, so reading its table of functions to steady it would be wasted. */
+  readonly isBrief?: boolean;
   /** It is about to end on its own. */
   exited?(status: ExitStatus): void;
   /** A thread is about to run. */
@@ -93,6 +99,8 @@ export interface Supervision extends SocketPlace {
   readonly memory: SharedMemory;
   readonly clock: ProcessClock;
   readonly monitor: GoMonitor;
+  /** The first tick at or before this time of the machine. Ticks are a millisecond apart. */
+  tickBefore(machineUs: number): number;
   /** That of the whole world. */
   readonly digest: Digest;
   readonly descriptors: (Descriptor | undefined)[];

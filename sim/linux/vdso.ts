@@ -1,11 +1,15 @@
 // sim/linux/vdso.ts: a vDSO in place of the kernel's. Its only function is a clock_gettime that reads a page shared with
-// the supervisor, so reading the clock costs no stop. Each reading advances the clock, which ends loops that wait for
-// it. A reading past the limit becomes a real system call: that is where a busy thread can be preempted. The kernel's
+// the supervisor, so reading the clock costs no stop. Each reading advances a counter, which is the time
+// itself in schedule 1. A reading past the limit becomes a real system call: that is where a busy thread can be preempted. The kernel's
 // vDSO would also give Go random numbers that the supervisor cannot see.
 import {int32s, NR, PAGE_BYTES, words} from './abi.ts';
 
-/** Offsets in the clock page. Times are nanoseconds. `selects` is the counter of sim/linux/select-guard.ts. */
-export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32, jitter: 40} as const;
+/**
+ * Offsets in the clock page. Times are nanoseconds. `selects` is the counter of select-guard.ts. A reading gives
+ * `now` & `mask` + `shown`. From `ofMoment` on come the four words of steady-runtime.ts.
+ */
+// biome-ignore format: a table
+export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32, jitter: 40, mask: 48, shown: 56, ofMoment: 64} as const;
 
 // biome-ignore format: one instruction per line
 const clockGettime = (page: number): Buffer => Buffer.from([
@@ -18,7 +22,9 @@ const clockGettime = (page: number): Buffer => Buffer.from([
   0xb8, NR.clock_gettime, 0, 0, 0,      //        mov  eax, clock_gettime
   0x0f, 0x05,                           //        syscall
   0xc3,                                 //        ret
-  0x48, 0x89, 0xc2,                     // read:  mov  rdx, rax
+  0x48, 0x23, 0x41, CLOCK.mask,         // read:  and  rax, [rcx + mask]
+  0x48, 0x03, 0x41, CLOCK.shown,        //        add  rax, [rcx + shown]
+  0x48, 0x89, 0xc2,                     //        mov  rdx, rax
   0x48, 0x0f, 0xaf, 0x51, CLOCK.jitter, //        imul rdx, [rcx + jitter]
   0x48, 0x0f, 0xaf, 0xd2,               //        imul rdx, rdx
   0x48, 0xc1, 0xea, 0x38,               //        shr  rdx, 56           less than a step; 0 if jitter is 0

@@ -65,7 +65,12 @@ export class SimDiskBench implements DiskBench {
   }
 
   private newProcess(): Process {
-    const host = {kernel: this.kernel, clock: new MachineClock(this.kernel), scheduling: SCHEDULING_DEFAULTS};
+    const host = {
+      kernel: this.kernel,
+      schedule: this.kernel.schedule,
+      clock: new MachineClock(this.kernel),
+      scheduling: SCHEDULING_DEFAULTS,
+    };
     const process: Process = new Process(host, ++this.incarnation, 'test', () => this.disk.processEnded(process));
     return process;
   }

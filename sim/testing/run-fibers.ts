@@ -15,7 +15,12 @@ export class Bench {
   constructor(seed = 1, scheduling: Partial<SchedulingOptions> = {}) {
     this.kernel = new Kernel(Random.fromSeed(seed).stream('schedule'));
     this.clock = new MachineClock(this.kernel);
-    const host = {kernel: this.kernel, clock: this.clock, scheduling: {...SCHEDULING_DEFAULTS, ...scheduling}};
+    const host = {
+      kernel: this.kernel,
+      schedule: this.kernel.schedule,
+      clock: this.clock,
+      scheduling: {...SCHEDULING_DEFAULTS, ...scheduling},
+    };
     this.process = new Process(host, 1, 'bench', (end) => {
       this.end = end;
     });

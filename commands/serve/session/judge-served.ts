@@ -9,6 +9,7 @@ import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {Exits} from '../../../cluster/members/exits.ts';
 import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';
+import {repeatingOverrides} from '../../../history/engine.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {encodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
@@ -204,7 +205,8 @@ class Replay extends JournalPlayer {
       ...port.fingerprint,
       virtualUs: port.nowUs(),
     };
-    const {seed, plant, overrides, served} = head;
+    const {seed, plant, served} = head;
+    const overrides = repeatingOverrides(head);
     const title = 'real clients on a served cluster';
     const origin = {title, name: 'serve', options: this.accepted, seed, plant, overrides, isBroken: false, served};
     const record = recordOf(run, origin);

@@ -93,7 +93,7 @@ async function recordUntil(recorded: RunRecord, path: string, at: MomentWanted):
     return {
       port: planUntil(
         parseRecordedPlan(record.plan, path),
-        {seed: record.seed, plant: record.plant, untilEvent: atEvent},
+        {seed: record.seed, plant: record.plant, engine: virtualEngineOf(record), untilEvent: atEvent},
         atUs,
       ),
       notes,

@@ -7,6 +7,7 @@ import {dirname, join} from 'node:path';
 import {explained} from '../../../base/host/file-failure.ts';
 import {requireFolder} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {SCHEDULE_VERSION} from '../../../base/schedule-version.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {StartSpec} from '../../../cluster/port.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
@@ -151,6 +152,7 @@ function partsOf(
     accept,
     cluster,
     served,
+    schedule: SCHEDULE_VERSION,
     overrides,
   });
   const keys = new SigningKeys(options.directory ?? '.');
