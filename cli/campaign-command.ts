@@ -63,7 +63,7 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
   const failOn = failOnOf(given.failOn, wanted.specFor(undefined));
-  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept), failOn};
+  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept), ...failOn};
   const stored = readStoredPlans(given.state);
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
@@ -102,7 +102,7 @@ async function runIn(
     stored,
     threadCount,
   }: WantedCampaign & {
-    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn'>;
+    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided'>;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
   },

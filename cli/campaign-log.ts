@@ -4,8 +4,9 @@ import {join} from 'node:path';
 import type {CampaignLog} from '../commands/campaign/coordinator.ts';
 import type {Manifest} from '../commands/campaign/output/manifest.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
+import {isActive, isViolation} from '../reports/campaign/failing.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
-import {causeText, isActive, isViolation, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
+import {causeText, runCountOf, statusWord, totalOf} from '../reports/campaign/words.ts';
 import type {CampaignReport} from '../reports/campaign-report.ts';
 import {counted, grouped} from '../reports/format.ts';
 

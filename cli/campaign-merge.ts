@@ -15,8 +15,9 @@ import type {CampaignResults} from '../commands/campaign/results/campaign-result
 import {readState} from '../commands/campaign/state/state.ts';
 import {Stopper} from '../commands/campaign/stopper.ts';
 import {codeName} from '../explain/repeat/code-commit.ts';
+import {isActive} from '../reports/campaign/failing.ts';
 import {logLine} from '../reports/campaign/terminal.ts';
-import {isActive, shardRow} from '../reports/campaign/words.ts';
+import {shardRow} from '../reports/campaign/words.ts';
 import type {FailOn} from '../reports/campaign-report.ts';
 import {counted} from '../reports/format.ts';
 import {shellWord} from '../reports/reproduce.ts';
@@ -61,7 +62,7 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     const movedTo = claimMergeFolder(out, file);
     if (movedTo !== undefined) print(logLine(`the merge that was in ${out} is now in ${movedTo}`));
     const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
-    const options = {out, program, command, spec: file.spec, state, stateFolder: given.state, accepted, failOn};
+    const options = {out, program, command, spec: file.spec, state, stateFolder: given.state, accepted, ...failOn};
     const {results, warnings = [], ...reservations} = await mergeShards(shards, options);
     // Another version makes other runs of the same seeds.
     const isSameCode = file.spec.code === codeName();

@@ -75,7 +75,7 @@ function addNights(command: Command): void {
     .addOption(
       new Option(
         '--fail-on <causes>',
-        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result (default: any, or new with --baseline)',
+        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result (default: any; with --baseline new, and an undecided cause gives exit code 3)',
       ).choices(['any', 'new', 'undecided']),
     )
     .option(

@@ -33,6 +33,8 @@ export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan
   readonly stopAfter: string;
   readonly minRuns?: string;
   readonly requireAll?: boolean;
+  readonly sameBehaviour?: boolean;
+  readonly queue?: unknown;
 }
 
 export interface WantedCampaign {
@@ -58,6 +60,10 @@ export async function wantedCampaign(
   if (seeds !== undefined && seeds.last - seeds.first + 1 < shard.count)
     throw new InputError(
       `--shard ${given.shard}: each shard needs a seed, but --seeds has ${counted(seeds.last - seeds.first + 1, 'seed')}`,
+    );
+  if (given.sameBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
+    throw new InputError(
+      '--same-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
     );
   const namedId = idOf(given, shard, env);
   if (given.plant !== undefined) findPlant(given.plant);
@@ -132,6 +138,7 @@ function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined,
     stopAfter: count(given.stopAfter, '--stop-after'),
     ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
     ...(given.requireAll === true ? {requireAll: true} : {}),
+    ...(given.sameBehaviour === true ? {sameBehaviour: true} : {}),
   };
 }
 

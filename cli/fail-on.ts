@@ -3,10 +3,12 @@ import {InputError} from '../base/input-error.ts';
 import type {CampaignSpec} from '../commands/campaign/spec.ts';
 import type {FailOn} from '../reports/campaign-report.ts';
 
-/** Throws InputError. */
-export function failOnOf(given: FailOn | undefined, {baseline}: Pick<CampaignSpec, 'baseline'>): FailOn {
-  if (baseline !== undefined) return given ?? 'new';
-  if (given === 'undecided')
+/** With a baseline, an undecided cause passes only if the user has asked for `new`. Throws InputError. */
+export function failOnOf(
+  given: FailOn | undefined,
+  {baseline}: Pick<CampaignSpec, 'baseline'>,
+): {readonly failOn: FailOn; readonly passesUndecided: boolean} {
+  if (baseline === undefined && given === 'undecided')
     throw new InputError('--fail-on undecided: only a campaign with --baseline has undecided causes; use any or new');
-  return given ?? 'any';
+  return {failOn: given ?? (baseline === undefined ? 'any' : 'new'), passesUndecided: given === 'new'};
 }

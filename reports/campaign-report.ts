@@ -10,10 +10,15 @@ export type CauseStatus = 'new' | 'open' | 'resolved' | 'accepted';
 /** Which causes fail the job. Without a baseline, `new` means that no earlier night had them. */
 export type FailOn = 'any' | 'new' | 'undecided';
 
-/** One plan or case with equally many seeds on the tested build and on the baseline. */
+/** A failed run on the baseline: with its own seed, or with equally many new futures on both builds. */
 export interface BaselineComparison {
-  /** `new`: the build fails significantly more often. `old`: it does not, and the baseline fails in the same way. */
+  /** `new`: only the build fails, or significantly more often. `old`: the baseline fails in the same way. */
   readonly verdict: 'new' | 'old' | 'undecided';
+  /** The run with the same seed has decided it. `difference`: the first result of it that differs, as a sentence. */
+  readonly isSameSeed?: boolean | undefined;
+  readonly difference?: string | undefined;
+  /** Otherwise: the time from which the runs had new seeds. */
+  readonly fromUs?: number | undefined;
   readonly seedCount: number;
   readonly failedCount: number;
   readonly baselineFailedCount: number;
@@ -172,6 +177,25 @@ export interface Trust {
   readonly warnings?: readonly string[] | undefined;
 }
 
+/** One kind of first difference between the builds, in runs that pass. */
+export interface ChangedBehaviour {
+  /** For the accept file. */
+  readonly name: string;
+  /** Of the example, without a full stop. */
+  readonly text: string;
+  readonly runCount: number;
+  readonly example: ReportedRun;
+  readonly isAccepted: boolean;
+}
+
+/** The runs that pass and execute the change, and what the same seeds gave on the baseline. */
+export interface ChangeSummary {
+  readonly executedCount: number;
+  readonly identicalCount: number;
+  readonly timingCount: number;
+  readonly differences: readonly ChangedBehaviour[];
+}
+
 export interface CampaignReport {
   readonly outcome: Outcome;
   /** The first line after its first word. Absent: it is made from the other fields. */
@@ -185,8 +209,11 @@ export interface CampaignReport {
         readonly sha256: string;
         readonly commit?: string | undefined;
         readonly changed: readonly string[];
+        readonly isSameFile?: boolean;
       }
     | undefined;
+  /** Absent without a baseline, or if that is the same file. */
+  readonly change?: ChangeSummary | undefined;
   /** The command line; quoted for a shell. */
   readonly command: string;
   /** Version and commit of etcdsim. */

@@ -1,11 +1,13 @@
 // commands/campaign/spec.ts: everything about a campaign as plain JSON, and the runs that follow from it. It has no
 // absolute path and no password, so it can be sent to other machines. Guarantee: the shards of one campaign have no run
 // in common, and together they have all.
+
 import {createHash} from 'node:crypto';
 import {z} from 'zod';
 import {must} from '../../base/assert.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {CHANGE_FIELDS} from '../../cluster/binary/change.ts';
+import {buildsIn} from '../../history/overrides.ts';
 
 const whole = z.number().int().min(0);
 
@@ -51,6 +53,8 @@ export const SPEC_SCHEMA = z.object({
     stopAfter: whole,
     minRuns: whole.optional(),
     requireAll: z.boolean().optional(),
+    /** Any behaviour that differs from the baseline fails the job. */
+    sameBehaviour: z.boolean().optional(),
   }),
 });
 
@@ -68,6 +72,10 @@ export interface RunKey {
 
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
 export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
+
+/** Is the baseline the same file as the tested build? */
+export const isOwnBaseline = ({baseline, overrides}: CampaignSpec): boolean =>
+  baseline !== undefined && buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
 
 /** The scenarios and cases, each once. */
 export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [

@@ -1,12 +1,13 @@
 // explain/baseline/judge-twins.ts: what one run of the baseline, with the same seed, says about a run of the tested build.
 // Guarantee: a finding is called new only if the builds were in step until it, or until its own request was sent.
+import {must} from '../../base/assert.ts';
 import type {RunView} from '../../cluster/binary/run-view.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {differenceOf, isSameForClients, partingOf, type TwinDifference, type Views} from './first-difference.ts';
-import type {Twins} from './twins.ts';
+import type {Twins, ViewedRun} from './twins.ts';
 
 /** A run that has come to its end. */
 export interface WholeRun {
@@ -23,6 +24,9 @@ const COMMIT_US = 20_000;
 /** How long a pair with other timing gets to show a difference again. */
 const AFTERWARDS_US = 1_000_000;
 const CONFIRMATIONS = ['first', 'second'];
+
+/** For a run whose view has no end. */
+export const wholeRun = ({record, view}: ViewedRun): WholeRun => ({record: must(record, 'the run has ended'), view});
 
 export const viewsOf = ([own, baseline]: Pair): Views => [own.view, baseline.view];
 
@@ -74,9 +78,11 @@ export function verdictOfTwins(finding: Finding, pair: Pair): 'old' | 'new' | un
 }
 
 /** What a change does to a run that passes. */
-export type Effect =
-  | {readonly kind: 'identical' | 'timing'}
-  | {readonly kind: 'behaviour'; readonly difference: TwinDifference};
+export interface Effect {
+  readonly kind: 'identical' | 'timing' | 'behaviour';
+  /** Only of behaviour. */
+  readonly difference?: TwinDifference;
+}
 
 /**
  * Even in step, goroutines of one microsecond can run in another order. So a difference is one of behaviour only if it

@@ -64,7 +64,7 @@ test.each([
   ['every seed fails on the build', every(1, NEVER), {verdict: 'new', seedCount: 5}],
   ['the baseline fails once', every(1, 4), {verdict: 'new', seedCount: 6, baselineFailedCount: 1}],
   ['both always fail', every(1, 1), {verdict: 'old', seedCount: 2}],
-  ['both fail rarely', every(20, 25), {verdict: 'old', seedCount: 30}],
+  ['both fail rarely', every(20, 25), {verdict: 'old', seedCount: 50}],
   ['the build fails too rarely', every(20, NEVER), {verdict: 'undecided', seedCount: 30}],
   ['the baseline has no result', async () => 'no start', {verdict: 'undecided', seedCount: 0, why: 'no start'}],
 ])('%s', async (_name, pairs, expected) => {
@@ -76,4 +76,9 @@ test('a comparison that gives up is undecided', async () => {
     verdict: 'undecided',
     failedCount: 3,
   });
+});
+
+test('one failure of the baseline is not old', async () => {
+  const comparison = await compareSeeds(every(1, 4), ({seedCount}) => seedCount === 5);
+  expect(comparison).toMatchObject({verdict: 'undecided', failedCount: 5, baselineFailedCount: 1});
 });

@@ -1,5 +1,5 @@
-// explain/baseline/significance.ts: is a failure new? The same seeds run on a build and on its baseline, and after each
-// seed a one-sided Fisher's exact test compares how many have failed.
+// explain/baseline/significance.ts: is a failure new? The same futures run on a build and on its baseline, and after each
+// one a one-sided Fisher's exact test compares how many have failed.
 // Guarantee: if both builds fail equally often, the quick and the thorough comparison of a failed run together call it
 // new with a chance below LEVEL. The test of this file computes that chance exactly.
 import type {BaselineComparison} from '../../reports/campaign-report.ts';
@@ -31,16 +31,19 @@ export function pValueOf({seedCount, failedCount, baselineFailedCount}: Counts):
   return Math.min(1, ways / choose(2 * seedCount, total));
 }
 
+/** One failure of the baseline is also what a rare bug gives that the change has made frequent. */
+const isClearlyOld = ({failedCount, baselineFailedCount}: Counts): boolean =>
+  baselineFailedCount >= 2 && 2 * baselineFailedCount > failedCount;
+
 /** What follows from the counts. A regression can make a rare failure frequent, so significance comes first. */
 export function nextStep(counts: Counts): 'new' | 'not-new' | 'more' {
   const {seedCount, failedCount, baselineFailedCount} = counts;
   if (pValueOf(counts) <= P_VALUE_MAX) return 'new';
-  const isClearlyOld = baselineFailedCount >= 2 && 2 * baselineFailedCount > failedCount;
-  const isHopeless = seedCount >= SEEDS_OF_HOPELESS && failedCount <= 1;
-  return isClearlyOld || isHopeless || seedCount >= SEEDS_MAX ? 'not-new' : 'more';
+  const isHopeless = seedCount >= SEEDS_OF_HOPELESS && failedCount <= 1 && baselineFailedCount === 0;
+  return isClearlyOld(counts) || isHopeless || seedCount >= SEEDS_MAX ? 'not-new' : 'more';
 }
 
-/** Runs pairs until the answer is clear, or `givesUp`. Giving up can only prevent the verdict `new`, so any rule may do it. */
+/** Runs pairs until the answer is clear, or `givesUp`. Giving up can only prevent a verdict, so any rule may do it. */
 export async function compareSeeds(
   nextPair: () => Promise<Pair>,
   givesUp: (counts: Counts) => boolean,
@@ -61,5 +64,5 @@ export async function compareSeeds(
     if (givesUp(counts)) break;
   }
   if (nextStep(counts) === 'new') return {verdict: 'new', ...counts, pValue: pValueOf(counts), level: LEVEL};
-  return counts.baselineFailedCount > 0 ? {verdict: 'old', ...counts} : {verdict: 'undecided', ...counts, why};
+  return isClearlyOld(counts) ? {verdict: 'old', ...counts} : {verdict: 'undecided', ...counts, why};
 }

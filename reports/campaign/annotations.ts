@@ -4,7 +4,8 @@ import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted} from '../format.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
-import {causeText, firstLine, isFailing, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
+import {isFailing} from './failing.ts';
+import {causeText, firstLine, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
 /** GitHub keeps this number for each level and step, and drops the others silently. */

@@ -2,13 +2,12 @@
 // is green exactly if the campaign has passed.
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {counted} from '../format.ts';
+import {isFailing, isViolation} from './failing.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
 import type {TrustRow} from './trust-row.ts';
 import {
   causeText,
   firstLine,
-  isFailing,
-  isViolation,
   runCountOf,
   selfCheckRow,
   shardRow,

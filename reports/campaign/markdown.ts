@@ -1,9 +1,11 @@
 // reports/campaign/markdown.ts: a campaign as GitHub's Markdown, for summary.md and the job summary. It has no links: a
 // job summary has no files next to it.
+
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
 import {missedRanges, missedText} from './coverage-rows.ts';
+import {changeAdvice, changeCounts} from './baseline-words.ts';
 import {
   causeText,
   contextParts,
@@ -27,7 +29,7 @@ const CUT = '\nThe rest does not fit here: see index.html.\n';
 /** The text, with at most that many bytes. Causes give way to "Can it be trusted?", the last ones first. */
 export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES_MAX): string {
   const head = `## ${text(firstLine(report))}\n\n${text(contextParts(report).join(' · '))}\n`;
-  const rest = [nightsTable(report), trustTable(report), missedLines(report), scenarioTable(report)].filter(
+  const rest = [changePart(report), nightsTable(report), trustTable(report), missedLines(report), scenarioTable(report)].filter(
     (part) => part !== '',
   );
   const causes = sortedCauses(report).map((cause) => causePart(cause, report));
@@ -64,6 +66,12 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
   const commands = [cause.command, bisect].filter((one) => one !== undefined);
   const command = `${codeBlock(events, 'text')}${codeBlock(commands, 'sh')}`;
   return `\n### ${statusWord(cause, report)} · ${text(cause.title)}\n\n${facts.filter(Boolean).map(text).join(' ')}\n${command}`;
+}
+
+function changePart({change}: CampaignReport): string {
+  if (change === undefined) return '';
+  const kinds = change.differences.map((one) => `\n- ${text(one.text)}. ${text(changeAdvice(one))}`);
+  return `\n### What the change does\n\n${text(changeCounts(change))}\n${kinds.join('')}\n`;
 }
 
 function nightsTable({nights, date}: CampaignReport): string {

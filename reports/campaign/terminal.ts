@@ -1,7 +1,9 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
+
 import {printable} from '../../base/printable.ts';
-import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
+import type {CampaignReport, ChangeSummary, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
+import {changeAdvice, changeCounts} from './baseline-words.ts';
 import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, trustRows} from './words.ts';
 
 /** The column in which the numbers of runs end. */
@@ -30,6 +32,7 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const parts = [
     [firstLine(report)],
     causes.flatMap((cause) => causeLines(cause, report, margin)),
+    report.change === undefined ? [] : changeLines(report.change),
     [
       ...doubts.map(({label, text}) => `  ${label}: ${text}`),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
@@ -59,6 +62,11 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
     ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
     ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
   ];
+}
+
+function changeLines(change: ChangeSummary): string[] {
+  const kinds = change.differences.flatMap((one) => [`    ${one.text}`, `      ${changeAdvice(one)}`]);
+  return [`  ${changeCounts(change)}`, ...kinds];
 }
 
 function runsText({scenarios}: CampaignReport): string {

@@ -4,9 +4,10 @@ import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
-import {comparisonText} from './baseline-words.ts';
 import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
 import type {TrustRow} from './trust-row.ts';
+import {acceptLine, comparisonText} from './baseline-words.ts';
+import {isActive, isViolation} from './failing.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   passed: 'PASSED',
@@ -28,24 +29,6 @@ export const totalOf = ({scenarios}: CampaignReport, count: Exclude<keyof Report
 export const runCountOf = ({scenarios}: ReportedCause, scenario?: string): number =>
   scenarios.reduce((sum, row) => sum + (scenario === undefined || row.scenario === scenario ? row.runCount : 0), 0);
 
-/** Is it there, and not accepted? */
-export const isActive = ({status}: Pick<ReportedCause, 'status'>): boolean => status === 'new' || status === 'open';
-
-/** Is it there, and do its runs count as failed? */
-export const isViolation = (cause: ReportedCause): boolean => isActive(cause) && cause.isDifference !== true;
-
-/** Does the campaign fail because of it? */
-export function isFailing(
-  {status, comparison, isDifference}: Pick<ReportedCause, 'status' | 'comparison' | 'isDifference'>,
-  {failOn}: Pick<CampaignReport, 'failOn'>,
-): boolean {
-  if (!isActive({status})) return false;
-  if (comparison?.verdict === 'new') return true;
-  if (isDifference === true) return false;
-  if (comparison === undefined) return status === 'new' || failOn === 'any';
-  return failOn === 'any' || failOn === comparison.verdict;
-}
-
 const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[] =>
   causes.filter(({comparison}) => comparison?.verdict === verdict);
 
@@ -55,6 +38,7 @@ export function reasonText(report: CampaignReport): string {
   const idleCount = idleScenarios(report).length;
   return [
     outcomeText(report),
+    ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
     ...remainingCauses(report),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
@@ -67,10 +51,12 @@ function remainingCauses(report: CampaignReport): string[] {
   const undecided = withVerdict(report, 'undecided').map(({name}) => name);
   const oldCount = withVerdict(report, 'old').length;
   const differences = report.causes.filter((one) => isActive(one) && one.isDifference && !one.comparison);
+  const changeCount = report.change?.differences.filter(({isAccepted}) => !isAccepted).length ?? 0;
   return [
     undecided.length > 0 && `${undecided.length} undecided: ${someOf(undecided)}`,
     oldCount > 0 && `${counted(oldCount, 'old cause')} that the baseline has too`,
     differences.length > 0 && `${counted(differences.length, 'difference')} from the model`,
+    changeCount > 0 && `${counted(changeCount, 'change')} of behaviour`,
   ].filter((part) => part !== false);
 }
 
@@ -80,7 +66,8 @@ function outcomeText(report: CampaignReport): string {
   const causeCount = report.causes.filter(isViolation).length;
   const {selfCheck} = report.trust;
   const isJudged = report.outcome === 'passed' || report.outcome === 'failed';
-  if (isJudged && report.causes.some(({comparison}) => comparison !== undefined)) {
+  const hasChanged = report.outcome === 'failed' && report.change !== undefined;
+  if (hasChanged || (isJudged && report.causes.some(({comparison}) => comparison !== undefined))) {
     const newCount = withVerdict(report, 'new').length;
     return `${newCount === 0 ? 'no new cause' : counted(newCount, 'new cause')} in ${runs}`;
   }
@@ -190,6 +177,9 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
       ['new', 'open'].includes(tagOf(cause)) &&
       (cause.isReal ? 'The run was in real time, so it cannot be replayed and explained' : 'Not yet explained'),
     status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
+    cause.isDifference === true &&
+      comparison?.verdict === 'new' &&
+      `If that is intended, accept it with the line '${acceptLine(cause.name)}'`,
     isGone && 'Its minimal reproduction passes, and no run has found it again',
   ]
     .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))

@@ -2,25 +2,21 @@
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
-import {must} from '../../../base/assert.ts';
 import {namesIn, readText, writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {notCompared} from '../../../explain/baseline/compare-failure.ts';
 import type {Cure} from '../../../explain/cause/failure.ts';
-import {mainFinding} from '../../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
-import type {Identity} from '../../../history/findings/same-failure.ts';
-import {assertionOf, isDifference, symptomOf} from '../../../history/findings/same-failure.ts';
-import {differenceOverride} from '../../../history/overrides.ts';
+import {assertionOf, isDifference, signatureOf, symptomOf} from '../../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {isFailing} from '../../../reports/campaign/words.ts';
+import {isFailing} from '../../../reports/campaign/failing.ts';
 import type {FailOn} from '../../../reports/campaign-report.ts';
 import {counted} from '../../../reports/format.ts';
-import {optionsFor, replayLine, reproduceLine} from '../../../reports/reproduce.ts';
+import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {keyOfLine, lineOf} from '../output/result-line.ts';
+import {lineOf} from '../output/result-line.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
 import {baselineOf, jobOf} from '../queue/local-files.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
@@ -45,7 +41,8 @@ import {
   removeFrom,
   symptomsOf,
 } from './groups.ts';
-import {fixesOf, isNameOfFinding, nameOfCure, nameOfFinding} from './names.ts';
+import {keptRunOf, keptRunsOf} from './kept-runs.ts';
+import {fixesOf, isNameOfFinding, nameOfCure} from './names.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
 export interface CausesOptions {
@@ -141,12 +138,12 @@ export class CampaignCauses {
 
   /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations and differences matter. */
   add(line: ResultLine): void {
-    for (const run of this.allKeptOf(line)) this.place(run);
+    for (const run of keptRunsOf(line, this.context)) this.place(run);
   }
 
   /** The name under which add() counts the line for now. */
   nameFor(line: ResultLine): string | undefined {
-    const [run] = this.allKeptOf(line);
+    const [run] = keptRunsOf(line, this.context);
     return run && (this.decided.get(keyOfRun(run))?.[0] ?? run.findingName);
   }
 
@@ -235,31 +232,9 @@ export class CampaignCauses {
     return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
   }
 
-  /** Each difference counts for itself, so that one which every run has hides no other. */
-  private allKeptOf(line: ResultLine): KeptRun[] {
-    const ofDifferences = (line.differences ?? []).map((one): ResultLine => {
-      const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
-      return {...line, verdict: 'violation', findings: [one], reproduce: [line.reproduce, ...option].join(' ')};
-    });
-    const failed = this.keptOf(line);
-    if (failed === undefined) return ofDifferences.flatMap((one) => this.keptOf(one) ?? []);
-    return [isDifference(failed.finding) ? {...failed, failsOnDifference: true} : failed];
-  }
-
-  private keptOf(line: ResultLine): KeptRun | undefined {
-    const {verdict, releases = [], eventCount = 0, folder, reproduce = ''} = line;
-    if (verdict !== 'violation') return undefined;
-    const findings = (line.findings ?? [line as Identity]).map((one) => ({...one, kind: verdict}));
-    const finding = must(mainFinding({findings}), 'a failed run has a finding');
-    const {scenario, release, seed} = keyOfLine(line);
-    const {plant} = this.options.spec;
-    return {
-      ...{scenario, release, seed, plant, finding, eventCount, reproduce},
-      findingName: nameOfFinding(finding, scenario),
-      releases: [...releases],
-      record: folder === undefined ? undefined : `${folder}/run.json`,
-      isAccepted: this.options.accepted.has({scenario, verdict, findings, releases, plant}),
-    };
+  private get context(): Parameters<typeof keptRunsOf>[1] {
+    const {spec, accepted} = this.options;
+    return {plant: spec.plant, accepted, hasBaseline: spec.baseline !== undefined};
   }
 
   /**
@@ -284,6 +259,8 @@ export class CampaignCauses {
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
     keepIn(group, [run]);
+    // A merge cannot compare, so there the verdicts of the shards stand.
+    if (baselineOf(this.options.spec, this.options.local) !== undefined) this.comparisons.update(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
   }
 
@@ -304,7 +281,9 @@ export class CampaignCauses {
     const job =
       run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
     const difference = isDifference(run.finding) ? run.finding.expectation : undefined;
-    return {scenario: run.scenario, record: run.record && join(out, run.record), job, difference};
+    const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
+    const again = job && {...job, baseline: undefined};
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, difference, about};
   }
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */
@@ -324,7 +303,7 @@ export class CampaignCauses {
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
       this.comparisons.start(group, run, isQuick);
-      return [{kind: 'compare', run: source, name: group.name, baseline, isQuick}, run];
+      return [{kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs}, run];
     }
     return undefined;
   }
@@ -445,7 +424,7 @@ export class CampaignCauses {
       ? reproduceLine({...job, overrides: [...job.overrides]}, program)
       : replayLine({program, record});
     const line = {...lineOf(run, reproduce), release};
-    const failed = must(this.keptOf({...line, folder: this.inside(folder)}), 'the replay has failed');
+    const failed = keptRunOf({...line, folder: this.inside(folder)}, line.findings ?? [], this.context);
     // A small case can show what clients notice of a failure that was found in another way.
     const isSame =
       isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;

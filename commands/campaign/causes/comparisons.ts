@@ -1,53 +1,57 @@
-// commands/campaign/causes/comparisons.ts: which failed runs of a campaign are compared with the baseline, and what the
-// answers mean for their cause. A quick comparison takes the plan as it is, and a thorough one reduces it first.
-// Guarantee: a cause that one comparison has shown to be new stays new.
-import type {Compared} from '../../../explain/baseline/compare-failure.ts';
+// commands/campaign/causes/comparisons.ts: what the runs of a cause say about it together, and which of them need a
+// comparison with the baseline because the same seed has not decided them. A quick comparison takes the plan as it is,
+// and a thorough one reduces it first.
+// Guarantee: a cause is new if one of its runs is, and old only if every run that is kept is. So an old bug hides no new
+// one with the same finding.
+import {bySameSeed, type Compared} from '../../../explain/baseline/compare-failure.ts';
 import type {BaselineComparison} from '../../../reports/campaign-report.ts';
 import type {Group, KeptRun} from './found.ts';
-import {keyOfRun, shortestFirst} from './groups.ts';
+import {keyOfRun} from './groups.ts';
 
-/** An old bug and a new one can have the same finding, and a failure can be rare in one plan and frequent in another. */
-const RUNS_MAX = 3;
-const VERDICTS: readonly BaselineComparison['verdict'][] = ['undecided', 'old', 'new'];
+const VERDICTS: readonly BaselineComparison['verdict'][] = ['old', 'undecided', 'new'];
 
-const rankOf = (comparison: BaselineComparison | undefined): number =>
-  comparison === undefined ? -2 : comparison.isUnfinished === true ? -1 : VERDICTS.indexOf(comparison.verdict);
-
-/** The answer that counts, of those for one cause. */
-export const decisive = (all: readonly (BaselineComparison | undefined)[]): BaselineComparison | undefined =>
-  all.toSorted((a, b) => rankOf(b) - rankOf(a) || (b?.failedCount ?? 0) - (a?.failedCount ?? 0))[0];
+/** The answer that counts, of those for the runs of one cause. */
+export function decisive(all: readonly (BaselineComparison | undefined)[]): BaselineComparison | undefined {
+  const isOpen = ({isUnfinished}: BaselineComparison): number => Number(isUnfinished === true);
+  return all
+    .filter((one) => one !== undefined)
+    .sort(
+      (a, b) =>
+        VERDICTS.indexOf(b.verdict) - VERDICTS.indexOf(a.verdict) ||
+        isOpen(b) - isOpen(a) ||
+        b.failedCount - a.failedCount,
+    )[0];
+}
 
 interface Tried extends Pick<Compared, 'reduced'> {
   readonly run: KeptRun;
-  isThorough: boolean;
-  comparison?: BaselineComparison;
+  readonly isThorough: boolean;
+  comparison?: BaselineComparison | undefined;
 }
 
 export class Comparisons {
   private readonly tried = new Map<Group, Tried[]>();
   private readonly running = new Set<Group>();
 
+  private triedOf(group: Group, run: KeptRun): Tried | undefined {
+    return this.tried.get(group)?.find((one) => keyOfRun(one.run) === keyOfRun(run));
+  }
+
   /** The runs of the cause that are worth such a comparison now, the best first. */
   candidates(group: Group, isQuick: boolean): KeptRun[] {
-    const tried = this.tried.get(group) ?? [];
-    const verdict = group.comparison?.verdict;
-    if (verdict === 'new' || this.running.has(group)) return [];
-    if (!isQuick) {
-      const failedCountOf = ({comparison}: Tried): number => comparison?.failedCount ?? 0;
-      const open = verdict === 'undecided' ? tried.filter(({isThorough}) => !isThorough) : [];
-      return open.sort((a, b) => failedCountOf(b) - failedCountOf(a)).map(({run}) => run);
-    }
-    if (tried.length >= RUNS_MAX) return [];
-    const untried = [...group.runs, ...group.counts.map(({like}) => like)]
-      .filter((one) => !tried.some(({run}) => keyOfRun(run) === keyOfRun(one)))
-      .sort(shortestFirst);
-    const ofOthers = untried.filter(({scenario}) => !tried.some(({run}) => run.scenario === scenario));
-    return verdict === 'old' ? ofOthers : [...ofOthers, ...untried];
+    if (group.comparison?.verdict === 'new' || this.running.has(group)) return [];
+    if (isQuick) return group.runs.filter((run) => run.twinVerdict === undefined && !this.triedOf(group, run));
+    const failedCountOf = ({comparison}: Tried): number => comparison?.failedCount ?? 0;
+    return (this.tried.get(group) ?? [])
+      .filter(({comparison, isThorough}) => !isThorough && comparison?.verdict === 'undecided')
+      .sort((a, b) => failedCountOf(b) - failedCountOf(a))
+      .map(({run}) => run);
   }
 
   start(group: Group, run: KeptRun, isQuick: boolean): void {
     const others = this.tried.get(group)?.filter((one) => one.run !== run) ?? [];
-    this.tried.set(group, [...others, {run, isThorough: !isQuick}]);
+    const {comparison} = this.triedOf(group, run) ?? {};
+    this.tried.set(group, [...others, {run, isThorough: !isQuick, comparison}]);
     this.running.add(group);
   }
 
@@ -59,18 +63,29 @@ export class Comparisons {
     const isUnfinished = !last.isThorough && answer.comparison.verdict === 'undecided';
     const comparison = isUnfinished ? {...answer.comparison, isUnfinished} : answer.comparison;
     Object.assign(last, {comparison, reduced: answer.reduced});
-    group.comparison = decisive([group.comparison, comparison]);
+    this.update(group);
+  }
+
+  /** After a run has joined the cause. */
+  update(group: Group): void {
+    if (group.comparison?.verdict === 'new') return;
+    const ofTwins = group.counts.map(({like}) => like.twinVerdict && bySameSeed(like.twinVerdict, like.difference));
+    const found = decisive([...ofTwins, ...(this.tried.get(group) ?? []).map(({comparison}) => comparison)]);
+    const waits = group.runs.some((run) => (run.twinVerdict ?? this.triedOf(group, run)?.comparison) === undefined);
+    if (!waits || found?.verdict === 'new') group.comparison = found;
+    else group.comparison = found?.verdict === 'undecided' ? {...found, isUnfinished: true} : undefined;
   }
 
   isRunning(group: Group): boolean {
     return this.running.has(group);
   }
 
-  /** The run that the verdict rests on; undefined: an earlier attempt or a shard has compared it. */
+  /** The run that the verdict rests on; undefined: its twin, an earlier attempt or a shard has decided it. */
   decidedBy(group: Group): Pick<Tried, 'run' | 'reduced'> | undefined {
     return this.tried.get(group)?.find(({comparison}) => comparison === group.comparison);
   }
 }
 
 /** Has the cause its verdict? */
-export const isCompared = ({comparison}: Group): boolean => rankOf(comparison) >= 0;
+export const isCompared = ({comparison}: Group): boolean =>
+  comparison !== undefined && comparison.isUnfinished !== true;

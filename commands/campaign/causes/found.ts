@@ -44,6 +44,11 @@ const keptRun = z.object({
   failsOnDifference: z.boolean().optional(),
   /** One of its violations remains without the cause. */
   hasOther: z.boolean().optional(),
+  /** What the same seed has shown on the baseline. Absent: nothing yet, or nothing that decides. */
+  twinVerdict: z.enum(['old', 'new']).optional(),
+  /** When the builds parted in that run, and the first result that differs. */
+  partedUs: count.optional(),
+  difference: z.string().optional(),
 });
 
 /** Runs that differ in nothing that a report shows. */
@@ -79,6 +84,9 @@ const comparison = z.object({
   seedCount: count,
   failedCount: count,
   baselineFailedCount: count,
+  isSameSeed: z.boolean().optional(),
+  difference: z.string().optional(),
+  fromUs: count.optional(),
   pValue: z.number().optional(),
   level: z.number().optional(),
   why: z.string().optional(),

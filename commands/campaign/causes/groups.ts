@@ -24,14 +24,17 @@ export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.
 
 export const symptomsOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => symptomOf(like.finding)))];
 
-/** Those with a record first; the rest of the order depends on no timing. */
+const TWIN_ORDER: readonly KeptRun['twinVerdict'][] = ['new', undefined, 'old'];
+
+/** Old ones last, so that they push no other out. Then those with a record first; the rest depends on no timing. */
 export const shortestFirst = (a: KeptRun, b: KeptRun): number =>
+  TWIN_ORDER.indexOf(a.twinVerdict) - TWIN_ORDER.indexOf(b.twinVerdict) ||
   Number(a.record === undefined) - Number(b.record === undefined) ||
   a.eventCount - b.eventCount ||
   a.seed - b.seed ||
   (keyOfRun(a) < keyOfRun(b) ? -1 : 1);
 
-const ALIKE = ['scenario', 'release', 'findingName', 'isAccepted', 'hasOther', 'replayOf'] as const;
+const ALIKE = ['scenario', 'release', 'findingName', 'isAccepted', 'hasOther', 'replayOf', 'twinVerdict'] as const;
 
 /** `count` can be negative. */
 export function countIn(group: Group, {like, count}: Alike): void {

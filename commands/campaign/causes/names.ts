@@ -14,6 +14,7 @@ export const NAME_PATTERN = /^[A-Za-z0-9][\w+.-]{0,199}$/;
 /** Between the bugs of a cause that needs several. */
 const AND = '+';
 const OF_CASE = 'case-';
+const OF_CHANGE = 'changed-';
 const WORDS_MAX = 10;
 const WORD_LENGTH_MAX = 16;
 
@@ -39,6 +40,9 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
   return rest === '' ? rule : `${rule}-${rest}`;
 }
 
+/** The name of a difference from the baseline that breaks no guarantee. `kind`: its call and field. */
+export const nameOfChange = (kind: string): string => `${OF_CHANGE}${slugOf(kind)}`;
+
 /** The known bugs, or the change of the ledger, whose fix makes the run pass. */
 export function fixesOf({cure}: Pick<Diagnosis, 'cure'>): readonly string[] {
   if (cure?.kind === 'fixes') return cure.ids;
@@ -60,4 +64,6 @@ export const isNameOfCure = (name: string): boolean => partsOf(name).every((id) 
 /** Can a finding have this name? */
 export const isNameOfFinding = (name: string): boolean =>
   /^[a-z0-9-]+$/.test(name) &&
-  (name.startsWith(OF_CASE) || Object.keys(RULES).some((rule) => name === rule || name.startsWith(`${rule}-`)));
+  (name.startsWith(OF_CASE) ||
+    name.startsWith(OF_CHANGE) ||
+    Object.keys(RULES).some((rule) => name === rule || name.startsWith(`${rule}-`)));

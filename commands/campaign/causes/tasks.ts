@@ -5,12 +5,13 @@ import {dirname, join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
 import type {UserOutput} from '../../../base/host/user-output.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {type Baseline, type Compared, compareFailure} from '../../../explain/baseline/compare-failure.ts';
+import {type Compared, type CompareOptions, compareFailure} from '../../../explain/baseline/compare-failure.ts';
 import type {Diagnosis} from '../../../explain/cause/failure.ts';
 import type {FolderChoice} from '../../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../../explain/repeat/run-folder.ts';
 import {CAUSES_FOLDER, explainRecord, type Known} from '../../../explain/save-explanation.ts';
 import {failedByDifference} from '../../../history/counted-difference.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
@@ -35,6 +36,8 @@ export interface RunSource {
   readonly job: Job | undefined;
   /** The run has passed, and this difference from the model is what counts. */
   readonly difference?: string | undefined;
+  /** The signature of the violation that counts, if the run has several. */
+  readonly about?: string | undefined;
 }
 
 interface AttributeTask extends KnownCauses {
@@ -42,13 +45,11 @@ interface AttributeTask extends KnownCauses {
   readonly run: RunSource;
 }
 
-interface CompareTask {
+interface CompareTask extends CompareOptions {
   readonly kind: 'compare';
   readonly run: RunSource;
   /** Of the cause. */
   readonly name: string;
-  readonly baseline: Baseline;
-  readonly isQuick: boolean;
 }
 
 interface ExplainTask extends Known {
@@ -95,7 +96,11 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     const record = await recordOf(task.run);
     if (record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
     if (task.kind === 'explain') return await explain(record, task);
-    if (task.kind === 'compare') return {kind: 'compare', ...(await compareFailure(record, placeOf(task.run), task))};
+    if (task.kind === 'compare') {
+      const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
+      const about = own.length === 0 ? record : {...record, findings: own};
+      return {kind: 'compare', ...(await compareFailure(about, placeOf(task.run), task))};
+    }
     return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
     if (error instanceof InputError) return {kind: 'none', why: error.message};

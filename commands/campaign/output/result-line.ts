@@ -1,9 +1,11 @@
 // commands/campaign/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
+
 import {createReadStream, existsSync} from 'node:fs';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
 import type {Plan} from '../../../scenarios/plan.ts';
 import {decidingIdentity, type JobResult} from '../runs/job.ts';
+import type {TwinResult} from '../runs/twin-run.ts';
 import type {RunKey} from '../spec.ts';
 
 export const RESULTS_FILE = 'results.jsonl';
@@ -44,8 +46,12 @@ export interface ResultLine {
   readonly faulted?: readonly string[];
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
-  /** Of a run of a campaign without a violation: one difference from the model for each signature. */
+  /** Of a run of a campaign: one difference from the model for each signature. */
   readonly differences?: readonly Identity[];
+  /** Of a campaign with a baseline: it has executed changed code, or nobody knows which code has changed. */
+  readonly executesChange?: boolean;
+  /** If the baseline has made the same run. */
+  readonly twin?: TwinResult;
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

@@ -7,11 +7,12 @@ import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
-import type {Baseline} from '../../../explain/baseline/compare-failure.ts';
 import {type Build, binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
+import type {TwinChoice} from '../runs/twin-run.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
+import {isOwnBaseline} from '../spec.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -43,9 +44,16 @@ export async function checkedBinary(given: Binary): Promise<Binary & {readonly h
   return {release: given.release, path, hash: hashOfFile(path)};
 }
 
+/** Each twin costs a second run. A quarter of the time goes to them, unless they decide the verdict. */
+const TWIN_ONE_IN = 3;
+
 /** Undefined: the campaign has none, or this machine lacks its file. */
-export const baselineOf = ({baseline}: CampaignSpec, {baseline: build}: LocalFiles = {}): Baseline | undefined =>
-  baseline && build && {build, release: baseline.release, replaces: baseline.replaces};
+export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {}): TwinChoice | undefined {
+  const {baseline, limits} = spec;
+  if (baseline === undefined || build === undefined) return undefined;
+  const oneIn = isOwnBaseline(spec) ? 0 : limits.sameBehaviour === true ? 1 : TWIN_ONE_IN;
+  return {build, release: baseline.release, replaces: baseline.replaces, oneIn};
+}
 
 /** The job of a run. A failed one returns its record, and no page: its cause gets one. */
 export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {

@@ -67,14 +67,15 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(pairs.length === 0 ? {} : {pairs}),
     ...(functions.length === 0 ? {} : {functions}),
     ...(Object.keys(calls).length === 0 ? {} : {calls}),
+    ...(result.executesChange === true ? {executesChange: true} : {}),
+    ...(result.twin === undefined ? {} : {twin: result.twin}),
   };
   const {differences = [], eventCount} = result;
-  if ((verdict === 'ok' || verdict === 'unknown') && differences.length > 0)
-    return {
-      line: {...line, eventCount, differences: identitiesOf({verdict: 'violation', findings: differences})},
-      record,
-    };
-  if (verdict === 'ok') return {line};
+  const whole =
+    differences.length === 0
+      ? line
+      : {...line, eventCount, differences: identitiesOf({verdict: 'violation', findings: differences})};
+  if (verdict === 'ok') return differences.length === 0 ? {line} : {line: whole, record};
   const error = findings.find(({kind}) => kind === 'error');
-  return {line, record, logs, stack: error?.stack ?? error?.message};
+  return {line: whole, record, logs, stack: error?.stack ?? error?.message};
 }

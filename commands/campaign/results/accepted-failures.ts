@@ -97,7 +97,11 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
   const ignored: {readonly name: string; readonly message: string}[] = [];
   for (const [index, line] of text.split('\n').entries()) {
     const place = `${path}, line ${index + 1}`;
-    const [first = '', ...rest] = line.trim().split(/\s+/);
+    // The line that a campaign prints is also one for a commit message.
+    const [first = '', ...rest] = line
+      .trim()
+      .replace(/^Etcdsim-Accept:\s*/i, '')
+      .split(/\s+/);
     const name = first.replace(/[:,]$/, '');
     if (first === '' || first.startsWith('#')) {
       // Reports write the number of a bug as #14370.

@@ -9,7 +9,7 @@ import {recordNight} from '../state/record-night.ts';
 import {makeReport, type ReportInput, type Reservations} from './make-report.ts';
 import {type RunDetails, Tally} from './tally.ts';
 
-export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'stateFolder'>;
+export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'stateFolder' | 'passesUndecided'>;
 
 export class CampaignResults {
   readonly causes: CampaignCauses;

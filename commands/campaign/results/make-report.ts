@@ -6,7 +6,7 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf} from '../../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {isFailing} from '../../../reports/campaign/words.ts';
+import {isFailing, isUndecided} from '../../../reports/campaign/failing.ts';
 import type {
   CampaignReport,
   FailOn,
@@ -27,6 +27,7 @@ import {findingNamesOf} from '../causes/groups.ts';
 import {partsOf} from '../causes/names.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
+import {isOwnBaseline} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
@@ -54,6 +55,8 @@ export interface ReportInput extends Place, Reservations {
   readonly stateFolder: string | undefined;
   readonly accepted: AcceptedFailures;
   readonly failOn: FailOn;
+  /** The user has asked that only new causes count, so an undecided one passes. */
+  readonly passesUndecided?: boolean | undefined;
   /** Quoted for a shell. */
   readonly command: string;
 }
@@ -77,7 +80,12 @@ export function makeReport(input: ReportInput): CampaignReport {
   return {
     ...outcomeOf(input, entries, causes),
     failOn,
-    baseline: baseline && {...baseline.build, changed: baseline.changed},
+    baseline: baseline && {
+      ...baseline.build,
+      changed: baseline.changed,
+      ...(isOwnBaseline(spec) && {isSameFile: true}),
+    },
+    ...(baseline !== undefined && !isOwnBaseline(spec) && {change: tally.change.summary(input.accepted)}),
     command,
     codeVersion: spec.code,
     releases: tally.releases,
@@ -186,11 +194,15 @@ function outcomeOf(
   const {isFound, failure} = file.selfCheck ?? {};
   if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
+  const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
+  if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
   if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
+  if (input.passesUndecided !== true && causes.some(isUndecided))
+    return {outcome: 'undecided', reason: 'a guarantee was broken, and it is not shown whether by this change'};
   if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
   if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
@@ -212,6 +224,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
+  used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);

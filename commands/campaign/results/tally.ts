@@ -12,6 +12,7 @@ import type {SavedRun} from '../output/result-store.ts';
 import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
+import {ChangeTally} from './change-tally.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 
@@ -66,6 +67,7 @@ export class Tally {
   readonly plans: StoredPlan[] = [];
   /** The changed functions and lines that have run. */
   readonly called = new Set<string>();
+  readonly change = new ChangeTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   private readonly inTurns: ReadonlySet<string>;
@@ -101,6 +103,7 @@ export class Tally {
     for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
     for (const pair of line.pairs ?? []) this.pairs.add(pair);
     this.addCoverage(scenario, line);
+    this.change.add(line);
     if (details !== undefined) this.addStatistics(row, details.result);
     if (line.accepted === true) {
       row.acceptedCount++;

@@ -2,21 +2,21 @@
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
 import {join} from 'node:path';
+import {must} from '../../../base/assert.ts';
 import {writeText} from '../../../base/host/files.ts';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {Change} from '../../../cluster/binary/change.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
+import {RunView, withView} from '../../../cluster/binary/run-view.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
-import {type Baseline, runOnBaseline} from '../../../explain/baseline/compare-failure.ts';
 import {withCommit} from '../../../explain/repeat/code-commit.ts';
 import {logFilesOf, writeMemberLogs} from '../../../explain/repeat/member-logs.ts';
 import {withRepeated} from '../../../explain/repeat/repeat-record.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
 import {recordedSteps} from '../../../explain/repeat/run-steps.ts';
 import type {Availability} from '../../../history/availability.ts';
-import {hasFailedAtStart} from '../../../history/failed-start.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
 import type {LeftOut} from '../../../history/left-out.ts';
@@ -36,6 +36,7 @@ import {runPlan} from '../../../scenarios/run-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
 import {causeToAccept} from '../causes/attribute.ts';
 import {pairsOf} from './pairs.ts';
+import {type TwinChoice, type TwinResult, twinOf} from './twin-run.ts';
 
 /** The run to make. Plain data, because it is sent to another thread. */
 export interface Job {
@@ -51,8 +52,8 @@ export interface Job {
   readonly acceptedFixes?: readonly string[] | undefined;
   /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
   readonly isOneOfMany?: boolean | undefined;
-  /** A run that fails at its start on this build too has tested nothing. */
-  readonly baseline?: Baseline | undefined;
+  /** The build before the change, which may make the same run. */
+  readonly baseline?: TwinChoice | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
   /** With it, the calls of these functions are counted. */
@@ -88,6 +89,8 @@ export interface JobResult extends Covered {
   readonly findings: readonly Finding[];
   /** Where a binary has behaved differently from the model. They do not change the verdict; absent: none. */
   readonly differences?: readonly Finding[] | undefined;
+  /** If the baseline has made the same run. */
+  readonly twin?: TwinResult | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
@@ -149,12 +152,18 @@ export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
+    const view = job.baseline && new RunView();
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
-    const {result: made, ...covered} = await withCoverage(counted, () => runOnceOrTwice(job), job.diff);
-    const {run, otherDigest, failureLines} = made;
+    const watched = () => withView(view, () => runOnceOrTwice(job));
+    const {result: made, ...covered} = await withCoverage(counted, watched, job.diff);
+    const {run, otherDigest, failureLines} = must(made, 'its view has no end');
     if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
       throw mistakeIn(run, job, failureLines);
-    if (await failsOnBothAtStart(run, job)) {
+    // If no changed code is known, as with another Go, any run may show the change.
+    const executesChange = covered.executesChange ?? true;
+    const own = view && {record: {...run, scenario: job.caseFile ?? run.scenario}, view};
+    const twin = own && job.baseline && (await twinOf(own, job.baseline, executesChange));
+    if (twin === 'both-fail-at-start') {
       const thrown = `it fails at its start on both builds: ${decidingFinding(run).message}`;
       return resultWithoutRun(job, finding(CANNOT_RUN, {thrown}), seconds());
     }
@@ -178,6 +187,8 @@ export async function runJob(job: Job): Promise<JobResult> {
       faulted: counted && faultedFunctions(run),
       leftOut: run.leftOut,
       differences: run.differences,
+      twin,
+      executesChange: job.baseline && executesChange,
       idleFaults: idleFaults(run.timeline),
       failureLines,
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
@@ -196,12 +207,6 @@ export async function runJob(job: Job): Promise<JobResult> {
     if (error instanceof InputError) throw error;
     return failedResult(job, error, seconds());
   }
-}
-
-async function failsOnBothAtStart(run: RunRecord, {baseline, caseFile = run.scenario}: Job): Promise<boolean> {
-  if (baseline === undefined || !hasFailedAtStart(run)) return false;
-  const before = await runOnBaseline({...run, scenario: caseFile}, baseline);
-  return before !== undefined && hasFailedAtStart(before);
 }
 
 /** The result of a job that threw an exception, or whose thread crashed. */

@@ -120,7 +120,7 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   let why: string | undefined;
   for (const {job, release} of trialsOf(task)) {
     for (let at = 0, eventCount = 0; at < seedCount && eventCount < EVENT_COUNT_MAX; at++) {
-      const run = await runJob({...job, seed: (job.seed + at) % Number.MAX_SAFE_INTEGER});
+      const run = await runJob({...job, baseline: undefined, seed: (job.seed + at) % Number.MAX_SAFE_INTEGER});
       if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
       if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
       if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)

@@ -1,0 +1,45 @@
+// commands/campaign/results/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
+// order in which they arrive.
+import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign-report.ts';
+import {nameOfChange} from '../causes/names.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import type {AcceptedFailures} from './accepted-failures.ts';
+
+interface Kind {
+  readonly runCount: number;
+  /** The shortest run. */
+  readonly line: ResultLine;
+}
+
+const isShorter = (a: ResultLine, b: ResultLine): boolean =>
+  ((a.eventCount ?? 0) - (b.eventCount ?? 0) || (a.run < b.run ? -1 : 1)) < 0;
+
+export class ChangeTally {
+  private readonly counts = {executedCount: 0, identicalCount: 0, timingCount: 0};
+  private readonly kinds = new Map<string, Kind>();
+
+  add(line: ResultLine): void {
+    const {verdict, twin, executesChange} = line;
+    const {effect, difference} = twin ?? {};
+    // A run that differs from the model has a twin even if it has not executed the change.
+    if (verdict !== 'ok' || !(executesChange === true || effect === 'behaviour')) return;
+    this.counts.executedCount++;
+    if (effect === 'identical' || effect === 'timing') this.counts[`${effect}Count`]++;
+    if (effect !== 'behaviour' || difference === undefined) return;
+    const name = nameOfChange(difference.kind);
+    const {runCount = 0, line: before = line} = this.kinds.get(name) ?? {};
+    this.kinds.set(name, {runCount: runCount + 1, line: isShorter(line, before) ? line : before});
+  }
+
+  summary(accepted: AcceptedFailures): ChangeSummary {
+    const differences = [...this.kinds].map(([name, {runCount, line}]): ChangedBehaviour => {
+      const {scenario, seed} = keyOfLine(line);
+      const example = {scenario, seed, command: line.reproduce};
+      return {name, text: line.twin?.difference?.text ?? '', runCount, example, isAccepted: accepted.hasCause(name)};
+    });
+    return {
+      ...this.counts,
+      differences: differences.sort((a, b) => b.runCount - a.runCount || (a.name < b.name ? -1 : 1)),
+    };
+  }
+}

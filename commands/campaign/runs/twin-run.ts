@@ -1,0 +1,83 @@
+// commands/campaign/runs/twin-run.ts: makes a run of a campaign on the baseline too, with the same seed: every run with a
+// failure or a difference from the model, and a share of the others that execute the change.
+import {hashText} from '../../../base/digest.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {differenceOf, differenceText, partingOf} from '../../../explain/baseline/first-difference.ts';
+import {
+  type Effect,
+  effectOf,
+  type Pair,
+  problemsOf,
+  timeOf,
+  verdictOfTwins,
+  viewsOf,
+  type WholeRun,
+  wholeRun,
+} from '../../../explain/baseline/judge-twins.ts';
+import {type Baseline, Twins} from '../../../explain/baseline/twins.ts';
+import {hasFailedAtStart} from '../../../history/failed-start.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
+
+/** The baseline of a campaign, and which passing runs it makes too. */
+export interface TwinChoice extends Baseline {
+  /** One in so many of those that execute the change; 0: none. */
+  readonly oneIn: number;
+}
+
+/** What the baseline has shown. Plain data, for the line of the run. */
+export interface TwinResult {
+  /** By the signatures of the run's violations and differences. Absent: this pair cannot tell. */
+  readonly verdicts?: Readonly<Record<string, 'old' | 'new'>>;
+  /** Of those that are not old, the one that showed first. */
+  readonly first?: string;
+  /** Until then both builds were in step. */
+  readonly partedUs?: number;
+  /** Of a run without a violation. */
+  readonly effect?: Effect['kind'];
+  /** The first result that differs: its kind, such as `KV/Range kvs.lease`, and a sentence. */
+  readonly difference?: {readonly kind: string; readonly text: string};
+}
+
+/** `executesChange`: as far as that is known. Undefined: the run needs no twin, or the baseline cannot make it. */
+export async function twinOf(
+  own: WholeRun,
+  choice: TwinChoice,
+  executesChange: boolean,
+): Promise<TwinResult | 'both-fail-at-start' | undefined> {
+  const {record} = own;
+  const problems = problemsOf(record);
+  const isInShare = executesChange && hashText(`${record.scenario} ${record.seed}`) % choice.oneIn === 0;
+  if (problems.length === 0 && !(isInShare && record.verdict === 'ok')) return undefined;
+  try {
+    const twins = new Twins(record, choice);
+    const pair: Pair = [own, wholeRun(await twins.onBaseline())];
+    if (pair.every((run) => hasFailedAtStart(run.record))) return 'both-fail-at-start';
+    const effect = record.verdict === 'ok' ? await effectOf(pair, twins) : undefined;
+    const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
+    return {
+      ...(problems.length > 0 && verdictsOf(pair)),
+      ...(effect !== undefined && {effect: effect.kind}),
+      ...(difference !== undefined && {difference: {kind: difference.kind, text: differenceText(difference)}}),
+    };
+  } catch (error) {
+    // The comparison of its cause tries again, and reports the reason.
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}
+
+function verdictsOf(pair: Pair): TwinResult {
+  const [{record}] = pair;
+  const judged = problemsOf(record)
+    .toSorted((a, b) => timeOf(a, record) - timeOf(b, record))
+    .map((finding) => ({signature: signatureOf(finding), verdict: verdictOfTwins(finding, pair)}));
+  const open = judged.filter(({verdict}) => verdict !== 'old');
+  const verdicts: Record<string, 'old' | 'new'> = {};
+  // A signature is old only if each of its findings is.
+  for (const {signature, verdict} of judged) {
+    const isHidden = verdict === 'old' && open.some((one) => one.signature === signature);
+    if (verdict !== undefined && !isHidden) verdicts[signature] ??= verdict;
+  }
+  const partedUs = partingOf(viewsOf(pair))?.atUs ?? record.statistics.simulatedUs;
+  return {verdicts, partedUs, ...(open[0] !== undefined && {first: open[0].signature})};
+}
