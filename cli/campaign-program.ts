@@ -25,7 +25,7 @@ export function addCampaign(program: Command, exits: Exits): void {
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
   addNights(campaign.optionsGroup('Results:'));
-  addChange(campaign.optionsGroup('Changed lines, with --baseline:'));
+  addChange(campaign.optionsGroup('The change, with --baseline:'));
   addMerge(campaign, exits);
 }
 
@@ -95,6 +95,10 @@ function addChange(campaign: Command): void {
     .option(
       '--git-range <a..b>',
       'the same for the diff between two commits in the current folder, as in origin/main...HEAD',
+    )
+    .option(
+      '--same-behaviour',
+      'for a refactoring: fail if a client or the stored data shows a difference from the baseline, even if it breaks no guarantee',
     );
 }
 

@@ -1,4 +1,6 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
+
+import {changeAdvice, changeCounts} from '../campaign/baseline-words.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {
   causeText,
@@ -16,7 +18,7 @@ import {
   totalOf,
   trustRows,
 } from '../campaign/words.ts';
-import type {CampaignReport, ReportedCause, ReportedRun, ReportedScenario} from '../campaign-report.ts';
+import type {CampaignReport, ChangeSummary, ReportedCause, ReportedRun, ReportedScenario} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
 import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';
@@ -34,6 +36,7 @@ appElement().append(
     header(),
     report.causes.length > 0 &&
       h('section', {class: 'card', 'aria-label': 'Causes'}, ...sortedCauses(report).map(causeRow)),
+    report.change !== undefined && section('What the change does', changeList(report.change)),
     hasNights && section('Nights', nightsChart(report)),
     h('div', {class: 'columns'}, section('What ran', scenarioTable()), section('Can it be trusted?', trustList())),
     h('footer', {}, commandLine(report.command)),
@@ -123,6 +126,24 @@ function runList(runs: readonly ReportedRun[]): HTMLElement {
     h('li', {}, link(page, `${scenario} seed ${seed}`), message && `: ${message}`, command && commandLine(command)),
   );
   return h('details', {}, h('summary', {}, `Show ${counted(runs.length, 'run')}`), h('ul', {class: 'runs'}, ...items));
+}
+
+function changeList(change: ChangeSummary): HTMLElement {
+  const kinds = change.differences.map((one) =>
+    h(
+      'li',
+      {},
+      one.text,
+      h('p', {class: 'note'}, changeAdvice(one)),
+      one.example.command && commandLine(one.example.command),
+    ),
+  );
+  return h(
+    'div',
+    {class: 'change'},
+    h('p', {}, changeCounts(change)),
+    kinds.length > 0 && h('ul', {class: 'runs'}, ...kinds),
+  );
 }
 
 function scenarioTable(): HTMLElement {

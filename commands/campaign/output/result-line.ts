@@ -69,6 +69,14 @@ export function lineOf(result: JobResult, reproduce?: string): ResultLine {
   return {...head, check, message, rule, ...command, ...tail, findings: identitiesOf(result), eventCount};
 }
 
+/** It has passed, and differs neither from the model nor from the baseline, so nobody will want to look at it. */
+export const isPlainPass = ({
+  verdict,
+  differences,
+  twin,
+}: Pick<ResultLine, 'verdict' | 'differences' | 'twin'>): boolean =>
+  verdict === 'ok' && differences === undefined && twin?.effect !== 'behaviour';
+
 /** What `findings` of a line has. */
 export function identitiesOf({verdict, findings}: Pick<JobResult, 'verdict' | 'findings'>): Identity[] {
   const bySignature = new Map<string, Identity>();

@@ -21,7 +21,7 @@ import {isCasePath} from '../../../library/file/run-file.ts';
 import type {RunResult} from '../queue/queue.ts';
 import type {JobResult} from '../runs/job.ts';
 import type {RunKey} from '../spec.ts';
-import {keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';
+import {isPlainPass, keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';
 
 /** Files of one run. */
 export interface SavedRun {
@@ -113,7 +113,7 @@ export class ResultStore {
    * crash has prevented.
    */
   saveRun({line: given, record, stack, logs = {}}: RunResult): ResultLine {
-    if (given.verdict === 'ok' && given.differences === undefined) return this.append(given);
+    if (isPlainPass(given)) return this.append(given);
     const run = keyOfLine(given);
     const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run)};
     if (record === undefined && stack === undefined) return this.append(line);
@@ -200,8 +200,8 @@ export class ResultStore {
   }
 }
 
-const signatureIn = ({findings, differences}: ResultLine): string =>
-  (findings ?? differences ?? []).map(signatureOf).join();
+const signatureIn = ({findings, differences, twin}: ResultLine): string =>
+  (findings ?? differences)?.map(signatureOf).join() ?? twin?.difference?.kind ?? '';
 
 /** Appends a line. An incomplete line, from a full disk or a crash, does not damage the next one. */
 function appendLine(path: string, line: string): void {

@@ -4,7 +4,7 @@
 import {must} from '../../../base/assert.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import type {GuidedQueue} from '../guide/guided-queue.ts';
-import {identitiesOf, lineOf} from '../output/result-line.ts';
+import {identitiesOf, isPlainPass, lineOf} from '../output/result-line.ts';
 import type {JobResult} from '../runs/job.ts';
 import type {BlocksOptions} from '../runs/run-jobs.ts';
 import {runBlocks} from '../runs/run-jobs.ts';
@@ -71,11 +71,13 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(result.twin === undefined ? {} : {twin: result.twin}),
   };
   const {differences = [], eventCount} = result;
-  const whole =
+  const differing =
     differences.length === 0
       ? line
-      : {...line, eventCount, differences: identitiesOf({verdict: 'violation', findings: differences})};
-  if (verdict === 'ok') return differences.length === 0 ? {line} : {line: whole, record};
+      : {...line, differences: identitiesOf({verdict: 'violation', findings: differences})};
+  if (isPlainPass(differing)) return {line};
+  const whole = {...differing, eventCount};
+  if (verdict === 'ok') return {line: whole, record};
   const error = findings.find(({kind}) => kind === 'error');
   return {line: whole, record, logs, stack: error?.stack ?? error?.message};
 }

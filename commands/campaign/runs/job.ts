@@ -194,7 +194,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
     };
     try {
-      const documents = await documentsOf(run, job);
+      const documents = await documentsOf(run, twin?.effect === 'behaviour' ? {...job, wantRecord: true} : job);
       const cause = await causeToAccept({...run, scenario: job.caseFile ?? scenario}, job.acceptedFixes);
       return {...result, verdict, findings, ...documents, ...cause, seconds: seconds()};
     } catch (error) {
