@@ -1,7 +1,9 @@
 // sim/disk-page.ts: pages of the page cache and their sectors. A page contains what processes see. For each sector that
 // the medium holds in a different form, the page also has a base: the content of the medium. Only those sectors of a
 // base buffer are meaningful.
+
 import {pooledBytes, pooledCopy} from '../base/byte-pool.ts';
+import type {Random} from '../base/random.ts';
 import type {FileImage} from '../env/file-image.ts';
 
 export const SECTOR_SIZE = 512;
@@ -122,5 +124,12 @@ export function readPages(file: PagedFile, offset: number, length: number, into?
       bytes.set(stop - start === PAGE_SIZE ? page.bytes : page.bytes.subarray(start, stop), at - offset);
     at += stop - start;
   }
+  return bytes;
+}
+
+/** Flips one to eight bits of one byte of them, in place. */
+export function flipBits(bytes: Uint8Array, random: Random): Uint8Array {
+  const at = random.below(bytes.length);
+  bytes[at] = (bytes[at] as number) ^ random.between(1, 255);
   return bytes;
 }

@@ -11,7 +11,7 @@ type Flags = Readonly<Record<string, string>>;
 const GATES = 'feature-gates';
 
 /** The flag with `experimental-` if it has none, and the other way round. */
-export const otherNameOf = (name: string): string =>
+const otherNameOf = (name: string): string =>
   name.startsWith(EXPERIMENTAL) ? name.slice(EXPERIMENTAL.length) : `${EXPERIMENTAL}${name}`;
 
 /** One flag under the binary's name; undefined: it has no such flag or gate. */

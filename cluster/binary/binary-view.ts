@@ -24,11 +24,11 @@ import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.
 import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
 import type {EndOfRun, MemberEnd, StartSpec} from '../port.ts';
 import {writesUpTo} from '../specification/committed-writes.ts';
+import type {RunView} from '../specification/run-view.ts';
 import {type SeenProcess, tapCalls} from '../specification/seen-calls.ts';
 import {Specification} from '../specification/specification.ts';
 import {storedState} from '../specification/stored-state.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
-import type {RunView} from './run-view.ts';
 
 const DATABASE = `${snapFolder(DATA_DIR)}/db`;
 

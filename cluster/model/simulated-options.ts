@@ -6,10 +6,10 @@ import type {ServerConfig, ServerDefects} from '../../server-core/server/config.
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
-import type {RunView} from '../binary/run-view.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import type {MemberAddresses} from '../port.ts';
 import type {Deployment} from '../setup/deployment.ts';
+import type {RunView} from '../specification/run-view.ts';
 
 export interface SimulatedOptions extends WorldOptions {
   /** Default: the model, seen from inside. */

@@ -21,7 +21,7 @@ import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {BinaryProgram} from '../binary/binary-program.ts';
 import {BinaryView} from '../binary/binary-view.ts';
-import {takeView} from '../binary/run-view.ts';
+import {takeView} from '../binary/current-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';

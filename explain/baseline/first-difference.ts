@@ -1,12 +1,13 @@
 // explain/baseline/first-difference.ts: where the same run on two builds parts, and what clients and databases show of it.
 // Two schedules can part long before a client notices, and it may then get another result that is just as right. So a
 // result counts as different only if the members were still in step when they were asked for it.
-import type {Received, RunView} from '../../cluster/binary/run-view.ts';
+
 import {withoutDefaults} from '../../cluster/specification/compare-responses.ts';
 import {firstDifference, kindOfField, type Mismatch, mismatch} from '../../cluster/specification/first-difference.ts';
+import type {Received, RunView} from '../../cluster/specification/run-view.ts';
 import {differenceOfStored} from '../../cluster/specification/stored-state.ts';
 import {show} from '../../history/findings/rules/audit.ts';
-import {NR} from '../../sim/linux/abi.ts';
+import {NR} from '../../sim/linux/x86-64/abi.ts';
 
 /** Of the tested build, and of the baseline. */
 export type Views = readonly [own: RunView, baseline: RunView];

@@ -1,7 +1,7 @@
 // explain/baseline/judge-twins.ts: what one run of the baseline, with the same seed, says about a run of the tested build.
 // Guarantee: a finding is called new only if the builds were in step until it, or until its own request was sent.
 import {must} from '../../base/assert.ts';
-import type {RunView} from '../../cluster/binary/run-view.ts';
+import type {RunView} from '../../cluster/specification/run-view.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';

@@ -1,7 +1,8 @@
 // explain/baseline/twins.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../base/input-error.ts';
+import {withView} from '../../cluster/binary/current-view.ts';
 import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
-import {RunView, type ViewOptions, withView} from '../../cluster/binary/run-view.ts';
+import {RunView, type ViewOptions} from '../../cluster/specification/run-view.ts';
 import {overridesFor, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {Build} from '../../history/overrides.ts';

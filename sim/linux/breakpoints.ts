@@ -2,14 +2,14 @@
 // Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
 import type {Fiber} from '../../env/fiber.ts';
 import type {FunctionTrap, TrapAction} from '../function-traps.ts';
-import {BREAKPOINT, getWord, setWord, words} from './abi.ts';
 import type {CoveredCode} from './coverage.ts';
 import {framesOf, type GoFunction, type GoTable} from './go-table.ts';
 import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
-import {REG} from './tracee.ts';
 import {act} from './trap-action.ts';
+import {BREAKPOINT_CODE, getWord, setWord} from './x86-64/abi.ts';
 import {type StallPoint, stallPointOf} from './x86-64/goroutine-stall.ts';
+import {breakpointAddress, callFunction, REG} from './x86-64/registers.ts';
 
 interface Site {
   readonly function: GoFunction;
@@ -73,9 +73,9 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   trapped(thread: Thread): 'foreign' | 'passed' | Fiber<void> {
     const {tracee, machine, spec} = this.process;
     const regs = tracee.getRegs(thread.tid);
-    const address = getWord(regs, REG.rip) - 1;
+    const address = breakpointAddress(regs);
     if (!this.isWanted(address)) return 'foreign';
-    setWord(regs, REG.rip, address);
+    setWord(regs, REG.programCounter, address);
     tracee.setRegs(thread.tid, regs);
     spec.coverage?.reached(address, machine.name, machine.kernel.nowUs);
     const entering = this.entering.get(thread);
@@ -99,35 +99,24 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     const {tracee} = this.process;
     const {branch, call, afterCall, enterSyscall} = entering.point;
     const regs = tracee.getRegs(thread.tid);
-    setWord(regs, REG.rip, branch);
+    setWord(regs, REG.programCounter, branch);
     tracee.setRegs(thread.tid, regs);
-    while (getWord(tracee.getRegs(thread.tid), REG.rip) !== call) tracee.step(thread.tid);
+    while (getWord(tracee.getRegs(thread.tid), REG.programCounter) !== call) tracee.step(thread.tid);
     this.entering.set(thread, entering);
     this.update(afterCall);
-    this.call(thread, enterSyscall, afterCall);
+    callFunction(tracee, thread.tid, enterSyscall, afterCall);
   }
 
   private *stall(thread: Thread, {name, point, action}: Entering): Fiber<void> {
     this.entering.delete(thread);
     this.update(point.afterCall);
     yield* act(thread, name, action);
-    this.call(thread, point.exitSyscall, point.afterCall);
-  }
-
-  /** Makes the thread call a function without arguments. */
-  private call({tid}: Thread, target: number, returnAddress: number): void {
-    const {tracee} = this.process;
-    const regs = tracee.getRegs(tid);
-    const top = getWord(regs, REG.rsp) - 8;
-    tracee.poke(top, words(returnAddress));
-    setWord(regs, REG.rsp, top);
-    setWord(regs, REG.rip, target);
-    tracee.setRegs(tid, regs);
+    callFunction(this.process.tracee, thread.tid, point.exitSyscall, point.afterCall);
   }
 
   private stepOver(thread: Thread, address: number): void {
     if (!this.isWanted(address)) return;
-    this.write(address, this.table.file.read(address, 1));
+    this.write(address, this.table.file.read(address, BREAKPOINT_CODE.length));
     // An instruction that faults, as with a nil pointer, must fault again for Go to see it, so it loses its breakpoint.
     if (this.process.tracee.step(thread.tid)) this.update(address);
   }
@@ -138,6 +127,9 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   }
 
   private update(address: number): void {
-    this.write(address, this.isWanted(address) ? Uint8Array.of(BREAKPOINT) : this.table.file.read(address, 1));
+    this.write(
+      address,
+      this.isWanted(address) ? BREAKPOINT_CODE : this.table.file.read(address, BREAKPOINT_CODE.length),
+    );
   }
 }

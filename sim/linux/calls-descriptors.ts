@@ -1,7 +1,6 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
 
 import {type Fiber, sleepUs} from '../../env/fiber.ts';
-import {E, getWord} from './abi.ts';
 import {give, type Handlers, on, onDisk, take, unsupported} from './call-support.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';
 import {OpenDirectory, OpenFile, Seekable} from './files.ts';
@@ -9,6 +8,7 @@ import {requireRoomToMap} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, SHARED_FD} from './layout.ts';
 import {type Arguments, NATIVE, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
+import {E, getWord} from './x86-64/abi.ts';
 
 // biome-ignore format: a table
 const FCNTL = {GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, SETLK: 6, SETLKW: 7, OFD_GETLK: 36, OFD_SETLK: 37, OFD_SETLKW: 38};

@@ -4,13 +4,13 @@ import {posix} from 'node:path';
 import {hashText} from '../../base/digest.ts';
 import {DiskFault, type FileStat} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {E, PAGE_BYTES, set64} from './abi.ts';
 import {answer, give, type Handlers, on, onDisk, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';
 import {GivenFile, O, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {RESOLVER_FILES} from './name-server.ts';
 import {PROGRAMS_FOLDER} from './supervision.ts';
 import type {Thread} from './thread.ts';
+import {E, PAGE_BYTES, set64} from './x86-64/abi.ts';
 
 const AT_FDCWD = -100;
 const AT_REMOVEDIR = 0x200;

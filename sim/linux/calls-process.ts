@@ -1,10 +1,10 @@
 // sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
 import type {Fiber} from '../../env/fiber.ts';
-import {E, getWord, SIG, words} from './abi.ts';
 import {answer, give, type Handlers, unsupported} from './call-support.ts';
 import {ANOTHER_PROCESS, type OtherThread, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
+import {E, getWord, SIG, words} from './x86-64/abi.ts';
 
 const FUTEX = {WAIT: 0, WAKE: 1, WAIT_BITSET: 9, WAKE_BITSET: 10, COMMAND: 0x7f, REALTIME: 256} as const;
 const RLIMIT = {STACK: 3, NOFILE: 7} as const;

@@ -2,13 +2,13 @@
 // Go falls back to those when it is refused IPv6, MPTCP and netlink.
 import {hashText} from '../../base/digest.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {E, int32s} from './abi.ts';
 import {answer, type Handlers, on} from './call-support.ts';
 import {Descriptor, EventFd, PipeEnd} from './descriptor.ts';
 import {Epoll, EVENT_BYTES} from './epoll.ts';
 import {UdpSocket} from './name-server.ts';
 import {Socket, type SocketAddress} from './socket.ts';
 import type {Handler, Thread} from './thread.ts';
+import {E, int32s} from './x86-64/abi.ts';
 
 const AF_INET = 2;
 const SOCK = {STREAM: 1, DGRAM: 2, TYPE: 0xf} as const;

@@ -1,8 +1,9 @@
 // sim/linux/coverage.ts: which functions of a Go program have run, and which of some other places. Each gets a
 // breakpoint that is removed at its first hit, in all processes, or later if its hits are counted. That takes no virtual
 // time, so a run is the same with and without it.
-import {BREAKPOINT} from './abi.ts';
+
 import type {GoFunction, GoTable} from './go-table.ts';
+import {BREAKPOINT_CODE} from './x86-64/abi.ts';
 
 /** Breakpoints that are at most this far apart are written together. */
 const GAP_BYTES_MAX = 16_384;
@@ -69,7 +70,7 @@ export class Coverage implements CodeObserver {
     for (const group of groups) {
       const start = group[0] as number;
       const bytes = Buffer.from(this.table.file.read(start, (group.at(-1) as number) - start + 1));
-      for (const address of group) bytes[address - start] = BREAKPOINT;
+      for (const address of group) bytes.set(BREAKPOINT_CODE, address - start);
       code.write(start, bytes);
     }
   }

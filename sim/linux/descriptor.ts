@@ -1,7 +1,7 @@
 // sim/linux/descriptor.ts: what a virtual descriptor is, and the simple kinds: pipes, eventfd, devices and output.
 import {Fifo} from '../../base/fifo.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {E} from './abi.ts';
+import {E} from './x86-64/abi.ts';
 
 export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, EDGE: 1 << 31} as const;
 const O_RDWR = 2;

@@ -1,6 +1,7 @@
 // sim/linux/elf-file.ts: the sections and segments of an executable, at the addresses that it has under the supervisor.
-import {get64, words} from './abi.ts';
+
 import {EXECUTABLE_BASE} from './layout.ts';
+import {get64, words} from './x86-64/abi.ts';
 
 export const SECTION_HEADER_BYTES = 64;
 export const SEGMENT_HEADER_BYTES = 56;

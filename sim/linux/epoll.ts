@@ -1,6 +1,7 @@
 // sim/linux/epoll.ts: an epoll instance. Go's sockets are edge-triggered, and the descriptor that wakes its poller is not.
-import {E} from './abi.ts';
+
 import {Descriptor, POLL, type Poller} from './descriptor.ts';
+import {E} from './x86-64/abi.ts';
 
 /** struct epoll_event is packed: the events, and 8 bytes of the program's own. */
 export const EVENT_BYTES = 12;

@@ -1,8 +1,8 @@
 // sim/linux/files.ts: open files and directories of the virtual disk, and the read-only files that a process is given.
 import type {DiskFile} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {E} from './abi.ts';
 import {Descriptor, type ReadResult} from './descriptor.ts';
+import {E} from './x86-64/abi.ts';
 
 // biome-ignore format: a table
 export const O = {ACCESS: 3, RDONLY: 0, WRONLY: 1, CREAT: 0x40, EXCL: 0x80, TRUNC: 0x200, APPEND: 0x400, DIRECTORY: 0x10000} as const;

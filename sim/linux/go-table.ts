@@ -2,8 +2,8 @@
 // table for stack traces, so stripped binaries have it too. The layouts are those of debug/gosym and runtime/symtab.go.
 import {readFileSync, statSync} from 'node:fs';
 import type {GoFrame} from '../function-traps.ts';
-import {get64} from './abi.ts';
 import {ElfFile} from './elf-file.ts';
+import {get64} from './x86-64/abi.ts';
 
 export interface GoFunction {
   /** As in Go's stack traces, with the path of its package. */

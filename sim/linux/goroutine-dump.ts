@@ -1,8 +1,9 @@
 // sim/linux/goroutine-dump.ts: the stacks of all goroutines of a stopped process, as Go prints them on SIGQUIT. That
 // ends the process, so the run cannot continue afterwards.
-import {E, NR, SIG} from './abi.ts';
+
 import {sys} from './native.ts';
 import type {Thread} from './thread.ts';
+import {E, NR, SIG} from './x86-64/abi.ts';
 
 const STANDARD_ERROR = 2;
 /** Go prints each word with a call of its own. */

@@ -2,14 +2,15 @@
 // filter that the supervisor has made.
 
 import {readFileSync} from 'node:fs';
-import {BREAKPOINT, get64, getWord, NR, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
 import {SEGMENT_HEADER_BYTES} from './elf-file.ts';
 import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
 import {requireLoaderCall} from './loader-calls.ts';
 import {CannotSupervise, HostCallError, scratch, spawnProcess, sys} from './native.ts';
 import {seccompFilter} from './seccomp.ts';
-import {ARGUMENT_REGS, EVENT, REG, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
-import {vdsoImage} from './vdso.ts';
+import {EVENT, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
+import {BREAKPOINT_CODE, get64, getWord, NR, PAGE_BYTES, SIG, SYSTEM_CALL_CODE, setWord, words} from './x86-64/abi.ts';
+import {ARGUMENT_REGS, REG} from './x86-64/registers.ts';
+import {vdsoImage} from './x86-64/vdso.ts';
 
 export interface LaunchSpec {
   readonly path: string;
@@ -91,10 +92,10 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   tracee.poke(VDSO, vdsoImage(CLOCK_PAGE));
   inject(tracee, NR.mprotect, VDSO, PAGE_BYTES, PROT.READ_EXECUTE);
   const regs = tracee.getRegs(pid);
-  const auxiliary = readAuxiliary(tracee, getWord(regs, REG.rsp));
+  const auxiliary = readAuxiliary(tracee, getWord(regs, REG.stackPointer));
   moveExecutable(tracee, auxiliary);
   const {top, variablesAt} = writeStack(tracee, spec, auxiliary);
-  setWord(regs, REG.rsp, top);
+  setWord(regs, REG.stackPointer, top);
   tracee.setRegs(pid, regs);
 
   const filter = seccompFilter();
@@ -104,15 +105,15 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
 
   const entry = auxiliary.get(AUX.ENTRY) ?? 0;
-  if (getWord(regs, REG.rip) !== entry) {
-    const code = tracee.patchCode(entry, Uint8Array.of(BREAKPOINT));
+  if (getWord(regs, REG.programCounter) !== entry) {
+    const code = tracee.patchCode(entry, BREAKPOINT_CODE);
     // The loader and the C library obey variables such as LD_PRELOAD, so until the entry point each has another name.
     for (const address of variablesAt) tracee.poke(address, Buffer.from('_'));
     runToTrap(tracee, EVENT.NONE, requireLoaderCall);
     for (const [index, address] of variablesAt.entries())
       tracee.poke(address, Buffer.from(spec.variables[index] ?? ''));
     tracee.patchCode(entry, code);
-    setWord(tracee.getRegs(pid, regs), REG.rip, entry);
+    setWord(tracee.getRegs(pid, regs), REG.programCounter, entry);
     tracee.setRegs(pid, regs);
   }
 
@@ -139,15 +140,15 @@ function inject(tracee: Tracee, call: number, ...args: readonly number[]): void 
   const {pid} = tracee;
   const saved = tracee.getRegs(pid);
   const regs = saved.slice();
-  const rip = getWord(saved, REG.rip);
-  const code = tracee.patchCode(rip, Uint8Array.of(0x0f, 0x05, BREAKPOINT));
-  setWord(regs, REG.rax, call);
+  const place = getWord(saved, REG.programCounter);
+  const code = tracee.patchCode(place, Uint8Array.of(...SYSTEM_CALL_CODE, ...BREAKPOINT_CODE));
+  setWord(regs, REG.nextCall, call);
   for (const [index, register] of ARGUMENT_REGS.entries()) setWord(regs, register, args[index] ?? 0);
   tracee.setRegs(pid, regs);
   runToTrap(tracee);
-  const result = getWord(tracee.getRegs(pid), REG.rax);
+  const result = getWord(tracee.getRegs(pid), REG.result);
   if (result < 0) throw new CannotSupervise(`this kernel refuses system call ${call} with errno ${-result}`);
-  tracee.patchCode(rip, code);
+  tracee.patchCode(place, code);
   tracee.setRegs(pid, saved);
 }
 
@@ -162,8 +163,8 @@ function runToTrap(tracee: Tracee, event: number = EVENT.NONE, atCall?: (tracee:
 }
 
 /** The auxiliary vector that the kernel has put after the arguments and the environment. */
-function readAuxiliary(tracee: Tracee, rsp: number): Auxiliary {
-  const word = (index: number): number => get64(tracee.peek(rsp + index * 8, 8), 0);
+function readAuxiliary(tracee: Tracee, top: number): Auxiliary {
+  const word = (index: number): number => get64(tracee.peek(top + index * 8, 8), 0);
   let index = word(0) + 2;
   while (word(index) !== 0) index++;
   const vector: Auxiliary = new Map();

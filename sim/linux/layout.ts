@@ -1,6 +1,6 @@
 // sim/linux/layout.ts: what the supervisor puts at fixed addresses of a process. The kernel would choose random ones, and
 // a program can see addresses: in the order of a map with pointers as keys, for example.
-import {PAGE_BYTES} from './abi.ts';
+import {PAGE_BYTES} from './x86-64/abi.ts';
 
 /** Where a position-independent executable is moved to. */
 export const EXECUTABLE_BASE = 0x1000_0000_0000;

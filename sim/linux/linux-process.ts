@@ -13,7 +13,6 @@ import type {HostNames} from '../host-names.ts';
 import type {Kernel} from '../kernel.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
-import {type CallName, E, NR, nameOfCall, SIG} from './abi.ts';
 import {Breakpoints} from './breakpoints.ts';
 import {unsupported} from './call-support.ts';
 import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
@@ -31,7 +30,6 @@ import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {isOutput} from './outputs.ts';
 import {ProcessClock} from './process-clock.ts';
-import {guardSelects} from './select-guard.ts';
 import {SharedMemory} from './shared-memory.ts';
 import {
   type ExitStatus,
@@ -44,6 +42,8 @@ import {
 import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
 import {trapsAtCall} from './trap-action.ts';
+import {type CallName, E, NR, nameOfCall, SIG} from './x86-64/abi.ts';
+import {guardSelects} from './x86-64/select-guard.ts';
 import {steadyRuntime} from './x86-64/steady-runtime.ts';
 
 const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});

@@ -1,8 +1,10 @@
 // sim/linux/loader-calls.ts: what a dynamically linked program may do before its entry point. The loader needs the
 // host's libraries, so these calls are real. It also runs initialisers of the program, which must not change the host.
-import {getWord, NR, nameOfCall} from './abi.ts';
+
 import {CannotSupervise} from './native.ts';
-import {ARGUMENT_REGS, REG, type Tracee} from './tracee.ts';
+import type {Tracee} from './tracee.ts';
+import {getWord, NR, nameOfCall} from './x86-64/abi.ts';
+import {ARGUMENT_REGS, REG} from './x86-64/registers.ts';
 
 /** O_WRONLY, O_RDWR, O_CREAT and O_TRUNC. */
 const WRITING = 0o1103;
@@ -28,7 +30,7 @@ function isHarmless(call: number, [first = 0, second = 0, third = 0]: readonly n
 /** The process has stopped before a system call. Throws CannotSupervise unless that may be executed. */
 export function requireLoaderCall(tracee: Tracee): void {
   const regs = tracee.getRegs(tracee.pid);
-  const call = getWord(regs, REG.origRax);
+  const call = getWord(regs, REG.call);
   const args = ARGUMENT_REGS.map((register) => getWord(regs, register));
   if (!isHarmless(call, args))
     throw new CannotSupervise(

@@ -1,7 +1,7 @@
 // sim/linux/native.ts: the only file that uses the FFI. It makes the supervisor's own system calls, starts processes, and
 // maps memory at a fixed address. The FFI is an optional dependency, so it is loaded when it is first needed.
 import {createRequire} from 'node:module';
-import {E, NR, nameOfCall} from './abi.ts';
+import {ARCHITECTURE, E, NR, nameOfCall} from './x86-64/abi.ts';
 
 /** This computer cannot supervise a program, or the program cannot be supervised. The message says why. */
 export class CannotSupervise extends Error {
@@ -45,8 +45,8 @@ let loaded: Libc | undefined;
 /** Throws CannotSupervise. */
 export function loadLibc(): Libc {
   const {platform, arch} = process;
-  if (platform !== 'linux' || arch !== 'x64')
-    throw new CannotSupervise(`the supervisor needs Linux on x86-64, and this is ${platform} on ${arch}`);
+  if (platform !== 'linux' || arch !== ARCHITECTURE.ofNode)
+    throw new CannotSupervise(`the supervisor needs Linux on ${ARCHITECTURE.name}, and this is ${platform} on ${arch}`);
   if (loaded !== undefined) return loaded;
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;

@@ -1,7 +1,8 @@
 // sim/linux/one-core.ts: keeps a supervisor and its processes on one core. Only one of them runs at any time, and waking
 // another core for each stop takes longer than the stop itself.
-import {NR} from './abi.ts';
+
 import {HostCallError, scratch, sys} from './native.ts';
+import {NR} from './x86-64/abi.ts';
 
 const MASK_BYTES = 128;
 

@@ -1,8 +1,9 @@
 // sim/linux/outputs.ts: the system calls whose effect a peer, a client or a disk can see. Only they take virtual time, and
 // two builds are in step for as long as they make the same ones at the same times.
-import {NR} from './abi.ts';
+
 import {type Descriptor, EventFd, Output, PipeEnd} from './descriptor.ts';
 import {Socket} from './socket.ts';
+import {NR} from './x86-64/abi.ts';
 
 const ON_PATHS: ReadonlySet<number> = new Set([NR.renameat, NR.unlinkat, NR.mkdirat]);
 // biome-ignore format: a table

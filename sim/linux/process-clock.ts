@@ -1,11 +1,11 @@
-// sim/linux/process-clock.ts: the clocks of a machine as one real process sees them, through the page of sim/linux/vdso.ts.
+// sim/linux/process-clock.ts: the clocks of a machine as one real process sees them, through the page of sim/linux/x86-64/vdso.ts.
 // Each call that sends or stores something takes a microsecond, so the process can be a little ahead of its machine. All
 // else takes no time, unless it goes on for very long. In schedule 1, each call and each reading takes a microsecond.
 import type {Random} from '../../base/random.ts';
 import type {Clock} from '../../env/env.ts';
-import {getWord, setWord, words} from './abi.ts';
 import type {NativeMemory} from './native.ts';
-import {CLOCK} from './vdso.ts';
+import {getWord, setWord, words} from './x86-64/abi.ts';
+import {CLOCK} from './x86-64/vdso.ts';
 
 /** Go treats a monotonic time of zero as a broken clock. */
 const UPTIME_US = 1_000_000;

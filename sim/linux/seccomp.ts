@@ -1,14 +1,14 @@
 // sim/linux/seccomp.ts: the filter that decides which system calls stop a thread. Every call that is not named here
 // does, so nothing reaches the host by accident.
-import {E, int32s, NR} from './abi.ts';
+
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
+import {ARCHITECTURE, E, int32s, NR} from './x86-64/abi.ts';
 
 /** Code, instructions to skip if true and if false, and operand. */
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
 
 const OP = {LOAD: 0x20, IF_EQUAL: 0x15, IF_AT_LEAST: 0x35, IF_SET: 0x45, RETURN: 0x06} as const;
 const ACTION = {ALLOW: 0x7fff0000, STOP: 0x7ff00000, RETURN_ZERO: 0x00050000, KILL: 0x80000000} as const;
-const AUDIT_ARCH_X86_64 = 0xc000003e;
 const MAP_ANONYMOUS = 0x20;
 const CLONE_THREAD = 0x10000;
 
@@ -47,7 +47,7 @@ const STOP_AT_MAPPED_FILES: readonly Instruction[] = [
 export function seccompFilter(): Buffer {
   const program: readonly Instruction[] = [
     load(4),
-    [OP.IF_EQUAL, 1, 0, AUDIT_ARCH_X86_64],
+    [OP.IF_EQUAL, 1, 0, ARCHITECTURE.audit],
     end(ACTION.KILL),
     load(0),
     // A poll without a timeout finds nothing. Go polls with one as soon as it has no other work.

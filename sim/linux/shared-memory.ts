@@ -3,10 +3,10 @@
 // process's call of mmap is redirected to that slot.
 import {writeSync} from 'node:fs';
 import type {FileMirror} from '../disk-content.ts';
-import {NR, PAGE_BYTES} from './abi.ts';
 import {exceeded, limitOf} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
 import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
+import {NR, PAGE_BYTES} from './x86-64/abi.ts';
 
 const MFD_CLOEXEC = 1;
 const PUNCH_HOLE_KEEP_SIZE = 3;

@@ -1,9 +1,10 @@
 // sim/linux/thread.ts: one thread of a real process. It is stopped, except while its fiber runs: that continues it up to
 // its next system call, emulates the call, and waits on the virtual clock where the call does.
 import type {Fiber, Task, Wait} from '../../env/fiber.ts';
-import {E, getWord, SIG, setWord} from './abi.ts';
 import type {Supervision, ThreadTraps} from './supervision.ts';
-import {ARGUMENT_REGS, EVENT, REG, REGS_INTS, stopEvent, stopSignal} from './tracee.ts';
+import {EVENT, stopEvent, stopSignal} from './tracee.ts';
+import {E, getWord, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
+import {ARGUMENT_REGS, emulateCounter, REG, stackOf} from './x86-64/registers.ts';
 
 /** In place of a result: the kernel executes the call. */
 export const NATIVE = Number.MIN_SAFE_INTEGER;
@@ -16,7 +17,6 @@ export type Handler = (thread: Thread, args: Readonly<Arguments>) => number | Fi
 
 /** CPU seconds that a thread may use without a system call or a reading of the clock. */
 const SPIN_SECONDS_MAX = 4;
-const STACK_FRAMES_MAX = 32;
 
 /** A thread keeps running without a system call and without reading the clock, so no other thread gets a turn. */
 export class ThreadSpins extends Error {
@@ -87,8 +87,8 @@ export class Thread implements Wait {
     const {process, regs, tid, args} = this;
     if (result !== NATIVE) {
       // The kernel skips a call with this number.
-      setWord(regs, REG.origRax, -1);
-      setWord(regs, REG.rax, result);
+      setWord(regs, REG.call, -1);
+      setWord(regs, REG.result, result);
       process.tracee.setRegs(tid, regs);
     }
     const stop = this.runToCall();
@@ -96,7 +96,7 @@ export class Thread implements Wait {
     if (stop !== 'call') return stop;
     process.tracee.getRegs(tid, regs);
     for (let index = 0; index < 6; index++) args[index] = getWord(regs, ARGUMENT_REGS[index] as number);
-    return getWord(regs, REG.origRax);
+    return getWord(regs, REG.call);
   }
 
   private runToCall(): 'call' | Fiber<void> | undefined {
@@ -119,7 +119,7 @@ export class Thread implements Wait {
         ticks = process.clock.ticks();
         if (++cpuSeconds > SPIN_SECONDS_MAX) throw new ThreadSpins(this.stack());
         signal = 0;
-      } else if (signal === SIG.SEGV && this.emulateRdtsc()) {
+      } else if (signal === SIG.SEGV && emulateCounter(tracee, tid, process.clock.ticks())) {
         signal = 0;
       } else if (signal !== 0 && !tracee.handles(signal)) {
         process.end({signal});
@@ -134,38 +134,8 @@ export class Thread implements Wait {
     return trap === 'foreign' ? (selectGuard?.trapped(this) ?? trap) : trap;
   }
 
-  /** Go keeps frame pointers. At its entry, a function has no frame yet. */
+  /** Where it is, and the return addresses of its callers. */
   stack(place?: 'at entry'): number[] {
-    const {tracee} = this.process;
-    const regs = tracee.getRegs(this.tid);
-    const addresses = [getWord(regs, REG.rip)];
-    try {
-      if (place !== undefined) addresses.push(getWord(tracee.peekInts(getWord(regs, REG.rsp), 8), 0));
-      for (let frame = getWord(regs, REG.rbp); frame !== 0 && addresses.length < STACK_FRAMES_MAX; ) {
-        const link = tracee.peekInts(frame, 16);
-        addresses.push(getWord(link, 8));
-        frame = getWord(link, 0);
-      }
-    } catch {
-      // Assembly code may use the register for something else. The frames so far are still true.
-    }
-    return addresses;
-  }
-
-  /** False: the fault has another reason. */
-  private emulateRdtsc(): boolean {
-    const {tracee, clock} = this.process;
-    const regs = tracee.getRegs(this.tid);
-    const rip = getWord(regs, REG.rip);
-    const code = rip < 4096 ? '' : tracee.peek(rip, 3).toString('hex');
-    const isRdtscp = code === '0f01f9';
-    if (!isRdtscp && !code.startsWith('0f31')) return false;
-    const ticks = clock.ticks();
-    setWord(regs, REG.rax, ticks % 2 ** 32);
-    setWord(regs, REG.rdx, Math.floor(ticks / 2 ** 32));
-    if (isRdtscp) setWord(regs, REG.rcx, 0);
-    setWord(regs, REG.rip, rip + (isRdtscp ? 3 : 2));
-    tracee.setRegs(this.tid, regs);
-    return true;
+    return stackOf(this.process.tracee, this.tid, place);
   }
 }

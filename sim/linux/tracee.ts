@@ -1,8 +1,8 @@
 // sim/linux/tracee.ts: a real process under ptrace: stopping and continuing its threads, their registers, and its
 // memory. Everything is synchronous, and must happen on the thread of Node that started the process.
 import {readFileSync} from 'node:fs';
-import {get64, NR, PAGE_BYTES, SIG, setWord} from './abi.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
+import {get64, NR, PAGE_BYTES, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
 
 // biome-ignore format: a table
 const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, SINGLESTEP: 9, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201, SEIZE: 0x4206};
@@ -14,11 +14,6 @@ const ECHILD = 10;
 const O_RDWR_CLOEXEC = 0x80002;
 
 export const EVENT = {NONE: 0, CLONE: 3, EXEC: 4, SECCOMP: 7} as const;
-/** Offsets in user_regs_struct. */
-// biome-ignore format: a table
-export const REG = {rbp: 32, r10: 56, r9: 64, r8: 72, rax: 80, rcx: 88, rdx: 96, rsi: 104, rdi: 112, origRax: 120, rip: 128, rsp: 152} as const;
-export const ARGUMENT_REGS = [REG.rdi, REG.rsi, REG.rdx, REG.r10, REG.r8, REG.r9] as const;
-export const REGS_INTS = 54;
 /** The most that one access to memory moves. */
 export const TRANSFER_BYTES_MAX = 4 << 20;
 

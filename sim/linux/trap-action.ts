@@ -1,10 +1,10 @@
 // sim/linux/trap-action.ts: what a thread does when a fault at a function acts, and the traps at its system calls.
 import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
 import {DISK_MOMENTS, type FunctionTrap, type TrapAction} from '../function-traps.ts';
-import {NR, nameOfCall} from './abi.ts';
 import {OpenFile} from './files.ts';
 import {framesOf} from './go-table.ts';
 import type {Thread} from './thread.ts';
+import {NR, nameOfCall} from './x86-64/abi.ts';
 
 /** Unless the goroutine is in a system call, the whole process stalls with it, and Go switches goroutines afterwards. */
 export function* act({process}: Thread, name: string, {stallUs, crash}: TrapAction): Fiber<void> {

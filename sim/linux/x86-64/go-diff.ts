@@ -1,8 +1,9 @@
 // sim/linux/x86-64/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the displacements that refer to them. Those are recognised
 // without decoding instructions: each differing byte must be a part of one, and both must point to the same thing.
-import {BREAKPOINT} from '../abi.ts';
+
 import type {GoFunction, GoTable} from '../go-table.ts';
+import {BREAKPOINT} from './abi.ts';
 import {stepsOf} from './moved-offsets.ts';
 
 const DISPLACEMENT_BYTES = 4;

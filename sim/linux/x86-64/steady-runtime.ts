@@ -1,12 +1,13 @@
 // sim/linux/x86-64/steady-runtime.ts: changes to the code of Go's runtime in a process, so that two builds of a program
 // make the same choices. Each change needs code that it recognises, and is left out otherwise: the program still runs
 // correctly then, and only parts from its twin sooner. docs/contributors/schedules.md has the reasons.
-import {int32s, PAGE_BYTES, words} from '../abi.ts';
+
 import {type GoTable, tableOf} from '../go-table.ts';
 import {mapCode, mapMemory} from '../launch.ts';
 import {belowProgram, POINTER_NUMBERS, POINTER_NUMBERS_BYTES} from '../layout.ts';
 import type {Tracee} from '../tracee.ts';
-import {CLOCK} from '../vdso.ts';
+import {int32s, PAGE_BYTES, words} from './abi.ts';
+import {CLOCK} from './vdso.ts';
 
 interface Patch {
   readonly address: number;

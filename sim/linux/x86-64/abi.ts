@@ -1,4 +1,4 @@
-// sim/linux/abi.ts: the numbers and data layouts of Linux on x86-64.
+// sim/linux/x86-64/abi.ts: the numbers and data layouts of Linux on x86-64.
 
 /** The system calls that are emulated, that the supervisor makes itself, or that a Go program is likely to make. */
 // biome-ignore format: a table
@@ -40,8 +40,16 @@ export const E = {
 
 export const SIG = {QUIT: 3, TRAP: 5, KILL: 9, SEGV: 11, TERM: 15, XCPU: 24} as const;
 
+/** The size of user_regs_struct, in numbers of 32 bits. */
+export const REGS_INTS = 54;
+
 /** The instruction int3. Go also fills the space between functions with it. */
 export const BREAKPOINT = 0xcc;
+export const BREAKPOINT_CODE = Uint8Array.of(BREAKPOINT);
+export const SYSTEM_CALL_CODE = Uint8Array.of(0x0f, 0x05);
+
+/** As people, Node, the header of an ELF file and a seccomp filter name it. */
+export const ARCHITECTURE = {name: 'x86-64', ofNode: 'x64', elfMachine: 62, audit: 0xc000003e} as const;
 
 export const PAGE_BYTES = 4096;
 const TWO_TO_32 = 4_294_967_296;

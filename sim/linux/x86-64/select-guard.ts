@@ -1,14 +1,14 @@
-// sim/linux/select-guard.ts: ends a loop around a `select` that waits for another goroutine, without a system call or a
+// sim/linux/x86-64/select-guard.ts: ends a loop around a `select` that waits for another goroutine, without a system call or a
 // reading of the clock. client-go has such loops. A real kernel would preempt the goroutine after some time, but real
 // time must not change a run. So the process counts its calls of `runtime.selectgo`, and stops after many in a row.
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../../env/fiber.ts';
+import {tableOf} from '../go-table.ts';
+import {mapCode} from '../launch.ts';
+import {belowProgram, CLOCK_PAGE} from '../layout.ts';
+import type {Supervision, ThreadTraps} from '../supervision.ts';
+import type {Thread} from '../thread.ts';
 import {BREAKPOINT, getWord, int32s, words} from './abi.ts';
-import {tableOf} from './go-table.ts';
-import {mapCode} from './launch.ts';
-import {belowProgram, CLOCK_PAGE} from './layout.ts';
-import type {Supervision, ThreadTraps} from './supervision.ts';
-import type {Thread} from './thread.ts';
-import {REG} from './tracee.ts';
+import {REG} from './registers.ts';
 import {CLOCK} from './vdso.ts';
 
 /** Since Go 1.18 the function begins with `lea r12, [rsp - size]`, so that register is free before it. */
@@ -43,6 +43,6 @@ export function guardSelects({spec, tracee}: Pick<Supervision, 'spec' | 'tracee'
   tracee.patchCode(entry, jump(entry, detour));
   return {
     trapped: (thread: Thread) =>
-      getWord(tracee.getRegs(thread.tid), REG.rip) === afterCount ? stall(thread) : 'foreign',
+      getWord(tracee.getRegs(thread.tid), REG.programCounter) === afterCount ? stall(thread) : 'foreign',
   };
 }

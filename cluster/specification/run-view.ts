@@ -1,10 +1,10 @@
-// cluster/binary/run-view.ts: what is kept of a run on binaries to compare it with the same run on another build: when
+// cluster/specification/run-view.ts: what is kept of a run on binaries to compare it with the same run on another build: when
 // each member sent or stored something, what clients received, and what the databases held.
 // Guarantee: without a `future` or an end, a run is the same with and without a view.
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {World} from '../../sim/world.ts';
-import type {StoredState} from '../specification/stored-state.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
+import type {StoredState} from './stored-state.ts';
 
 export interface ViewOptions {
   /** From this time on, the run has other timing. */
@@ -47,7 +47,7 @@ interface OpenCall {
 }
 
 /** Thrown through a run that has reached `untilUs`. */
-class Abandoned extends Error {}
+export class Abandoned extends Error {}
 
 export class RunView {
   readonly options: ViewOptions;
@@ -112,25 +112,3 @@ export class RunView {
 }
 
 const shortMethod = (method: string): string => method.replace(/^.*\./, '');
-
-let current: RunView | undefined;
-
-/** For a cluster of binaries that is being made. A thread makes one run at a time. */
-export function takeView(): RunView | undefined {
-  const view = current;
-  current = undefined;
-  return view;
-}
-
-/** Fills the view with the first run that `run` makes. Undefined: that was abandoned at `untilUs`. */
-export async function withView<T>(view: RunView | undefined, run: () => Promise<T>): Promise<T | undefined> {
-  current = view;
-  try {
-    return await run();
-  } catch (error) {
-    if (error instanceof Abandoned) return undefined;
-    throw error;
-  } finally {
-    current = undefined;
-  }
-}
