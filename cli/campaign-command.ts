@@ -39,7 +39,7 @@ import {programName} from './program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 
 /** The options as commander returns them. */
-interface CampaignArguments extends SpecArguments {
+export interface CampaignArguments extends SpecArguments {
   readonly jobs?: string;
   readonly queue?: Address;
   readonly state: string;
@@ -56,14 +56,26 @@ const GRACE_AFTER_LIMIT_MS = 3_000;
 
 const warn = (line: string): void => console.error(logLine(line));
 
+/** From a command that has done something before its campaign. */
+interface Prepared {
+  /** When --time begins, in the time of this process. */
+  readonly startedMs?: number;
+  /** Further entries for --accept. */
+  readonly accepted?: readonly string[];
+}
+
 /** Returns the exit code. */
-export async function campaignCommand(names: readonly string[], given: CampaignArguments): Promise<number> {
+export async function campaignCommand(
+  names: readonly string[],
+  given: CampaignArguments,
+  {startedMs = 0, accepted}: Prepared = {},
+): Promise<number> {
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
   const failOn = failOnOf(given.failOn, wanted.specFor(undefined));
-  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept), ...failOn};
+  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept, accepted), ...failOn};
   const stored = readStoredPlans(given.state);
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
@@ -76,7 +88,7 @@ export async function campaignCommand(names: readonly string[], given: CampaignA
       return lockFolder(out);
     });
     const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
-    return await runIn(claimed, {...wanted, earlier, stored, threadCount}, given, queue);
+    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs}, given, queue);
   } finally {
     release?.();
     await queue?.close();
@@ -101,10 +113,12 @@ async function runIn(
     earlier,
     stored,
     threadCount,
+    startedMs,
   }: WantedCampaign & {
     readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided'>;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
+    readonly startedMs: number;
   },
   given: CampaignArguments,
   queue: CampaignQueue | undefined,
@@ -113,7 +127,7 @@ async function runIn(
   const {spec, seconds: secondsBefore} = claimed.file;
   const print = json ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
-  const seconds = (): number => secondsBefore + performance.now() / 1000;
+  const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
   const isGuided = offers(engineOf(spec), 'functions') && queue === undefined;
   const guided = isGuided ? new GuidedQueue({spec, local, out, stored}) : undefined;
   const reproduce = (run: RunKey): string => reproduceLine(run, guided?.jobOf(run) ?? jobOf(spec, run, local));

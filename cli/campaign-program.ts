@@ -22,11 +22,15 @@ export function addCampaign(program: Command, exits: Exits): void {
     .action(
       exits(async (names: string[], given) => (await import('./campaign-command.ts')).campaignCommand(names, given)),
     );
+  addCampaignOptions(campaign);
+  addMerge(campaign, exits);
+}
+
+export function addCampaignOptions(campaign: Command): void {
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
   addNights(campaign.optionsGroup('Results:'));
   addChange(campaign.optionsGroup('The change, with --baseline:'));
-  addMerge(campaign, exits);
 }
 
 function addMerge(campaign: Command, exits: Exits): void {

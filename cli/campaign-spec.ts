@@ -131,7 +131,7 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
   return {names: typed.length === 0 ? ['all'] : typed, overrides: settings};
 }
 
-function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined, ...given}: SpecArguments) {
+export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined, ...given}: SpecArguments) {
   const count = (text: string, option: string): number => parseCount(text, option, 1, Number.MAX_SAFE_INTEGER);
   return {
     ...(time === undefined ? {} : {timeMs: parseTimeLimitMs(time, '--time')}),

@@ -23,9 +23,11 @@ const names = readdirSync(EXAMPLES).sort();
 
 test('every file has a check, and installs one commit in the stock image', () => {
   for (const name of names) {
-    expect(CHECKS.map(([, start]) => start)).toContain(name.split('-')[0]);
+    // Prow's own check is in no package; ci-jobs.long.test.ts runs that job.
+    expect([...CHECKS.map(([, start]) => start), 'prow']).toContain(name.split('-')[0]);
     const text = readFileSync(join(EXAMPLES, name), 'utf8');
     expect(new Set(text.match(/\S*https?:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
+    expect(text).not.toMatch(/\b(make|go) build\b/);
     expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:24']));
   }
 });

@@ -1,5 +1,5 @@
 // The command lines of the files in docs/examples/ci/ work together. Only their scenarios and numbers of runs are small.
-import {readFileSync} from 'node:fs';
+import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {findPostgres, findRealBinaries} from '../base/testing/outside.ts';
@@ -78,13 +78,14 @@ test.runIf(postgres).concurrent(
   600_000,
 );
 
+const ON_BINARY = {SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1', BUILD: 'sh build.sh'};
+const building = (folder) => ({'build.sh': `mkdir bin && cp '${folder}/etcd' bin/\n`});
 const binary = findRealBinaries().get('3.5.16');
 
 test.runIf(binary)(
   'GitHub: a night on the binary that the repository builds',
   async ({onTestFinished}) => {
-    const Makefile = `build:\n\tmkdir bin && cp '${binary}/etcd' bin/\n`;
-    const ci = new CiSystem({SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1'}, {Makefile});
+    const ci = new CiSystem(ON_BINARY, building(binary));
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary.yml', 'campaign');
     expect(job).toEqual(ends(0, 'PASSED  1 run'));
@@ -96,15 +97,18 @@ test.runIf(binary)(
 const older = findRealBinaries().get('3.4.23');
 
 test.runIf(binary && older)(
-  'GitHub: a pull request is compared with the build of its parent commit',
+  'GitHub and Prow: a pull request is compared with the build of its parent commit',
   async ({onTestFinished}) => {
-    const building = (folder) => ({Makefile: `build:\n\tmkdir bin && cp '${folder}/etcd' bin/\n`});
-    const variables = {SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1', MIN_RUNS: '1'};
-    const ci = new CiSystem(variables, building(binary), building(older));
+    const ci = new CiSystem(ON_BINARY, building(binary), building(older));
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary-pull-request.yml', 'campaign');
     expect(job).toEqual(ends(0, 'PASSED  1 run'));
     expect(fileOf(job, 'step-summary.md')).toContain('etcd 3.5.16 · baseline 3.4.23');
+    const prow = await ci.prow('prow-pull-request.yml');
+    expect(prow).toEqual(ends(0, 'PASSED  1 run'));
+    expect(fileOf(prow, 'artifacts/junit_etcdsim.xml')).toContain('classname="etcdsim.healthy"');
+    for (const name of ['junit.xml', 'builds'])
+      expect(readdirSync(join(prow.folder, 'artifacts/etcdsim'))).not.toContain(name);
   },
   600_000,
 );

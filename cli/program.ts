@@ -13,6 +13,7 @@ import {addKnownBugs} from './known-bugs-program.ts';
 import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options.ts';
 import {addPorts} from './ports-option.ts';
 import {withProgramName} from './program-name.ts';
+import {addPullRequest} from './pull-request-program.ts';
 import {addRun} from './run-program.ts';
 import {addServe} from './serve-program.ts';
 import {addUpgrade} from './upgrade-program.ts';
@@ -61,6 +62,7 @@ export function makeProgram(): Command {
   addDemo(program);
   addRun(program, exits);
   addCampaign(program, exits);
+  addPullRequest(program, exits);
   addWorker(program, exits);
   addUpgrade(program, exits);
   addServe(program, exits);
@@ -80,7 +82,7 @@ export function makeProgram(): Command {
   addFilesOfRecords(program);
   addPorts(program);
   for (const command of program.commands.flatMap((one) => [one, ...one.commands]))
-    if (['run', 'campaign', 'merge', 'serve', 'bisect'].includes(command.name())) addVerbose(command);
+    if (['run', 'campaign', 'pull-request', 'merge', 'serve', 'bisect'].includes(command.name())) addVerbose(command);
   for (const command of program.commands) {
     const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
     if (group !== undefined) command.helpGroup(group);
@@ -115,7 +117,7 @@ function addFilesOfRecords(program: Command): void {
 /** Headings of the help. */
 const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Get started:': ['demo', 'init', 'new'],
-  'Test etcd:': ['run', 'campaign', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
+  'Test etcd:': ['run', 'campaign', 'pull-request', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
   'Test your program:': ['serve'],
   'Understand a run:': ['replay', 'explain', 'logs', 'report'],
   'Real etcd:': ['check', 'data-dir'],

@@ -74,11 +74,12 @@ export class CiSystem {
     const result = this.newJob();
     const summary = join(result.folder, 'step-summary.md');
     const own = {GITHUB_ACTIONS: 'true', GITHUB_RUN_ID: String(id), GITHUB_STEP_SUMMARY: summary};
+    const event = this.eventOf(result.folder);
     for (const step of job.steps as GithubStep[]) {
       const conditions = {'success()': result.status === 0, 'failure()': result.status !== 0, 'always()': true};
       if (!must(conditions[(step.if ?? 'success()') as keyof typeof conditions], 'a known condition')) continue;
       if (step.run === undefined) this.act(step, result.folder);
-      else await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own}, result);
+      else await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own, ...event}, result);
     }
     return result;
   }
@@ -113,6 +114,27 @@ export class CiSystem {
     const result = this.newJob();
     await this.run(command, variables, result);
     return result;
+  }
+
+  /** The only presubmit job in a file for Prow. Its artifacts are in the folder `artifacts` of the job. */
+  async prow(file: string): Promise<JobResult> {
+    const [{command, env}] = exampleFile(file).presubmits['ORG/REPOSITORY'][0].spec.containers;
+    const result = this.newJob();
+    const variables: Record<string, string> = {
+      PULL_BASE_SHA: commitIn(result.folder, 'HEAD^'),
+      ARTIFACTS: join(result.folder, 'artifacts'),
+    };
+    for (const {name, value} of env) variables[name] = value;
+    await this.run(command, variables, result);
+    return result;
+  }
+
+  private eventOf(folder: string): Variables {
+    if (this.base === undefined) return {};
+    const path = `${folder}.event.json`;
+    const [base, head] = ['HEAD^', 'HEAD'].map((ref) => ({sha: commitIn(folder, ref)}));
+    writeFileSync(path, JSON.stringify({pull_request: {base, head, body: null}}));
+    return {GITHUB_EVENT_PATH: path};
   }
 
   /** etcdsim itself, outside of any job. */
@@ -200,6 +222,9 @@ export class CiSystem {
     return join(this.root, 'etcdsim.tgz');
   }
 }
+
+const commitIn = (cwd: string, ref: string): string =>
+  execFileSync('git', ['rev-parse', ref], {cwd, encoding: 'utf8'}).trim();
 
 function copy(from: string | undefined, to: string): void {
   if (from !== undefined && existsSync(from)) cpSync(from, to, {recursive: true});

@@ -57,6 +57,16 @@ export function junitXml(report: CampaignReport): string {
     // The exit code decides: what it lets pass does not fail the job here.
     report.outcome === 'passed' ? {...suite, tests: suite.tests.map(skippedIfRed)} : suite,
   );
+  return xmlOf(suites);
+}
+
+/** For a job that had nothing to test. */
+export function skippedJunitXml(message: string): string {
+  const tests = [{name: 'the change is tested', problem: {...NOT_RUN, message}}];
+  return xmlOf([{name: 'etcdsim', className: 'etcdsim', tests}]);
+}
+
+function xmlOf(suites: readonly Suite[]): string {
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="etcdsim" ${countsOf(suites.flatMap(({tests}) => tests))}>`,

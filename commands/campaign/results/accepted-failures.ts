@@ -123,6 +123,6 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
   return entries;
 }
 
-/** The value of --accept. Throws InputError. */
-export const readAccepted = (path: string | undefined): AcceptedFailures =>
-  new AcceptedFailures(path === undefined ? [] : parseAccepted(readText(path), path));
+/** The value of --accept, and further entries. Throws InputError. */
+export const readAccepted = (path: string | undefined, others: readonly string[] = []): AcceptedFailures =>
+  new AcceptedFailures([...(path === undefined ? [] : parseAccepted(readText(path), path)), ...others]);

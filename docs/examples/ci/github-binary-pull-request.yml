@@ -1,7 +1,12 @@
 # For a pull request to etcd: ten minutes on its build. Only failures that the build before the change does not have fail
-# the job. Copy it to .github/workflows/, and set ETCDSIM_PACKAGE.
+# the job. Copy it to .github/workflows/, and set ETCDSIM_PACKAGE and BUILD.
 name: etcdsim pull request on the binary
-on: pull_request
+on:
+  pull_request:
+    # Remove this filter if the job is a required check: GitHub would wait for it for ever.
+    paths-ignore:
+      - "**.md"
+      - "Documentation/**"
 permissions:
   contents: read
 concurrency:
@@ -10,10 +15,11 @@ concurrency:
 env:
   # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
+  # Your shell command that builds etcd, and the program that it makes.
+  BUILD: ""
+  BUILT: bin/etcd
   SCENARIOS: all
   TIME: 10m
-  # Ten minutes need not be enough for every scenario, but a job that runs almost nothing must not pass.
-  MIN_RUNS: "20"
 
 jobs:
   campaign:
@@ -21,26 +27,19 @@ jobs:
     container: node:24
     timeout-minutes: 30
     steps:
-      # GitHub checks out the merge of the pull request. Its first parent is the same code without the change.
-      - uses: actions/checkout@v6
+      # With the history, so that every commit message of the pull request can accept an intended change.
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
-          fetch-depth: 2
-      - uses: actions/setup-go@v6
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
         with:
           go-version-file: go.mod
-      # The checkout belongs to another user than that of the container, and the build asks git for the commit.
+      # The checkout belongs to another user than that of the container.
       - run: git config --global --add safe.directory "$PWD"
-      # Functions can only be compared if both builds have the same Go. etcd's build would take the one of .go-version.
-      - run: |
-          export GOTOOLCHAIN=local
-          git checkout --quiet HEAD^1
-          make build
-          mv bin baseline
-          git checkout --quiet -
-          make build
       - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
       # The plans that the nights have kept. The state is not saved, so a pull request cannot change it.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
           key: etcdsim-binary-${{ github.run_id }}
@@ -48,19 +47,12 @@ jobs:
       # etcdsim writes the job summary and the annotations itself.
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --binary bin/etcd --baseline baseline/etcd --time "$TIME" --min-runs "$MIN_RUNS" --stop-after 1 --out report
-      # Also if the job passes, because the report can have undecided causes.
-      - uses: actions/upload-artifact@v6
+          npx etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --out report
+      # If a run has failed, the report contains both builds, because a replay needs the very same binary.
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: always()
         with:
           name: etcdsim-report
           path: report
+          if-no-files-found: ignore
           overwrite: true
-      # A replay needs the very same binary.
-      - uses: actions/upload-artifact@v6
-        if: failure()
-        with:
-          name: etcdsim-binaries
-          path: bin
-          overwrite: true
-          retention-days: 7

@@ -1,4 +1,4 @@
-# A nightly campaign on the etcd that this repository builds. Copy it to .github/workflows/, and set the three variables.
+# A nightly campaign on the etcd that this repository builds. Copy it to .github/workflows/, and set the variables.
 name: etcdsim nightly on the binary
 on:
   schedule:
@@ -10,6 +10,9 @@ concurrency: etcdsim-binary
 env:
   # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
+  # Your shell command that builds etcd, and the program that it makes.
+  BUILD: ""
+  BUILT: bin/etcd
   SCENARIOS: all
   TIME: 2h
 
@@ -19,38 +22,41 @@ jobs:
     container: node:24
     timeout-minutes: 150
     steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-go@v6
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
         with:
           go-version-file: go.mod
-      # The checkout belongs to another user than that of the container, and the build asks git for the commit.
-      - run: git config --global --add safe.directory "$PWD" && make build
+      # The checkout belongs to another user than that of the container, and a build may ask git for the commit.
+      - run: git config --global --add safe.directory "$PWD"
+      - run: sh -ec "${BUILD:?set it to your command that builds etcd}"
       - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
           key: etcdsim-binary-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: etcdsim-binary-
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --binary bin/etcd --time "$TIME" --state .etcdsim --fail-on new --out report
+          npx etcdsim campaign $SCENARIOS --binary "$BUILT" --time "$TIME" --state .etcdsim --fail-on new --out report
       # Also after a failed night, whose causes and plans the next one must know.
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: always()
         with:
           path: .etcdsim
           key: etcdsim-binary-${{ github.run_id }}-${{ github.run_attempt }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: always()
         with:
           name: etcdsim-report
           path: report
           overwrite: true
       # A replay needs the very same binary.
-      - uses: actions/upload-artifact@v6
+      - run: mkdir -p etcdsim-binaries && cp "$BUILT" "$(dirname "$BUILT")"/etcd?tl etcdsim-binaries || true
+        if: failure()
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:
           name: etcdsim-binaries
-          path: bin
+          path: etcdsim-binaries
           overwrite: true
           retention-days: 7

@@ -1,0 +1,111 @@
+// commands/pull-request/change.ts: the change in the user's checkout: its base, its files and its commit messages.
+// Guarantee: the files, the index and the branches of the checkout are only read.
+import {cpSync, mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join, resolve} from 'node:path';
+import {InputError} from '../../base/input-error.ts';
+import type {CiJob} from './ci-job.ts';
+import {askGit, git, gitBytes} from './git.ts';
+
+export interface Change {
+  /** The top of the checkout, and the way from there to the current folder. */
+  readonly root: string;
+  readonly prefix: string;
+  /** The hashes of both commits. */
+  readonly base: string;
+  readonly head: string;
+  /** For messages: what the base was taken from. */
+  readonly source: string;
+  /** These two compare the base with the files as they are now. */
+  readonly files: readonly string[];
+  readonly diff: Buffer;
+  /** A patch for `head`; empty if everything is committed. */
+  readonly uncommitted: Buffer;
+  readonly commits: readonly {readonly hash: string; readonly message: string}[];
+  /** The clone lacks older commits, so `commits` can be incomplete. */
+  readonly isShallow: boolean;
+}
+
+/** In a fork, the project's own remote is usually `upstream`, and the default branch of `origin` is out of date. */
+const DEFAULT_BRANCHES = ['upstream', 'origin']
+  .flatMap((remote) => [`${remote}/HEAD`, `${remote}/main`, `${remote}/master`])
+  .concat('main', 'master');
+
+/** Other untracked files are mostly reports, builds and notes. */
+const NEW_SOURCES = [
+  '*.go',
+  '*.s',
+  '*.c',
+  '*.h',
+  '*go.mod',
+  '*go.sum',
+  '*go.work',
+  ':(exclude,glob)**/node_modules/**',
+];
+
+/** Settings of the user must not change the format. */
+const DIFF = ['diff', '--no-color', '--no-ext-diff', '--no-textconv', '--src-prefix=a/', '--dst-prefix=b/', '-U3'];
+
+/** Any other file can be an input of the build. */
+const NO_CODE = /(\.md|_test\.go)$|^\.github\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
+
+export const hasCode = ({files}: Pick<Change, 'files'>): boolean => files.some((file) => !NO_CODE.test(file));
+
+const commitOf = (root: string, ref: string): string | undefined =>
+  askGit(root, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]);
+
+/** `given`: the value of --base. Throws InputError. */
+export function readChange(folder: string, given: string | undefined, ci: CiJob): Change {
+  const root = git(folder, ['rev-parse', '--show-toplevel']);
+  const head = commitOf(root, 'HEAD');
+  if (head === undefined) throw new InputError(`${root} has no commit; run this command in a checkout of etcd`);
+  const isShallow = git(root, ['rev-parse', '--is-shallow-repository']) === 'true';
+  const {ref, source} = targetOf(root, given, ci);
+  const target = commitOf(root, ref);
+  const base = target && askGit(root, ['merge-base', target, head]);
+  if (base === undefined) {
+    const problem = target === undefined ? `there is no commit ${ref}` : 'it has no commit in common with HEAD';
+    const solution = isShallow
+      ? 'this clone is shallow: run `git fetch --unshallow`, or set `fetch-depth: 0` in the workflow'
+      : 'fetch it, or name the branch that your change is for with --base';
+    throw new InputError(`${source}: ${problem}; ${solution}`);
+  }
+  const log = git(root, ['log', '-z', '--no-show-signature', '--format=%h %B', `${base}..${head}`]).split('\0');
+  const commits = log.filter(Boolean).map((one) => {
+    const end = one.indexOf(' ');
+    return {hash: one.slice(0, end), message: one.slice(end + 1)};
+  });
+  const prefix = git(folder, ['rev-parse', '--show-prefix']);
+  return {root, prefix, base, head, source, commits, isShallow, ...differences(root, base, head)};
+}
+
+function targetOf(root: string, given: string | undefined, {base, head}: CiJob): NonNullable<CiJob['base']> {
+  if (given !== undefined) return {ref: given, source: `--base ${given}`};
+  // GitHub checks out a merge into the newest commit of the target branch, which can be newer than that of the event.
+  if (base !== undefined)
+    return head !== undefined && commitOf(root, 'HEAD^2') === head ? {...base, ref: 'HEAD^1'} : base;
+  const ref = DEFAULT_BRANCHES.find((name) => commitOf(root, name) !== undefined);
+  if (ref === undefined)
+    throw new InputError(`${root} has no default branch; name the branch that your change is for with --base`);
+  return {ref, source: ref};
+}
+
+/** A diff shows new files only if the index knows them, so they are added to a copy of it. */
+function differences(root: string, base: string, head: string): Pick<Change, 'files' | 'diff' | 'uncommitted'> {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-index-'));
+  try {
+    const index = join(folder, 'index');
+    cpSync(resolve(root, git(root, ['rev-parse', '--git-path', 'index'])), index, {preserveTimestamps: true});
+    const input = gitBytes(root, ['ls-files', '-z', '--others', '--exclude-standard', '--', ...NEW_SOURCES]);
+    if (input.length > 0)
+      git(root, ['add', '--intent-to-add', '--pathspec-from-file=-', '--pathspec-file-nul'], {index, input});
+    const diffOf = (...args: string[]): Buffer => gitBytes(root, [...DIFF, ...args, '--'], {index});
+    return {
+      files: diffOf('--name-only', '--no-renames', '-z', base).toString().split('\0').filter(Boolean),
+      diff: diffOf(base),
+      uncommitted: diffOf('--binary', '--no-renames', head),
+    };
+  } finally {
+    rmSync(folder, {recursive: true, force: true});
+  }
+}

@@ -1,0 +1,44 @@
+// commands/pull-request/git.ts: runs git in a folder, without the user's hooks.
+import {spawnSync} from 'node:child_process';
+import {InputError} from '../../base/input-error.ts';
+
+export interface GitOptions {
+  readonly input?: Buffer;
+  /** Another index than that of the checkout. */
+  readonly index?: string;
+}
+
+/** In a hook of git, these variables would send each command in the temporary worktree to the user's own checkout. */
+export function withoutRepository(): NodeJS.ProcessEnv {
+  const {GIT_DIR: _dir, GIT_WORK_TREE: _tree, GIT_INDEX_FILE: _index, ...rest} = process.env;
+  return rest;
+}
+
+function spawnGit(folder: string, args: readonly string[], {input, index}: GitOptions) {
+  const env = {...withoutRepository(), ...(index === undefined ? {} : {GIT_INDEX_FILE: index})};
+  const own = ['--no-optional-locks', '-c', 'core.hooksPath=/dev/null', '-c', 'core.quotePath=false', '-C', folder];
+  const result = spawnSync('git', [...own, ...args], {
+    env,
+    maxBuffer: 2 ** 30,
+    ...(input === undefined ? {} : {input}),
+  });
+  if (result.error !== undefined)
+    throw new InputError(`git cannot be run (${result.error.message}); install it, or give --binary and --baseline`);
+  return result;
+}
+
+/** Throws InputError with git's own message. */
+export function gitBytes(folder: string, args: readonly string[], options: GitOptions = {}): Buffer {
+  const {status, stdout, stderr} = spawnGit(folder, args, options);
+  if (status !== 0) throw new InputError(`git ${args[0]} failed in ${folder}: ${stderr.toString().trim()}`);
+  return stdout;
+}
+
+export const git = (folder: string, args: readonly string[], options: GitOptions = {}): string =>
+  gitBytes(folder, args, options).toString().trimEnd();
+
+/** For a question that can have no answer. */
+export function askGit(folder: string, args: readonly string[]): string | undefined {
+  const {status, stdout} = spawnGit(folder, args, {});
+  return status === 0 ? stdout.toString().trimEnd() : undefined;
+}

@@ -1,0 +1,41 @@
+# A presubmit job of Prow for pull requests to etcd. Add it to your job configuration, and set the repository, the
+# image, ETCDSIM_PACKAGE and BUILD. etcdsim reads PULL_BASE_SHA and ARTIFACTS itself.
+presubmits:
+  ORG/REPOSITORY:
+    - name: pull-etcd-etcdsim
+      decorate: true
+      decoration_config:
+        timeout: 30m
+      skip_if_only_changed: '\.md$|^Documentation/'
+      spec:
+        containers:
+          # Replace it with an image that also has what your build needs.
+          - image: node:24
+            # With exec, etcdsim itself receives the signal if the job is aborted.
+            command:
+              - sh
+              - -ec
+              - |
+                npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+                exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --jobs 4
+            env:
+              # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+              - name: ETCDSIM_PACKAGE
+                value: git+https://HOST/PATH/etcdsim.git#COMMIT
+              # Your shell command that builds etcd, and the program that it makes.
+              - name: BUILD
+                value: ""
+              - name: BUILT
+                value: bin/etcd
+              - name: SCENARIOS
+                value: all
+              - name: TIME
+                value: 10m
+            # One core for each of --jobs.
+            resources:
+              requests:
+                cpu: "4"
+                memory: 8Gi
+              limits:
+                cpu: "4"
+                memory: 8Gi
