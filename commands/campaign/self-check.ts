@@ -26,12 +26,14 @@ const PLAN = {
 /** A binary has no defects to switch on, but the supervisor can make its syncs do nothing. Then a power cut loses writes. */
 const PLANT_OF_BINARY = 'ack-before-fsync';
 
+const POWER_OFF_US = 2_500_000;
+
 const planOfBinary = (release: string): object => ({
   planVersion: PLAN_VERSION,
   scenario: PLAN.scenario,
   cluster: {memberCount: 1, release},
   traffic: {clientCount: 3, keyCount: 2, operationsPerSecond: 50},
-  faults: [{kind: 'power-off', atUs: 2_500_000, durationUs: 200_000, target: {who: 'all'}}],
+  faults: [{kind: 'power-off', atUs: POWER_OFF_US, durationUs: 200_000, target: {who: 'all'}}],
   safetyUs: 4_000_000,
 });
 
@@ -56,21 +58,24 @@ export async function selfCheck(
   );
   let isFound = false;
   let runCount = 0;
-  const failures: string[] = [];
+  const failures: {readonly message: string; readonly atUs?: number | undefined}[] = [];
+  // After the power cut, the deliberate defect itself can keep a correct build from starting.
+  const isBroken = (): boolean => failures.filter(({atUs = 0}) => atUs < POWER_OFF_US).length >= FAILURES_MAX;
   await runJobs({
     ...options,
     jobs,
     threadCount: 1,
-    isEnough: () => isFound || failures.length >= FAILURES_MAX,
+    isEnough: () => isFound || isBroken(),
     onResult: (result) => {
       runCount++;
       isFound ||= result.verdict === 'violation' && result.findings.some(showsDefect);
       if (release !== undefined && ['violation', 'unknown'].includes(result.verdict))
-        failures.push(decidingFinding(result).message);
+        failures.push({...decidingFinding(result), atUs: result.findings[0]?.atUs});
     },
   });
   if (isFound) return {plant, isFound, runCount};
-  if (failures.length >= FAILURES_MAX) return {plant, isFound, runCount, failure: failures[0]};
+  if (isBroken() || (runCount === RUNS_MAX && failures.length >= FAILURES_MAX))
+    return {plant, isFound, runCount, failure: failures[0]?.message};
   return runCount === RUNS_MAX ? {plant, isFound, runCount} : undefined;
 }
 
