@@ -28,7 +28,7 @@ export function availabilityOf({timeline, operations, calls, endUs}: ObservedRun
   let electionCount = 0;
   let leaderlessUs = 0;
   let sinceUs = 0;
-  // The role of a real member has the time of the request for its status, which can be before that of the event recorded last.
+  // Up to etcdsim 0.3.0, the role of a real member has the time of the request for its status, and so can be out of order.
   const changes = timeline.filter((event) => event.kind === 'role' || event.kind === 'stop');
   for (const event of changes.sort((a, b) => a.atUs - b.atUs)) {
     // A cluster without faults also waits for its first leader.

@@ -67,6 +67,19 @@ describe.runIf(real.size > 0)('binaries, seen from outside', () => {
       }),
   );
 
+  test.each([...real.keys()])('%s: members have their roles as soon as a write has succeeded', (release) =>
+    withCluster(release, {}, ({cluster, put}) => {
+      const servedUs = cluster.nowUs();
+      put('first');
+      const roles = cluster.recorder.timeline.filter(({kind}) => kind === 'role');
+      const {member, term} = roles.find(({role}) => role === 'leader');
+      // No status shows a candidate.
+      expect(roles).toContainEqual(expect.objectContaining({member, term, role: 'candidate'}));
+      const early = NAMES.map((name) => roles.findLast((one) => one.member === name && one.atUs <= servedUs)?.role);
+      expect(early.sort()).toEqual(['follower', 'follower', 'leader']);
+    }),
+  );
+
   test('the log of a single member has its last writes, although no message shows their commit', () =>
     withCluster('3.5.16', {names: ['m1']}, ({put, end}) => {
       for (const value of ['a', 'b', 'c']) put(value);

@@ -10,6 +10,7 @@ import type {ProgramLog} from '../../history/program-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {MemberRoles} from './member-roles.ts';
 
 interface OpenOperation {
   readonly id: number;
@@ -60,6 +61,11 @@ export class Recorder {
   readonly removedPeerUrls = new Set<string>();
   /** Receives each operation when its result is known. */
   onReturn: ((operation: Operation) => void) | undefined;
+  /** For members that are seen from outside. */
+  readonly roles = new MemberRoles(
+    () => this.now(),
+    (event) => this.event(event),
+  );
   private readonly passwords: string[] = [];
   private made: OpenOperation[] = [];
   private forgottenCount = 0;
@@ -157,6 +163,7 @@ export class Recorder {
   event(event: TimelineEvent): void {
     if (event.kind === 'start') this.releases.set(event.member, event.release);
     if (event.kind === 'stop') this.releases.delete(event.member);
+    if (event.kind === 'stop') this.roles.ended(event.member);
     if (event.kind === 'start' || event.kind === 'stop') this.oldestRelease = oldestOf([...this.releases.values()]);
     this.events.push(event);
     this.listener(event);

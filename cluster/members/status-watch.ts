@@ -5,7 +5,6 @@ import type {MemberId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
-import type {MemberRole} from '../../history/timeline.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
@@ -18,6 +17,7 @@ const TIMEOUT_US = 1_000_000;
 
 /** What a member said last. */
 interface Seen {
+  /** When it was asked: the status is at least as new as that. */
   readonly atUs: number;
   readonly term: number;
   readonly isLeader: boolean;
@@ -35,7 +35,6 @@ interface Seen {
 export class StatusWatch {
   private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
   private readonly seen = new Map<string, Seen>();
-  private readonly roles = new Map<string, string>();
   private readonly databaseBytes = new Map<string, number>();
   /** The id that each member reported last. */
   private readonly ids = new Map<string, MemberId>();
@@ -99,14 +98,10 @@ export class StatusWatch {
   }
 
   private noteIndex(member: string, seen: Seen, isLearner = false): void {
-    const {atUs, term, isLeader} = seen;
+    const {term, isLeader} = seen;
     const last = this.seen.get(member);
     this.seen.set(member, {...seen, previous: last && {atUs: last.atUs, index: last.index}});
-    const role: MemberRole = isLearner ? 'learner' : isLeader ? 'leader' : 'follower';
-    const text = `${role} ${term}`;
-    if (this.roles.get(member) === text) return;
-    this.roles.set(member, text);
-    this.port.recorder.event({kind: 'role', atUs, member, role, term});
+    this.port.recorder.roles.reported(member, {isLeader, term, isLearner});
   }
 
   /** The leader of the highest term. */
