@@ -159,7 +159,7 @@ const generation = {
 
 /** A run that repeats a record and differs from it. */
 const repeated = z.strictObject({
-  reason: z.enum(['other-version', 'changed-record', 'real-members', 'not-deterministic']),
+  reason: z.enum(['other-version', 'changed-record', 'real-members', 'not-deterministic', 'other-machine']),
   recordedBy: z.string(),
   recordedSeed: count,
   recordedDigest: z.string(),
@@ -172,6 +172,20 @@ const repeated = z.strictObject({
 });
 
 export type Repeated = Readonly<z.infer<typeof repeated>>;
+
+const machineFacts = z.strictObject({
+  processor: z.string(),
+  /** As Linux names them, with spaces between them. */
+  features: z.string(),
+  kernel: z.string(),
+  node: z.string(),
+  /** Absent: every program is linked statically. */
+  libc: optional(z.string()),
+  /** The beginning of the SHA-256 of each tool next to a binary. */
+  tools: z.record(z.string(), z.string()),
+});
+
+export type MachineFacts = Readonly<z.infer<typeof machineFacts>>;
 
 /** The schema of a run record; `z.toJSONSchema(runRecordSchema)` is what docs/run-record.schema.json holds. */
 export const runRecordSchema = z.strictObject({
@@ -266,6 +280,8 @@ export const runRecordSchema = z.strictObject({
   digest: z.string().regex(/^[0-9a-f]{16}$/),
   /** A hash of version, seed, defect, plan, verdict and digest, which shows whether they were edited. Absent in older records. */
   seal: optional(z.string()),
+  /** The computer that ran the binaries, for the message if a replay differs. Not in the digest or the seal. Absent for the model, and in older records. */
+  machine: optional(machineFacts),
   /** Absent: the run repeats no record, or is the same as its record. */
   repeated: optional(repeated),
 });

@@ -6,6 +6,7 @@ import {join} from 'node:path';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {machineDifferences, machineFactsFor} from './machine-facts.ts';
 
 /** The file in the package that names the commit. */
 export const COMMIT_FILE = 'commit.txt';
@@ -34,9 +35,10 @@ export function commitIn(folder: string): string {
   return stdout.trim() + (git('status', '--porcelain', '--untracked-files=no').stdout === '' ? '' : '+');
 }
 
-/** The record, with the commit in its version, and sealed. */
+/** The record, with the commit in its version and the facts of this computer, and sealed. */
 export function withCommit(record: RunRecord): RunRecord {
-  const named = {...record, codeVersion: codeName()};
+  const machine = machineFactsFor(record);
+  const named = {...record, codeVersion: codeName(), ...(machine === undefined ? {} : {machine})};
   return {...named, seal: sealOf(named)};
 }
 
@@ -46,6 +48,9 @@ const sealOf = ({codeVersion, seed, plant, plan, verdict, digest}: RunRecord): s
 /** Was the record edited after it was written? Of one without a seal, that is not known. */
 export const isChanged = (record: RunRecord): boolean => record.seal !== undefined && record.seal !== sealOf(record);
 
-/** Did exactly this code write exactly this record? A version alone, or a commit with changed files, can be any code. */
+/** Did exactly this code write exactly this record, on a computer like this one? A version alone, or a commit with changed files, can be any code. */
 export const isOfThisCode = (record: RunRecord): boolean =>
-  record.codeVersion === codeName() && /\([0-9a-f]+\)$/.test(record.codeVersion) && record.seal === sealOf(record);
+  record.codeVersion === codeName() &&
+  /\([0-9a-f]+\)$/.test(record.codeVersion) &&
+  record.seal === sealOf(record) &&
+  machineDifferences(record).length === 0;

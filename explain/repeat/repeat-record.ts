@@ -20,6 +20,7 @@ import {runPlan} from '../../scenarios/run-plan.ts';
 import {findingLike} from '../cause/failure.ts';
 import {runInputsAgain} from '../shrink/small-case.ts';
 import {codeName, isChanged, isOfThisCode, withCommit} from './code-commit.ts';
+import {machineDifferences} from './machine-facts.ts';
 
 /** Limits of the search. They count work and not time, so that each machine gives the same answer. */
 const SEEDS_MAX = 200;
@@ -200,16 +201,19 @@ const failsAlike = (recorded: RunRecord, again: RunRecord): boolean =>
 function reasonOf(recorded: RunRecord): Repeated['reason'] {
   if (!isRepeatable(recorded)) return 'real-members';
   if (isChanged(recorded)) return 'changed-record';
+  if (recorded.codeVersion === codeName() && machineDifferences(recorded).length > 0) return 'other-machine';
   return isOfThisCode(recorded) ? 'not-deterministic' : 'other-version';
 }
 
 /** For the user: that the run differs from its record, and why. */
 export function differenceText(recorded: RunRecord): string {
   const versions = `it was recorded by etcdsim ${recorded.codeVersion}, and this is ${codeName()}`;
+  const differences = machineDifferences(recorded).join('; ');
   const reasons: Record<Repeated['reason'], string> = {
     'real-members': 'it was recorded on real members, and this is a simulation of its plan',
     'changed-record': 'the record was changed after it was written',
-    'other-version': versions,
+    'other-version': differences === '' ? versions : `${versions}. The computers differ too: ${differences}`,
+    'other-machine': `it was recorded on a computer that differs from this one: ${differences}`,
     'not-deterministic': `${versions}. The same code must give the same run, so please report this record`,
   };
   return `this run differs from the recorded one: ${reasons[reasonOf(recorded)]}.`;
