@@ -103,7 +103,7 @@ test.runIf(binary && older)(
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary-pull-request.yml', 'campaign');
     expect(job).toEqual(ends(0, 'PASSED  1 run'));
-    expect(fileOf(job, 'step-summary.md')).toContain('etcd 3.5.16 · baseline 3.4.23');
+    expect(fileOf(job, 'step-summary.md')).toMatch(/etcd 3.5.16 .*· baseline 3.4.23/);
     const prow = await ci.prow('prow-pull-request.yml');
     expect(prow).toEqual(ends(0, 'PASSED  1 run'));
     expect(fileOf(prow, 'artifacts/junit_etcdsim.xml')).toContain('classname="etcdsim.healthy"');

@@ -78,8 +78,8 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   if (typeof builds === 'string') return reportNothingToTest(builds, ci, given.json === true);
 
   makeFolder(out);
-  if (change !== undefined) writeFileSync(join(out, 'change.diff'), change.diff);
-  const options = {...given, ...builds, out, state: copyOfState(given.state, out), ...(minRuns && {minRuns})};
+  const diff = given.gitRange === undefined ? (given.diff ?? savedDiff(change, out)) : undefined;
+  const options = {...given, ...builds, out, diff, state: copyOfState(given.state, out), ...(minRuns && {minRuns})};
   const code = await campaignCommand(names, options, {
     startedMs: performance.now(),
     accepted: carried.map(({name}) => name),
@@ -154,6 +154,14 @@ async function finishedBuilds({given, out}: Job): Promise<Builds | string> {
 function kept({binary, baseline}: Builds, out: string): Builds | string {
   if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline))) return 'both builds are the same file';
   return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out)};
+}
+
+/** Returns the path. Unlike a range of commits, it includes what is not committed yet. */
+function savedDiff(change: Change | undefined, out: string): string | undefined {
+  if (change === undefined || change.diff.length === 0) return undefined;
+  const path = join(out, 'change.diff');
+  writeFileSync(path, change.diff);
+  return path;
 }
 
 /** Otherwise a failure of the change would be a known one when the command is run again. */

@@ -15,6 +15,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--min-runs': 'do not pass with fewer runs (default: one for each 30 s of --time)',
   '--binary': 'the finished build with your change; with --build, an older release for upgrades',
   '--baseline': 'the finished build before your change, or a release to download',
+  '--diff': 'a unified diff of the change, for finished builds (default: the one since --base)',
   '--state': 'the state of your nightly campaigns, which is only read',
   '--out':
     'write results, reports and both builds to this folder (default: etcdsim-pull-request, or $ARTIFACTS/etcdsim in Prow)',

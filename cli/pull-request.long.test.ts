@@ -120,6 +120,7 @@ test.runIf(older && newer)(
     // The campaign warns about an entry that no run has needed.
     expect(stdout).toContain('no-leader');
     const out = join(folder, 'etcdsim-pull-request');
+    expect(readFileSync(join(out, 'change.diff'), 'utf8')).toContain('+++ b/build.sh');
     const {spec} = JSON.parse(readFileSync(join(out, 'campaign.json'), 'utf8'));
     const {file, version} = spec.overrides.at(-1).value;
     expect([version, spec.baseline.build.version, spec.limits.stopAfter]).toEqual(['3.5.16', '3.4.23', 1]);

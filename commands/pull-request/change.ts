@@ -44,7 +44,7 @@ const NEW_SOURCES = [
 ];
 
 /** Settings of the user must not change the format. */
-const DIFF = ['diff', '--no-color', '--no-ext-diff', '--no-textconv', '--src-prefix=a/', '--dst-prefix=b/', '-U3'];
+const DIFF = ['diff', '--no-color', '--no-ext-diff', '--no-textconv', '--src-prefix=a/', '--dst-prefix=b/', '-U10'];
 
 /** Any other file can be an input of the build. */
 const NO_CODE = /(\.md|_test\.go)$|^\.github\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
