@@ -133,6 +133,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
 
   test.each([
     ['nothing', 'program-without-requests'],
+    ['version', 'program-without-requests'],
     ['quick', 'program-without-faults'],
   ])('the program `%s` passes, and the run has no result', (what, rule) => {
     expect(run('./needs', what)).toMatchObject({verdict: 'unknown', findings: [{rule}]});

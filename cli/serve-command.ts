@@ -42,7 +42,15 @@ async function uncheckedRun(cluster: ServedCluster): Promise<ServedRun> {
   const [digest, virtualUs] = [port.sim.digest(), port.nowUs()];
   await cluster.discard();
   const verdict = time.ownFailure === undefined ? 'unknown' : 'error';
-  const nothing = {findings: [], leftOut: [], operationCount: 0, record: undefined, journal: undefined, notes: []};
+  const nothing = {
+    findings: [],
+    leftOut: [],
+    operationCount: 0,
+    requestCount: 0,
+    record: undefined,
+    journal: undefined,
+    notes: [],
+  };
   return {verdict, digest, virtualUs, slippedUs: time.slippedUs, ...nothing};
 }
 

@@ -156,6 +156,14 @@ const OF_ETCD = {
   error: 'etcdsim itself failed; this says nothing about etcd.',
 } as const;
 
+/** Undefined: there is a finding, or the run has tested something. */
+function untestedIn({run, chaos, case: one}: Ending): string | undefined {
+  if (run.verdict !== 'ok' || one !== undefined) return undefined;
+  if (run.requestCount === 0) return 'Nothing was tested: no client sent a request to etcd.';
+  const isCalm = chaos?.faultCount === 0 && chaos.steps === 'none';
+  return isCalm ? `${OF_ETCD.ok} Nothing was tested under faults, because none had acted yet.` : undefined;
+}
+
 /** The last line says who failed. */
 function conclusionOf(ending: Ending): string {
   const {run, command, case: one, chaos, mistake} = ending;
@@ -172,7 +180,8 @@ function conclusionOf(ending: Ending): string {
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');
   if (ending.undone !== undefined) sentences.push(`A command did not succeed: ${ending.undone}.`);
   const isUnchecked = ending.isChecked === false && run.verdict !== 'error';
-  sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : OF_ETCD[run.verdict]);
+  const untested = isUnchecked ? undefined : untestedIn(ending);
+  sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : (untested ?? OF_ETCD[run.verdict]));
   const code = exitCodeOfEnding(ending);
   if (isUnchecked && code === EXIT_OK && command === undefined) return sentences.join(' ');
   const word = code === EXIT_VIOLATION ? pc.red('FAILED') : code === 0 ? pc.green('PASSED') : pc.yellow('NO RESULT');

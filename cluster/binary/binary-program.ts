@@ -29,7 +29,7 @@ import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
 import {flagsOfBinary} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
-import {isAboutFlags, lastWordsIn, reasonIn} from './last-words.ts';
+import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
@@ -100,10 +100,10 @@ export class BinaryProgram implements MemberProgram {
     const path = locateBuild(build);
     const machine = cluster.sim.machine(name);
     const {log, runView} = options;
-    const output = new ProcessOutput(
-      log &&
-        ((line) => log({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line})),
-    );
+    const output = new ProcessOutput((line) => {
+      cluster.historyOf(name).recorder.roles.logged(name, line);
+      log?.({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
+    });
     const accepting = new Set<number>();
     const servesPeers = new Promised<void>();
     const {args, variables, files} = this.launchOf(name, given);
@@ -273,7 +273,9 @@ export class BinaryProgram implements MemberProgram {
       this.cluster.historyOf(member).recorder.obstacle ??= new SetupProblem(problem);
     }
     // etcd notices damaged data at many places, each with a message of its own.
-    const isOfDisk = etcd.hasDiskFailed || this.cluster.sim.machine(member).disk.hasLied;
+    const isOfDisk =
+      (etcd.hasDiskFailed && isDiskExit(output.text, accepting.has(CLIENT_PORT))) ||
+      this.cluster.sim.machine(member).disk.hasLied;
     return {
       how,
       message,

@@ -1,6 +1,6 @@
 // The reason of an exit, from logs of real servers (original lines, shortened) and from messages of simulated ones.
 import {expect, test} from 'vitest';
-import {lastWordsIn, reasonIn} from './last-words.ts';
+import {isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 
 const CANNOT = 'cluster cannot be downgraded (current version: 3.3.25 is lower than determined cluster version: 3.4).';
 
@@ -40,4 +40,17 @@ test('the reason is the first fatal line, not the stack after it or warnings bef
   // The usage text follows.
   expect(lastWordsIn('flag provided but not defined: -x\nUsage:\n  etcd')).toBe('flag provided but not defined: -x');
   expect(lastWordsIn('')).toBe('');
+});
+
+const SURVIVED = '{"level":"warn","msg":"failed to purge","error":"input/output error"}\n';
+const NIL = 'panic: runtime error: invalid memory address or nil pointer dereference';
+
+test.each([
+  ['{"level":"fatal","msg":"failed to save Raft hard state","error":"no space left on device"}', true, true],
+  ['panic: tocommit(7) is out of range', true, false],
+  [NIL, true, false],
+  [NIL, false, false],
+  ['{"level":"fatal","msg":"discovery failed","error":"snap: no available snapshot"}', false, true],
+])('after a disk error, is %s its result? It has served: %s', (words, hasServed, expected) => {
+  expect(isDiskExit(SURVIVED + words, hasServed)).toBe(expected);
 });

@@ -19,6 +19,20 @@ export function lastWordsIn(log: string): string {
   return (lines.find((line) => ENDING.test(line)) ?? lines.at(-1) ?? '').slice(0, LINE_SIZE_MAX);
 }
 
+/** Go's texts for EIO and ENOSPC. */
+const DISK_ERROR = /input\/output error|no space left on device/;
+const RUNTIME_ERROR = /runtime error: |^fatal error: /;
+
+/**
+ * Has a disk error caused the exit of a process that had received one? Its last words must say so, because etcd survives
+ * many such errors, and may later exit for another reason. Only while it reads its files at the start can etcd skip one
+ * that is unreadable, and then refuse to go on in words of its own.
+ */
+export function isDiskExit(log: string, hasServed: boolean): boolean {
+  const words = lastWordsIn(log);
+  return DISK_ERROR.test(words) || (!hasServed && !RUNTIME_ERROR.test(words));
+}
+
 /** The sentence in such a line, or in the exit message of a simulated process. */
 export function reasonIn(line: string): string {
   const zap = /^\{/.test(line) ? zapFields(line) : undefined;

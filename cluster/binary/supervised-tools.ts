@@ -12,6 +12,7 @@ import {DATA_DIR, type MemberProgram, type ProgramPlace} from '../members/member
 import {type BackupSpec, type MigrateSpec, type RestoreSpec, ToolInterrupted} from '../port.ts';
 import type {Launch} from '../setup/deployment.ts';
 import {locateBuild, requireGoProgram, supervisedOutput} from './build-file.ts';
+import {isDiskExit} from './last-words.ts';
 import {
   backupCommand,
   migrateCommand,
@@ -136,7 +137,7 @@ export class SupervisedTools {
       if (end.how === 'stop') return finish(undefined);
       const isOwnExit = end.how === 'panic' && end.error instanceof ProgramExited;
       const reason = isOwnExit ? toolFailureIn(output) : (end.message ?? end.how);
-      finish(isOwnExit && !hasDiskFailed ? reason : new ToolInterrupted(reason), output);
+      finish(isOwnExit && !(hasDiskFailed && isDiskExit(output, false)) ? reason : new ToolInterrupted(reason), output);
     };
     this.running.set(machine.name, {process, ended});
   }

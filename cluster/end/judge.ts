@@ -4,6 +4,7 @@ import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {checkCluster} from '../../checkers/cluster/check-cluster.ts';
 import {checkProgram} from '../../checkers/program.ts';
 import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/run-evidence.ts';
+import {checkKindsAnswered} from '../../checkers/unanswered-kinds.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {withDifference} from '../../history/counted-difference.ts';
 import {hasServed} from '../../history/failed-start.ts';
@@ -127,7 +128,10 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
     run.first === 'watched'
       ? [...lost, ...watched, ...end.findings, ...ofHistory, ...ofCluster]
       : [...ofHistory, ...watched, ...lost, ...end.findings, ...ofCluster];
-  return [...ofEtcd, ...checkProgram(evidence)];
+  // A case says itself which of its requests must succeed.
+  const isPlan = history === 'whole' && run.faults !== undefined;
+  const unanswered = isPlan ? checkKindsAnswered(evidence, run.port.nowUs()) : [];
+  return [...ofEtcd, ...unanswered, ...checkProgram(evidence)];
 }
 
 /** Acknowledged writes that are lost, if a run with a finding has not become idle. */

@@ -1,10 +1,12 @@
 // cluster/outside/go-programs.ts: the user's Go programs in the virtual world, as clients of the cluster. Their calls go
 // into the history, faults that are aimed at clients reach them, and the record says how they ended.
+
 import {InputError} from '../../base/input-error.ts';
 import type {Connection} from '../../env/network.ts';
 import {noteOf} from '../../history/notes.ts';
 import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
 import {PROGRAM, PROGRAM_OUTPUT_MAX} from '../../history/program-log.ts';
+import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {BinaryProgram} from '../binary/binary-program.ts';
 import {ProgramConnection} from '../binary/program-connection.ts';
 import {needsBinary} from '../binary/program-file.ts';
@@ -33,10 +35,14 @@ export interface ProgramStart {
   readonly mayFail?: boolean;
 }
 
+/** /version, /health and /metrics show nothing of how a program copes with faults. */
+const isRequest = (payload: ClientPayload): boolean =>
+  payload.kind === 'call' || payload.kind === 'open' || (payload.kind === 'http' && /^\/v[23]/.test(payload.path));
+
 export class GoPrograms implements FaultedProgram {
   /** Why the run says nothing: a program needs what the virtual world lacks. */
   obstacle: InputError | undefined;
-  /** Of all processes, to members. */
+  /** Requests of all processes to the v2 or v3 API. */
   callCount = 0;
   /** The machines of the programs. */
   readonly hosts = new Set<string>();
@@ -147,7 +153,7 @@ export class GoPrograms implements FaultedProgram {
     const compared = port.tapOf(member);
     const connection: ProgramConnection = new ProgramConnection(socket, {
       sent: (payload) => {
-        this.callCount++;
+        if (isRequest(payload)) this.callCount++;
         compared?.sent(payload);
         recorded.sent(c, member, payload);
         watcher.sent(c, member, payload);

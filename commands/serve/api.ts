@@ -66,6 +66,8 @@ export interface ServedRun {
   readonly slippedUs: number;
   /** Number of operations on keys that were checked. */
   readonly operationCount: number;
+  /** These operations, and the other calls and watches of clients. 0: nothing was tested. */
+  readonly requestCount: number;
   /** The path of the run record. Undefined if it was not kept, or if `notes` say why there is none. */
   readonly record: string | undefined;
   /** The path of the journal, if it has more than the record. */

@@ -60,6 +60,9 @@ func main() {
 		exec.Command("/bin/true").Run()
 	case "lookup":
 		check(exec.Command("docker").Run())
+	case "version":
+		_, err := http.Get(strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")[0] + "/version")
+		check(err)
 	case "quick":
 		put("MQ==")
 	case "hang":

@@ -380,6 +380,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       endsEarly: problem && `its journal ends early, because it could not be written: ${problem}`,
     });
     const {verdict, findings, leftOut = [], digest, statistics} = record;
+    const operationCount = record.excerpt === undefined ? record.operations.length : statistics.operationCount;
     const result = {
       verdict,
       findings,
@@ -387,7 +388,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       digest,
       virtualUs: port.nowUs(),
       slippedUs: time.slippedUs,
-      operationCount: record.excerpt === undefined ? record.operations.length : statistics.operationCount,
+      operationCount,
+      requestCount: operationCount + (record.calls?.length ?? 0) + (record.watches?.length ?? 0),
     };
     const folder = dirname(this.journal);
     if (!parts.isKept && verdict === 'ok') {

@@ -84,6 +84,18 @@ export const END_OF_RUN_RULES = {
     ({error, count}: {readonly error: string; readonly count: number}) =>
       `${count} ${count === 1 ? 'request was' : 'requests were'} rejected with "${error}", although the limit that the flags set was not reached`,
   ),
+  'kind-never-succeeds': rule(
+    'liveness',
+    (facts: {
+      readonly request: string;
+      readonly count: number;
+      readonly total: number;
+      readonly error?: string | undefined;
+    }) =>
+      `none of ${facts.total} ${facts.request} requests succeeded, although other requests did; ${facts.count} of them failed without any fault, the first ${
+        facts.error === undefined ? 'without a response' : `with "${facts.error}"`
+      }`,
+  ),
   'progress-too-late': rule(
     'liveness',
     ({seconds}: {readonly seconds: number}) => `progress took more than ${seconds} s`,
@@ -105,7 +117,9 @@ export const END_OF_RUN_RULES = {
   'program-without-requests': rule(
     'program',
     ({name}: Pick<ProgramEnd, 'name'>) =>
-      printable(`your program (${name}) passed without a request to etcd; it finds the members in ETCDCTL_ENDPOINTS`),
+      printable(
+        `your program (${name}) passed without a request to etcd's API; it finds the members in ETCDCTL_ENDPOINTS`,
+      ),
     'unknown',
   ),
   'program-without-faults': rule(
