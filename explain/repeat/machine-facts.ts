@@ -63,7 +63,7 @@ function libraryOf(program: string): string | undefined {
 }
 
 /** A phrase for each difference. A tool that one side lacks is none: a run that needs it says so itself. */
-export function differencesBetween(there: MachineFacts, here: MachineFacts): string[] {
+function differencesBetween(there: MachineFacts, here: MachineFacts): string[] {
   const pairs: [string, string | undefined, string | undefined][] = [
     ...Object.entries(there.tools).map(([name, hash]): [string, string, string | undefined] => [
       name,
