@@ -156,9 +156,10 @@ const OF_ETCD = {
   error: 'etcdsim itself failed; this says nothing about etcd.',
 } as const;
 
-/** Undefined: there is a finding, or the run has tested something. */
-function untestedIn({run, chaos, case: one}: Ending): string | undefined {
-  if (run.verdict !== 'ok' || one !== undefined) return undefined;
+/** Undefined: something has failed, or the run has tested something. */
+function untestedIn(ending: Ending): string | undefined {
+  const {run, chaos, case: one} = ending;
+  if (run.verdict !== 'ok' || one !== undefined || failedIn(ending).length > 0) return undefined;
   if (run.requestCount === 0) return 'Nothing was tested: no client sent a request to etcd.';
   const isCalm = chaos?.faultCount === 0 && chaos.steps === 'none';
   return isCalm ? `${OF_ETCD.ok} Nothing was tested under faults, because none had acted yet.` : undefined;

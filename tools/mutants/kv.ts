@@ -3,6 +3,15 @@ import type {Mutant} from './mutant.ts';
 
 const TXN_MUTANTS: readonly Mutant[] = [
   {
+    name: 'txn-hangs',
+    file: 'server/kv-api.ts',
+    before: 'const request = knownTxn(mvcc.knownFields, asked);',
+    after: 'yield* until(NEVER);\n    const request = knownTxn(mvcc.knownFields, asked);',
+    rule: 'a healthy cluster answers transactions',
+    source: 'etcd API: KV.Txn',
+    scenario: 'healthy',
+  },
+  {
     name: 'compare-version',
     file: 'mvcc/compare.ts',
     before: 'return kv.version - (operand',
