@@ -16,7 +16,7 @@ export const MAPPING_SLOTS = 64;
 
 /** The table of x86-64/steady-runtime.ts. Only the pages that are used take memory. */
 export const POINTER_NUMBERS = 0x6e00_0000_0000;
-export const POINTER_NUMBERS_BYTES = 2 ** 28;
+export const POINTER_NUMBERS_BYTES = 2 ** 29;
 
 export const STACK = 0x6f00_0000_0000;
 export const STACK_BYTES = 8 << 20;

@@ -80,6 +80,7 @@ export class ProcessClock {
     const readings = stopsAtReadings ? 0 : QUANTUM_READINGS[entropy === undefined ? 'ticking' : 'steady'];
     setWord(page.ints, CLOCK.now, shownUs * 1_000);
     setWord(page.ints, CLOCK.limit, shownUs * 1_000 + readings * STEP_NS);
+    if (entropy !== undefined && shownUs !== this.shownUs) setWord(page.ints, CLOCK.lag, STEP_NS - 1);
     this.shownUs = shownUs;
     this.stopsAtReadings = stopsAtReadings;
     if (entropy === undefined) return;
@@ -112,6 +113,8 @@ export class ProcessClock {
 
   /** A struct timespec. */
   timespec(isWall: boolean): Buffer {
+    // The page cannot make this reading later than the last one.
+    if (this.isSteady) this.ownUs = this.nowUs + 1;
     const us = this.readUs(isWall);
     return words(Math.floor(us / 1_000_000), (us % 1_000_000) * 1_000);
   }

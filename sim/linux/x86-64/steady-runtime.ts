@@ -60,7 +60,7 @@ const rand = (places: Places): Buffer => Buffer.from([
 /**
  * The hash of a key of eight bytes. Addresses move with every allocation, and would order the maps that have pointers as
  * keys. So a pointer into the heap gets a number when it is first hashed, and keeps it. The numbers are in a table with
- * one place for 16 bytes of a GiB; pointers that share a place only collide.
+ * one place for 8 bytes of a GiB; pointers that share a place only collide.
  */
 // biome-ignore format: one instruction per line
 const hash64 = ({pointer}: Places): Buffer => Buffer.from([
@@ -71,9 +71,9 @@ const hash64 = ({pointer}: Places): Buffer => Buffer.from([
   0x48, 0xc1, 0xe9, 15,                  //        shr  rcx, 15
   0x75, 61,                              //        jnz  mix              above it
   0x89, 0xc1,                            //        mov  ecx, eax
-  0x81, 0xe1, ...int32s(0x3fff_fff0),    //        and  ecx, 3ffffff0h
+  0x81, 0xe1, ...int32s(0x3fff_fff8),    //        and  ecx, 3ffffff8h
   0x48, 0x31, 0xc8,                      //        xor  rax, rcx         the number replaces these bits
-  0xc1, 0xe9, 2,                         //        shr  ecx, 2
+  0xc1, 0xe9, 1,                         //        shr  ecx, 1
   0x48, 0xba, ...words(POINTER_NUMBERS), //        mov  rdx, table
   0x48, 0x01, 0xca,                      //        add  rdx, rcx
   0x8b, 0x0a,                            //        mov  ecx, [rdx]

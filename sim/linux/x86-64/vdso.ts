@@ -7,9 +7,13 @@ import {int32s, NR, PAGE_BYTES, words} from './abi.ts';
 /**
  * Offsets in the clock page. Times are nanoseconds. `selects` is the counter of select-guard.ts. A reading gives
  * `now` & `mask` + `shown`. From `ofMoment` on come the four words of steady-runtime.ts.
+ *
+ * Programs rely on a measured duration being positive. Go's time.Now reads the wall clock and then the monotonic one, so
+ * such a reading is early by `lag`, which shrinks each time. The runtime's own readings stay whole microseconds, and
+ * when a timer fires does not depend on how often the clock was read.
  */
 // biome-ignore format: a table
-export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32, jitter: 40, mask: 48, shown: 56, ofMoment: 64} as const;
+export const CLOCK = {now: 0, limit: 8, wallOffset: 16, step: 24, selects: 32, jitter: 40, mask: 48, shown: 56, ofMoment: 64, lag: 96, lagOfNext: 104} as const;
 
 // biome-ignore format: one instruction per line
 const clockGettime = (page: number): Buffer => Buffer.from([
@@ -30,8 +34,17 @@ const clockGettime = (page: number): Buffer => Buffer.from([
   0x48, 0xc1, 0xea, 0x38,               //        shr  rdx, 56           less than a step; 0 if jitter is 0
   0x48, 0x01, 0xd0,                     //        add  rax, rdx
   0x85, 0xff,                           //        test edi, edi          CLOCK_REALTIME?
-  0x75, 0x04,                           //        jnz  split
-  0x48, 0x03, 0x41, CLOCK.wallOffset,   //        add  rax, [rcx + wallOffset]
+  0x74, 12,                             //        jz   wall
+  0x48, 0x2b, 0x41, CLOCK.lagOfNext,    //        sub  rax, [rcx + lagOfNext]
+  0x31, 0xd2,                           //        xor  edx, edx
+  0x48, 0x89, 0x51, CLOCK.lagOfNext,    //        mov  [rcx + lagOfNext], rdx
+  0xeb, 22,                             //        jmp  split
+  0x48, 0x03, 0x41, CLOCK.wallOffset,   // wall:  add  rax, [rcx + wallOffset]
+  0x48, 0x8b, 0x51, CLOCK.lag,          //        mov  rdx, [rcx + lag]
+  0x48, 0x89, 0x51, CLOCK.lagOfNext,    //        mov  [rcx + lagOfNext], rdx
+  0x48, 0x83, 0xfa, 1,                  //        cmp  rdx, 1
+  0x76, 4,                              //        jbe  split
+  0x48, 0xff, 0x49, CLOCK.lag,          //        dec  qword [rcx + lag]
   0x31, 0xd2,                           // split: xor  edx, edx
   0xb9, 0x00, 0xca, 0x9a, 0x3b,         //        mov  ecx, 1000000000
   0x48, 0xf7, 0xf1,                     //        div  rcx
