@@ -51,7 +51,10 @@ export class Balancer {
   pick(): Endpoint | undefined {
     if (this.hasChanged()) this.newPicker();
     const {order} = this;
-    if (order.length === 0) return undefined;
+    if (order.length === 0) {
+      for (const endpoint of this.endpoints) endpoint.redialIfAbandoned();
+      return undefined;
+    }
     const picked = order[this.next];
     this.next = (this.next + 1) % order.length;
     return picked;
@@ -59,7 +62,9 @@ export class Balancer {
 
   /** That endpoint, if it is ready. */
   at(address: string): Endpoint | undefined {
-    return this.endpoints.find((endpoint) => endpoint.address === address && endpoint.state === 'ready');
+    const endpoint = this.endpoints.find((one) => one.address === address);
+    endpoint?.redialIfAbandoned();
+    return endpoint?.state === 'ready' ? endpoint : undefined;
   }
 
   private hasChanged(): boolean {

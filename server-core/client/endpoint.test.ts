@@ -5,7 +5,7 @@ import {Signal, sleepUs} from '../../env/fiber.ts';
 import type {Network} from '../../env/network.ts';
 import {World} from '../../sim/world.ts';
 import {Endpoint} from './endpoint.ts';
-import {ScriptedServer, SECOND} from './testing/servers.ts';
+import {runClient, ScriptedServer, SECOND} from './testing/servers.ts';
 
 /** Runs an endpoint to this server together with a program. */
 function withEndpoint(world: World, address: string, program: (endpoint: Endpoint, env: Env) => Generator): void {
@@ -56,4 +56,18 @@ test('after a refused connection the next attempt follows after 1 s, then 1.6 ti
     expect(gap).toBeLessThan(want + jitter + 10_000);
     want *= 1.6;
   }
+});
+
+test('a client connects again if its server has sent GOAWAY and never closes the connection', () => {
+  const world = new World({seed: 1});
+  const server = new ScriptedServer(world, 's', (payload, connection) => {
+    if (payload.kind === 'call') connection.reply(payload.id);
+  });
+  const result = runClient(world, {endpoints: [server.address]}, function* (client, env) {
+    yield* sleepUs(env.clock, SECOND);
+    server.connections[0]?.send({kind: 'goaway', lastId: 0});
+    yield* sleepUs(env.clock, 2 * SECOND);
+    return yield* client.ask('/etcdserverpb.Cluster/MemberList', {linearizable: false});
+  });
+  expect([result.kind, server.connections.length]).toEqual(['ok', 2]);
 });
