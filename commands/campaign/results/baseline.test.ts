@@ -23,13 +23,15 @@ const NEW = {verdict: 'new', seedCount: 5, failedCount: 5, baselineFailedCount: 
 const OLD = {verdict: 'old', seedCount: 2, failedCount: 2, baselineFailedCount: 2};
 const RARE = {verdict: 'undecided', seedCount: 30, failedCount: 1, baselineFailedCount: 0};
 
-/** `answerTo` undefined: the time limit ends that comparison. */
-function campaign({fails = [], differences = [], answerTo = () => undefined, failOn = 'new', ...given}) {
+/** `answerTo` undefined: the time limit ends that comparison. `failOn` undefined: the option is not given. */
+function campaign({fails = [], differences = [], answerTo = () => undefined, failOn = undefined, ...given}) {
   const out = mkdtempSync(join(tmpdir(), 'etcdsim-baseline-'));
   onTestFinished(() => rmSync(out, {recursive: true}));
   const spec = fakeSpec({baseline: BASELINE, ...given.spec});
   const results = new CampaignResults({
-    ...{out, spec, failOn, state: NO_STATE, stateFolder: out, program: 'etcdsim', command: '', saved: given.saved},
+    ...{out, spec, state: NO_STATE, stateFolder: out, program: 'etcdsim', command: '', saved: given.saved},
+    failOn: failOn ?? 'new',
+    passesUndecided: failOn === 'new',
     accepted: new AcceptedFailures(given.accept),
     local: given.saved === undefined ? {baseline: {...BUILD, file: 'etcd'}} : undefined,
   });
@@ -70,6 +72,12 @@ test.each([
   ['undecided', OLD, 'PASSED  no new cause in 30 runs; 1 old cause that the baseline has too'],
   ['any', OLD, 'FAILED  no new cause in 30 runs; 1 old cause that the baseline has too'],
   ['new', RARE, 'PASSED  no new cause in 30 runs; 1 undecided: stale-read'],
+  [undefined, OLD, 'PASSED  no new cause in 30 runs; 1 old cause that the baseline has too'],
+  [
+    undefined,
+    RARE,
+    'UNDECIDED  a guarantee was broken, and it is not shown whether by this change; 1 undecided: stale-read',
+  ],
   ['undecided', RARE, 'FAILED  no new cause in 30 runs; 1 undecided: stale-read'],
 ])('--fail-on %s with %j', (failOn, answer, expected) => {
   const {line, failingCount} = campaign({fails: [STALE], answerTo: () => answer, failOn});
@@ -81,7 +89,10 @@ test('a comparison that the time limit ends leaves the cause undecided, and says
   const {report, line, failingCount} = campaign({fails: [STALE], answerTo, failOn: 'undecided'});
   expect([line, failingCount]).toEqual(['FAILED  no new cause in 30 runs; 1 undecided: stale-read', 0]);
   expect(finalLines(report).join('\n')).toContain('the time limit came before the comparison had finished');
-  expect(annotationLines(campaign({fails: [STALE]}).report)).toEqual([expect.stringMatching(/^::warning title=UND/)]);
+  const warning = expect.stringMatching(/^::warning title=UND/);
+  expect(annotationLines(campaign({fails: [STALE], failOn: 'new'}).report)).toEqual([warning]);
+  const error = expect.stringMatching(/^::error title=etcdsim campaign::UNDECIDED/);
+  expect(annotationLines(campaign({fails: [STALE]}).report)).toEqual([error, warning]);
 });
 
 test('quick comparisons of other runs come before a plan is reduced, and --stop-after ends them all', () => {
@@ -109,14 +120,17 @@ test('in a merge, the shard that has shown a cause to be new decides', () => {
   expect(campaign({fails: [STALE], saved}).line).toBe('FAILED  1 new cause in 30 runs');
 });
 
-test('differences from the model fail the job only if they are new and not accepted', () => {
+test('differences from the model fail the job if they are new and not accepted, or undecided with --fail-on undecided', () => {
   const differences = [differs('Range kvs'), differs('Put header')];
   const answerTo = ({run}) => (run.difference === 'Range kvs' ? NEW : RARE);
-  const judged = (given) => campaign({differences, answerTo, failOn: 'undecided', ...given});
+  const judged = (given) => campaign({differences, answerTo, ...given});
   expect(judged({}).line).toBe('FAILED  1 new cause in 30 runs; 1 undecided: response-differs-put-header');
   const accepted = judged({accept: ['response-differs-range-kvs']});
   expect(accepted.line).toBe('PASSED  no new cause in 30 runs; 1 undecided: response-differs-put-header');
   expect(accepted.report.scenarios).toMatchObject([{violationCount: 0, acceptedCount: 0}]);
+  expect(judged({accept: ['response-differs-range-kvs'], failOn: 'undecided'}).line).toBe(
+    'FAILED  no new cause in 30 runs; 1 undecided: response-differs-put-header',
+  );
 
   const {line, tasks, report} = judged({failOn: 'any', spec: {baseline: undefined}});
   expect([line, tasks]).toEqual(['PASSED  30 runs, no failure; 2 differences from the model', []]);
