@@ -2,20 +2,28 @@
 import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {Random} from '../base/random.ts';
+import type {ScheduleVersion} from '../base/schedule-version.ts';
 import {MachineClock} from './clock.ts';
 import {ProcessFailpoints} from './failpoints.ts';
 import {Kernel} from './kernel.ts';
 import {Bench} from './testing/run-fibers.ts';
 import {firstDifference, formatTraceLine, TraceRecorder} from './trace.ts';
 
-function fired(seed: number, times: readonly number[]): {readonly order: number[]; readonly digest: string} {
-  const kernel = new Kernel(Random.fromSeed(seed).stream('schedule'));
+function fired(
+  seed: number,
+  times: readonly number[],
+  version?: ScheduleVersion,
+): {readonly order: number[]; readonly digest: string} {
+  const kernel = new Kernel(Random.fromSeed(seed).stream('schedule'), version);
   const order: number[] = [];
   const event = {traceId: kernel.nextTraceId(), fire: (argument: number) => order.push(argument)};
   for (const [i, time] of times.entries()) kernel.at(time, event, i);
   while (kernel.step());
   return {order, digest: kernel.digest.hex()};
 }
+
+const ordersOf = (times: readonly number[], version?: ScheduleVersion): Set<string> =>
+  new Set(Array.from({length: 40}, (_, seed) => fired(seed, times, version).order.join()));
 
 describe('kernel', () => {
   test('everything fires once, in order of time', () => {
@@ -34,7 +42,17 @@ describe('kernel', () => {
   test('one seed gives one order; ties fall differently under others', () => {
     const times = [5, 5, 5, 5, 5];
     expect(fired(1, times)).toEqual(fired(1, times));
-    expect(new Set(Array.from({length: 40}, (_, seed) => fired(seed, times).order.join())).size).toBeGreaterThan(20);
+    expect(ordersOf(times)).toEqual(new Set(['0,1,2,3,4', '4,3,2,1,0']));
+  });
+
+  test('each microsecond has its own direction', () => {
+    expect(ordersOf([5, 5, 6, 6])).toEqual(new Set(['0,1,2,3', '0,1,3,2', '1,0,2,3', '1,0,3,2']));
+  });
+
+  test('schedule 1 draws a place for each event of a tie', () => {
+    const times = [5, 5, 5, 5, 5];
+    expect(fired(1, times, 1)).toEqual(fired(1, times, 1));
+    expect(ordersOf(times, 1).size).toBeGreaterThan(20);
   });
 
   test('nothing happens in the past', () => {

@@ -27,7 +27,7 @@ test('a stale read needs no fault and few clients', () => {
       planVersion: 1,
       scenario: 'healthy',
       cluster: {memberCount: 3, release: '3.6.0'},
-      world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
+      world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 150_000},
       traffic: {clientCount: 6, keyCount: 1, operationsPerSecond: 200, workloads: {compactors: 1}},
       safetyUs: 3_000_000,
       faults: [{kind: 'pause', atUs: 500_000, durationUs: 100_000, target: {who: 'all'}}],

@@ -230,6 +230,7 @@ test('a restart in the middle finds the leases with their keys, without ends', (
   cluster.put('a', 7);
   cluster.put('b', 7);
   cluster.put('b', 8);
+  cluster.settle();
   cluster.member(1).restart();
   const lease = cluster.member(1).lessor.lookup(leaseId(7));
   expect(lease?.keys()).toEqual(['a']);
