@@ -5,6 +5,7 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import type {RunRecord} from '../history/run-record.ts';
+import {type BothBuilds, bothBuildsText, headline} from './both-builds.ts';
 import type {TemplateName} from './build-template.ts';
 import {finalLines} from './campaign/terminal.ts';
 import {firstLine} from './campaign/words.ts';
@@ -22,6 +23,7 @@ const SHIPPED: Readonly<Record<TemplateName, string>> = {
   campaign: 'campaign-template.html',
   upgrade: 'upgrade-template.html',
   story: 'story-template.html',
+  'both-builds': 'both-builds-template.html',
 };
 
 /** The page of one run. Its commands are written for `place`. Without `steps` it has no messages between members. */
@@ -46,6 +48,14 @@ export async function renderCampaignPage(report: CampaignReport): Promise<string
 /** The page of an upgrade. `text`: the same for readers without JavaScript. */
 export const renderUpgradePage = async (page: UpgradePage, text: string): Promise<string> =>
   fillTemplate(await template('upgrade'), {title: `etcd ${page.path}: ${page.verdict}`, data: page, text});
+
+/** The page of one run on the tested build and on the baseline. It links to the campaign's page, one folder up. */
+export const renderBothBuildsPage = async (page: BothBuilds): Promise<string> =>
+  fillTemplate(await template('both-builds'), {
+    title: `etcdsim: ${headline(page)}`,
+    data: page,
+    text: bothBuildsText(page),
+  });
 
 /** The built page of this name, without its data. */
 export async function template(name: TemplateName): Promise<string> {

@@ -65,6 +65,8 @@ export interface ReportedCause {
   readonly isDifference?: boolean | undefined;
   /** Present if the campaign has a baseline, unless the cause is accepted or resolved. */
   readonly comparison?: BaselineComparison | undefined;
+  /** Of one that the baseline is not shown to have: the page with one of its runs on both builds. */
+  readonly bothBuilds?: string | undefined;
   /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
   readonly isReal?: boolean | undefined;
   /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */
@@ -185,6 +187,8 @@ export interface ChangedBehaviour {
   readonly text: string;
   readonly runCount: number;
   readonly example: ReportedRun;
+  /** The page with one of these runs on both builds. */
+  readonly bothBuilds?: string | undefined;
   readonly isAccepted: boolean;
 }
 

@@ -6,6 +6,8 @@ const LINE = z.object({
   file: z.string(),
   line: z.number(),
   function: z.string(),
+  /** Absent if the diff does not show the line. */
+  text: z.string().optional(),
   /** The line has run if the instruction at one of these has. */
   addresses: z.array(z.number()),
 });

@@ -102,7 +102,7 @@ describe.runIf(go !== undefined)('a small Go program', () => {
     const period = {fromUs: 150_000, untilUs: 280_000};
     const {result, hits} = await withChangedLines(edited, changed, period, () => run(edited));
     expect(hits.map(textOf)).toEqual(['if count > 50 {', 'return count * 7']);
-    expect(hits[1]).toMatchObject({member: 'm1', file: FILE, function: 'main.price'});
+    expect(hits[1]).toMatchObject({member: 'm1', file: FILE, function: 'main.price', text: 'return count * 7'});
     expect(hits[1].atUs).toBeGreaterThan(200_000);
     const whole = await withChangedLines(edited, changed, {fromUs: 0, untilUs: 5_000_000}, () => run(edited));
     expect([result, whole.result]).toEqual([run(edited), run(edited)]);

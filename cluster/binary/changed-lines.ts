@@ -84,7 +84,7 @@ export function placeDiff(
       const {name, containers, addresses} = newLines.get(line) as LineCode;
       for (const one of [name, ...containers]) functions.add(one);
       if (addresses.length === 0) undecoded.push(`${after.path}:${line}`);
-      else lines.push({file: after.path, line, function: name, addresses});
+      else lines.push({file: after.path, line, function: name, text: after.texts.get(line), addresses});
     }
   }
   const misfit = (what: string, places: readonly string[], result: string): string[] =>

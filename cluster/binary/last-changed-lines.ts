@@ -24,7 +24,6 @@ function entriesOf(table: GoTable, changed: readonly string[]): ChangedLine[] {
  * Without lines from a diff, they are the entries of the changed functions. The run is the same as without this, but
  * each hit takes real time, so the period should be short. It measures no coverage. Throws InputError if the file is
  * missing.
- * @forTests
  */
 export async function withChangedLines<T>(
   build: Build,

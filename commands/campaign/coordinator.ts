@@ -104,7 +104,7 @@ export class Coordinator {
       },
       onFinish: ({kind}) => {
         this.isChanged = true;
-        if (kind === 'explain') this.due.report = 0;
+        if (kind === 'explain' || kind === 'show') this.due.report = 0;
         if (kind === 'compare') this.checkLimits();
         this.share();
       },

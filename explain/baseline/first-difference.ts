@@ -68,7 +68,7 @@ function bodyOf(text: string): unknown {
 const isOfBuild = (name: string, value: unknown): boolean =>
   OF_BUILD.has(name) && !(name === 'version' && /^\d+$/.test(String(value)));
 
-function resultOf({payload}: Received): {readonly outcome: string; readonly content?: unknown} {
+export function resultOf({payload}: Received): {readonly outcome: string; readonly content?: unknown} {
   const ofMessage = (message: object) =>
     'body' in message && typeof message.body === 'string'
       ? bodyOf(message.body)
@@ -80,7 +80,7 @@ function resultOf({payload}: Received): {readonly outcome: string; readonly cont
   return {outcome: error === undefined ? 'the end of the stream' : plain(`${error.code}: ${error.message}`)};
 }
 
-function mismatchOf(own: Received | undefined, other: Received | undefined): Mismatch | undefined {
+export function mismatchOf(own: Received | undefined, other: Received | undefined): Mismatch | undefined {
   const [got, expected] = [own, other].map((one) => (one === undefined ? {outcome: 'no response'} : resultOf(one)));
   if (got?.outcome !== expected?.outcome) return mismatch('the result', got?.outcome, expected?.outcome);
   const onlyInOther = (): Mismatch | undefined => {

@@ -29,10 +29,11 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
   );
   const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
+  const folder = page?.replace(/[^/\\]*$/, '') ?? '';
   const parts = [
     [firstLine(report)],
-    causes.flatMap((cause) => causeLines(cause, report, margin)),
-    report.change === undefined ? [] : changeLines(report.change),
+    causes.flatMap((cause) => causeLines(cause, report, margin, folder)),
+    report.change === undefined ? [] : changeLines(report.change, folder),
     [
       ...doubts.map(({label, text}) => `  ${label}: ${text}`),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
@@ -48,7 +49,10 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     .map(logLine);
 }
 
-function causeLines(cause: ReportedCause, report: CampaignReport, margin: number): string[] {
+const bothBuildsLines = (path: string | undefined, folder: string, indent: string): string[] =>
+  path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];
+
+function causeLines(cause: ReportedCause, report: CampaignReport, margin: number, folder: string): string[] {
   const indent = ' '.repeat(margin + 2);
   const runs = cause.status === 'resolved' ? '' : counted(runCountOf(cause), 'run');
   const text = causeText(cause, report);
@@ -58,14 +62,19 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
     `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
     ...(text === '' ? [] : [`${indent}${text}`]),
     ...(events.length === 0 ? [] : ['', ...events.map((line) => `${indent}${line}`.trimEnd()), '']),
+    ...bothBuildsLines(cause.bothBuilds, folder, indent),
     // The size is a comment, so that the whole line can be pasted.
     ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
     ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
   ];
 }
 
-function changeLines(change: ChangeSummary): string[] {
-  const kinds = change.differences.flatMap((one) => [`    ${one.text}`, `      ${changeAdvice(one)}`]);
+function changeLines(change: ChangeSummary, folder: string): string[] {
+  const kinds = change.differences.flatMap((one) => [
+    `    ${one.text}`,
+    `      ${changeAdvice(one)}`,
+    ...bothBuildsLines(one.bothBuilds, folder, '      '),
+  ]);
   return [`  ${changeCounts(change)}`, ...kinds];
 }
 

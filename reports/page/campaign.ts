@@ -25,6 +25,7 @@ import {appElement, commandLine, h, readData} from './dom.ts';
 
 /** With more scenarios, the rest is folded. */
 const SCENARIOS_SHOWN = 8;
+const BOTH_BUILDS = 'both builds side by side';
 
 const report = readData<CampaignReport>();
 const hasNights = report.nights.length > 1;
@@ -91,6 +92,8 @@ function causeRow(cause: ReportedCause): HTMLElement {
         small && ' · ',
         small && link(small.path, 'minimal reproduction'),
         size && `: ${size}`,
+        cause.bothBuilds && ' · ',
+        cause.bothBuilds && link(cause.bothBuilds, BOTH_BUILDS),
       ),
     ),
     h('div', {class: 'count'}, h('b', {}, counted(runCountOf(cause), 'run')), h('p', {class: 'note'}, share)),
@@ -134,7 +137,14 @@ function changeList(change: ChangeSummary): HTMLElement {
       'li',
       {},
       one.text,
-      h('p', {class: 'note'}, changeAdvice(one)),
+      h(
+        'p',
+        {class: 'note'},
+        changeAdvice(one),
+        one.bothBuilds && ' See ',
+        one.bothBuilds && link(one.bothBuilds, BOTH_BUILDS),
+        one.bothBuilds && '.',
+      ),
       one.example.command && commandLine(one.example.command),
     ),
   );

@@ -43,9 +43,10 @@ import {
 } from './groups.ts';
 import {keptRunOf, keptRunsOf} from './kept-runs.ts';
 import {fixesOf, isNameOfFinding, nameOfCure} from './names.ts';
+import {type PagesOptions, PagesToShow} from './pages-to-show.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
-export interface CausesOptions {
+export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
   readonly out: string;
   /** The name of the program, for commands. */
   readonly program: string;
@@ -80,6 +81,7 @@ export class CampaignCauses {
   private readonly tried = new WeakSet<KeptRun | Group>();
   private readonly running = new Map<CauseTask, KeptRun | undefined>();
   private readonly comparisons = new Comparisons();
+  private readonly pages: PagesToShow;
   private readonly toReplay: ReplayTask[];
 
   constructor(options: CausesOptions) {
@@ -100,6 +102,11 @@ export class CampaignCauses {
       if (isFinal(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
     for (const replay of saved.flatMap(({replays}) => replays))
       if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
+    this.pages = new PagesToShow(options, {
+      isWanted: (group) => this.hasUnacceptedRun(group),
+      decidedBy: (group) => this.comparisons.decidedBy(group)?.run,
+      sourceOf: (run) => this.sourceOf(run),
+    });
     this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
   }
 
@@ -132,6 +139,7 @@ export class CampaignCauses {
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
+      ...this.pages.found,
       endedBy: this.endedBy,
     };
   }
@@ -149,19 +157,20 @@ export class CampaignCauses {
 
   /**
    * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
-   * come first, then the experiments that name causes or compare them with the baseline, then explanations, unless `explains` is false.
+   * come first, then the experiments that name causes or compare them with the baseline, then the pages with both builds and the explanations, unless `explains` is false.
    * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
    * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.
    */
   take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
     const replay = this.toReplay.shift();
-    const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain');
+    const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain' && kind !== 'show');
     const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
     const explanation = (isWanted: (group: Group) => boolean) =>
       mayExplain ? this.nextExplanation(isWanted) : undefined;
     const next = () =>
       this.nextAttribution(isEarly) ??
       this.nextComparison({isQuick: true}) ??
+      (explains && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
       explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
       (explains ? this.nextComparison({isQuick: false}) : undefined) ??
       explanation(() => true) ??
@@ -179,7 +188,8 @@ export class CampaignCauses {
       // A continuation makes the replays that have no answer.
       if (answer?.kind === 'replay') this.finishReplay(task, answer);
       else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
-    } else if (run !== undefined && task.kind === 'compare') {
+    } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
+    else if (run !== undefined && task.kind === 'compare') {
       const failed = answer?.kind === 'none' ? {comparison: notCompared(answer.why)} : undefined;
       this.comparisons.finish(groupIn(this.causes, task.name), answer?.kind === 'compare' ? answer : failed);
     } else if (run !== undefined && answer?.kind === 'attribute') {

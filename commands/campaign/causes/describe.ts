@@ -5,6 +5,7 @@ import {notCompared} from '../../../explain/baseline/compare-failure.ts';
 import type {Cure, Diagnosis} from '../../../explain/cause/failure.ts';
 import {assertionOf} from '../../../history/findings/same-failure.ts';
 import {releasesIn} from '../../../library/file/release-range.ts';
+import {bothBuildsPath} from '../../../reports/both-builds.ts';
 import {isActive} from '../../../reports/campaign/failing.ts';
 import {dayText} from '../../../reports/campaign/words.ts';
 import type {BaselineComparison, ReportedCause} from '../../../reports/campaign-report.ts';
@@ -149,6 +150,7 @@ export function reportedCause(
   const [first] = runs;
   const isDifference = isDifferenceEntry(entry);
   const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
+  const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
   const small = explanation && `${explanation.folder}/small.json`;
   const explain =
     first?.record === undefined || isReal || isDifference
@@ -169,6 +171,7 @@ export function reportedCause(
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
     comparison,
+    ...(isShown && {bothBuilds: bothBuildsPath(name)}),
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,

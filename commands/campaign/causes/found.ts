@@ -125,6 +125,8 @@ const found = z.object({
   replays: z.array(replay),
   /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */
   decided: z.array(z.tuple([z.string(), nameSchema, z.boolean()])),
+  /** The causes and the kinds of changed behaviour that have a page with both builds. */
+  shown: z.array(nameSchema).optional(),
   /** What has ended the experiments and explanations, if any were left. */
   endedBy: z.enum(['time', 'signal']).optional(),
 });

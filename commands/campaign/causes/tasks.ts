@@ -27,6 +27,7 @@ import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
 import type {SavedExplanation, SmallCase} from './found.ts';
 import {nameOfCure} from './names.ts';
+import {type ShowOptions, showBuilds} from './show-builds.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
 export interface RunSource {
@@ -64,7 +65,12 @@ interface ExplainTask extends Known {
   readonly keepsName: boolean;
 }
 
-export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask;
+export interface ShowTask extends ShowOptions {
+  readonly kind: 'show';
+  readonly run: RunSource;
+}
+
+export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask | ShowTask;
 
 export interface Explained {
   readonly diagnosis: Diagnosis;
@@ -80,6 +86,7 @@ export type CauseAnswer =
   | ({readonly kind: 'attribute'} & Attribution)
   | ({readonly kind: 'compare'} & Compared)
   | ({readonly kind: 'explain'} & Explained)
+  | {readonly kind: 'show'}
   | {readonly kind: 'none'; readonly why: string};
 
 /** Such tasks take minutes, so they share the threads with the runs. */
@@ -94,7 +101,11 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
   try {
     if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
     const record = await recordOf(task.run);
-    if (record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
+    if (task.kind === 'show' && record !== undefined) {
+      await showBuilds(record, task);
+      return {kind: 'show'};
+    }
+    if (task.kind === 'show' || record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
     if (task.kind === 'explain') return await explain(record, task);
     if (task.kind === 'compare') {
       const own = record.findings.filter((one) => signatureOf(one) === task.run.about);

@@ -1,8 +1,9 @@
 // commands/campaign/merge/copy-files.ts: copies what a merge keeps of its shards: the explanation of each cause,
-// replays that fail, and the first failed runs.
+// the pages with both builds, replays that fail, and the first failed runs.
 import {copyFileSync, existsSync, readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
+import {BOTH_BUILDS_FOLDER} from '../../../reports/both-builds.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {REPLAYS_FOLDER} from '../causes/campaign-causes.ts';
 import type {Found, Group, Replay} from '../causes/found.ts';
@@ -43,5 +44,6 @@ export function copyFound(shard: string, found: Found, out: string, explained: S
     if (failed === undefined || !copyFolder(shard, folder, out)) return replay;
     return {...replay, failed: {...failed, reproduce: withPaths(failed.reproduce, folder, out)}};
   });
-  return {...found, causes, replays};
+  const shown = copyFolder(shard, BOTH_BUILDS_FOLDER, out) ? found.shown : undefined;
+  return {...found, causes, replays, shown};
 }

@@ -40,7 +40,8 @@ function campaign({fails = [], differences = [], answerTo = () => undefined, fai
   const {causes} = results;
   const tasks = [];
   for (let task = causes.take(60); task !== undefined; task = causes.take(60)) {
-    tasks.push(task.kind === 'compare' ? `${task.isQuick ? 'quick' : 'thorough'} ${task.name}` : task.kind);
+    if (task.kind !== 'show')
+      tasks.push(task.kind === 'compare' ? `${task.isQuick ? 'quick' : 'thorough'} ${task.name}` : task.kind);
     const comparison = task.kind === 'compare' ? answerTo(task) : undefined;
     if (task.kind === 'compare' && comparison === undefined) causes.endedBy = 'time';
     causes.finish(task, comparison && {kind: 'compare', comparison});

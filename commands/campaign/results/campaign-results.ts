@@ -18,8 +18,8 @@ export class CampaignResults {
 
   constructor(options: ResultsOptions) {
     this.options = options;
-    this.causes = new CampaignCauses(options);
     this.tally = new Tally(options.spec);
+    this.causes = new CampaignCauses({...options, changes: this.tally.change});
   }
 
   /** The causes that fail the job. */

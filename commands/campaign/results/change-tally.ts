@@ -1,5 +1,6 @@
 // commands/campaign/results/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
 // order in which they arrive.
+import {bothBuildsPath} from '../../../reports/both-builds.ts';
 import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign-report.ts';
 import {nameOfChange} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -31,11 +32,24 @@ export class ChangeTally {
     this.kinds.set(name, {runCount: runCount + 1, line: isShorter(line, before) ? line : before});
   }
 
-  summary(accepted: AcceptedFailures): ChangeSummary {
+  /** The shortest run of each kind so far, by its name. */
+  get examples(): [name: string, line: ResultLine][] {
+    return [...this.kinds].map(([name, {line}]) => [name, line]);
+  }
+
+  /** `shown`: the names that have a page with both builds. */
+  summary(accepted: AcceptedFailures, shown: readonly string[] = []): ChangeSummary {
     const differences = [...this.kinds].map(([name, {runCount, line}]): ChangedBehaviour => {
       const {scenario, seed} = keyOfLine(line);
       const example = {scenario, seed, command: line.reproduce};
-      return {name, text: line.twin?.difference?.text ?? '', runCount, example, isAccepted: accepted.hasCause(name)};
+      return {
+        name,
+        text: line.twin?.difference?.text ?? '',
+        runCount,
+        example,
+        ...(shown.includes(name) && {bothBuilds: bothBuildsPath(name)}),
+        isAccepted: accepted.hasCause(name),
+      };
     });
     return {
       ...this.counts,

@@ -47,5 +47,8 @@ export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 
 export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, 'called'>): ChangedLines | undefined {
   if (baseline?.diff === undefined) return undefined;
   const {lines, warnings} = baseline.diff;
-  return {lines: lines.map(({addresses: _, ...line}) => ({...line, hasRun: called.has(nameOfLine(line))})), warnings};
+  return {
+    lines: lines.map(({addresses: _, text: _text, ...line}) => ({...line, hasRun: called.has(nameOfLine(line))})),
+    warnings,
+  };
 }

@@ -85,7 +85,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       changed: baseline.changed,
       ...(isOwnBaseline(spec) && {isSameFile: true}),
     },
-    ...(baseline !== undefined && !isOwnBaseline(spec) && {change: tally.change.summary(input.accepted)}),
+    ...(baseline !== undefined && !isOwnBaseline(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
     command,
     codeVersion: spec.code,
     releases: tally.releases,

@@ -34,8 +34,8 @@ export interface TwinResult {
   readonly partedUs?: number;
   /** Of a run without a violation. */
   readonly effect?: Effect['kind'];
-  /** The first result that differs: its kind, such as `KV/Range kvs.lease`, and a sentence. */
-  readonly difference?: {readonly kind: string; readonly text: string};
+  /** The first result that differs: its kind, such as `KV/Range kvs.lease`, a sentence, and its time. */
+  readonly difference?: {readonly kind: string; readonly text: string; readonly atUs?: number};
 }
 
 /** `executesChange`: as far as that is known. Undefined: the run needs no twin, or the baseline cannot make it. */
@@ -57,7 +57,9 @@ export async function twinOf(
     return {
       ...(problems.length > 0 && verdictsOf(pair)),
       ...(effect !== undefined && {effect: effect.kind}),
-      ...(difference !== undefined && {difference: {kind: difference.kind, text: differenceText(difference)}}),
+      ...(difference !== undefined && {
+        difference: {kind: difference.kind, text: differenceText(difference), atUs: difference.atUs},
+      }),
     };
   } catch (error) {
     // The comparison of its cause tries again, and reports the reason.
