@@ -1,7 +1,6 @@
 // cli/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
 
 import {must} from '../base/assert.ts';
-import {InputError} from '../base/input-error.ts';
 import type {Change} from '../cluster/binary/change.ts';
 import {type BuildComparison, changeOf, compareBuilds} from '../cluster/binary/changed-functions.ts';
 import type {FileDiff} from '../cluster/binary/source-diff.ts';
@@ -26,11 +25,7 @@ export function baselineOf(
   overrides: readonly PlanOverride[],
   diff?: readonly FileDiff[],
 ): Baseline {
-  const builds = buildsIn(overrides);
-  if (builds === undefined)
-    throw new InputError(
-      `--baseline ${build.file}: it is the build before a change; add the build after it with --binary PATH`,
-    );
+  const builds = must(buildsIn(overrides), 'a baseline comes with --binary');
   // Older binaries are only the start of upgrades.
   const replaces = release in builds ? release : must(Object.keys(builds).at(-1), 'there is a build');
   const tested = must(builds[replaces], 'it is one of the builds');

@@ -61,6 +61,10 @@ export async function wantedCampaign(
     throw new InputError(
       `--shard ${given.shard}: each shard needs a seed, but --seeds has ${counted(seeds.last - seeds.first + 1, 'seed')}`,
     );
+  if (given.baseline !== undefined && (given.binary ?? []).length === 0)
+    throw new InputError(
+      `--baseline ${given.baseline}: it is the build before a change; add the build after it with --binary PATH`,
+    );
   if (given.sameBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
     throw new InputError(
       '--same-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',

@@ -34,6 +34,8 @@ export interface TwinDifference extends Mismatch {
 
 /** A message of a stream has no request, so the members must have been in step until shortly before it. */
 const STREAM_LEAD_US = 5_000;
+/** If only contents differ, the builds stay in step, and every later response can differ too. */
+const DIFFERENCES_MAX = 100;
 /** These describe the build or its file. */
 const OF_BUILD: ReadonlySet<string> = new Set(['version', 'dbSize', 'dbSizeInUse', 'blob', 'remainingBytes']);
 
@@ -103,7 +105,9 @@ export function sharedCount([{received: own}, {received: other}]: Views): number
 export const isSameForClients = (views: Views): boolean =>
   views.every(({received}) => received.length === sharedCount(views));
 
-function differenceForClients(views: Views, partedUs: number): TwinDifference | undefined {
+/** Results of calls come first, because the events of a stream mostly follow from one of them. */
+function differencesForClients(views: Views, partedUs: number): TwinDifference[] {
+  const [ofCalls, ofStreams]: [TwinDifference[], TwinDifference[]] = [[], []];
   const count = sharedCount(views);
   const [own = [], other = []] = views.map(({received}) => received.slice(count));
   const [ownById, otherById] = [own, other].map((all) => new Map(all.map((one) => [one.id, one])));
@@ -118,9 +122,16 @@ function differenceForClients(views: Views, partedUs: number): TwinDifference | 
     const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
     const subject = shown === '{}' ? method : `${method} ${shown}`;
     const atUs = (pair[0] ?? one).atUs;
-    return {...found, kind: `${method} ${kindOfField(found.field)}`, subject, member, sinceUs, atUs};
+    const kind = `${method} ${kindOfField(found.field)}`;
+    (one.isOfStream ? ofStreams : ofCalls).push({...found, kind, subject, member, sinceUs, atUs});
+    if (ofCalls.length + ofStreams.length === DIFFERENCES_MAX) break;
   }
-  return undefined;
+  const firstUs = Math.min(
+    ofCalls[0]?.atUs ?? Number.POSITIVE_INFINITY,
+    ofStreams[0]?.atUs ?? Number.POSITIVE_INFINITY,
+  );
+  const causing = ofCalls.filter(({sinceUs}) => sinceUs <= firstUs);
+  return [...causing, ...ofStreams, ...ofCalls.filter((one) => !causing.includes(one))];
 }
 
 /** `untilUs`: a database that was read later may have got other entries. */
@@ -135,13 +146,16 @@ function differenceInDatabases([own, baseline]: Views, untilUs: number): TwinDif
   return undefined;
 }
 
-/** The first result that differs although the builds were in step when it was asked for. */
-export function differenceOf(views: Views): TwinDifference | undefined {
+/** The results that differ although the builds were in step when they were asked for, beginning with the first. */
+export function differencesOf(views: Views): TwinDifference[] {
   const partedUs = partingOf(views)?.atUs ?? Number.POSITIVE_INFINITY;
   const storedUs = isSameForClients(views) ? Number.POSITIVE_INFINITY : (views[0].options.storedAtUs ?? partedUs);
-  const found = [differenceForClients(views, partedUs), differenceInDatabases(views, storedUs)];
-  return found.filter((one) => one !== undefined).sort((a, b) => a.atUs - b.atUs)[0];
+  const [seen, stored] = [differencesForClients(views, partedUs), differenceInDatabases(views, storedUs)];
+  if (stored === undefined) return seen;
+  return seen.some(({atUs}) => atUs <= stored.atUs) ? [...seen, stored] : [stored, ...seen];
 }
+
+export const differenceOf = (views: Views): TwinDifference | undefined => differencesOf(views)[0];
 
 /** One sentence, without a full stop. */
 export const differenceText = ({subject, field, got, expected}: TwinDifference): string =>

@@ -6,7 +6,14 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {differenceOf, isSameForClients, partingOf, type TwinDifference, type Views} from './first-difference.ts';
+import {
+  differenceOf,
+  differencesOf,
+  isSameForClients,
+  partingOf,
+  type TwinDifference,
+  type Views,
+} from './first-difference.ts';
 import type {Twins, ViewedRun} from './twins.ts';
 
 /** A run that has come to its end. */
@@ -52,7 +59,7 @@ const stallsOf = ({timeline}: RunRecord, untilUs: number): string =>
     .map(({atUs, member}) => `${member} ${atUs}`)
     .join();
 
-/** Is the first result that differs the one that is wrong? */
+/** Is this result that differs the one that is wrong? */
 function isAbout(finding: Finding, record: RunRecord, {sinceUs, atUs}: TwinDifference): boolean {
   const isOfOperation = operationsOf(finding, record).some(
     ({callUs, returnUs = Number.POSITIVE_INFINITY}) =>
@@ -67,8 +74,7 @@ export function verdictOfTwins(finding: Finding, pair: Pair): 'old' | 'new' | un
   const [{record}, {record: other}] = pair;
   const foundUs = timeOf(finding, record);
   const partedUs = partingOf(viewsOf(pair))?.atUs ?? Number.POSITIVE_INFINITY;
-  const difference = differenceOf(viewsOf(pair));
-  const isOfDifference = difference !== undefined && isAbout(finding, record, difference);
+  const isOfDifference = differencesOf(viewsOf(pair)).some((difference) => isAbout(finding, record, difference));
   const alike = problemsOf(other).filter((one) => signatureOf(one) === signatureOf(finding));
   const isInStep = partedUs >= foundUs || isOfDifference;
   // While they are in step, the same failure at another time is another one.
@@ -107,7 +113,7 @@ export async function effectOf(pair: Pair, twins: Twins): Promise<Effect> {
     // A database is read again at the same time, whatever made the first run read it.
     const readUs = kind.startsWith('database ') ? atUs + (storedAtUs === undefined ? COMMIT_US : 0) : undefined;
     const again = await viewsWith({future: {fromUs, salt}, storedAtUs: readUs, untilUs: atUs + AFTERWARDS_US});
-    if (differenceOf(again)?.kind !== kind) return {kind: 'timing'};
+    if (!differencesOf(again).some((one) => one.kind === kind)) return {kind: 'timing'};
   }
   return {kind: 'behaviour', difference};
 }

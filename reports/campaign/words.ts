@@ -4,10 +4,10 @@ import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
-import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
-import type {TrustRow} from './trust-row.ts';
 import {acceptLine, comparisonText} from './baseline-words.ts';
+import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
+import type {TrustRow} from './trust-row.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
   passed: 'PASSED',
@@ -39,6 +39,9 @@ export function reasonText(report: CampaignReport): string {
   return [
     outcomeText(report),
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
+    ...(report.outcome === 'passed' && report.change?.executedCount === 0
+      ? ['no passing run executed your change']
+      : []),
     ...remainingCauses(report),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),

@@ -35,7 +35,7 @@ function campaign({fails = [], differences = [], answerTo = () => undefined, fai
     accepted: new AcceptedFailures(given.accept),
     local: given.saved === undefined ? {baseline: {...BUILD, file: 'etcd'}} : undefined,
   });
-  for (const line of fakeLines(spec, (seed) => fails[seed - 1]))
+  for (const line of [...fakeLines(spec, (seed) => fails[seed - 1])].map((one) => ({...one, executesChange: true})))
     results.add(line.verdict === 'ok' && differences.length > 0 ? {...line, differences, reproduce: 'run'} : line);
   const {causes} = results;
   const tasks = [];

@@ -1,8 +1,10 @@
 // commands/campaign/results/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
 // order in which they arrive.
+
+import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {bothBuildsPath} from '../../../reports/both-builds.ts';
 import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign-report.ts';
-import {nameOfChange} from '../causes/names.ts';
+import {nameOfChange, nameOfFinding} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
 
@@ -27,7 +29,9 @@ export class ChangeTally {
     this.counts.executedCount++;
     if (effect === 'identical' || effect === 'timing') this.counts[`${effect}Count`]++;
     if (effect !== 'behaviour' || difference === undefined) return;
-    const name = nameOfChange(difference.kind);
+    // If the model contradicts it too, it is a cause, and one line accepts both.
+    const cause = line.differences?.find((one) => twin?.verdicts?.[signatureOf(one)] === 'new');
+    const name = cause === undefined ? nameOfChange(difference.kind) : nameOfFinding(cause, keyOfLine(line).scenario);
     const {runCount = 0, line: before = line} = this.kinds.get(name) ?? {};
     this.kinds.set(name, {runCount: runCount + 1, line: isShorter(line, before) ? line : before});
   }
