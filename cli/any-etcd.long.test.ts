@@ -43,6 +43,13 @@ describe.runIf(current !== undefined && unlisted !== undefined)('a binary that i
     expect(drawnFor(unlisted)).toContain('feature-gates');
   });
 
+  test('has its own place in the table of bisect', () => {
+    const steps = [{put: {key: 'a', value: '1'}}];
+    writeFileSync(join(cwd, 'put.case.yaml'), JSON.stringify({title: 'a put', cluster: {members: 1}, steps}));
+    const {status, stdout} = etcdsim('bisect', 'put.case.yaml', '--binary', unlisted, '--binary', current);
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/passes +3\.7\.5, 3\.7\.99/)]);
+  });
+
   test('is the target of an upgrade, under its own version', () => {
     const builds = ['--binary', unlisted, '--binary', current];
     const {status, stdout} = etcdsim(

@@ -25,6 +25,7 @@ const COMMANDS = [
   'explain',
   'completion',
   'demo',
+  'pull-request',
 ];
 /** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, not after `npx`, and not in 'an etcdsim run record'. */
 const MENTION = new RegExp(

@@ -439,7 +439,7 @@ describe('members', () => {
       ],
       safetyUs: 15 * S,
     });
-    const {seed} = runUntil(planFor(others), ({verdict}) => verdict === 'violation', 136);
+    const {seed} = runUntil(planFor(others), ({verdict}) => verdict === 'violation', 105);
     expect(runStored(planFor(`${others}+torn-entries-on-0.4`), {seed}).findings).toEqual([]);
   });
 

@@ -2,7 +2,7 @@
 import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {type LeftOut, leftOutOf} from '../../history/left-out.ts';
-import type {Case, SweepOptions} from '../api/case.ts';
+import type {Case} from '../api/case.ts';
 import type {CaseOutcome} from '../run/outcome.ts';
 import type {CaseRun} from '../run/simulate.ts';
 import {sweepOutcomes} from '../run/sweep-outcomes.ts';
@@ -33,11 +33,11 @@ export const isAsExpected = ({isAnnounced: isRight, notSimulated}: Pick<BisectRo
 /** The table of `etcdsim bisect`: one row for all releases that pass, and one for those that fail in the same way. */
 export async function bisect(
   what: Case,
-  releases: string | undefined,
+  releases: string | readonly string[] | undefined,
   actedIn?: (finding: Finding, run: CaseRun) => string[],
 ): Promise<BisectRow[]> {
   const rows: BisectRow[] = [];
-  for await (const swept of sweepOutcomes(what, pick(releases))) {
+  for await (const swept of sweepOutcomes(what, {releases})) {
     const {release, verdict, findings, reason, accepted, isAnnounced, notSimulated} = swept;
     const known = notSimulated === undefined ? {} : {notSimulated};
     const first = findings.find(({kind}) => kind === verdict);
@@ -75,5 +75,3 @@ export function joinRows(rows: readonly BisectRow[]): BisectRow[] {
   }
   return [...joined.values()];
 }
-
-const pick = (releases: string | undefined): SweepOptions => (releases === undefined ? {} : {releases});

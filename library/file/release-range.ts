@@ -87,7 +87,7 @@ function endOf(text: string, place: string, patch: number): Release {
   return {...releaseOf(first), patch};
 }
 
-/** The shortest range that releasesIn() reads as these releases: `3.0-3.3, 3.4.0-3.4.20`. They are sorted, and supported. */
+/** The shortest range that releasesIn() reads as these releases: `3.0-3.3, 3.4.0-3.4.20`. Those that the table lacks come last. */
 export function describeReleases(releases: readonly string[]): string {
   const wanted = new Set(releases);
   const parts: string[] = [];
@@ -105,7 +105,7 @@ export function describeReleases(releases: readonly string[]): string {
     parts.push(...partsOf(all, wanted));
   }
   endWhole();
-  return parts.join(', ');
+  return [...parts, ...releases.filter((release) => !ALL.includes(release))].join(', ');
 }
 
 /** The parts of one minor: `3.5.1-3.5.19`, `3.5.20+`. */

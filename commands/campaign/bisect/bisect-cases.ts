@@ -12,6 +12,7 @@ import {edgeReleases} from '../../../library/file/edge-releases.ts';
 import {loadCases} from '../../../library/file/load-case.ts';
 import {releasesFor} from '../../../library/run/define-case.ts';
 import type {PartlyExamined} from '../../../server-core/release/ledger/examined.ts';
+import {modelOf} from '../../../server-core/release/released.ts';
 import type {BisectJob} from './bisect-worker.ts';
 
 /** In which releases a case fails. */
@@ -59,9 +60,11 @@ export interface ReleaseChoice {
 /** Throws InputError. */
 export async function casesToBisect(paths: readonly string[], choice: ReleaseChoice): Promise<CaseToBisect[]> {
   const {builds, others} = choice;
+  // A release that the table lacks stands after the nearest one that it has.
+  const ofBuilds = Object.keys(builds ?? {}).sort((a, b) => a.localeCompare(b, 'en', {numeric: true}));
   const chosen = (one: Case): string[] => {
     const releases = releasesFor(one, choice.releases);
-    if (builds !== undefined) return releases.filter((release) => release in builds);
+    if (builds !== undefined) return releases.flatMap((known) => ofBuilds.filter((own) => modelOf(own) === known));
     return choice.edges === true ? edgeReleases(one, releases) : releases;
   };
   const loaded = await Promise.all(

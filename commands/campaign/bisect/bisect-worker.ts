@@ -35,7 +35,7 @@ serve(async ({path, index, release, seed, bugs = [], binary = []}: BisectJob): P
     bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind === 'occurred');
   const options = {...one.options, ...(seed === undefined ? {} : {seed}), ...(binary.length === 0 ? {} : {binary})};
   try {
-    return await bisect({...one, options}, release, bugs.length === 0 ? undefined : actedIn);
+    return await bisect({...one, options}, [release], bugs.length === 0 ? undefined : actedIn);
   } catch (error) {
     // The other releases and cases may have all that they need.
     if (error instanceof MissingProgram) return [rowWithoutRun([release], error.message)];
