@@ -68,7 +68,8 @@ async function explainPlanRun(
   const command = reproduceLine(run.record, program);
   try {
     const events = explanationEvents(run.engine);
-    const budget = new Budget(reduced === undefined ? events : events / 2);
+    // A pull request waits for this, and its author already has both builds side by side.
+    const budget = new Budget(reduced === undefined && changed === undefined ? events : events / 2);
     const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
     const explained = await explainRun(run, {command, limits});
     const warning = takeErrorWarning();

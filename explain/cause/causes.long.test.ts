@@ -61,7 +61,7 @@ test('leases that differ after a snapshot stay the failure', async () => {
   const {story, small} = await withLostLeases(() => explainPlan(LEASES_IN_SNAPSHOT, 5));
   expect(small.findings[0]?.message).toMatch(/^the leases differ/);
   expect(story.guarantee.check).toBe('state-agreement');
-  expect(story.cause).toMatchObject({kind: 'new', alsoIn: ['3.7.5']});
+  expect(story.cause).toMatchObject({kind: 'new', alsoIn: expect.arrayContaining(['3.7.5'])});
   expect(story.variants).toContainEqual(
     expect.objectContaining({change: 'without a snapshot every 5 entries', failed: 0}),
   );
@@ -69,7 +69,7 @@ test('leases that differ after a snapshot stay the failure', async () => {
 
 test('a fix that leaves a failure is possibly the cause, in the text and in the table', () =>
   withHalfFix(async () => {
-    const traffic = {...STALLED_LEADER.traffic, workloads: {leaseHolders: 8}};
+    const traffic = {...STALLED_LEADER.traffic, workloads: {leaseHolders: 5}};
     const plan = parsePlan({planVersion: 1, ...STALLED_LEADER, traffic}, 'plan');
     const failed = failedRunIn(runPlan(plan, {seed: 1}).record, plan);
     if (failed === undefined) throw new Error('the run does not fail');

@@ -4,7 +4,7 @@
 import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
-import {isRepeatable, virtualEngineOf} from '../../history/engine.ts';
+import {isRepeatable, repeatingOverrides, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {assertionOf, isExit} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -137,12 +137,14 @@ function journalRecord(
     members: original.members.filter((name) => started.has(name)),
     releases: plan.cluster,
     keyFiles: worldOf(original, plan).keyFiles,
+    ...(plan.world && {world: plan.world}),
     marks: port.trace.marks(),
     journal,
     ...port.fingerprint,
     virtualUs: port.nowUs(),
   };
-  const {scenario: name, seed, plant, overrides} = original;
+  const {scenario: name, seed, plant} = original;
+  const overrides = repeatingOverrides(original);
   const {title, served} = plan;
   return recordOf(run, {title, name, options, seed, plant, overrides, isBroken: false, served});
 }

@@ -94,8 +94,8 @@ describe.runIf(real.size > 0)('binaries', () => {
 
   test('a case with a flag that only the model has in this release says so', async () => {
     const flags = {'snapshot-catchup-entries': 5};
-    const {findings} = outcomeOf(await runCase({binary, flags}, async () => undefined), {});
-    expect(findings[0]).toMatchObject({kind: 'unknown', message: expect.stringContaining('3.5.16 lacks it')});
+    const {findings} = outcomeOf(await runCase({binary: real.get('3.4.23'), flags}, async () => undefined), {});
+    expect(findings[0]).toMatchObject({kind: 'unknown', message: expect.stringContaining('3.4.23 lacks it')});
   });
 
   test("a crash is a finding with Go's stack", async () => {
