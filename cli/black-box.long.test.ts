@@ -64,9 +64,9 @@ test('a deliberate defect is found, proven, shrunk and told', () => {
 
 test('a known bug is not named from outside, but the release that fixes it is', () => {
   writeFileSync(join(cwd, 'lost.json'), planText(LOST_WRITE));
-  const {stdout} = etcdsim('run', 'lost.json', '--seed', '1', '--black-box', '--out', 'o');
+  const {stdout} = etcdsim('run', 'lost.json', '--seed', '4', '--black-box', '--out', 'o');
   expect(stdout).toMatch(/^FAILED {2}.*\nPossibly fixed in 3\.4\.21;/);
-  expectSmallRun('o/power-loss-1');
+  expectSmallRun('o/power-loss-4');
 });
 
 test('a case is shrunk to a file that fails from outside, too', () => {

@@ -87,7 +87,10 @@ test('the record of a case is made smaller without its file', () => {
   const path = join(cwd, 'sent/nested-txn-permissions-CVE-2026-33343-1/run.json');
   writeFileSync(path, JSON.stringify({...JSON.parse(readFileSync(path, 'utf8')), scenario: 'other.case.ts'}));
   const {status, stdout} = etcdsim('explain', path);
-  expect([status, stdout]).toEqual([1, expect.stringContaining('other.case.ts does not exist')]);
+  expect([status, stdout]).toEqual([
+    1,
+    expect.stringContaining('The search needs the code of the case, other.case.ts'),
+  ]);
   expect(stdout).toMatch(/Minimal reproduction: 4 steps.*original run: 8 steps/);
 });
 
