@@ -43,7 +43,8 @@ interface OpenCall {
   readonly isStream: boolean;
   request: object | undefined;
   sinceUs: number;
-  count: number;
+  /** Of its responses so far, for each watch. */
+  readonly counts: Map<unknown, number>;
 }
 
 /** Thrown through a run that has reached `untilUs`. */
@@ -83,7 +84,7 @@ export class RunView {
     const begin = (id: number, method: string, request: object | undefined): void => {
       const sinceUs = nowUs();
       const name = `${member} ${sinceUs} ${id} ${method}`;
-      open.set(id, {name, method, isStream: request === undefined, request, sinceUs, count: 0});
+      open.set(id, {name, method, isStream: request === undefined, request, sinceUs, counts: new Map()});
     };
     return {
       sent: (payload) => {
@@ -102,7 +103,11 @@ export class RunView {
         if (call === undefined || !('id' in payload)) return;
         const {name, method, request, sinceUs, isStream} = call;
         const atUs = nowUs();
-        const id = `${name} ${call.count++}`;
+        // etcd serves the watches of a stream in the order of a Go map, so only that within each watch means something.
+        const watch = payload.kind === 'message' && 'watchId' in payload.message ? payload.message.watchId : '';
+        const count = call.counts.get(watch) ?? 0;
+        call.counts.set(watch, count + 1);
+        const id = `${name} ${watch} ${count}`;
         this.received.push({id, member, method, request, sinceUs, isOfStream: isStream, atUs, payload});
         call.sinceUs = atUs;
         if (['reply', 'failure', 'end'].includes(payload.kind)) open.delete(payload.id);

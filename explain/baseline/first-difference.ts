@@ -2,6 +2,7 @@
 // Two schedules can part long before a client notices, and it may then get another result that is just as right. So a
 // result counts as different only if the members were still in step when they were asked for it.
 
+import {isDeepStrictEqual} from 'node:util';
 import {withoutDefaults} from '../../cluster/specification/compare-responses.ts';
 import {firstDifference, kindOfField, type Mismatch, mismatch} from '../../cluster/specification/first-difference.ts';
 import type {Received, RunView} from '../../cluster/specification/run-view.ts';
@@ -116,6 +117,8 @@ function differencesForClients(views: Views, partedUs: number): TwinDifference[]
     const pair = [ownById?.get(one.id), otherById?.get(one.id)] as const;
     // Once one response is late, a fault or a timeout can prevent any other.
     if (sinceUs > partedUs || (index > 0 && pair.includes(undefined))) continue;
+    // Clients that have seen something else, if only another order, may ask something else.
+    if (!pair.includes(undefined) && !isDeepStrictEqual(pair[0]?.request, pair[1]?.request)) break;
     const found = mismatchOf(...pair);
     if (found === undefined) continue;
     const {method, member, request = {}} = one;

@@ -75,6 +75,23 @@ test('a call whose result differs comes before the watch event that follows from
   expect([...kinds]).toEqual(['KV/Range kvs.lease', 'Watch/Watch events.lease']);
 });
 
+test('the order of two watches in one stream is no difference, and that within a watch is', () => {
+  const watched = (...events) => {
+    const made = new RunView();
+    const tap = made.tap('m1', () => 0, undefined);
+    tap.sent({kind: 'open', id: 1, method: 'etcdserverpb.Watch/Watch'});
+    for (const [watchId, key] of events) tap.received({kind: 'message', id: 1, message: {watchId, events: [{key}]}});
+    return made;
+  };
+  const usual = watched([1, 'a'], [2, 'a'], [2, 'b']);
+  expect(differenceOf([watched([2, 'a'], [1, 'a'], [2, 'b']), usual])).toBeUndefined();
+  expect(differenceOf([watched([1, 'a'], [2, 'b'], [2, 'a']), usual])?.kind).toBe('Watch/Watch events.key');
+});
+
+test('another response to another request is no difference', () => {
+  expect(differenceOf([view([read(1, 7, {request: {key: 'b'}})]), view([read(1, 0)])])).toBeUndefined();
+});
+
 const stall = [{kind: 'note', atUs: 500_000, member: 'm1', about: {kind: 'function-hit', name: 'f'}}];
 
 test.each([
