@@ -4,8 +4,8 @@
 import {printable} from '../../base/printable.ts';
 import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
-import {missedRanges, missedText} from './coverage-rows.ts';
 import {changeAdvice, changeCounts} from './baseline-words.ts';
+import {missedRanges, missedText} from './coverage-rows.ts';
 import {
   causeText,
   contextParts,
@@ -29,9 +29,13 @@ const CUT = '\nThe rest does not fit here: see index.html.\n';
 /** The text, with at most that many bytes. Causes give way to "Can it be trusted?", the last ones first. */
 export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES_MAX): string {
   const head = `## ${text(firstLine(report))}\n\n${text(contextParts(report).join(' · '))}\n`;
-  const rest = [changePart(report), nightsTable(report), trustTable(report), missedLines(report), scenarioTable(report)].filter(
-    (part) => part !== '',
-  );
+  const rest = [
+    changePart(report),
+    nightsTable(report),
+    trustTable(report),
+    missedLines(report),
+    scenarioTable(report),
+  ].filter((part) => part !== '');
   const causes = sortedCauses(report).map((cause) => causePart(cause, report));
   const reserved = Math.min(bytesOf(rest.join('')), bytesMax / 2);
   const start = within([head, ...causes], bytesMax - reserved);
