@@ -1,6 +1,6 @@
 // What is removed from a run does not change what came before it.
 import {expect, test} from 'vitest';
-import {simulate} from '../index.ts';
+import {runCase} from '../library/run/simulate.ts';
 import {runPlan} from './run-plan.ts';
 import {planOf} from './run-scenario.ts';
 
@@ -21,7 +21,7 @@ test.each([2, 4])('the last fault of seed %i changes nothing before it', (seed) 
 /** The times at which ten writes end. Something else may be due after them. */
 async function timesOfWrites(seed: number, later = undefined): Promise<number[]> {
   const times = [];
-  await simulate({members: 3, seed}, async (context) => {
+  const {failure, findings} = await runCase({members: 3, seed}, async (context) => {
     const {client, cluster} = context;
     const other = later && cluster.sleep('5s').then(() => later(context));
     for (let count = 0; count < 10; count++) {
@@ -30,6 +30,7 @@ async function timesOfWrites(seed: number, later = undefined): Promise<number[]>
     }
     await other;
   });
+  expect([failure, findings]).toEqual([undefined, []]);
   return times;
 }
 
