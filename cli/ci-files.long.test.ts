@@ -32,6 +32,13 @@ test('every file has a check, and installs one commit in the stock image', () =>
   }
 });
 
+/** actionlint knows the inputs of an action only by its tag, so it gets a copy with tags in place of hashes. */
+function withTags(name: string): string {
+  const text = readFileSync(join(EXAMPLES, name), 'utf8').replace(/@[0-9a-f]{40} # (v\d+)\S*/g, '@$1');
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
 describe.runIf(programs !== undefined)('the checks', () => {
   test.each(CHECKS)('%s', (command, start, [right, wrong]) => {
     const [program, ...args] = command.split(' ');
@@ -39,7 +46,7 @@ describe.runIf(programs !== undefined)('the checks', () => {
       const {status, stdout, stderr} = spawnSync(join(programs, program), [...args, ...files], {encoding: 'utf8'});
       return {status, output: stdout + stderr};
     };
-    const files = names.filter((name) => name.startsWith(start)).map((name) => join(EXAMPLES, name));
+    const files = names.filter((name) => name.startsWith(start)).map(withTags);
     expect(check(files)).toEqual({status: 0, output: expect.not.stringContaining('WARN')});
     const broken = join(folder, 'broken.yml');
     writeFileSync(broken, readFileSync(files[0], 'utf8').replace(right, wrong));
