@@ -65,7 +65,7 @@ const fails = (command: string): Example => ({command, exitCode: EXIT_VIOLATION}
 const OWN: readonly Example[] = [
   passes('npx etcdsim --version', CODE_VERSION),
   passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
-  fails('npx etcdsim run healthy --seed 3 --plant stale-read --out defect'),
+  fails('npx etcdsim run healthy --seed 6 --plant stale-read --out defect'),
   passes("grep -l '</html>' defect/*/index.html && grep -l '</html>' defect/*/run.html"),
   passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
   passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
