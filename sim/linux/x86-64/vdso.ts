@@ -1,7 +1,7 @@
 // sim/linux/x86-64/vdso.ts: a vDSO in place of the kernel's. Its only function is a clock_gettime that reads a page shared with
-// the supervisor, so reading the clock costs no stop. Each reading advances a counter, which is the time
-// itself in schedule 1. A reading past the limit becomes a real system call: that is where a busy thread can be preempted. The kernel's
-// vDSO would also give Go random numbers that the supervisor cannot see.
+// the supervisor, so reading the clock costs no stop. Each reading advances a counter, which is the time itself in
+// schedule 1. A reading past the limit becomes a real system call: that is where a busy thread can be preempted. The
+// kernel's vDSO would also give Go random numbers that the supervisor cannot see.
 import {int32s, NR, PAGE_BYTES, words} from './abi.ts';
 
 /**
