@@ -20,6 +20,9 @@ const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 
 const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
 const SHORT = ['--members', '1', '--for', '300ms', '--set', 'traffic.workloads={}'];
 
+const upgradeThrough = (builds: string[], out: string) =>
+  etcdsim('run', 'rolling-upgrade', '--members', '1', '--seed', '1', ...builds, '--out', out);
+
 const CRASH = [0x0f, 0x0b];
 const LOOP = [0xeb, 0xfe];
 
@@ -52,34 +55,14 @@ describe.runIf(current !== undefined && unlisted !== undefined)('a binary that i
 
   test('is the target of an upgrade, under its own version', () => {
     const builds = ['--binary', unlisted, '--binary', current];
-    const {status, stdout} = etcdsim(
-      'run',
-      'rolling-upgrade',
-      '--members',
-      '1',
-      '--seed',
-      '1',
-      ...builds,
-      '--out',
-      'up',
-    );
+    const {status, stdout} = upgradeThrough(builds, 'up');
     expect([status, stdout]).toEqual([0, expect.stringContaining('etcd 3.7.5, 3.7.99')]);
   });
 
   test('two builds of one release are two builds', () => {
     // The proxy never runs in a member.
     const builds = ['--binary', current, '--binary', broken('second', 'etcdmain.startGRPCProxy', CRASH)];
-    const {status, stdout} = etcdsim(
-      'run',
-      'rolling-upgrade',
-      '--members',
-      '1',
-      '--seed',
-      '1',
-      ...builds,
-      '--out',
-      'two',
-    );
+    const {status, stdout} = upgradeThrough(builds, 'two');
     expect([status, stdout]).toEqual([0, expect.stringContaining('etcd 3.7.5, 3.7.5+build2')]);
   });
 

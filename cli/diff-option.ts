@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {text as textOf} from 'node:stream/consumers';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {InputError} from '../base/input-error.ts';
-import {type FileDiff, readDiff} from '../cluster/binary/source-diff.ts';
+import {type FileDiff, GIT_DIFF_FORMAT, readDiff} from '../cluster/binary/source-diff.ts';
 
 export interface DiffGiven {
   readonly baseline?: string | undefined;
@@ -13,11 +13,7 @@ export interface DiffGiven {
 }
 
 const DIFF_BYTES_MAX = 256 * 1024 * 1024;
-/** They override what the user's configuration of git could change. More context shows better whether a diff fits. */
-const GIT_DIFF = [
-  ...['-c', 'diff.relative=false', 'diff', '--no-color', '--no-ext-diff', '--no-textconv', '--find-renames'],
-  ...['--src-prefix=a/', '--dst-prefix=b/', '--submodule=short', '--unified=10'],
-];
+const GIT_DIFF = ['-c', 'diff.relative=false', 'diff', ...GIT_DIFF_FORMAT, '--find-renames', '--submodule=short'];
 
 /** Undefined: neither option was given. Throws InputError. */
 export async function givenDiff({baseline, diff, gitRange}: DiffGiven): Promise<FileDiff[] | undefined> {

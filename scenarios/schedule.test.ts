@@ -6,7 +6,7 @@ import {planOf} from './run-scenario.ts';
 
 const endedBefore = (atUs: number, {operations}) => operations.filter(({returnUs}) => returnUs < atUs);
 
-test.each([2, 4])('the last fault of seed %i changes nothing before it', (seed) => {
+test.each([2, 4])('a later fault of seed %i changes nothing before it', (seed) => {
   const drawn = planOf('power-loss', {seed});
   const faults = drawn.faults.toSorted((a, b) => a.atUs - b.atUs).slice(0, 2);
   const {atUs} = faults.at(-1);

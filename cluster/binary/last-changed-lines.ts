@@ -11,6 +11,10 @@ export interface LineHit extends Omit<ChangedLine, 'addresses'> {
   readonly atUs: number;
 }
 
+/** Empty without a diff, or with one that was placed in another build. */
+export const linesOfDiff = ({diff}: Change, {sha256}: Build): readonly ChangedLine[] =>
+  diff?.sha256 === sha256 ? diff.lines : [];
+
 /** The first lines of the changed functions, with the names that the binary has for their files. */
 function entriesOf(table: GoTable, changed: readonly string[]): ChangedLine[] {
   return measurableFunctions(table, changed).map(({name, address}) => {
@@ -27,14 +31,14 @@ function entriesOf(table: GoTable, changed: readonly string[]): ChangedLine[] {
  */
 export async function withChangedLines<T>(
   build: Build,
-  {changed, diff}: Change,
+  change: Change,
   period: Period,
   run: () => T | Promise<T>,
 ): Promise<{readonly result: T; readonly hits: LineHit[]}> {
   const table = tableOf(locateBuild(build));
-  const hasLines = diff?.sha256 === build.sha256 && diff.lines.length > 0;
+  const lines = linesOfDiff(change, build);
   const places = new Map<number, ChangedLine[]>();
-  for (const line of hasLines ? diff.lines : table === undefined ? [] : entriesOf(table, changed))
+  for (const line of lines.length > 0 || table === undefined ? lines : entriesOf(table, change.changed))
     for (const address of line.addresses) places.set(address, [...(places.get(address) ?? []), line]);
   const trace = new CodeTrace(places, period);
   const result = await withObservers((path) => (sha256Of(path) === build.sha256 ? trace : undefined), run);

@@ -2,6 +2,16 @@
 import {parsePatch, type StructuredPatch} from 'diff';
 import {InputError} from '../../base/input-error.ts';
 
+/** Options of `git diff` for the format that readDiff() takes, whatever the user has configured. More context shows better whether a diff fits. */
+export const GIT_DIFF_FORMAT: readonly string[] = [
+  '--no-color',
+  '--no-ext-diff',
+  '--no-textconv',
+  '--src-prefix=a/',
+  '--dst-prefix=b/',
+  '--unified=10',
+];
+
 /** Lines that were replaced together. Either list may be empty. */
 export interface Edit {
   /** Numbers in the old file. */

@@ -4,6 +4,7 @@ import {cpSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
+import {GIT_DIFF_FORMAT} from '../../cluster/binary/source-diff.ts';
 import type {CiJob} from './ci-job.ts';
 import {askGit, git, gitBytes} from './git.ts';
 
@@ -42,9 +43,6 @@ const NEW_SOURCES = [
   '*go.work',
   ':(exclude,glob)**/node_modules/**',
 ];
-
-/** Settings of the user must not change the format. */
-const DIFF = ['diff', '--no-color', '--no-ext-diff', '--no-textconv', '--src-prefix=a/', '--dst-prefix=b/', '-U10'];
 
 /** Any other file can be an input of the build. */
 const NO_CODE = /(\.md|_test\.go)$|^\.github\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
@@ -99,7 +97,7 @@ function differences(root: string, base: string, head: string): Pick<Change, 'fi
     const input = gitBytes(root, ['ls-files', '-z', '--others', '--exclude-standard', '--', ...NEW_SOURCES]);
     if (input.length > 0)
       git(root, ['add', '--intent-to-add', '--pathspec-from-file=-', '--pathspec-file-nul'], {index, input});
-    const diffOf = (...args: string[]): Buffer => gitBytes(root, [...DIFF, ...args, '--'], {index});
+    const diffOf = (...args: string[]): Buffer => gitBytes(root, ['diff', ...GIT_DIFF_FORMAT, ...args, '--'], {index});
     return {
       files: diffOf('--name-only', '--no-renames', '-z', base).toString().split('\0').filter(Boolean),
       diff: diffOf(base),

@@ -2,13 +2,13 @@
 // difference, and one that traces the changed lines before it. All of them end soon after the moment of interest.
 import {must} from '../../base/assert.ts';
 import type {Change} from '../../cluster/binary/change.ts';
-import {type LineHit, withChangedLines} from '../../cluster/binary/last-changed-lines.ts';
+import {type LineHit, linesOfDiff, withChangedLines} from '../../cluster/binary/last-changed-lines.ts';
 import {virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {BothBuilds} from '../../reports/both-builds.ts';
-import {differenceOf, partingOf, type Views} from './first-difference.ts';
+import {differenceOf, isOfDatabase, partingOf, type Views} from './first-difference.ts';
 import {timeOf} from './judge-twins.ts';
 import {sharedPast} from './shared-past.ts';
 import {sideBySide} from './side-by-side.ts';
@@ -56,7 +56,7 @@ export async function bothBuildsOf(
   const foundUs = failure?.atUs ?? known?.atUs ?? record.statistics.simulatedUs;
   const untilUs = foundUs + AFTERWARDS_US;
   // The run itself need not read the databases at that time.
-  const options = {untilUs, storedAtUs: known?.kind.startsWith('database ') ? known.atUs : undefined};
+  const options = {untilUs, storedAtUs: known !== undefined && isOfDatabase(known) ? known.atUs : undefined};
   const twins = new Twins(record, baseline);
   const views: Views = [(await twins.onBuild(options)).view, (await twins.onBaseline(options)).view];
   const compared = comparedViews(views, foundUs);
@@ -66,7 +66,7 @@ export async function bothBuildsOf(
     engine.program === 'model' ? undefined : engine.binaries[baseline.replaces],
     'it has run the build',
   );
-  const isOfDiff = change.diff?.sha256 === build.sha256 && change.diff.lines.length > 0;
+  const isOfDiff = linesOfDiff(change, build).length > 0;
   const fromUs = Math.max(0, (difference?.sentUs ?? atUs) - TRACED_US);
   const trace = () =>
     withChangedLines(build, change, {fromUs, untilUs: atUs}, () => twins.onBuild({untilUs: atUs + 1}));

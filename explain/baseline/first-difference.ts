@@ -40,6 +40,10 @@ const DIFFERENCES_MAX = 100;
 /** These describe the build or its file. */
 const OF_BUILD: ReadonlySet<string> = new Set(['version', 'dbSize', 'dbSizeInUse', 'blob', 'remainingBytes']);
 
+const OF_DATABASE = 'database ';
+
+export const isOfDatabase = ({kind}: Pick<TwinDifference, 'kind'>): boolean => kind.startsWith(OF_DATABASE);
+
 /** Undefined: they are in step to the end. */
 export function partingOf([{outputs: own}, {outputs: other}]: Views): Parting | undefined {
   for (let at = 0; at < Math.max(own.atUs.length, other.atUs.length); at++) {
@@ -144,7 +148,7 @@ function differenceInDatabases([own, baseline]: Views, untilUs: number): TwinDif
     const found = other?.consistentIndex === state.consistentIndex ? differenceOfStored(state, other) : undefined;
     if (found === undefined) continue;
     const subject = `the database of ${member} at the consistent index ${state.consistentIndex}`;
-    return {...found, kind: `database ${kindOfField(found.field)}`, subject, member, sinceUs: atUs, atUs};
+    return {...found, kind: `${OF_DATABASE}${kindOfField(found.field)}`, subject, member, sinceUs: atUs, atUs};
   }
   return undefined;
 }

@@ -9,6 +9,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {
   differenceOf,
   differencesOf,
+  isOfDatabase,
   isSameForClients,
   partingOf,
   type TwinDifference,
@@ -109,9 +110,9 @@ export async function effectOf(pair: Pair, twins: Twins): Promise<Effect> {
   if (difference === undefined) return {kind: 'timing'};
   const {kind, sinceUs, atUs} = difference;
   const fromUs = Math.max(0, Math.min(sinceUs, parting?.atUs ?? sinceUs) - 1);
+  // A database is read again at the same time, whatever made the first run read it.
+  const readUs = isOfDatabase(difference) ? atUs + (storedAtUs === undefined ? COMMIT_US : 0) : undefined;
   for (const salt of CONFIRMATIONS) {
-    // A database is read again at the same time, whatever made the first run read it.
-    const readUs = kind.startsWith('database ') ? atUs + (storedAtUs === undefined ? COMMIT_US : 0) : undefined;
     const again = await viewsWith({future: {fromUs, salt}, storedAtUs: readUs, untilUs: atUs + AFTERWARDS_US});
     if (!differencesOf(again).some((one) => one.kind === kind)) return {kind: 'timing'};
   }

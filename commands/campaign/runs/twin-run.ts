@@ -46,7 +46,8 @@ export async function twinOf(
 ): Promise<TwinResult | 'both-fail-at-start' | undefined> {
   const {record} = own;
   const problems = problemsOf(record);
-  const isInShare = executesChange && hashText(`${record.scenario} ${record.seed}`) % choice.oneIn === 0;
+  const isInShare =
+    executesChange && choice.oneIn > 0 && hashText(`${record.scenario} ${record.seed}`) % choice.oneIn === 0;
   if (problems.length === 0 && !(isInShare && record.verdict === 'ok')) return undefined;
   try {
     const twins = new Twins(record, choice);
@@ -62,7 +63,7 @@ export async function twinOf(
       }),
     };
   } catch (error) {
-    // The comparison of its cause tries again, and reports the reason.
+    // For a failure, the comparison of its cause tries again and reports the reason. A passing run counts as not compared.
     if (error instanceof InputError) return undefined;
     throw error;
   }
