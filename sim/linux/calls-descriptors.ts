@@ -99,14 +99,17 @@ const sync = on(Seekable, (target, thread) => {
 
 /** The process maps a copy of the file, which follows every change of it. */
 function mapFile(thread: Thread, [, length, protection, flags, fd, offset]: Readonly<Arguments>): number {
-  const {descriptors, memory, machine} = thread.process;
+  const {descriptors, memory, machine, tracee} = thread.process;
   const target = descriptors[fd | 0];
   if (!(target instanceof OpenFile)) return E.BADF;
   if ((protection & PROT_WRITE) !== 0 && (flags & MAP.SHARED) !== 0)
     return unsupported(thread, 'a shared mapping of a file that can be written');
   if (offset + length > MAPPING_SLOT_BYTES) return E.NOMEM;
-  requireRoomToMap(thread.process.tracee.pid, length);
-  const place = memory.map((mirror) => machine.disk.mirror(target.file, mirror));
+  requireRoomToMap(tracee.pid, length);
+  // Go 1.26 puts its heap at a random address, and MAP_FIXED would replace it.
+  const used = tracee.mappings();
+  const isTaken = (address: number): boolean => used.some(({start, end}) => start < address + length && address < end);
+  const place = memory.map((mirror) => machine.disk.mirror(target.file, mirror), isTaken);
   if (place === undefined) return E.NOMEM;
   // MAP_POPULATE would fill all of the 10 GB that etcd maps.
   const ownFlags = (flags & ~MAP.POPULATE) | MAP.FIXED;

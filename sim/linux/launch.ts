@@ -1,7 +1,6 @@
 // sim/linux/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
 // filter that the supervisor has made.
 
-import {readFileSync} from 'node:fs';
 import {SEGMENT_HEADER_BYTES} from './elf-file.ts';
 import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
 import {requireLoaderCall} from './loader-calls.ts';
@@ -189,8 +188,7 @@ function moveExecutable(tracee: Tracee, auxiliary: Auxiliary): void {
   if ((auxiliary.get(AUX.BASE) ?? 0) === 0)
     throw new CannotSupervise('it is position-independent and has no loader; build it without -static-pie');
   const end = base + Math.max(...segments.map(({start, size}) => start + size));
-  for (const line of readFileSync(`/proc/${tracee.pid}/maps`, 'latin1').trim().split('\n')) {
-    const [from = 0, to = 0] = line.split(/[- ]/, 2).map((text) => Number.parseInt(text, 16));
+  for (const {start: from, end: to} of tracee.mappings()) {
     if (from >= base && from < end)
       inject(tracee, NR.mremap, from, to - from, to - from, MREMAP_TO_FIXED, from - base + EXECUTABLE_BASE);
   }

@@ -17,6 +17,8 @@ export interface MappingPlace {
   readonly address: number;
 }
 
+const addressOf = (slot: number): number => MAPPINGS_BASE + slot * MAPPING_SLOT_BYTES;
+
 export class SharedMemory {
   readonly fd: number;
   readonly clockPage: NativeMemory;
@@ -38,10 +40,13 @@ export class SharedMemory {
     this.clockPage = mapNative(PAGE_BYTES, this.fd);
   }
 
-  /** `follow` fills the mirror, keeps it up to date, and returns how to end that. Undefined: no slot is free. */
-  map(follow: (mirror: FileMirror) => () => void): MappingPlace | undefined {
+  /**
+   * `follow` fills the mirror, keeps it up to date, and returns how to end that. `isTaken`: the process has other memory
+   * where a mapping at this address would be. Undefined: no slot is free.
+   */
+  map(follow: (mirror: FileMirror) => () => void, isTaken: (address: number) => boolean): MappingPlace | undefined {
     let slot = 0;
-    while (this.slots.has(slot)) slot++;
+    while (slot < MAPPING_SLOTS && (this.slots.has(slot) || isTaken(addressOf(slot)))) slot++;
     if (slot === MAPPING_SLOTS) return undefined;
     const fileOffset = this.fileOffsetOf(slot);
     const stop = follow({
@@ -52,7 +57,7 @@ export class SharedMemory {
       truncate: (sizeBytes) => this.clear(slot, sizeBytes),
     });
     this.slots.set(slot, stop);
-    return {fileOffset, address: MAPPINGS_BASE + slot * MAPPING_SLOT_BYTES};
+    return {fileOffset, address: addressOf(slot)};
   }
 
   unmap(address: number): void {

@@ -226,6 +226,15 @@ export class Tracee {
     return this.memoryFile;
   }
 
+  /** The ranges of addresses that it uses. */
+  mappings(): {readonly start: number; readonly end: number}[] {
+    const lines = readFileSync(`/proc/${this.pid}/maps`, 'latin1').trim().split('\n');
+    return lines.map((line) => {
+      const [start = 0, end = 0] = line.split(/[- ]/, 2).map((text) => Number.parseInt(text, 16));
+      return {start, end};
+    });
+  }
+
   /** Does the process catch or ignore the signal? */
   handles(signal: number): boolean {
     const masks = readFileSync(`/proc/${this.pid}/status`, 'latin1').matchAll(/^Sig(?:Cgt|Ign):\s*(\w+)/gm);
