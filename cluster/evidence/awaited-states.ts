@@ -14,6 +14,7 @@ export const AWAITED_STATES = {
   applied: 'a member has applied an entry that is not in its database file yet',
   'snapshot-sent': 'the leader sends a snapshot',
   'snapshot-received': 'a follower has received a snapshot and not applied it',
+  stalled: 'a goroutine of a binary begins to stall because of a fault',
 } as const satisfies Readonly<Record<string, string>>;
 
 export type AwaitedState = keyof typeof AWAITED_STATES;

@@ -36,7 +36,10 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
 };
 
 /** What must be visible to notice a state. Neither a message nor a file shows that an entry was just applied. */
-export const needOfState = (state: AwaitedState): FaultNeed => (state === 'applied' ? 'inside' : 'raft');
+export function needOfState(state: AwaitedState): FaultNeed {
+  if (state === 'stalled') return 'functions';
+  return state === 'applied' ? 'inside' : 'raft';
+}
 
 /** A fault of a plan, or only the kind of a fault. */
 type WantedFault = Pick<Fault, 'kind' | 'when'> & {readonly how?: string | undefined};
