@@ -1,6 +1,6 @@
 // base/defaults.ts: the table of defaults: a cluster, its links and disks, and its traffic, where a plan says nothing else.
 // Plans, simulated servers, links, disks and processes all read it. `npm run docs` prints it into docs/plans.md.
-// Names and units are those of a plan. Scenarios draw other values for most of them, see scenarios/draw.ts.
+// Names and units are those of a plan. Scenarios draw other values for most of them, see scenarios/search/draw.ts.
 
 /** The defaults, in the shape of a plan. */
 export const DEFAULTS = {

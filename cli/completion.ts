@@ -4,7 +4,7 @@ import {ALL_SCENARIOS} from '../scenarios/catalog.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {SIMULATED} from '../server-core/release/released.ts';
 import {EXIT_OK} from './exit-code.ts';
-import {valuesOf} from './options.ts';
+import {valuesOf} from './options/options.ts';
 
 /** What can stand at one place of a command line. */
 interface Words {

@@ -1,6 +1,6 @@
 // cli/exit-code.ts: the exit codes of all commands.
 import type {VerdictKind} from '../history/verdict.ts';
-import type {Outcome} from '../reports/campaign-report.ts';
+import type {Outcome} from '../reports/campaign/campaign-report.ts';
 
 export const EXIT_OK = 0;
 export const EXIT_VIOLATION = 1;

@@ -3,12 +3,12 @@
 import {CommanderError} from 'commander';
 import {InputError} from '../base/input-error.ts';
 import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
-import {showBusy} from './busy.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
+import {withoutUserCommand} from './options/user-words.ts';
+import {showBusy} from './output/busy.ts';
 import {makeProgram} from './program.ts';
 import {withProgramName} from './program-name.ts';
-import {withoutUserCommand} from './user-words.ts';
 
 process.argv = withoutPasswords(withoutUserCommand(process.argv));
 

@@ -3,22 +3,22 @@ import {Argument, Command, Help, Option} from 'commander';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {SETTING_NAMES} from '../cluster/generator/setting-names.ts';
 import {DISK_PARTS} from '../commands/fidelity/disk/places.ts';
-import {addCampaign} from './campaign-program.ts';
-import {addCases} from './case-program.ts';
-import {FORMATS, MODELS} from './check-names.ts';
+import {addCampaign} from './campaign/campaign-program.ts';
+import {addWorker} from './campaign/worker-program.ts';
+import {addCases} from './case/case-program.ts';
 import {addReal} from './compat/real-program.ts';
-import {addDataDir} from './data-dir-program.ts';
-import {recordsForJournals} from './journal-argument.ts';
-import {addKnownBugs} from './known-bugs-program.ts';
-import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options.ts';
-import {addPorts} from './ports-option.ts';
+import {addDataDir} from './data-dir/data-dir-program.ts';
+import {addKnownBugs} from './known-bugs/known-bugs-program.ts';
+import {FORMATS, MODELS} from './options/check-names.ts';
+import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options/options.ts';
+import {addVerbose} from './output/verbose.ts';
 import {withProgramName} from './program-name.ts';
-import {addPullRequest} from './pull-request-program.ts';
-import {addRun} from './run-program.ts';
-import {addServe} from './serve-program.ts';
-import {addUpgrade} from './upgrade-program.ts';
-import {addVerbose} from './verbose.ts';
-import {addWorker} from './worker-program.ts';
+import {addPullRequest} from './pull-request/pull-request-program.ts';
+import {addRun} from './run/run-program.ts';
+import {recordsForJournals} from './serve/journal-argument.ts';
+import {addPorts} from './serve/ports-option.ts';
+import {addServe} from './serve/serve-program.ts';
+import {addUpgrade} from './upgrade/upgrade-program.ts';
 
 const EXIT_CODES = `
 Exit codes: 0 ok, 1 violation, 2 invalid usage or input, 3 unknown (a check has no result), 4 error (etcdsim itself failed)`;
@@ -107,7 +107,7 @@ function addFilesOfRecords(program: Command): void {
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
       if (binary === undefined) return;
-      const {useBinaries, useBinariesFor} = await import('./binary-option.ts');
+      const {useBinaries, useBinariesFor} = await import('./options/binary-option.ts');
       // `check` takes many files, and journals that are too large to be read whole.
       await (name === 'check' ? useBinaries(binary) : useBinariesFor(command.args[0] ?? '', binary));
     });
@@ -129,7 +129,7 @@ function addDemo(program: Command): void {
     .description('take a first look: find and explain a deliberate defect, then test a healthy cluster')
     .addOption(jobsOption())
     .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
-    .action(exits(async (given) => (await import('./demo-command.ts')).demoCommand(given)));
+    .action(exits(async (given) => (await import('./run/demo-command.ts')).demoCommand(given)));
 }
 
 function addCompletion(program: Command): void {
@@ -151,7 +151,7 @@ function addDiskFaults(program: Command): void {
     .option('--etcd <release=path>', 'a real binary, which starts on the same damaged files')
     .addOption(hiddenOption('--write', 'write docs/disk-faults.md'))
     .addHelpText('after', '\nExample: etcdsim disk-faults --only snapshots')
-    .action(exits(async (given) => (await import('./disk-faults.ts')).diskFaultsCommand(given)));
+    .action(exits(async (given) => (await import('./run/disk-faults.ts')).diskFaultsCommand(given)));
 }
 
 function addScenarios(program: Command): void {
@@ -160,7 +160,7 @@ function addScenarios(program: Command): void {
     .description('list the scenarios')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim scenarios show swarm --seed 7')
-    .action(exits(async (given) => (await import('./scenarios-command.ts')).scenariosCommand(given)));
+    .action(exits(async (given) => (await import('./run/scenarios-command.ts')).scenariosCommand(given)));
   const show = scenarios
     .command('show')
     .description('show a scenario and the plan that it generates for a seed')
@@ -169,7 +169,7 @@ function addScenarios(program: Command): void {
     .option('--json', 'print one JSON document')
     .action(
       exits(async (name: string, _given, command: Command) =>
-        (await import('./scenarios-command.ts')).scenarioShowCommand(name, command.optsWithGlobals()),
+        (await import('./run/scenarios-command.ts')).scenarioShowCommand(name, command.optsWithGlobals()),
       ),
     );
   for (const option of pathOptions()) show.addOption(option.helpGroup('Upgrades:'));
@@ -190,7 +190,9 @@ function addReplay(program: Command): void {
       'after',
       '\nExample: etcdsim replay etcdsim-out/swarm-7/run.json --until-event 120345 --trace --member m2 --last 50',
     )
-    .action(exits(async (path: string, given) => (await import('./replay-command.ts')).replayCommand(path, given)));
+    .action(
+      exits(async (path: string, given) => (await import('./records/replay-command.ts')).replayCommand(path, given)),
+    );
 }
 
 function addExplain(program: Command): void {
@@ -204,7 +206,7 @@ function addExplain(program: Command): void {
     )
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim explain etcdsim-out/swarm-7/run.json')
-    .action(exits(async (path: string, given) => (await import('./explain.ts')).explainCommand(path, given)));
+    .action(exits(async (path: string, given) => (await import('./records/explain.ts')).explainCommand(path, given)));
 }
 
 function addLogs(program: Command): void {
@@ -219,7 +221,7 @@ function addLogs(program: Command): void {
       'for binaries: print the stacks of all goroutines at this time, in place of the logs',
     )
     .addHelpText('after', '\nExample: etcdsim logs etcdsim-out/swarm-7/run.json --member m2 --since 12s')
-    .action(exits(async (path: string, given) => (await import('./logs-command.ts')).logsCommand(path, given)));
+    .action(exits(async (path: string, given) => (await import('./records/logs-command.ts')).logsCommand(path, given)));
 }
 
 function addCheck(program: Command): void {
@@ -232,7 +234,9 @@ function addCheck(program: Command): void {
     .option('--budget <steps>', 'stop the search after this number of steps; the verdict is then unknown')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim check store/latest/history.edn')
-    .action(exits(async (paths: string[], given) => (await import('./check-command.ts')).checkCommand(paths, given)));
+    .action(
+      exits(async (paths: string[], given) => (await import('./records/check-command.ts')).checkCommand(paths, given)),
+    );
 }
 
 function addCompare(program: Command): void {
@@ -261,7 +265,7 @@ function addCompare(program: Command): void {
     .option('--rules', 'print what is not compared, and why')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim compare --etcd ~/.cache/real-etcd/3.5.16 --members 3 --seed 7 --ops 500')
-    .action(exits(async (given) => (await import('./compare-command.ts')).compareCommand(given)));
+    .action(exits(async (given) => (await import('./compare/compare-command.ts')).compareCommand(given)));
 }
 
 function addReport(program: Command): void {
@@ -272,5 +276,7 @@ function addReport(program: Command): void {
     .option('--out <file.html>', 'write the page to this file (default: next to the record)')
     .option('--open', 'open the page in the browser')
     .addHelpText('after', '\nExample: etcdsim report etcdsim-out/swarm-7/run.json --open')
-    .action(exits(async (path: string, given) => (await import('./report-command.ts')).reportCommand(path, given)));
+    .action(
+      exits(async (path: string, given) => (await import('./records/report-command.ts')).reportCommand(path, given)),
+    );
 }

@@ -6,7 +6,7 @@ test('`run` loads neither gRPC nor vite', () => {
   const code = `
     import {registerHooks} from 'node:module';
     registerHooks({resolve: (name, context, next) => (console.log(name), next(name, context))});
-    await import('./run-command.ts');
+    await import('./run/run-command.ts');
     await import('../reports/build-template.ts');`;
   const names = execFileSync(process.execPath, ['--input-type=module', '-e', code], {
     cwd: import.meta.dirname,

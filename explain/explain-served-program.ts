@@ -7,9 +7,9 @@ import type {Finding} from '../history/findings/finding.ts';
 import {notesAbout} from '../history/notes.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {replayLine, serveLine} from '../reports/reproduce.ts';
-import type {Story} from '../reports/story.ts';
-import {renderStoryPage} from '../reports/story-page.ts';
-import {programLines} from '../reports/story-text.ts';
+import type {Story} from '../reports/story/story.ts';
+import {renderStoryPage} from '../reports/story/story-page.ts';
+import {programLines} from '../reports/story/story-text.ts';
 import {programStory} from './story/program-story.ts';
 
 const WITHOUT_MARK =

@@ -4,10 +4,10 @@
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import type {RunSize, Story} from '../reports/story.ts';
-import {shrinkText} from '../reports/story-text.ts';
-import type {Plan} from '../scenarios/plan.ts';
-import {runPlan} from '../scenarios/run-plan.ts';
+import type {RunSize, Story} from '../reports/story/story.ts';
+import {shrinkText} from '../reports/story/story-text.ts';
+import type {Plan} from '../scenarios/plan/plan.ts';
+import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {diagnose, findSuspect, suspectedDefect} from './cause/diagnose.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';

@@ -206,7 +206,7 @@ export const runRecordSchema = z.strictObject({
   plant: optional(z.string()),
   /** Changes to the generated plan, by path, as passed with --set. `binary:RELEASE` has the file, sha256 and version of a --binary. Absent if there are none. */
   overrides: optional(z.array(z.strictObject({path: z.string(), value: z.unknown()}))),
-  /** The complete plan as generated from the seed and changed; its schema is in scenarios/plan.ts, which checks it on replay. */
+  /** The complete plan as generated from the seed and changed; its schema is in scenarios/plan/plan.ts, which checks it on replay. */
   plan: z.record(z.string(), z.unknown()),
   verdict: z.enum(['ok', 'violation', 'unknown', 'error']),
   /** What the checks found, each with `check`, `rule`, `kind`, `message`, and what it is about: `member`, `key`, `watch`, `lease`, `revision`, `step` and so on. */

@@ -5,17 +5,17 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import type {RunRecord} from '../history/run-record.ts';
-import {type BothBuilds, bothBuildsText, headline} from './both-builds.ts';
+import {type BothBuilds, bothBuildsText, headline} from './both-builds/both-builds.ts';
 import type {TemplateName} from './build-template.ts';
+import type {CampaignReport} from './campaign/campaign-report.ts';
 import {finalLines} from './campaign/terminal.ts';
 import {firstLine} from './campaign/words.ts';
-import type {CampaignReport} from './campaign-report.ts';
-import {pageDataOf} from './page-data.ts';
-import type {RecordedSteps} from './page-steps.ts';
 import {fillTemplate} from './page-template.ts';
 import type {CommandPlace} from './reproduce.ts';
-import {runText} from './text.ts';
-import type {UpgradePage} from './upgrade-page.ts';
+import {pageDataOf} from './run/page-data.ts';
+import type {RecordedSteps} from './run/page-steps.ts';
+import {runText} from './run/text.ts';
+import type {UpgradePage} from './upgrade/upgrade-page.ts';
 
 /** Files of a published package; TEMPLATES in build-template.ts has the same names. */
 const SHIPPED: Readonly<Record<TemplateName, string>> = {

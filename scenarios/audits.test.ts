@@ -3,9 +3,9 @@
 
 import {expect, test} from 'vitest';
 import {fixableBugsIn} from './known-bugs/catalogue.ts';
-import {parsePlan} from './plan.ts';
-import {PLAN_VERSION} from './plan-schema.ts';
-import {runPlan} from './run-plan.ts';
+import {parsePlan} from './plan/plan.ts';
+import {PLAN_VERSION} from './plan/plan-schema.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {runScenario} from './run-scenario.ts';
 
 function planWith(part: string, cluster: object, rest: object = {}) {

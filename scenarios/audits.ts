@@ -9,9 +9,9 @@ import {isSince, minorOf} from '../server-core/release/release.ts';
 import {listenersOf} from '../server-core/server/listeners.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import {foreignTokenFor} from './audit/foreign-tokens.ts';
-import {checkpointsOf} from './lease-checkpoints.ts';
-import type {Plan} from './plan-schema.ts';
-import {releasesOf} from './plan-schema.ts';
+import {checkpointsOf} from './plan/lease-checkpoints.ts';
+import type {Plan} from './plan/plan-schema.ts';
+import {releasesOf} from './plan/plan-schema.ts';
 
 /** A simulated disk has a slow fsync now and then. */
 const SLOW_SYNCS_US = 150_000;

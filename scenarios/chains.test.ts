@@ -1,8 +1,8 @@
 // The chain scenarios complete their chains in every run, and the steps that they are made of do what they say.
 import {expect, test} from 'vitest';
 import {notesAbout} from '../history/notes.ts';
-import {parsePlan, releasesOf} from './plan.ts';
-import {runPlan} from './run-plan.ts';
+import {parsePlan, releasesOf} from './plan/plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
 
 const on = (release: string, seed = 1) => ({seed, overrides: [{path: 'cluster.release', value: release}]});

@@ -14,8 +14,8 @@ import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../server-core/release/fai
 import {type FlagKind, flagNamed, flagsOf} from '../server-core/release/flags.ts';
 import {qualifyFlags} from '../server-core/server/qualify-flags.ts';
 import {BINARY_SCENARIOS, PROGRAM_SCENARIOS, SCENARIOS} from './catalog.ts';
-import type {Plan} from './plan.ts';
-import {planSchema, releasesOf} from './plan.ts';
+import type {Plan} from './plan/plan.ts';
+import {planSchema, releasesOf} from './plan/plan.ts';
 import {planOf} from './run-scenario.ts';
 
 const ROOT = resolve(import.meta.dirname, '..');

@@ -1,6 +1,6 @@
 // A damaged value in one database: etcd finds it if a check is enabled, and the checks of a run find it in any case.
 import {expect, test} from 'vitest';
-import {runPlan} from './run-plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {planOf} from './run-scenario.ts';
 import {runStored} from './testing/plans.ts';
 

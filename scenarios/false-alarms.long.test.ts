@@ -9,8 +9,8 @@ import type {KvStep} from '../history/operation.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {ERR_PROPOSAL_DROPPED, ERR_TIMEOUT, ERR_UNHEALTHY} from '../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../server-core/rpctypes/grpc-errors.ts';
-import {NO_WEIGHTS} from './draw.ts';
 import {planOf} from './run-scenario.ts';
+import {NO_WEIGHTS} from './search/draw.ts';
 import type {Situation, StoredPlan} from './testing/plans.ts';
 import {countOf, passUntil, reaches, runStored, runUntil} from './testing/plans.ts';
 

@@ -1,8 +1,8 @@
 // The scenario faults-in-steps interrupts what an operator does: within a few seeds a fault has started in every kind of step that it is meant for.
 import {expect, test} from 'vitest';
 import type {StepKind} from '../cluster/steps/steps.ts';
-import {parsePlan} from './plan.ts';
-import {runPlan} from './run-plan.ts';
+import {parsePlan} from './plan/plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {runScenario} from './run-scenario.ts';
 
 /** Few enough for a test; together they interrupt everything. */

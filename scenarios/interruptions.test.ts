@@ -1,7 +1,7 @@
 // The step `send` and the labels of steps, and that the scenarios which are made of them reach their situations.
 import {expect, test} from 'vitest';
-import {parsePlan} from './plan.ts';
-import {runPlan} from './run-plan.ts';
+import {parsePlan} from './plan/plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {planOf} from './run-scenario.ts';
 
 const planWith = (steps: object[], faults: object[] = []) => {

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {BLACK_BOX} from '../history/engine.ts';
 import {BLACK_BOX_OVERRIDE, binaryOverride, planFileOverride} from '../history/overrides.ts';
-import {PLAN_VERSION} from './plan.ts';
+import {PLAN_VERSION} from './plan/plan.ts';
 import {planOf} from './run-scenario.ts';
 import {requireRunnable} from './runnable.ts';
 import {runStored} from './testing/plans.ts';

@@ -6,9 +6,9 @@ import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '.
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {checkRelease} from '../server-core/release/released.ts';
 import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
-import {type Plan, releasesOf} from './plan.ts';
+import {type Plan, releasesOf} from './plan/plan.ts';
+import {setupProblemOf} from './plan/setup-problem.ts';
 import {planOf} from './run-scenario.ts';
-import {setupProblemOf} from './setup-problem.ts';
 
 /** The plans of these first seeds stand for a scenario. */
 const SEEDS_TRIED = 30;

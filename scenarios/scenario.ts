@@ -2,7 +2,7 @@
 import type * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
-import type {Plan} from './plan.ts';
+import type {Plan} from './plan/plan.ts';
 
 /** A problem that real etcd servers have, and how operators avoid it. */
 export interface KnownProblem {

@@ -7,12 +7,12 @@ import {findPlant} from '../cluster/plants.ts';
 import {decodeRunRecord, encodeRunRecord} from '../history/record-text.ts';
 import {firstDifference} from '../sim/trace.ts';
 import {SCENARIOS} from './catalog.ts';
-import {drawPlan} from './draw.ts';
-import {applyOverrides, parseOverride} from './overrides.ts';
-import {parsePlan, planSchema} from './plan.ts';
-import {runPlan} from './run-plan.ts';
+import {applyOverrides, parseOverride} from './plan/overrides.ts';
+import {parsePlan, planSchema} from './plan/plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
 import {findScenario} from './scenario.ts';
+import {drawPlan} from './search/draw.ts';
 
 describe('plans', () => {
   test.each(SCENARIOS.map(({name}) => name))('%s: a seed draws one valid plan, other seeds draw others', (name) => {

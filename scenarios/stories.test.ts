@@ -1,6 +1,6 @@
 // Scenarios of stories: each seed has a valid plan, and the first seeds reach the situations for which the stories exist.
 import {expect, test} from 'vitest';
-import {parsePlan} from './plan.ts';
+import {parsePlan} from './plan/plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
 
 const STORIES = ['rare-faults', 'rare-elections', 'rare-setups'];

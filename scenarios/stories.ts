@@ -4,12 +4,12 @@ import * as fc from 'fast-check';
 import {must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
 import type {Fault} from '../cluster/faults/fault-schema.ts';
-import type {Named} from './draw.ts';
-import {planArbitrary, trafficArbitrary} from './draw.ts';
-import {ELECTIONS_MIN} from './feasibility.ts';
-import type {Plan} from './plan-schema.ts';
+import {ELECTIONS_MIN} from './plan/feasibility.ts';
+import type {Plan} from './plan/plan-schema.ts';
 import type {DrawChoice, Scenario} from './scenario.ts';
 import {scenario} from './scenario.ts';
+import type {Named} from './search/draw.ts';
+import {planArbitrary, trafficArbitrary} from './search/draw.ts';
 
 /** Of --members: faults of stories need followers. */
 const MEMBER_COUNT_MIN = 3;

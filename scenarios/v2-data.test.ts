@@ -3,8 +3,8 @@ import {expect, test} from 'vitest';
 import {checkHistory} from '../checkers/check-history.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {parsePlan} from './plan.ts';
-import {runPlan} from './run-plan.ts';
+import {parsePlan} from './plan/plan.ts';
+import {runPlan} from './plan/run-plan.ts';
 import {passUntil} from './testing/plans.ts';
 
 const HEALTHY = {kind: 'wait-healthy'};

@@ -5,7 +5,7 @@ import {setTimeout as sleep} from 'node:timers/promises';
 import {parseArgs} from 'node:util';
 import seedrandom from 'seedrandom';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {parseCount, parseSeed} from '../cli/values.ts';
+import {parseCount, parseSeed} from '../cli/options/values.ts';
 import {CHEAP_RUNS, Fleet, kill, type Started} from '../commands/campaign/queue/testing/fleet.ts';
 import {PASSWORD, type PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
 import {withServer} from './bench/campaigns.ts';

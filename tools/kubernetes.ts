@@ -5,7 +5,7 @@ import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
 import {findKubernetes} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {parseSeed} from '../cli/values.ts';
+import {parseSeed} from '../cli/options/values.ts';
 import {etcdsim, runControllerTest} from '../commands/serve/testing/kubernetes.ts';
 import {runTool} from './run-tool.ts';
 

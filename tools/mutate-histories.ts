@@ -3,8 +3,8 @@
 import {parseArgs} from 'node:util';
 import {InputError} from '../base/input-error.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {tableLines} from '../cli/table.ts';
-import {parseSeeds} from '../cli/values.ts';
+import {parseSeeds} from '../cli/options/values.ts';
+import {tableLines} from '../cli/output/table.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {LEASE_MUTATIONS, recordLeases} from './mutated-histories/leases.ts';
 import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutated-histories/maintenance.ts';

@@ -8,7 +8,7 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {parseArgs, promisify} from 'node:util';
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {parseCount} from '../cli/values.ts';
+import {parseCount} from '../cli/options/values.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {runTool} from './run-tool.ts';

@@ -1,11 +1,11 @@
 // What etcdsim 0.1 offered has true values: `real …`, `verify --seeds`, and the older fields of known bugs. tools/interface/ checks that it exists.
 import {afterEach, expect, test, vi} from 'vitest';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
-import {knownBugsFindCommand} from '../known-bugs-find.ts';
-import {knownBugsShowCommand} from '../known-bugs-list.ts';
-import {knownBugsVerifyCommand} from '../known-bugs-verify.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
+import {knownBugsFindCommand} from '../known-bugs/known-bugs-find.ts';
+import {knownBugsShowCommand} from '../known-bugs/known-bugs-list.ts';
+import {knownBugsVerifyCommand} from '../known-bugs/known-bugs-verify.ts';
 import {realRolling, realRun} from './real-command.ts';
 import {rollingPlan, withKillsAsSteps} from './real-plans.ts';
 

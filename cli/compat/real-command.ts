@@ -5,11 +5,11 @@ import {joiningNames} from '../../cluster/steps/steps.ts';
 import {readPlan} from '../../commands/campaign/runs/plan-file.ts';
 import type {BothWorlds, WorldRun} from '../../commands/fidelity/compare-worlds.ts';
 import {comparisonOf, runInBothWorlds} from '../../commands/fidelity/compare-worlds.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import {initialNames, releasesOf} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {initialNames, releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {comparisonLines, exitCodeOfComparison} from '../compare-run.ts';
-import {parseBinary, parseSeed} from '../values.ts';
+import {comparisonLines, exitCodeOfComparison} from '../compare/compare-run.ts';
+import {parseBinary, parseSeed} from '../options/values.ts';
 import type {Direction} from './real-plans.ts';
 import {rollingPlan, withKillsAsSteps} from './real-plans.ts';
 

@@ -1,7 +1,7 @@
 // cli/compat/real-program.ts: the hidden command `real` of etcdsim 0.1. Its successor is `run … --etcd … --compare`.
 import type {Command} from 'commander';
-import type {Exits} from '../data-dir-program.ts';
-import {collect} from '../values.ts';
+import type {Exits} from '../data-dir/data-dir-program.ts';
+import {collect} from '../options/values.ts';
 import type {RealGiven} from './real-command.ts';
 
 const SUCCESSOR = `

@@ -14,9 +14,9 @@ import {releasesIn} from '../../library/file/release-range.ts';
 import {namedCase} from '../../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import type {BisectGiven} from '../case-command.ts';
-import {parseJobs} from '../jobs.ts';
-import type {SeedRange} from '../values.ts';
+import type {BisectGiven} from '../case/case-command.ts';
+import {parseJobs} from '../options/jobs.ts';
+import type {SeedRange} from '../options/values.ts';
 
 type BisectPool = ReturnType<typeof bisectPool>;
 

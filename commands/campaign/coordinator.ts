@@ -4,7 +4,7 @@
 
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
-import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign-report.ts';
+import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from './causes/cause-threads.ts';
 import type {GuidedQueue} from './guide/guided-queue.ts';
 import type {ClaimedFolder} from './output/claim-folder.ts';

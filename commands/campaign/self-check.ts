@@ -3,7 +3,7 @@
 import type {Finding} from '../../history/findings/finding.ts';
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
-import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
 import type {Manifest} from './output/manifest.ts';
 import {decidingFinding, type Job} from './runs/job.ts';
 import {type BlocksOptions, runJobs} from './runs/run-jobs.ts';

@@ -5,8 +5,8 @@ import {dirname, join} from 'node:path';
 import {gunzipSync} from 'node:zlib';
 import {afterAll, expect, test, vi} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import {dataDirImportCommand} from '../../cli/data-dir-import.ts';
-import {dataDirInspectCommand} from '../../cli/data-dir-inspect.ts';
+import {dataDirImportCommand} from '../../cli/data-dir/data-dir-import.ts';
+import {dataDirInspectCommand} from '../../cli/data-dir/data-dir-inspect.ts';
 import {realFiles} from '../../server-core/datadir/testing/files.ts';
 import {readUserInputs} from '../upgrade/user-inputs.ts';
 

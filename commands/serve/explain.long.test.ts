@@ -6,7 +6,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {explainCase} from '../../explain/explain-case.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {WireClients} from '../../library/testing/wire-client.ts';
-import {runView} from '../../reports/view-model.ts';
+import {runView} from '../../reports/run/view-model.ts';
 import {watchCreateRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
 import type {ServeOptions} from './api.ts';
 import {type ServedCluster, startServing} from './session/served-cluster.ts';

@@ -9,8 +9,8 @@
 // - Placeholders stand only for what no input shows: <NAME>, <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
 //   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0); <SERVICE>, <CONTAINER>, <NAMESPACE>,
 //   <NUMBER>, <UNIT> (of the member, for its manager).
-import type {PlanLine, PlanPart} from '../../reports/upgrade-page.ts';
-import {typedLine} from '../../reports/upgrade-page.ts';
+import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
+import {typedLine} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';

@@ -1,7 +1,7 @@
 // What the page with both builds gets from two views that are made up.
 import {expect, test} from 'vitest';
 import {RunView} from '../../cluster/specification/run-view.ts';
-import {bothBuildsText, headline} from '../../reports/both-builds.ts';
+import {bothBuildsText, headline} from '../../reports/both-builds/both-builds.ts';
 import {encodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import {revisionKey} from '../../server-core/mvcc/revision.ts';
 import {comparedViews, lastOfEach} from './both-builds.ts';

@@ -7,7 +7,7 @@ import {virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {BothBuilds} from '../../reports/both-builds.ts';
+import type {BothBuilds} from '../../reports/both-builds/both-builds.ts';
 import {differenceOf, isOfDatabase, partingOf, type Views} from './first-difference.ts';
 import {timeOf} from './judge-twins.ts';
 import {sharedPast} from './shared-past.ts';

@@ -3,7 +3,7 @@
 import {withoutDefaults} from '../../cluster/specification/compare-responses.ts';
 import type {Received} from '../../cluster/specification/run-view.ts';
 import {show} from '../../history/findings/rules/audit.ts';
-import type {BothBuilds, SharedRequest, ShownDifference} from '../../reports/both-builds.ts';
+import type {BothBuilds, SharedRequest, ShownDifference} from '../../reports/both-builds/both-builds.ts';
 import {resultOf, sharedCount, type Views} from './first-difference.ts';
 
 const LAST_COUNT = 5;

@@ -2,7 +2,7 @@
 import type {Received, RunView} from '../../cluster/specification/run-view.ts';
 import type {StoredPart} from '../../cluster/specification/stored-state.ts';
 import {show} from '../../history/findings/rules/audit.ts';
-import type {FieldRow, ShownDifference} from '../../reports/both-builds.ts';
+import type {FieldRow, ShownDifference} from '../../reports/both-builds/both-builds.ts';
 import {exactSeconds} from '../../reports/format.ts';
 import {decodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import {isTombstoneKey, mainOf} from '../../server-core/mvcc/revision.ts';

@@ -2,7 +2,7 @@
 // one a one-sided Fisher's exact test compares how many have failed.
 // Guarantee: if both builds fail equally often, the quick and the thorough comparison of a failed run together call it
 // new with a chance below LEVEL. The test of this file computes that chance exactly.
-import type {BaselineComparison} from '../../reports/campaign-report.ts';
+import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
 
 export const LEVEL = 0.05;
 /** Each look at the counts is another chance to be wrong, so a single one must be stricter than the level. */

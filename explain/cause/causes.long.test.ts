@@ -1,10 +1,10 @@
 // Failures whose cause is easy to get wrong: fixed bugs that no list has, new defects in the code of a known bug, and fixes that help in part.
 
 import {expect, test, vi} from 'vitest';
-import {THE_CAUSE} from '../../reports/cause-text.ts';
-import {storyLines} from '../../reports/story-text.ts';
-import {parsePlan, parseRecordedPlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {THE_CAUSE} from '../../reports/story/cause-text.ts';
+import {storyLines} from '../../reports/story/story-text.ts';
+import {parsePlan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import type {Explanation} from '../explain.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import {causeOf} from '../story/cause-of.ts';

@@ -6,9 +6,9 @@ import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Certainty} from '../../reports/story.ts';
+import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
-import type {Plan} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
 
 /** A failed run of a plan. */
 export interface FailedRun {
@@ -52,7 +52,7 @@ export interface Diagnosis {
   readonly act?: BugAct | undefined;
   /** The run passes without some known bugs, but it is not clear which of them matters, or the budget was spent first. */
   readonly isUndecided?: boolean;
-  /** See Cause, in reports/story.ts. */
+  /** See Cause, in reports/story/story.ts. */
   readonly doubt?: string | undefined;
   readonly alsoIn?: readonly string[] | undefined;
   readonly hiddenBy?: string | undefined;

@@ -1,6 +1,6 @@
 // explain/cause/ledger-changes.ts: the changes of the ledger that a release lacks, and that a build of it can have alone.
 
-import type {FixingChange} from '../../reports/story.ts';
+import type {FixingChange} from '../../reports/story/story.ts';
 import type {Change} from '../../server-core/release/ledger/change.ts';
 import {idsOf, isOn} from '../../server-core/release/ledger/change.ts';
 import {ERA_CHANGES} from '../../server-core/release/ledger/era.ts';

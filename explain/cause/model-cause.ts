@@ -5,7 +5,7 @@ import {MODEL} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
-import {type Plan, parseRecordedPlan} from '../../scenarios/plan.ts';
+import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {Budget, costOf, MODEL_CAUSE_EVENTS, spend} from '../repeat/budget.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import {diagnose} from './diagnose.ts';

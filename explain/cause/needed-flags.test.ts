@@ -2,9 +2,9 @@
 
 import {expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {Budget, UNLIMITED} from '../repeat/budget.ts';
 import {failedRunIn} from './failure.ts';
 import {neededFlags} from './needed-flags.ts';

@@ -3,8 +3,8 @@
 import type {OperatorStepKind} from '../../history/operator-step.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
-import {operatorSteps} from '../../reports/operator-steps.ts';
 import {PAST_CONDITIONS, type PastName} from '../../reports/pasts.ts';
+import {operatorSteps} from '../../reports/run/operator-steps.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 
 /** Steps that show what a cluster has been through, the most particular one first. */

@@ -1,8 +1,8 @@
 // explain/cause/other-release.ts: the same plan with another release of etcd.
 
-import type {Plan} from '../../scenarios/plan.ts';
-import {releasesOf} from '../../scenarios/plan.ts';
-import {validPlan} from '../../scenarios/valid-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {releasesOf} from '../../scenarios/plan/plan.ts';
+import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {buildOf, fixesOf, minorOf} from '../../server-core/release/release.ts';
 import {isInScope, scopesOf} from '../../server-core/server/qualify-flags.ts';
 

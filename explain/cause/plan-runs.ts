@@ -2,8 +2,8 @@
 
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import {releasesOf} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
 import {costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';

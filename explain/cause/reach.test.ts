@@ -1,8 +1,8 @@
 // A later release that passes because the run does not get to the place of the failure has fixed nothing.
 import {expect, test} from 'vitest';
 import {finding} from '../../history/findings/finding.ts';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {movedPlan} from './other-release.ts';
 import {endingIn, needsOf, resultOf} from './reach.ts';
 

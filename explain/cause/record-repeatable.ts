@@ -8,7 +8,7 @@ import {virtualEngineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
-import {parseRecordedPlan} from '../../scenarios/plan.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {costOf, spend} from '../repeat/budget.ts';
 import {runInputsAgain} from '../shrink/small-case.ts';
 import {failedRunIn, findingLike, mainFinding, switchableBugs, withFirstFinding} from './failure.ts';

@@ -1,12 +1,12 @@
 // explain/cause/variants.ts: the table "what makes it pass": the runs of the proof, and the same seeds with other changes.
 
 import {DEFAULTS} from '../../base/defaults.ts';
-import {THE_CAUSE} from '../../reports/cause-text.ts';
 import {bugLabel, listed} from '../../reports/format.ts';
-import type {Variant} from '../../reports/story.ts';
+import {THE_CAUSE} from '../../reports/story/cause-text.ts';
+import type {Variant} from '../../reports/story/story.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import {validPlan} from '../../scenarios/valid-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import type {Budget} from '../repeat/budget.ts';
 import {costOf} from '../repeat/budget.ts';
 import {withKills} from '../shrink/plan-changes.ts';

@@ -3,7 +3,7 @@
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {finding} from '../../history/findings/finding.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION, type RunRecord} from '../../history/run-record.ts';
-import {type Plan, releasesOf} from '../../scenarios/plan.ts';
+import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 
 type Found = Pick<RunRecord, 'findings'>;
 

@@ -3,9 +3,9 @@
 import type {VirtualEngine} from '../../history/engine.ts';
 import type {JudgedJournal} from '../../library/journal/judge-journal.ts';
 import {judgeJournal} from '../../library/journal/judge-journal.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import type {RunOptions, RunOutcome} from '../../scenarios/run-plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import type {RunOptions, RunOutcome} from '../../scenarios/plan/run-plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {brokenRecord, noteError} from './broken-runs.ts';
 import {costOf, costOfRun, spend} from './budget.ts';
 

@@ -5,9 +5,9 @@ import {findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
-import {parseRecordedPlan} from '../../scenarios/plan.ts';
-import {PLAN_VERSION} from '../../scenarios/plan-schema.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {isChanged, isOfThisCode, withCommit} from './code-commit.ts';
 import {repeatRecord} from './repeat-record.ts';
 

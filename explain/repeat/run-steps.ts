@@ -4,7 +4,7 @@ import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {LogState, MemberMessage, RecordedSteps} from '../../reports/page-steps.ts';
+import type {LogState, MemberMessage, RecordedSteps} from '../../reports/run/page-steps.ts';
 import {messageText} from '../story/words.ts';
 import {playRecord} from './repeat-record.ts';
 

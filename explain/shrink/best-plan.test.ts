@@ -1,8 +1,8 @@
 // Which changed plans replace the best one, and how many runs that takes. The trials are tables, not simulations.
 
 import {expect, test} from 'vitest';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import {BestPlan} from './best-plan.ts';
 import {set} from './plan-changes.ts';

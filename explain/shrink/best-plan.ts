@@ -4,8 +4,8 @@
 
 import {InputError} from '../../base/input-error.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import {validPlan} from '../../scenarios/valid-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
 

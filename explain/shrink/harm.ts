@@ -1,8 +1,8 @@
 // explain/shrink/harm.ts: a broken rule of raft means little to a user. The small run continues until a client notices something: a lost write, a
 // stale read, a member that exited.
 import {checkNamed} from '../../history/findings/checks.ts';
-import {NO_WEIGHTS} from '../../scenarios/draw.ts';
-import type {Plan} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import type {Diagnosis, FailedRun} from '../cause/failure.ts';
 import {failedRunIn, isHidden} from '../cause/failure.ts';
 import {hasSameCause} from '../cause/plan-runs.ts';

@@ -4,8 +4,8 @@ import {DEFAULTS} from '../../base/defaults.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {NO_WEIGHTS} from '../../scenarios/draw.ts';
-import type {Plan} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 
 /** A change of a plan; undefined: there is nothing to change. */
 export type Change = (plan: Plan) => Plan | undefined;

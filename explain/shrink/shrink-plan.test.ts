@@ -1,9 +1,9 @@
 // A failing plan becomes small and still fails for the same reason; limits end the search.
 
 import {expect, test} from 'vitest';
-import type {Plan} from '../../scenarios/plan.ts';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import type {ShrinkLimits} from './best-plan.ts';

@@ -5,10 +5,10 @@
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {RunSize} from '../../reports/story.ts';
-import {isReduced} from '../../reports/story.ts';
-import {NO_WEIGHTS} from '../../scenarios/draw.ts';
-import type {Plan} from '../../scenarios/plan.ts';
+import type {RunSize} from '../../reports/story/story.ts';
+import {isReduced} from '../../reports/story/story.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
 import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
 import {BestPlan} from './best-plan.ts';

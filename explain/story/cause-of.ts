@@ -1,7 +1,7 @@
-// explain/story/cause-of.ts: the diagnosis of a failure as a part of its document (reports/story.ts).
+// explain/story/cause-of.ts: the diagnosis of a failure as a part of its document (reports/story/story.ts).
 
 import {findPlant} from '../../cluster/plants.ts';
-import type {Cause} from '../../reports/story.ts';
+import type {Cause} from '../../reports/story/story.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Diagnosis} from '../cause/failure.ts';
 import {changeNamed} from '../cause/ledger-changes.ts';

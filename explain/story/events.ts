@@ -5,7 +5,7 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Picture, StoryEvent} from '../../reports/story.ts';
+import type {Picture, StoryEvent} from '../../reports/story/story.ts';
 import {actsOf, withActsMerged} from './causality/acts.ts';
 import {appliedTwice, secondApplication} from './causality/applied-twice.ts';
 import {functionHappenings, writtenHappenings} from './causality/binaries.ts';

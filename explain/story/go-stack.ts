@@ -1,5 +1,5 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
-import type {StoryFrame} from '../../reports/story.ts';
+import type {StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/go-table.ts';
 
 /** Frames in which nothing is decided: they raise or log a panic, or start a goroutine. */

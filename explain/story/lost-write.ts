@@ -8,7 +8,7 @@ import {isWrongData} from '../../history/findings/same-failure.ts';
 import {isReadOnly, type Operation} from '../../history/operation.ts';
 import type {OperatorStepKind} from '../../history/operator-step.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {operatorSteps} from '../../reports/operator-steps.ts';
+import {operatorSteps} from '../../reports/run/operator-steps.ts';
 
 export interface LostWrite {
   readonly write: Operation;

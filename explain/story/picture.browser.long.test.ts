@@ -1,6 +1,6 @@
 // Pages of failures on a phone: each label is whole and readable, and the legend is that of the picture.
 import {expect, test} from 'vitest';
-import {renderStoryPage} from '../../reports/story-page.ts';
+import {renderStoryPage} from '../../reports/story/story-page.ts';
 import {inChromium} from '../../reports/testing/browser.ts';
 import {failedUpgrade} from '../../reports/testing/stories/failed-upgrade.ts';
 import {largeStory} from '../../reports/testing/stories/large-story.ts';

@@ -1,9 +1,9 @@
 // The picture of a failure has the arrows of the failing request, and the state that the finding is about.
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {type Finding, finding} from '../../history/findings/finding.ts';
-import {plain, type Story} from '../../reports/story.ts';
-import {storyLines} from '../../reports/story-text.ts';
-import {NO_WEIGHTS} from '../../scenarios/draw.ts';
+import {plain, type Story} from '../../reports/story/story.ts';
+import {storyLines} from '../../reports/story/story-text.ts';
+import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';
 import {OLD_PEER_URL, REJECTED_WATCH, STALE_READ, storyAbout} from '../testing/pictured-failures.ts';
 import {topicsOf} from './picture/topics.ts';

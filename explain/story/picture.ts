@@ -2,9 +2,9 @@
 
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
-import {operatorSteps} from '../../reports/operator-steps.ts';
-import type {DrawnFault, DrawnOperation, Lane, Picture, RoleSpan, StoryEvent} from '../../reports/story.ts';
-import {memberLane, orderedTimeline} from '../../reports/timeline-view.ts';
+import {operatorSteps} from '../../reports/run/operator-steps.ts';
+import {memberLane, orderedTimeline} from '../../reports/run/timeline-view.ts';
+import type {DrawnFault, DrawnOperation, Lane, Picture, RoleSpan, StoryEvent} from '../../reports/story/story.ts';
 import {entryOfStory} from './events.ts';
 import {statesIn} from './picture/member-states.ts';
 import {messagesIn, withDelays} from './picture/messages.ts';

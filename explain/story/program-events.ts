@@ -10,10 +10,10 @@ import {isReadOnly, type KvStep, type Operation} from '../../history/operation.t
 import {FIRST_PROGRAM_CLIENT, PROGRAM} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {describeKeys} from '../../reports/describe.ts';
-import {executedSteps, expiredLeases} from '../../reports/expired-leases.ts';
 import {listed} from '../../reports/format.ts';
-import {withPauses} from '../../reports/program-view.ts';
-import {code, type DrawnOperation, type StoryEvent, strong, type Text} from '../../reports/story.ts';
+import {executedSteps, expiredLeases} from '../../reports/run/expired-leases.ts';
+import {withPauses} from '../../reports/run/program-view.ts';
+import {code, type DrawnOperation, type StoryEvent, strong, type Text} from '../../reports/story/story.ts';
 import {cut, errorText, outcomeText, stepText} from './causality/phrases.ts';
 import {faultText} from './words.ts';
 

@@ -2,8 +2,8 @@
 import {expect, test} from 'vitest';
 import {recordOf} from '../../library/journal/record.ts';
 import {served} from '../../library/testing/through-gate.ts';
-import {plain} from '../../reports/story.ts';
-import {runView} from '../../reports/view-model.ts';
+import {runView} from '../../reports/run/view-model.ts';
+import {plain} from '../../reports/story/story.ts';
 import {mainFinding} from '../cause/failure.ts';
 import {programStory} from './program-story.ts';
 

@@ -7,9 +7,9 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {aboutEtcdText, withPauses} from '../../reports/program-view.ts';
-import {type Lane, type Picture, plain, type Story} from '../../reports/story.ts';
-import {orderedTimeline} from '../../reports/timeline-view.ts';
+import {aboutEtcdText, withPauses} from '../../reports/run/program-view.ts';
+import {orderedTimeline} from '../../reports/run/timeline-view.ts';
+import {type Lane, type Picture, plain, type Story} from '../../reports/story/story.ts';
 import {around, faultsIn, laneOf} from './picture.ts';
 import {LEASES_LANE, type ProgramEvent, programEvents} from './program-events.ts';
 

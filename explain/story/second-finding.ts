@@ -3,7 +3,7 @@
 
 import type {Finding} from '../../history/findings/finding.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
-import type {Story} from '../../reports/story.ts';
+import type {Story} from '../../reports/story/story.ts';
 import {isHidden} from '../cause/failure.ts';
 import {sayingOf} from './saying.ts';
 

@@ -1,8 +1,8 @@
-// explain/story/tell.ts: makes the document of a failure (reports/story.ts) from the run that shows it.
+// explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
 import type {RunRecord} from '../../history/run-record.ts';
 import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
-import type {Cause, Story, Text} from '../../reports/story.ts';
+import type {Cause, Story, Text} from '../../reports/story/story.ts';
 import type {Needed} from '../cause/needs.ts';
 import {needsText} from '../cause/needs.ts';
 import {appliedTwice} from './causality/applied-twice.ts';

@@ -1,8 +1,8 @@
 // explain/testing/misleading-failures.ts: small plans of failures whose cause is easy to get wrong, and the defects that some of them need.
 
-import {NO_WEIGHTS} from '../../scenarios/draw.ts';
-import {parsePlan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import {parsePlan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
+import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
 import {LeaseApi} from '../../server-core/lease/lease-api.ts';
 import {Lessor} from '../../server-core/lease/lessor.ts';

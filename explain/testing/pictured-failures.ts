@@ -2,7 +2,7 @@
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Story} from '../../reports/story.ts';
+import type {Story} from '../../reports/story/story.ts';
 import {runStored, type StoredPlan} from '../../scenarios/testing/plans.ts';
 import {storyOf} from '../story/tell.ts';
 

@@ -1,12 +1,12 @@
 // library/file/named-case.ts: whether the case that a record names may be loaded. A case is code, or can name a binary,
 // so the user must have named its file before. It is remembered by its path, because its owner keeps editing it.
+
 import {existsSync, realpathSync} from 'node:fs';
 import {dirname} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
+import {ROOT} from '../../base/host/package-root.ts';
 
-/** In the package, this code is in dist/. */
-const ROOT = new URL(import.meta.url.endsWith('.ts') ? '../../' : '../', import.meta.url);
 export const SHIPPED_CASES_FOLDER = fileURLToPath(new URL('scenarios/cases', ROOT));
 
 const isShipped = (file: string): boolean => dirname(file) === SHIPPED_CASES_FOLDER;

@@ -1,8 +1,8 @@
 // reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
 // new ones first, and then those for changed lines that never ran.
 import {printable} from '../../base/printable.ts';
-import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
 import {counted} from '../format.ts';
+import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
 import {causeText, firstLine, shareText, sortedCauses, statusWord, tagOf} from './words.ts';

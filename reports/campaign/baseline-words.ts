@@ -1,6 +1,7 @@
 // reports/campaign/baseline-words.ts: the sentences about the comparison with the baseline: of a cause, and of the runs that pass.
-import type {BaselineComparison, ChangedBehaviour, ChangeSummary} from '../campaign-report.ts';
+
 import {counted, duration, grouped} from '../format.ts';
+import type {BaselineComparison, ChangedBehaviour, ChangeSummary} from './campaign-report.ts';
 
 /** Sentences, without the last full stop. */
 export function comparisonText(comparison: BaselineComparison): string {

@@ -1,5 +1,5 @@
 // reports/campaign/cover-profile.ts: the changed lines of a campaign as a profile for `go tool cover`.
-import type {ReportedLine} from '../campaign-report.ts';
+import type {ReportedLine} from './campaign-report.ts';
 
 export const COVER_PROFILE = 'changed-lines.cover';
 

@@ -1,6 +1,7 @@
 // reports/campaign/coverage-rows.ts: the coverage of a binary, in words.
-import type {ChangedLines, Coverage, CoveredFunctions, ReportedLine} from '../campaign-report.ts';
+
 import {counted, grouped} from '../format.ts';
+import type {ChangedLines, Coverage, CoveredFunctions, ReportedLine} from './campaign-report.ts';
 import type {TrustRow} from './trust-row.ts';
 
 const NAMES_SHOWN = 5;

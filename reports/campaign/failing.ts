@@ -1,5 +1,5 @@
 // reports/campaign/failing.ts: which causes decide the exit code of a campaign.
-import type {CampaignReport, ReportedCause} from '../campaign-report.ts';
+import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 
 type Judged = Pick<ReportedCause, 'status' | 'comparison' | 'isDifference'>;
 

@@ -1,7 +1,8 @@
 // reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file
 // is green exactly if the campaign has passed.
-import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
+
 import {counted} from '../format.ts';
+import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {isFailing, isViolation} from './failing.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
 import type {TrustRow} from './trust-row.ts';

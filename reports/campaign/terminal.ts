@@ -1,9 +1,9 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
 
 import {printable} from '../../base/printable.ts';
-import type {CampaignReport, ChangeSummary, ReportedCause} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
 import {changeAdvice, changeCounts} from './baseline-words.ts';
+import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
 import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, trustRows} from './words.ts';
 
 /** The column in which the numbers of runs end. */

@@ -2,9 +2,9 @@
 
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
-import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import {acceptLine, comparisonText} from './baseline-words.ts';
+import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import type {TrustRow} from './trust-row.ts';

@@ -1,6 +1,6 @@
 // reports/page/axis.ts: the axis of virtual time in seconds, with d3's ticks for the current zoom.
 import {scaleLinear} from 'd3';
-import type {Scales} from '../layout.ts';
+import type {Scales} from '../run/layout.ts';
 import {group, label, px, type SvgNode, shape} from '../svg.ts';
 
 const TICK_WIDTH = 90;

@@ -1,8 +1,8 @@
 // reports/page/bars.ts: fills a canvas with the bars of the operation mark.
 // Kind is the colour; outcome is the form as well: ok is solid; an error is pale with a cap at its end; an unknown effect is
 // striped with a cap; an open one is striped and has no end. Operations of a finding are framed in red.
-import {textMiddle} from '../layout.ts';
-import {type BarList, GHOST} from '../marks/operations.ts';
+import {textMiddle} from '../run/layout.ts';
+import {type BarList, GHOST} from '../run/marks/operations.ts';
 import type {Theme} from './theme.ts';
 
 const [OK, ERROR, , OPEN] = [0, 1, 2, 3];

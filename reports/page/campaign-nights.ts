@@ -1,7 +1,7 @@
 // reports/page/campaign-nights.ts: the last nights of a campaign as bars: small ones for a row of a table, and a chart of all runs.
 import {max, range, scaleBand, scaleLinear, select, sum} from 'd3';
+import type {CampaignReport, Night} from '../campaign/campaign-report.ts';
 import {dayText} from '../campaign/words.ts';
-import type {CampaignReport, Night} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
 import {h, svgElement} from './dom.ts';
 

@@ -1,6 +1,13 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
 import {changeAdvice, changeCounts} from '../campaign/baseline-words.ts';
+import type {
+  CampaignReport,
+  ChangeSummary,
+  ReportedCause,
+  ReportedRun,
+  ReportedScenario,
+} from '../campaign/campaign-report.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {
   causeText,
@@ -18,7 +25,6 @@ import {
   totalOf,
   trustRows,
 } from '../campaign/words.ts';
-import type {CampaignReport, ChangeSummary, ReportedCause, ReportedRun, ReportedScenario} from '../campaign-report.ts';
 import {counted, grouped} from '../format.ts';
 import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';

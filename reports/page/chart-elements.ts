@@ -1,7 +1,7 @@
 // reports/page/chart-elements.ts: the elements of the picture, created once, and the names next to the lanes.
 import {counted} from '../format.ts';
-import type {ClientLayout, TopLayout} from '../layout.ts';
-import type {RunHead} from '../view-types.ts';
+import type {ClientLayout, TopLayout} from '../run/layout.ts';
+import type {RunHead} from '../run/view-types.ts';
 import {h, svgElement} from './dom.ts';
 
 /** Width of the column of names. */

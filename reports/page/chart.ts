@@ -11,18 +11,18 @@ import {
   zoomIdentity,
   zoomTransform,
 } from 'd3';
-import {matchingOperations} from '../filter.ts';
-import {type ClientLayout, clientLayout, pictureEndUs, type Scales, topLayout} from '../layout.ts';
-import {eventMark} from '../marks/events.ts';
-import {faultMark, faultStripMark} from '../marks/faults.ts';
-import {cursorMark, findingMark} from '../marks/findings.ts';
-import {stepMark, watchMark} from '../marks/lanes.ts';
-import {memberMark, releaseMark} from '../marks/members.ts';
-import {messageMark} from '../marks/messages.ts';
-import {type BarList, endOf, operationMark} from '../marks/operations.ts';
-import {orderMark} from '../marks/order.ts';
-import {phaseMark} from '../marks/phases.ts';
-import type {Band} from '../view-types.ts';
+import {matchingOperations} from '../run/filter.ts';
+import {type ClientLayout, clientLayout, pictureEndUs, type Scales, topLayout} from '../run/layout.ts';
+import {eventMark} from '../run/marks/events.ts';
+import {faultMark, faultStripMark} from '../run/marks/faults.ts';
+import {cursorMark, findingMark} from '../run/marks/findings.ts';
+import {stepMark, watchMark} from '../run/marks/lanes.ts';
+import {memberMark, releaseMark} from '../run/marks/members.ts';
+import {messageMark} from '../run/marks/messages.ts';
+import {type BarList, endOf, operationMark} from '../run/marks/operations.ts';
+import {orderMark} from '../run/marks/order.ts';
+import {phaseMark} from '../run/marks/phases.ts';
+import type {Band} from '../run/view-types.ts';
 import {axisMark} from './axis.ts';
 import {drawBars} from './bars.ts';
 import {type ChartElements, chartElements, GUTTER, nameLanes} from './chart-elements.ts';

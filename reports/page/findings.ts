@@ -1,6 +1,6 @@
 // reports/page/findings.ts: the list of findings; selecting one moves the picture to it.
 import {counted, exactSeconds} from '../format.ts';
-import type {FindingView} from '../view-types.ts';
+import type {FindingView} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import type {RunPage} from './run-page.ts';
 import type {Selection} from './store.ts';

@@ -1,8 +1,8 @@
 // reports/page/header.ts: what was run, the verdict, and the command that reproduces it.
 
 import {duration, grouped} from '../format.ts';
-import {OUTPUT_TITLE} from '../story-text.ts';
-import type {RunHead} from '../view-types.ts';
+import type {RunHead} from '../run/view-types.ts';
+import {OUTPUT_TITLE} from '../story/story-text.ts';
 import {commandLine, h} from './dom.ts';
 import {releaseText} from './run-page.ts';
 

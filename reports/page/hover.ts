@@ -1,7 +1,7 @@
 // reports/page/hover.ts: finds the operation under the pointer, describes it in a tooltip, and selects it on a click.
 import {duration, exactSeconds} from '../format.ts';
-import type {ClientLayout, Scales} from '../layout.ts';
-import {type BarList, endOf, firstEndingAfter} from '../marks/operations.ts';
+import type {ClientLayout, Scales} from '../run/layout.ts';
+import {type BarList, endOf, firstEndingAfter} from '../run/marks/operations.ts';
 import {h} from './dom.ts';
 import {operationFacts} from './operation-facts.ts';
 import type {RunPage} from './run-page.ts';

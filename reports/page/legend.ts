@@ -1,7 +1,7 @@
 // reports/page/legend.ts: the meaning of colours, forms and symbols; always visible under the picture.
 import {KINDS} from '../describe.ts';
-import {EVENT_PATHS} from '../marks/events.ts';
-import type {LaneRole} from '../view-types.ts';
+import {EVENT_PATHS} from '../run/marks/events.ts';
+import type {LaneRole} from '../run/view-types.ts';
 import {h, svgElement} from './dom.ts';
 import {kindVariable} from './theme.ts';
 

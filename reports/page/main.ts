@@ -1,8 +1,8 @@
 // reports/page/main.ts: the page of a run: reads its data and assembles the parts.
-import {matchCount} from '../filter.ts';
-import {rowIndex} from '../marks/operations.ts';
-import {decodePageData, type PageData} from '../page-data.ts';
-import {unpackSteps} from '../page-steps.ts';
+import {matchCount} from '../run/filter.ts';
+import {rowIndex} from '../run/marks/operations.ts';
+import {decodePageData, type PageData} from '../run/page-data.ts';
+import {unpackSteps} from '../run/page-steps.ts';
 import {Chart} from './chart.ts';
 import {appElement, h, readData} from './dom.ts';
 import {differenceList, findingList, goToFinding} from './findings.ts';

@@ -1,6 +1,6 @@
 // reports/page/member-panel.ts: the state of a member at the selected time.
 import {exactSeconds} from '../format.ts';
-import type {MemberView} from '../view-types.ts';
+import type {MemberView} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import type {RunPage} from './run-page.ts';
 import {type Selection, timeOf} from './store.ts';

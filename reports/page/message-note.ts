@@ -1,7 +1,7 @@
 // reports/page/message-note.ts: says for which time the page has messages between members, and whether they are visible.
 import {exactSeconds, grouped} from '../format.ts';
-import {ARROW_COUNT_MAX, visibleMessages} from '../marks/messages.ts';
-import type {Band} from '../view-types.ts';
+import {ARROW_COUNT_MAX, visibleMessages} from '../run/marks/messages.ts';
+import type {Band} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import type {RunPage} from './run-page.ts';
 

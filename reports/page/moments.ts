@@ -1,6 +1,6 @@
 // reports/page/moments.ts: goes from one unusual moment to the next, and describes moments, steps and watches in the side panel.
 import {counted, exactSeconds} from '../format.ts';
-import type {Band, Moment} from '../view-types.ts';
+import type {Band, Moment} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import type {RunPage} from './run-page.ts';
 

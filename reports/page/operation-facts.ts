@@ -1,6 +1,6 @@
 // reports/page/operation-facts.ts: all facts about one operation, from the columns.
 import {KINDS, type OperationKind} from '../describe.ts';
-import {OUTCOMES, type OutcomeKind} from '../view-types.ts';
+import {OUTCOMES, type OutcomeKind} from '../run/view-types.ts';
 import type {RunPage} from './run-page.ts';
 
 export interface OperationFacts {

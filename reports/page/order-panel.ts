@@ -1,7 +1,7 @@
 // reports/page/order-panel.ts: the longest partial linearization as a table: the operations in the order found, the
 // known state of the store after each, and the operation that does not fit.
 import {counted} from '../format.ts';
-import type {FindingView, OrderView} from '../view-types.ts';
+import type {FindingView, OrderView} from '../run/view-types.ts';
 import {commandLine, h} from './dom.ts';
 import {eventsBefore} from './moments.ts';
 import {operationFacts} from './operation-facts.ts';

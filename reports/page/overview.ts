@@ -1,8 +1,8 @@
 // reports/page/overview.ts: the whole run in one strip, with a brush that selects the visible time range.
 import {brushX, type D3BrushEvent, scaleLinear, select} from 'd3';
-import {pictureEndUs} from '../layout.ts';
-import {overviewMark} from '../marks/overview.ts';
-import type {Band, OperationColumns, RunHead} from '../view-types.ts';
+import {pictureEndUs} from '../run/layout.ts';
+import {overviewMark} from '../run/marks/overview.ts';
+import type {Band, OperationColumns, RunHead} from '../run/view-types.ts';
 import {GUTTER} from './chart-elements.ts';
 import {drawMarks, svgElement} from './dom.ts';
 

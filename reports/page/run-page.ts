@@ -1,9 +1,9 @@
 // reports/page/run-page.ts: what all parts of the page share: the view, the operations, the selection, and functions to
 // move the picture.
-import type {RowIndex} from '../marks/operations.ts';
-import type {DecodedOperations} from '../page-data.ts';
-import type {UnpackedSteps} from '../page-steps.ts';
-import type {Band, RunHead} from '../view-types.ts';
+import type {RowIndex} from '../run/marks/operations.ts';
+import type {DecodedOperations} from '../run/page-data.ts';
+import type {UnpackedSteps} from '../run/page-steps.ts';
+import type {Band, RunHead} from '../run/view-types.ts';
 import type {Store} from './store.ts';
 
 export interface RunPage {

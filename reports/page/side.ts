@@ -1,7 +1,7 @@
 // reports/page/side.ts: the panel next to the picture: details of the selection, and the order around the selected
 // finding.
 import {duration, exactSeconds} from '../format.ts';
-import {describeFault} from '../timeline-view.ts';
+import {describeFault} from '../run/timeline-view.ts';
 import {h} from './dom.ts';
 import {memberNodes} from './member-panel.ts';
 import {momentNodes, stepNodes, watchNodes} from './moments.ts';

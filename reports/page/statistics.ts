@@ -1,7 +1,7 @@
 // reports/page/statistics.ts: counts, and how often each marked place in the code was reached; folded at first.
 import {KINDS} from '../describe.ts';
 import {duration, grouped} from '../format.ts';
-import {OUTCOMES} from '../view-types.ts';
+import {OUTCOMES} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import type {RunPage} from './run-page.ts';
 

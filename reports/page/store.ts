@@ -1,7 +1,7 @@
 // reports/page/store.ts: the selection of the user. Parts of the page listen to it, and each redraws itself if
 // necessary.
-import type {Filter} from '../filter.ts';
-import type {RunHead} from '../view-types.ts';
+import type {Filter} from '../run/filter.ts';
+import type {RunHead} from '../run/view-types.ts';
 
 /** What the details panel shows. Numbers are positions in the view. */
 export type Selection =

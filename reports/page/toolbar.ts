@@ -1,8 +1,8 @@
 // reports/page/toolbar.ts: jump to errors, zoom, and choose what is shown.
 import {KINDS, type OperationKind} from '../describe.ts';
-import {isEmptyFilter} from '../filter.ts';
 import {counted, grouped} from '../format.ts';
-import {OUTCOMES, type OutcomeKind} from '../view-types.ts';
+import {isEmptyFilter} from '../run/filter.ts';
+import {OUTCOMES, type OutcomeKind} from '../run/view-types.ts';
 import {h} from './dom.ts';
 import {goToFinding, stepFinding} from './findings.ts';
 import {stepMoment} from './moments.ts';

@@ -3,7 +3,7 @@
 import type {MemberSnapshot} from '../../history/cluster-log.ts';
 import {noteOf, stepNote} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {RecordedSteps} from '../page-steps.ts';
+import type {RecordedSteps} from '../run/page-steps.ts';
 import {put, recordOf} from './sample-record.ts';
 
 const listed = (names: readonly string[]): MemberSnapshot['members'] => ({

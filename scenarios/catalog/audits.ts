@@ -10,14 +10,14 @@ import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
-import {forReleases} from '../draw-flags.ts';
-import {checkpointFlags} from '../lease-checkpoints.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
 import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
-import type {Plan} from '../plan-schema.ts';
-import {releasesOf} from '../plan-schema.ts';
+import {checkpointFlags} from '../plan/lease-checkpoints.ts';
+import type {Plan} from '../plan/plan-schema.ts';
+import {releasesOf} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
+import {forReleases} from '../search/draw-flags.ts';
 
 const RELEASES = ['3.3.27', '3.4.45', '3.5.37', '3.6.18', '3.7.5'];
 const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];

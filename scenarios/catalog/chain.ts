@@ -10,16 +10,16 @@ import type {Step} from '../../cluster/steps/steps.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
-import {between} from '../draw.ts';
-import {forReleases} from '../draw-flags.ts';
-import {alarmEndsPermissions} from '../draw-workloads.ts';
 import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {checkDowngradePath, checkOneHop} from '../operations/paths.ts';
-import type {Plan} from '../plan-schema.ts';
-import {releasesOf} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
+import {releasesOf} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
+import {between} from '../search/draw.ts';
+import {forReleases} from '../search/draw-flags.ts';
+import {alarmEndsPermissions} from '../search/draw-workloads.ts';
 
 /** Older members have no learners, and most have known bugs that every chain would meet. */
 const FIRST = '3.4.0';

@@ -6,11 +6,11 @@ import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {between} from '../draw.ts';
 import {absenceSteps, againSteps, leadSteps, wait} from '../operations/chain-steps.ts';
 import {forcedSteps, restoreSteps} from '../operations/histories.ts';
 import {BATCHES_US} from '../operations/paths.ts';
 import type {Scenario} from '../scenario.ts';
+import {between} from '../search/draw.ts';
 import type {Chain} from './chain.ts';
 import {scenarioOf} from './chain.ts';
 

@@ -4,9 +4,9 @@ import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {allMembers, between, leader, NO_WEIGHTS, planArbitrary} from '../draw.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
 import {scenario} from '../scenario.ts';
+import {allMembers, between, leader, NO_WEIGHTS, planArbitrary} from '../search/draw.ts';
 
 const name = 'clients';
 const safetyUs = 50 * SECOND_US;

@@ -4,12 +4,12 @@ import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
-import {forReleases} from '../draw-flags.ts';
 import {SINGLE_RELEASES} from '../operations/default-paths.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
 import {scenario} from '../scenario.ts';
+import {forReleases} from '../search/draw-flags.ts';
 
 /** Members compare their data from this release on. */
 const FIRST = '3.3.0';

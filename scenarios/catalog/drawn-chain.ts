@@ -2,9 +2,9 @@
 // keeps the sequences that reach something new.
 import * as fc from 'fast-check';
 import {Random} from '../../base/random.ts';
-import {between} from '../draw.ts';
 import {drawScript} from '../operations/drawn-script.ts';
 import {scenario} from '../scenario.ts';
+import {between} from '../search/draw.ts';
 import {scenarioOf} from './chain.ts';
 
 const undrawn = scenarioOf({

@@ -7,9 +7,9 @@ import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FAILPOINT_ACTIONS} from '../../cluster/faults/fault-settings.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
-import {faultScenario, leader, trafficArbitrary} from '../draw.ts';
-import {forReleases} from '../draw-flags.ts';
 import {scenario} from '../scenario.ts';
+import {faultScenario, leader, trafficArbitrary} from '../search/draw.ts';
+import {forReleases} from '../search/draw-flags.ts';
 
 /** Failpoints that no run of this scenario reaches, with the reason. */
 const NOT_REACHED: Readonly<Partial<Record<FailpointName, string>>> = {

@@ -6,14 +6,14 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
 import type {Step, StepKind} from '../../cluster/steps/steps.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {between, leader} from '../draw.ts';
 import {DOWNGRADE_PATHS, LEARNER_RELEASES} from '../operations/default-paths.ts';
 import type {LifeDraw} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {restoreSteps} from '../operations/histories.ts';
 import {checkDowngradePath, checkLearnerRelease, downgradeSteps} from '../operations/paths.ts';
-import type {Plan} from '../plan.ts';
+import type {Plan} from '../plan/plan.ts';
 import {scenario} from '../scenario.ts';
+import {between, leader} from '../search/draw.ts';
 
 /** Kinds of steps that are interrupted in one run. */
 const INTERRUPTED_MAX = 4;

@@ -4,11 +4,11 @@ import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {between, faultArbitraries, planArbitrary} from '../draw.ts';
-import {withBusyWorkloads} from '../draw-workloads.ts';
-import {withFunctionFaults} from '../function-faults.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
 import {scenario} from '../scenario.ts';
+import {between, faultArbitraries, planArbitrary} from '../search/draw.ts';
+import {withBusyWorkloads} from '../search/draw-workloads.ts';
+import {withFunctionFaults} from '../search/function-faults.ts';
 
 const name = 'function-faults';
 const safetyUs = 8 * SECOND_US;

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import {faultScenario} from '../draw.ts';
+import {faultScenario} from '../search/draw.ts';
 
 export const healthy = faultScenario({
   name: 'healthy',

@@ -2,9 +2,9 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import {electionBursts, electionStorm, shortPartitions} from '../bursts.ts';
-import {planArbitrary, withinMemory} from '../draw.ts';
 import {scenario} from '../scenario.ts';
+import {electionBursts, electionStorm, shortPartitions} from '../search/bursts.ts';
+import {planArbitrary, withinMemory} from '../search/draw.ts';
 
 const name = 'leader-churn';
 

@@ -4,9 +4,9 @@
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {allMembers, between, faultArbitraries, faultScenario, leader, trafficArbitrary} from '../draw.ts';
-import {checkpointFlags} from '../lease-checkpoints.ts';
+import {checkpointFlags} from '../plan/lease-checkpoints.ts';
 import {scenario} from '../scenario.ts';
+import {allMembers, between, faultArbitraries, faultScenario, leader, trafficArbitrary} from '../search/draw.ts';
 
 const safetyUs = 900 * SECOND_US;
 

@@ -1,7 +1,7 @@
 // The disks of a minority lose or change what was synced, in any way. The others have good copies of everything, so nothing may be lost.
 import {SECTOR_DAMAGES} from '../../cluster/faults/file-roles.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
-import {lyingDiskScenario, REVEALED_US} from '../disk-lies.ts';
+import {lyingDiskScenario, REVEALED_US} from '../search/disk-lies.ts';
 
 export const lyingDisks = lyingDiskScenario({
   name: 'lying-disks',

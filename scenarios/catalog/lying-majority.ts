@@ -1,7 +1,7 @@
 // The disks of a majority change what was synced in the WAL. No quorum of good copies is left, so etcd cannot continue. It must say so: a member
 // whose WAL has a wrong checksum exits and is never repaired (etcd: storage.go, readWAL). Until then, and by the members that are left, clients
 // get no wrong answers.
-import {lyingDiskScenario} from '../disk-lies.ts';
+import {lyingDiskScenario} from '../search/disk-lies.ts';
 
 export const lyingMajority = lyingDiskScenario({
   name: 'lying-majority',

@@ -2,8 +2,8 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import {electionBursts} from '../bursts.ts';
-import {faultArbitraries, faultScenario, leader} from '../draw.ts';
+import {electionBursts} from '../search/bursts.ts';
+import {faultArbitraries, faultScenario, leader} from '../search/draw.ts';
 
 const safetyUs = 14 * SECOND_US;
 const {partition} = faultArbitraries(safetyUs, fc.constant(leader));

@@ -3,7 +3,7 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import {faultArbitraries, faultScenario, leader} from '../draw.ts';
+import {faultArbitraries, faultScenario, leader} from '../search/draw.ts';
 
 const safetyUs = 14 * SECOND_US;
 const {pause} = faultArbitraries(safetyUs, fc.constant(leader));

@@ -3,8 +3,8 @@
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Target} from '../../cluster/faults/fault-schema.ts';
-import {allMembers, faultScenario, leader} from '../draw.ts';
-import {powerCutInWrite} from '../file-faults.ts';
+import {allMembers, faultScenario, leader} from '../search/draw.ts';
+import {powerCutInWrite} from '../search/file-faults.ts';
 
 const safetyUs = 12 * SECOND_US;
 const target: fc.Arbitrary<Target> = fc.constantFrom(leader, allMembers, {who: 'members', count: 1});

@@ -2,7 +2,7 @@
 
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
-import {allMembers, faultArbitraries, faultScenario} from '../draw.ts';
+import {allMembers, faultArbitraries, faultScenario} from '../search/draw.ts';
 
 const safetyUs = 12 * SECOND_US;
 const {'power-off': ofSome, failpoint} = faultArbitraries(safetyUs);

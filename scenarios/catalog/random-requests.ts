@@ -5,10 +5,10 @@ import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {RANDOM_CALL_SEED_MAX, RANDOM_CALL_TOPICS} from '../../cluster/traffic/traffic-schema.ts';
-import {between, faultArbitraries, planArbitrary} from '../draw.ts';
-import {withFunctionFaults} from '../function-faults.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
 import {scenario} from '../scenario.ts';
+import {between, faultArbitraries, planArbitrary} from '../search/draw.ts';
+import {withFunctionFaults} from '../search/function-faults.ts';
 
 const name = 'random-requests';
 /** Members accept a change of the membership only after five seconds of connections. */

@@ -4,7 +4,7 @@ import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {between, leader, NO_WEIGHTS} from '../draw.ts';
+import {between, leader, NO_WEIGHTS} from '../search/draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 
 const safetyUs = 10 * SECOND_US;

@@ -8,7 +8,7 @@ import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {between, leader, NO_WEIGHTS} from '../draw.ts';
+import {between, leader, NO_WEIGHTS} from '../search/draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 import {flagsForV2} from './v2-clients.ts';
 

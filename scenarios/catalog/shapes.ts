@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {wait} from '../operations/chain-steps.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 import type {Chain} from './chain.ts';

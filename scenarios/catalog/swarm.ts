@@ -4,8 +4,8 @@
 import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import {electionBursts} from '../bursts.ts';
-import {type DrawnKind, faultArbitraries, faultScenario} from '../draw.ts';
+import {electionBursts} from '../search/bursts.ts';
+import {type DrawnKind, faultArbitraries, faultScenario} from '../search/draw.ts';
 
 const safetyUs = 15 * SECOND_US;
 const arbitraries = faultArbitraries(safetyUs);

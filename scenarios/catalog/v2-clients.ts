@@ -4,8 +4,8 @@ import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {planArbitrary} from '../draw.ts';
 import {scenario} from '../scenario.ts';
+import {planArbitrary} from '../search/draw.ts';
 import {mixedFaults} from './swarm.ts';
 
 const name = 'v2-clients';

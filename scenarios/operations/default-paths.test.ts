@@ -3,7 +3,7 @@
 import {describe, expect, test} from 'vitest';
 import {isAtLeast} from '../../library/run/is-at-least.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {releasesOf} from '../plan.ts';
+import {releasesOf} from '../plan/plan.ts';
 import {planOf} from '../run-scenario.ts';
 
 const SEEDS = Array.from({length: 20}, (_, index) => index + 1);

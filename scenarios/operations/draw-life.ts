@@ -6,12 +6,12 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
-import type {Named} from '../draw.ts';
-import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../draw.ts';
-import type {Plan} from '../plan-schema.ts';
-import {initialNames} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
+import {initialNames} from '../plan/plan-schema.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
+import type {Named} from '../search/draw.ts';
+import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
 import {checkPast, histories, pastOf} from './histories.ts';
 import type {RollingOptions} from './paths.ts';
 

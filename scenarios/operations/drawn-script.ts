@@ -4,8 +4,8 @@ import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {hasUsers} from '../../cluster/traffic/users.ts';
-import {alarmEndsPermissions} from '../draw-workloads.ts';
-import type {Plan} from '../plan-schema.ts';
+import type {Plan} from '../plan/plan-schema.ts';
+import {alarmEndsPermissions} from '../search/draw-workloads.ts';
 import {absenceSteps, againSteps, leadSteps, wait} from './chain-steps.ts';
 import {named, Script, type StepFault} from './script.ts';
 

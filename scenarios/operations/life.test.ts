@@ -3,9 +3,9 @@ import {describe, expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Plan} from '../plan.ts';
-import {parsePlan} from '../plan.ts';
-import {runPlan} from '../run-plan.ts';
+import type {Plan} from '../plan/plan.ts';
+import {parsePlan} from '../plan/plan.ts';
+import {runPlan} from '../plan/run-plan.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
 
 const lifeOf = (scenario: string, path: string, more: Record<string, unknown> = {}) => ({

@@ -2,8 +2,8 @@
 import {describe, expect, test} from 'vitest';
 import type {Step} from '../../cluster/steps/steps.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {parsePlan} from '../plan.ts';
-import {runPlan} from '../run-plan.ts';
+import {parsePlan} from '../plan/plan.ts';
+import {runPlan} from '../plan/run-plan.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
 import {passUntil} from '../testing/plans.ts';
 import {saveSteps} from './histories.ts';

@@ -3,9 +3,9 @@
 import {expect} from 'vitest';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {PLAN_VERSION, parsePlan} from '../plan.ts';
-import type {RunOptions} from '../run-plan.ts';
-import {runPlan} from '../run-plan.ts';
+import {PLAN_VERSION, parsePlan} from '../plan/plan.ts';
+import type {RunOptions} from '../plan/run-plan.ts';
+import {runPlan} from '../plan/run-plan.ts';
 import {runScenario} from '../run-scenario.ts';
 
 /** A plan as in a file, without its version: only the settings that differ from the defaults. */

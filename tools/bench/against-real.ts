@@ -3,8 +3,8 @@
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {runPlanOnBinaries} from '../../commands/campaign/runs/run-on-binaries.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {Plan} from '../../scenarios/plan.ts';
-import {runPlan} from '../../scenarios/run-plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {endedChildrenSeconds} from './cpu-ticks.ts';
 import type {Figure} from './figure.ts';
 import {faultyPlan, saturatedPlan} from './plans.ts';

@@ -1,9 +1,9 @@
 // tools/bench/plans.ts: the plans that benchmarks run: fixed, so that figures of two versions can be compared.
 import {SECOND_US} from '../../base/time-units.ts';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
-import {drawPlan} from '../../scenarios/draw.ts';
-import type {Plan} from '../../scenarios/plan.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
 import {findScenario} from '../../scenarios/scenario.ts';
+import {drawPlan} from '../../scenarios/search/draw.ts';
 
 /** A data centre with good disks and etcd's own defaults. */
 const CALM: Pick<Plan, 'cluster' | 'world'> = {

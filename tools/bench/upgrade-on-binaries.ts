@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
 import {sharedFolder} from '../../base/testing/outside.ts';
-import {readGivenData} from '../../cli/upgrade-data.ts';
+import {readGivenData} from '../../cli/upgrade/upgrade-data.ts';
 import {call, type Endpoint} from '../../cluster/real/endpoint.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';

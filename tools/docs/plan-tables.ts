@@ -4,7 +4,7 @@ import {AWAITED_STATES} from '../../cluster/evidence/awaited-states.ts';
 import type {SchemaNode} from '../../cluster/setup/problems.ts';
 import {allowedBy, inputSchemaOf} from '../../cluster/setup/problems.ts';
 import {describeReleases} from '../../library/file/release-range.ts';
-import {planSchema} from '../../scenarios/plan.ts';
+import {planSchema} from '../../scenarios/plan/plan.ts';
 import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
 import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import {PLAYABLE_MINORS, releasesOf} from '../../server-core/release/released.ts';

@@ -2,7 +2,7 @@
 import {z} from 'zod';
 import {runRecordSchema} from '../../history/run-record.ts';
 import {caseFileSchema} from '../../library/file/case-file.ts';
-import {planSchema} from '../../scenarios/plan.ts';
+import {planSchema} from '../../scenarios/plan/plan.ts';
 import type {SourceFile} from '../source-files.ts';
 
 /** Paths from the root, and the text that belongs there. */

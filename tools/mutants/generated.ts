@@ -1,6 +1,6 @@
 // tools/mutants/generated.ts: the table of generated mutants: which do the unit tests of their part notice, and how many of those do campaigns find?
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
-import {columnWidths, tableLine} from '../../cli/table.ts';
+import {columnWidths, tableLine} from '../../cli/output/table.ts';
 import type {GeneratedMutant, Part} from './generate.ts';
 import {continuesLine, costOf, searchCells, widestSearch} from './hand-written.ts';
 import {type Bench, type MeasureOptions, measure} from './measure.ts';

@@ -1,6 +1,6 @@
 // tools/mutants/hand-written.ts: the table of the mutants that were written by hand: how many do campaigns find?
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
-import {columnWidths, tableLine} from '../../cli/table.ts';
+import {columnWidths, tableLine} from '../../cli/output/table.ts';
 import {type MeasureOptions, measure} from './measure.ts';
 import type {Mutant} from './mutant.ts';
 import type {Progress} from './search.ts';

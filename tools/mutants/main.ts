@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
-import {parseCount, parseRelease, parseSeed} from '../../cli/values.ts';
+import {parseCount, parseRelease, parseSeed} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';

@@ -10,7 +10,7 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {parseJson} from '../../base/parse-json.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
-import {parseCount} from '../../cli/values.ts';
+import {parseCount} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
 import {SavedAnswers} from '../saved-answers.ts';
 import {ROOT} from '../source-files.ts';

@@ -13,7 +13,7 @@ import {parseArgs} from 'node:util';
 import {digestText} from '../../base/digest.ts';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
-import {parseCount, parseSeeds} from '../../cli/values.ts';
+import {parseCount, parseSeeds} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
 import {SavedAnswers} from '../saved-answers.ts';
 import {ROOT} from '../source-files.ts';

@@ -1,5 +1,5 @@
 // tools/upgrade-truth/report.ts: the line of each real cluster, and the counts of all.
-import {tableLines} from '../../cli/table.ts';
+import {tableLines} from '../../cli/output/table.ts';
 import {causeOf, DISAGREEMENTS, type PlanResult} from './judge.ts';
 import {byAge, presentRelease} from './past.ts';
 import type {Measured, Result} from './trial.ts';

@@ -10,8 +10,8 @@ import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanat
 import {assertionOf, isDifference, signatureOf, symptomOf} from '../../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import type {FailOn} from '../../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../../reports/campaign/failing.ts';
-import type {FailOn} from '../../../reports/campaign-report.ts';
 import {counted} from '../../../reports/format.ts';
 import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
 import {isFixable} from '../../../server-core/release/released.ts';

@@ -4,7 +4,7 @@
 // Guarantee: a cause is new if one of its runs is, and old only if every run that is kept is. So an old bug hides no new
 // one with the same finding.
 import {bySameSeed, type Compared} from '../../../explain/baseline/compare-failure.ts';
-import type {BaselineComparison} from '../../../reports/campaign-report.ts';
+import type {BaselineComparison} from '../../../reports/campaign/campaign-report.ts';
 import type {Group, KeptRun} from './found.ts';
 import {keyOfRun} from './groups.ts';
 

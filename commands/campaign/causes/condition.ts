@@ -3,8 +3,8 @@
 import type {PlanOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {counted, listed} from '../../../reports/format.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
-import {releasesOf} from '../../../scenarios/plan.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
+import {releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import type {FailedRun, Tally} from '../results/tally.ts';
 

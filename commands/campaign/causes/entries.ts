@@ -1,6 +1,6 @@
 // commands/campaign/causes/entries.ts: one entry for each cause of a night, with what earlier nights say about it. The report and the state are made from these.
 // Guarantee: a run without an experiment can be listed with a cause that it resembles, but a bug's number never accepts it.
-import type {CauseStatus} from '../../../reports/campaign-report.ts';
+import type {CauseStatus} from '../../../reports/campaign/campaign-report.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';

@@ -5,7 +5,7 @@ import {type BothBuildsOptions, bothBuildsOf} from '../../../explain/baseline/bo
 import {mainFinding} from '../../../explain/cause/failure.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
-import {bothBuildsPath} from '../../../reports/both-builds.ts';
+import {bothBuildsPath} from '../../../reports/both-builds/both-builds.ts';
 import {renderBothBuildsPage} from '../../../reports/bundle.ts';
 
 export interface ShowOptions extends BothBuildsOptions {

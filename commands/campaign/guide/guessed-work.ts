@@ -1,7 +1,7 @@
 // commands/campaign/guide/guessed-work.ts: what a plan will roughly cost on a binary, in events, before it has run.
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {Step} from '../../../cluster/steps/steps.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
 
 /** What a member does in one second without clients, and what a workload and a request add to that. */
 const EVENTS_PER_MEMBER_SECOND = 400;

@@ -1,8 +1,8 @@
 // Guided campaigns: changed plans are valid, replay exactly, and come from runs that reached something new.
 import {expect, test} from 'vitest';
 import {Random} from '../../../base/random.ts';
-import {changedPlan} from '../../../scenarios/change-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
+import {changedPlan} from '../../../scenarios/search/change-plan.ts';
 import type {Job, JobResult} from '../runs/job.ts';
 import {Guide} from './guide.ts';
 

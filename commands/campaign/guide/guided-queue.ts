@@ -7,7 +7,7 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {type Plan, releasesOf} from '../../../scenarios/plan.ts';
+import {type Plan, releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {folderOfRun} from '../output/result-store.ts';

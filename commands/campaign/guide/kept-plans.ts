@@ -5,11 +5,11 @@ import {RANDOM_CALL_SEED_MAX} from '../../../cluster/traffic/traffic-schema.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../../history/overrides.ts';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
-import {changedPlan} from '../../../scenarios/change-plan.ts';
-import {withBusyWorkloads} from '../../../scenarios/draw-workloads.ts';
-import {drawFunctionFault, withFaults} from '../../../scenarios/function-faults.ts';
-import {type Plan, parsePlan} from '../../../scenarios/plan.ts';
-import {validPlan} from '../../../scenarios/valid-plan.ts';
+import {type Plan, parsePlan} from '../../../scenarios/plan/plan.ts';
+import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
+import {changedPlan} from '../../../scenarios/search/change-plan.ts';
+import {withBusyWorkloads} from '../../../scenarios/search/draw-workloads.ts';
+import {drawFunctionFault, withFaults} from '../../../scenarios/search/function-faults.ts';
 import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
 import type {Job} from '../runs/job.ts';
 

@@ -3,7 +3,7 @@
 import {copyFileSync, existsSync, readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
-import {BOTH_BUILDS_FOLDER} from '../../../reports/both-builds.ts';
+import {BOTH_BUILDS_FOLDER} from '../../../reports/both-builds/both-builds.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {REPLAYS_FOLDER} from '../causes/campaign-causes.ts';
 import type {Found, Group, Replay} from '../causes/found.ts';

@@ -3,7 +3,7 @@
 import {createReadStream, existsSync} from 'node:fs';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {decidingIdentity, type JobResult} from '../runs/job.ts';
 import type {TwinResult} from '../runs/twin-run.ts';
 import type {RunKey} from '../spec.ts';

@@ -9,11 +9,11 @@ import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import {renderCampaignPage} from '../../../reports/bundle.ts';
 import {annotationLines} from '../../../reports/campaign/annotations.ts';
+import type {CampaignReport} from '../../../reports/campaign/campaign-report.ts';
 import {COVER_PROFILE, coverProfile} from '../../../reports/campaign/cover-profile.ts';
 import {junitXml} from '../../../reports/campaign/junit.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../../reports/campaign/markdown.ts';
 import {finalLines, logLine} from '../../../reports/campaign/terminal.ts';
-import type {CampaignReport} from '../../../reports/campaign-report.ts';
 
 const PAGE = 'index.html';
 const SHARED_PAGE = 'campaign.html';

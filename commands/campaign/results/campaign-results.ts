@@ -1,6 +1,6 @@
 // commands/campaign/results/campaign-results.ts: what the runs of a campaign mean: their totals and causes, judged with
 // the earlier campaigns and the accept file. `campaign`, `campaign merge` and `run` all give their lines to this class.
-import type {CampaignReport} from '../../../reports/campaign-report.ts';
+import type {CampaignReport} from '../../../reports/campaign/campaign-report.ts';
 import {CampaignCauses, type CausesOptions} from '../causes/campaign-causes.ts';
 import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts';
 import type {Manifest} from '../output/manifest.ts';

@@ -2,8 +2,8 @@
 // order in which they arrive.
 
 import {signatureOf} from '../../../history/findings/same-failure.ts';
-import {bothBuildsPath} from '../../../reports/both-builds.ts';
-import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign-report.ts';
+import {bothBuildsPath} from '../../../reports/both-builds/both-builds.ts';
+import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign/campaign-report.ts';
 import {nameOfChange, nameOfFinding} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';

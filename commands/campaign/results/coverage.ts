@@ -5,7 +5,7 @@ import {InputError} from '../../../base/input-error.ts';
 import {nameOfLine} from '../../../cluster/binary/change.ts';
 import {functionsOf, type KnownFunctions} from '../../../cluster/binary/etcd-functions.ts';
 import {buildsIn} from '../../../history/overrides.ts';
-import type {ChangedLines, Coverage} from '../../../reports/campaign-report.ts';
+import type {ChangedLines, Coverage} from '../../../reports/campaign/campaign-report.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Tally} from './tally.ts';
 

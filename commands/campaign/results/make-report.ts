@@ -6,7 +6,6 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf} from '../../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {isFailing, isUndecided} from '../../../reports/campaign/failing.ts';
 import type {
   CampaignReport,
   FailOn,
@@ -14,7 +13,8 @@ import type {
   ReportedCause,
   ReportedRun,
   ReportedScenario,
-} from '../../../reports/campaign-report.ts';
+} from '../../../reports/campaign/campaign-report.ts';
+import {isFailing, isUndecided} from '../../../reports/campaign/failing.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {skippedLines} from '../all.ts';
 import type {Place} from '../causes/describe.ts';

@@ -5,7 +5,7 @@ import type {Availability} from '../../../history/availability.ts';
 import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history/left-out.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import type {ReportedScenario} from '../../../reports/campaign-report.ts';
+import type {ReportedScenario} from '../../../reports/campaign/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';

@@ -9,7 +9,7 @@ import {bisect} from '../../../library/file/bisect.ts';
 import {loadData} from '../../../library/file/load-case.ts';
 import {runCase} from '../../../library/run/simulate.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import {undrawnTraffic} from '../../../scenarios/undrawn.ts';
+import {undrawnTraffic} from '../../../scenarios/search/undrawn.ts';
 import {lineOf} from '../output/result-line.ts';
 import {fakeResults} from '../testing/fake-shards.ts';
 import {runJob} from './job.ts';

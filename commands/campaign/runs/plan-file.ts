@@ -7,7 +7,7 @@ import type {PlanOverride} from '../../../history/overrides.ts';
 import {planFileOverride} from '../../../history/overrides.ts';
 import {parseRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
-import {parsePlan} from '../../../scenarios/plan.ts';
+import {parsePlan} from '../../../scenarios/plan/plan.ts';
 
 const DATA = /\.(json|ya?ml)$/i;
 

@@ -9,7 +9,7 @@ import {describe, expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../../../base/input-error.ts';
 import {findRealBinaries} from '../../../base/testing/outside.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../../history/record-text.ts';
-import {releasesOf} from '../../../scenarios/plan.ts';
+import {releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {runPlanOnBinaries} from './run-on-binaries.ts';
 

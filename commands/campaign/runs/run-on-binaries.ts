@@ -6,10 +6,10 @@ import type {Phases} from '../../../cluster/end/phases.ts';
 import {withKeyFile} from '../../../cluster/real/key-file.ts';
 import {RealCluster} from '../../../cluster/real/real-cluster.ts';
 import {onRealMembers} from '../../../history/engine.ts';
-import type {Plan} from '../../../scenarios/plan.ts';
-import {Run} from '../../../scenarios/run.ts';
-import type {RunOrigin, RunOutcome} from '../../../scenarios/run-plan.ts';
-import {recordOf} from '../../../scenarios/run-plan.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
+import {Run} from '../../../scenarios/plan/run.ts';
+import type {RunOrigin, RunOutcome} from '../../../scenarios/plan/run-plan.ts';
+import {recordOf} from '../../../scenarios/plan/run-plan.ts';
 import {requireBinaries} from '../../../scenarios/runnable.ts';
 
 /** How often a run looks for findings. */

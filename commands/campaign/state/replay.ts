@@ -10,7 +10,7 @@ import {isCasePath} from '../../../library/file/run-file.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {listed} from '../../../reports/format.ts';
 import {fixableBugsIn} from '../../../scenarios/known-bugs/catalogue.ts';
-import {parseRecordedPlan} from '../../../scenarios/plan.ts';
+import {parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {SmallCase} from '../causes/found.ts';
 import type {LocalFiles} from '../queue/local-files.ts';

@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {z} from 'zod';
 import {writeText} from '../../../base/host/files.ts';
 import {readVersioned} from '../../../base/host/versioned-file.ts';
-import {type Plan, parsePlan} from '../../../scenarios/plan.ts';
+import {type Plan, parsePlan} from '../../../scenarios/plan/plan.ts';
 
 const FORMAT = {format: 'etcdsim-plans', formatVersion: 1} as const;
 const FILE = 'plans.json';

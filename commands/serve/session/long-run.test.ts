@@ -6,7 +6,7 @@ import {checkHistory} from '../../../checkers/check-history.ts';
 import {explainCase} from '../../../explain/explain-case.ts';
 import {playRecord} from '../../../explain/repeat/repeat-record.ts';
 import {WireClients} from '../../../library/testing/wire-client.ts';
-import {runView} from '../../../reports/view-model.ts';
+import {runView} from '../../../reports/run/view-model.ts';
 import {watchCreateRequest} from '../../../server-core/etcdserverpb/watch-messages.ts';
 import {judgeServed, writeRecord} from './judge-served.ts';
 import {KeptInputs} from './kept-inputs.ts';

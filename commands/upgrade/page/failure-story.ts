@@ -6,7 +6,7 @@ import {caseStory} from '../../../explain/story/case-story.ts';
 import {bugCause} from '../../../explain/story/cause-of.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {recordOf} from '../../../library/journal/record.ts';
-import type {Story} from '../../../reports/story.ts';
+import type {Story} from '../../../reports/story/story.ts';
 import type {Problem} from '../answer.ts';
 import {staleLearners} from '../cluster-facts.ts';
 import {isPossible} from '../explore.ts';

@@ -1,6 +1,6 @@
 // commands/upgrade/page/page-data.ts: the page of an answer, from the document that the terminal prints.
 import {CODE_VERSION} from '../../../base/code-version.ts';
-import type {Cell, PageBlock, UpgradePage} from '../../../reports/upgrade-page.ts';
+import type {Cell, PageBlock, UpgradePage} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Safety, UpgradeAnswer} from '../answer.ts';
 import type {AnswerDocument, AnswerSection, Block, RouteRow} from '../document/document.ts';
 import {stagesFrom} from '../route.ts';

@@ -1,5 +1,5 @@
 // commands/upgrade/page/routes.ts: the routes that the page draws: the user's own, and the one with all workarounds.
-import type {DrawnRoute, RouteStop} from '../../../reports/upgrade-page.ts';
+import type {DrawnRoute, RouteStop} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {doneOn} from '../document/problems.ts';

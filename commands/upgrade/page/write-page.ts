@@ -2,8 +2,8 @@
 import {basename, dirname, join} from 'node:path';
 import {requireFolder, writeText} from '../../../base/host/files.ts';
 import {renderUpgradePage} from '../../../reports/bundle.ts';
-import {renderStoryPage} from '../../../reports/story-page.ts';
-import type {PageBlock} from '../../../reports/upgrade-page.ts';
+import {renderStoryPage} from '../../../reports/story/story-page.ts';
+import type {PageBlock} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {upgradeLines} from '../answer-text.ts';
 import type {AnswerDocument} from '../document/document.ts';

@@ -1,6 +1,6 @@
 // commands/upgrade/plan/backup.ts: the backup before the first move, and the commands that restore it.
 // etcd: "Disaster recovery".
-import type {PlanLine, PlanPart} from '../../../reports/upgrade-page.ts';
+import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import {apiOf, revisionBumpOf} from '../steps.ts';
 import {clusterLines, urlsOfSavedList} from './client.ts';

@@ -1,7 +1,7 @@
 // commands/upgrade/plan/client.ts: the lines for the steps that talk to the cluster, and the shell in which they work.
 
 import {unreachable} from '../../../base/assert.ts';
-import type {PlanLine} from '../../../reports/upgrade-page.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {isSince, versionOf} from '../../../server-core/release/release.ts';
 import type {Api, ClusterStep} from '../steps.ts';
 import {apiOf} from '../steps.ts';

@@ -1,6 +1,6 @@
 // commands/upgrade/plan/lines.ts: the kinds of lines in a plan, and how the user's text gets into them.
 import {shellWord} from '../../../reports/reproduce.ts';
-import type {PlanLine} from '../../../reports/upgrade-page.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 
 /** A line break in a name or path would begin a command, and other control characters can hide text in a terminal. */
 const visible = (text: string): string =>

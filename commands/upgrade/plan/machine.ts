@@ -1,6 +1,6 @@
 // commands/upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags.
 import {must} from '../../../base/assert.ts';
-import type {PlanLine} from '../../../reports/upgrade-page.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {changedConfig} from '../config/changed-config.ts';
 import {diffOf} from '../config/diff.ts';

@@ -1,7 +1,7 @@
 // commands/upgrade/plan/manager.ts: the commands with which each kind of manager stops, changes and starts a member.
 // Guarantee: a plan has those of the user's form, or steps by hand, and never those of another form.
 import {posix} from 'node:path';
-import type {PlanLine} from '../../../reports/upgrade-page.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {byHand, shell, until, word, wordOr} from './lines.ts';
 import type {Manager} from './site.ts';
 

@@ -1,5 +1,5 @@
 // commands/upgrade/plan/plan-of.ts: the plan of an answer, for the user's cluster.
-import type {PlanPart} from '../../../reports/upgrade-page.ts';
+import type {PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {planLines, planParts} from '../instructions.ts';
 import {siteOf} from './site-of.ts';

@@ -1,5 +1,5 @@
 // commands/upgrade/plan/restore-plan.ts: the commands of `--by restoring`. The old cluster need not answer any of them.
-import type {PlanLine} from '../../../reports/upgrade-page.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Restore} from '../steps.ts';
 import {fileTool, restoreLines} from './backup.ts';
 import {clusterLines, shellLines} from './client.ts';

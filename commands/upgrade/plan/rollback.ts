@@ -1,5 +1,5 @@
 // commands/upgrade/plan/rollback.ts: how long a move can be rolled back, and the commands that do it.
-import type {PlanLine, PlanPart} from '../../../reports/upgrade-page.ts';
+import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import {isSince, minorOf} from '../../../server-core/release/release.ts';
 import type {Move, WayBack} from '../steps.ts';
 import {apiOf} from '../steps.ts';

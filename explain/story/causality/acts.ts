@@ -1,6 +1,6 @@
 // explain/story/causality/acts.ts: the moments at which the known bugs of a failure took their wrong branch, as events of its story.
 import type {BugAct} from '../../../history/acts.ts';
-import {plain, strong} from '../../../reports/story.ts';
+import {plain, strong} from '../../../reports/story/story.ts';
 import {ownCondition} from '../../cause/own-condition.ts';
 import type {Seen} from '../seen.ts';
 import {DIRECT, FAR, type Happening, happening, NEAR, need, Thing} from './happening.ts';

@@ -1,7 +1,7 @@
 // explain/story/causality/applied-twice.ts: finds a write that a member applied to a store that already had its effect.
 // Every restart replays entries, so a second application is wrong only if the first one has survived.
 import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
-import {code, strong} from '../../../reports/story.ts';
+import {code, strong} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';
 import {DIRECT, type Happening, happening, need, Thing} from './happening.ts';

@@ -6,7 +6,7 @@ import type {Difference, MemberChange} from '../../../cluster/evidence/change-re
 import type {Aspects, HeldPart, Unequal} from '../../../cluster/evidence/held-things.ts';
 import type {Topic} from '../../../history/findings/checks/check.ts';
 import {listed} from '../../../reports/format.ts';
-import {strong} from '../../../reports/story.ts';
+import {strong} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';
 import {DIRECT, FAR, type Happening, need, Thing} from './happening.ts';

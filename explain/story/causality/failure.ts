@@ -3,7 +3,7 @@
 import {SECOND_US} from '../../../base/time-units.ts';
 import {checkNamed} from '../../../history/findings/checks.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
-import {strong, type Text} from '../../../reports/story.ts';
+import {strong, type Text} from '../../../reports/story/story.ts';
 import {clientName, type Seen} from '../seen.ts';
 import {
   DIRECT,

@@ -1,5 +1,5 @@
 // explain/story/causality/happening.ts: an event of a run with the things that it touches and those that it depends on, and the way back along them.
-import type {StoryEvent, Text} from '../../../reports/story.ts';
+import type {StoryEvent, Text} from '../../../reports/story/story.ts';
 
 /** Things of which a run has several. Each function makes the name of one. */
 export const Thing = {

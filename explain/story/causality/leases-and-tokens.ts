@@ -3,7 +3,7 @@
 import {describeBytes} from '../../../base/byte-string.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {duration} from '../../../reports/format.ts';
-import {strong, type Text} from '../../../reports/story.ts';
+import {strong, type Text} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {DIRECT, ESSENTIAL, type Happening, happening, NEAR, need, Thing} from './happening.ts';
 import type {Subject} from './subject.ts';

@@ -4,7 +4,7 @@ import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import {requestText} from '../../../history/applied-writes.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
 import {ShortValues} from '../../../history/short-values.ts';
-import {code} from '../../../reports/story.ts';
+import {code} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {type Blamed, thingOf, withBlame} from './differences.ts';
 import {type EntryMeaning, meaningOf} from './entry-meaning.ts';

@@ -5,7 +5,7 @@ import type {LoggedFields} from '../../../history/call-log.ts';
 import type {KvRequest, KvStep, Operation} from '../../../history/operation.ts';
 import {isReadOnly} from '../../../history/operation.ts';
 import {describeRequest} from '../../../reports/describe.ts';
-import {code, type Text} from '../../../reports/story.ts';
+import {code, type Text} from '../../../reports/story/story.ts';
 import {type Seen, shortValue, withoutPadding} from '../seen.ts';
 
 const LIMITS = {valueSizeMax: 24, itemCountMax: 2};

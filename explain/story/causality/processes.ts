@@ -5,7 +5,7 @@ import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
 import {isExit} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {listed} from '../../../reports/format.ts';
-import {code, strong, type Text} from '../../../reports/story.ts';
+import {code, strong, type Text} from '../../../reports/story/story.ts';
 import {framesIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {failpointText, faultText} from '../words.ts';

@@ -5,7 +5,7 @@ import type {HeldState, SentMessage} from '../../../cluster/evidence/step-record
 import {checkNamed} from '../../../history/findings/checks.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
 import {duration, listed} from '../../../reports/format.ts';
-import {strong, type Text} from '../../../reports/story.ts';
+import {strong, type Text} from '../../../reports/story/story.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';

@@ -5,7 +5,7 @@ import {describeEvent} from '../../../history/findings/describe-watch.ts';
 import {isWrongData} from '../../../history/findings/same-failure.ts';
 import {isReadOnly, type Operation, revisionOf} from '../../../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../../../history/watch-log.ts';
-import {code, strong, type Text} from '../../../reports/story.ts';
+import {code, strong, type Text} from '../../../reports/story/story.ts';
 import {isOutdated, lastWriteBefore} from '../lost-write.ts';
 import {clientName, type Seen} from '../seen.ts';
 import {DIRECT, type Happening, happening, need, Thing} from './happening.ts';

@@ -1,9 +1,9 @@
 // explain/story/causality/steps.ts: what the operator did before a failure, in sentences. Steps that belong together are one event.
 import {describeStep, type OperatorStep, type OperatorStepKind} from '../../../history/operator-step.ts';
-import {operatorSteps} from '../../../reports/operator-steps.ts';
-import type {Text} from '../../../reports/story.ts';
-import {strong} from '../../../reports/story.ts';
-import type {NotedStep} from '../../../reports/view-types.ts';
+import {operatorSteps} from '../../../reports/run/operator-steps.ts';
+import type {NotedStep} from '../../../reports/run/view-types.ts';
+import type {Text} from '../../../reports/story/story.ts';
+import {strong} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {endOf} from '../seen.ts';
 import {type Happening, happening, Thing} from './happening.ts';

@@ -7,7 +7,7 @@ import type {MemberList} from '../../../history/cluster-log.ts';
 import type {ShownState} from '../../../history/findings/checks/check.ts';
 import {describeKeys} from '../../../reports/describe.ts';
 import {listed, shortSeconds} from '../../../reports/format.ts';
-import {describeMemberList} from '../../../reports/member-view.ts';
+import {describeMemberList} from '../../../reports/run/member-view.ts';
 import {rangesOf, shortId} from '../causality/phrases.ts';
 import {subjectOf} from '../causality/subject.ts';
 import {type Seen, shortValue} from '../seen.ts';

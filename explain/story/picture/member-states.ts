@@ -1,7 +1,7 @@
 // explain/story/picture/member-states.ts: the table of members over time: their logs, and what they held of the things that the finding is about.
 
 import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
-import type {MemberFact, MemberState, Picture, StoryEvent} from '../../../reports/story.ts';
+import type {MemberFact, MemberState, Picture, StoryEvent} from '../../../reports/story/story.ts';
 import {releaseAt} from '../causality/processes.ts';
 import {endOf, type Seen} from '../seen.ts';
 import {type Column, columnsOf, type Held, TITLES} from './columns.ts';

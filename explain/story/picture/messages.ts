@@ -2,7 +2,7 @@
 
 import type {SentMessage} from '../../../cluster/evidence/step-recording.ts';
 import {isReadOnly} from '../../../history/operation.ts';
-import type {DrawnMessage, StoryEvent} from '../../../reports/story.ts';
+import type {DrawnMessage, StoryEvent} from '../../../reports/story/story.ts';
 import type {Seen} from '../seen.ts';
 import {messageText} from '../words.ts';
 import type {Request} from './requests.ts';

@@ -9,7 +9,7 @@ import type {KvRequest, Operation} from '../../../history/operation.ts';
 import type {WatchLog, WatchLogEntry} from '../../../history/watch-log.ts';
 import {describeKeys, describeRequest} from '../../../reports/describe.ts';
 import {counted} from '../../../reports/format.ts';
-import type {DrawnMessage, DrawnOperation, StoryEvent} from '../../../reports/story.ts';
+import type {DrawnMessage, DrawnOperation, StoryEvent} from '../../../reports/story/story.ts';
 import {outcomeText, rangesOf} from '../causality/phrases.ts';
 import {clientName, type Seen, withoutPadding} from '../seen.ts';
 import {overlaps, type Window} from './window.ts';

@@ -1,6 +1,6 @@
 // reports/campaign/testing/sample-report.ts: reports of campaigns for tests: a night with every kind of cause, and one
 // whose texts all look like markup.
-import type {CampaignReport, ReportedCause, ReportedScenario} from '../../campaign-report.ts';
+import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 
 export const scenario = (name: string, runCount: number, counts: Partial<ReportedScenario> = {}): ReportedScenario => ({
   scenario: name,

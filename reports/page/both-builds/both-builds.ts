@@ -7,8 +7,8 @@ import type {
   SharedRequest,
   SharedResponse,
   ShownDifference,
-} from '../../both-builds.ts';
-import {codeText, failureText, headline, momentText, PENDING, sharedText} from '../../both-builds.ts';
+} from '../../both-builds/both-builds.ts';
+import {codeText, failureText, headline, momentText, PENDING, sharedText} from '../../both-builds/both-builds.ts';
 import {counted, exactSeconds, grouped} from '../../format.ts';
 import {appElement, commandLine, h, readData} from '../dom.ts';
 

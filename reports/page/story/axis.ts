@@ -1,8 +1,8 @@
 // reports/page/story/axis.ts: seconds below the picture, at round times, and the length of each period that was cut.
 
 import type {ScaleLinear} from 'd3';
-import {roughDuration, roundTime, secondsText} from '../../story-picture/seconds.ts';
-import type {Step} from '../../story-picture/time-scale.ts';
+import {roughDuration, roundTime, secondsText} from '../../story/picture/seconds.ts';
+import type {Step} from '../../story/picture/time-scale.ts';
 import type {Plot} from './draw.ts';
 
 interface Axis {

@@ -1,8 +1,8 @@
 // reports/page/story/binary.ts: what only the failure of a binary has: Go stacks, changed functions, and the members' logs.
 import {counted} from '../../format.ts';
-import type {Story, StoryFrame} from '../../story.ts';
-import type {StoryLinks} from '../../story-page.ts';
-import {CHANGED_TITLE} from '../../story-text.ts';
+import type {Story, StoryFrame} from '../../story/story.ts';
+import type {StoryLinks} from '../../story/story-page.ts';
+import {CHANGED_TITLE} from '../../story/story-text.ts';
 import {h} from '../dom.ts';
 
 export const frameList = (frames: readonly StoryFrame[]): HTMLElement =>

@@ -1,10 +1,10 @@
 // reports/page/story/draw.ts: the parts of the picture as SVG. Positions and texts come from the layout; colours from picture.css.
 import type {Selection} from 'd3';
-import type {Box} from '../../story-picture/free-space.ts';
-import {barStyle, type LegendItem, releaseStyle, toneOf} from '../../story-picture/legend.ts';
-import {POINT_RADIUS} from '../../story-picture/picture-layout.ts';
-import type {Arrow, PictureLayout, PlacedLane} from '../../story-picture/picture-parts.ts';
-import {TEXT_HEIGHT} from '../../story-picture/picture-texts.ts';
+import type {Box} from '../../story/picture/free-space.ts';
+import {barStyle, type LegendItem, releaseStyle, toneOf} from '../../story/picture/legend.ts';
+import {POINT_RADIUS} from '../../story/picture/picture-layout.ts';
+import type {Arrow, PictureLayout, PlacedLane} from '../../story/picture/picture-parts.ts';
+import {TEXT_HEIGHT} from '../../story/picture/picture-texts.ts';
 import {h, svgElement} from '../dom.ts';
 
 export type Plot<E extends Element> = Selection<E, unknown, null, undefined>;

@@ -1,6 +1,6 @@
 // reports/page/story/events.ts: "What happened": the numbered events in words. They are also the text alternative of the picture.
 
-import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
+import {decimalsFor, secondsText} from '../../story/picture/seconds.ts';
 import {h} from '../dom.ts';
 import {frameList} from './binary.ts';
 import {textNodes} from './text.ts';

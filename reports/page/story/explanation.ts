@@ -1,9 +1,9 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
-import {changeText, modelLines, secondNote, unknownText} from '../../cause-text.ts';
-import type {Story, Variant} from '../../story.ts';
-import type {StoryLinks} from '../../story-page.ts';
-import {OUTPUT_TITLE, OWN_ASSERTION} from '../../story-text.ts';
+import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
+import type {Story, Variant} from '../../story/story.ts';
+import type {StoryLinks} from '../../story/story-page.ts';
+import {OUTPUT_TITLE, OWN_ASSERTION} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';

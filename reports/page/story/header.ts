@@ -1,9 +1,9 @@
 // reports/page/story/header.ts: what failed and why, what the case is made of, and the command that runs it again.
 
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
-import type {Cause, RunSize, Story} from '../../story.ts';
-import {isReduced} from '../../story.ts';
-import type {StoryLinks} from '../../story-page.ts';
+import type {Cause, RunSize, Story} from '../../story/story.ts';
+import {isReduced} from '../../story/story.ts';
+import type {StoryLinks} from '../../story/story-page.ts';
 import {commandLine, h} from '../dom.ts';
 import {emphasized, textNodes} from './text.ts';
 

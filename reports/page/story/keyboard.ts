@@ -1,6 +1,7 @@
 // reports/page/story/keyboard.ts: the digits choose events, the arrow keys move the cursor; screen readers say where it is.
-import {plain} from '../../story.ts';
-import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
+
+import {decimalsFor, secondsText} from '../../story/picture/seconds.ts';
+import {plain} from '../../story/story.ts';
 import {h} from '../dom.ts';
 import type {View} from './view.ts';
 

@@ -1,7 +1,7 @@
 // reports/page/story/main.ts: the page of a failure: reads its data and assembles the parts.
 
-import type {StoryPageData} from '../../story-page.ts';
-import {unpackStory} from '../../story-picture/packed-story.ts';
+import {unpackStory} from '../../story/picture/packed-story.ts';
+import type {StoryPageData} from '../../story/story-page.ts';
 import {appElement, h, readData} from '../dom.ts';
 import {changedList, logList} from './binary.ts';
 import {eventList} from './events.ts';

@@ -1,8 +1,9 @@
 // reports/page/story/members.ts: what each member holds at the time of the cursor: its log entry by entry, and the state that the finding is about.
-import type {Lane, MemberFact, MemberState, Story} from '../../story.ts';
-import {columnCount, entryAt, hasLog, type LogColumn, logColumns} from '../../story-picture/log-columns.ts';
-import {endOf, releasesIn} from '../../story-picture/picture-layout.ts';
-import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
+
+import {columnCount, entryAt, hasLog, type LogColumn, logColumns} from '../../story/picture/log-columns.ts';
+import {endOf, releasesIn} from '../../story/picture/picture-layout.ts';
+import {decimalsFor, secondsText} from '../../story/picture/seconds.ts';
+import type {Lane, MemberFact, MemberState, Story} from '../../story/story.ts';
 import {h} from '../dom.ts';
 import type {View} from './view.ts';
 

@@ -1,11 +1,11 @@
 // reports/page/story/picture.ts: the picture of a story, drawn with d3: lanes, arrows, faults and numbers over a stretched time axis, the cursor and the
 // legend. On a narrow screen it has several strips.
 import {pointer, type ScaleLinear, scaleLinear, select} from 'd3';
-import {legendOf} from '../../story-picture/legend.ts';
-import {layoutPicture, POINT_RADIUS, releasesIn} from '../../story-picture/picture-layout.ts';
-import {isIn, type PictureLayout, type Ruler} from '../../story-picture/picture-parts.ts';
-import {decimalsFor, secondsText} from '../../story-picture/seconds.ts';
-import {type Strip, stripsOf} from '../../story-picture/strips.ts';
+import {legendOf} from '../../story/picture/legend.ts';
+import {layoutPicture, POINT_RADIUS, releasesIn} from '../../story/picture/picture-layout.ts';
+import {isIn, type PictureLayout, type Ruler} from '../../story/picture/picture-parts.ts';
+import {decimalsFor, secondsText} from '../../story/picture/seconds.ts';
+import {type Strip, stripsOf} from '../../story/picture/strips.ts';
 import {textWidth} from '../../svg.ts';
 import {h, svgElement} from '../dom.ts';
 import {drawAxis} from './axis.ts';

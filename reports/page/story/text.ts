@@ -1,5 +1,5 @@
 // reports/page/story/text.ts: sentences as elements. Keys and values of users stay text.
-import type {Text} from '../../story.ts';
+import type {Text} from '../../story/story.ts';
 import {h} from '../dom.ts';
 
 export function textNodes(text: Text): Node[] {

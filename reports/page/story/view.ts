@@ -1,6 +1,6 @@
 // reports/page/story/view.ts: what the reader looks at: a time and an event. Picture, list and members follow it, and each can change it.
 import {bisectRight} from 'd3';
-import type {Story, StoryEvent} from '../../story.ts';
+import type {Story, StoryEvent} from '../../story/story.ts';
 
 export interface Look {
   readonly atUs: number;

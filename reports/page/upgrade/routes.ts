@@ -1,6 +1,6 @@
 // reports/page/upgrade/routes.ts: draws the routes of an upgrade: in rows, or in columns if the window is narrow.
 import {max, scaleLinear, scalePoint, select} from 'd3';
-import type {DrawnRoute, RouteStop} from '../../upgrade-page.ts';
+import type {DrawnRoute, RouteStop} from '../../upgrade/upgrade-page.ts';
 
 const PADDING = 16;
 const TITLE_HEIGHT = 24;

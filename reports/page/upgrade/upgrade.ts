@@ -1,6 +1,6 @@
 // reports/page/upgrade/upgrade.ts: the page of an upgrade: verdict, routes, what the answer says, and the steps.
-import type {Cell, PageBlock, PlanLine, PlanPart, UpgradePage} from '../../upgrade-page.ts';
-import {typedLine} from '../../upgrade-page.ts';
+import type {Cell, PageBlock, PlanLine, PlanPart, UpgradePage} from '../../upgrade/upgrade-page.ts';
+import {typedLine} from '../../upgrade/upgrade-page.ts';
 import {appElement, h, readData} from '../dom.ts';
 import {drawRoutes} from './routes.ts';
 

@@ -1,5 +1,5 @@
 // reports/testing/stories/failed-upgrade.ts: an upgrade that fails because of how members joined. Times and texts are those of a real run.
-import {code, type MemberState, type Story, strong} from '../../story.ts';
+import {code, type MemberState, type Story, strong} from '../../story/story.ts';
 import {bad, event, member, type SpanRow} from './rows.ts';
 
 const OLD = '3.5.19';

@@ -1,5 +1,5 @@
 // reports/testing/stories/large-story.ts: a story as large as they get: 9 lanes, 150 messages, 60 requests, logs of 200 entries.
-import type {DrawnMessage, DrawnOperation, MemberState, Story} from '../../story.ts';
+import type {DrawnMessage, DrawnOperation, MemberState, Story} from '../../story/story.ts';
 import {lostWrite} from './lost-write.ts';
 import {member} from './rows.ts';
 

@@ -1,5 +1,5 @@
 // reports/testing/stories/lost-write.ts: a write that is lost in a cluster of three. Times and texts are those of a real run.
-import {code, type Story, strong} from '../../story.ts';
+import {code, type Story, strong} from '../../story/story.ts';
 import {bad, event, member, messagesOf, statesOf} from './rows.ts';
 
 const end = 3_066_300;

@@ -1,5 +1,5 @@
 // reports/testing/stories/rows.ts: short forms in which the sample stories are written.
-import type {DrawnMessage, MemberState, RoleSpan, Story, StoryEvent, Text} from '../../story.ts';
+import type {DrawnMessage, MemberState, RoleSpan, Story, StoryEvent, Text} from '../../story/story.ts';
 
 export const event = (atUs: number, lane: string, text: Text, isBad = false): StoryEvent => ({atUs, lane, text, isBad});
 export const bad = (atUs: number, lane: string, ...text: Text): StoryEvent => event(atUs, lane, text, true);

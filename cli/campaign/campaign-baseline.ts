@@ -1,0 +1,67 @@
+// cli/campaign/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
+
+import {must} from '../../base/assert.ts';
+import type {Change} from '../../cluster/binary/change.ts';
+import {type BuildComparison, changeOf, compareBuilds} from '../../cluster/binary/changed-functions.ts';
+import type {FileDiff} from '../../cluster/binary/source-diff.ts';
+import type {CampaignSpec} from '../../commands/campaign/spec.ts';
+import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
+import {counted} from '../../reports/format.ts';
+import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
+
+export interface Baseline {
+  readonly inSpec: NonNullable<CampaignSpec['baseline']>;
+  /** With its path on this machine. */
+  readonly build: Build;
+  /** For the user: what is compared with what. */
+  readonly notes: readonly string[];
+}
+
+const named = (build: Build): string => `etcd ${nameOfBuild(build)}`;
+
+/** `overrides`: those of `--binary`. Throws InputError. */
+export function baselineOf(
+  [release, build]: readonly [string, Build],
+  overrides: readonly PlanOverride[],
+  diff?: readonly FileDiff[],
+): Baseline {
+  const builds = must(buildsIn(overrides), 'a baseline comes with --binary');
+  // Older binaries are only the start of upgrades.
+  const replaces = release in builds ? release : must(Object.keys(builds).at(-1), 'there is a build');
+  const tested = must(builds[replaces], 'it is one of the builds');
+  const compared = compareBuilds(tested, build);
+  const change = changeOf({build: tested, baseline: build}, compared, diff);
+  const {sha256, version, commit} = build;
+  const inSpec = {build: {sha256, version, ...(commit !== undefined && {commit})}, release, replaces, ...change};
+  const lacked = missingRestoreTool(replaces, tested) === undefined ? missingRestoreTool(release, build) : undefined;
+  const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
+  const aim = change.changed.length === 0 ? ', so the search is not aimed' : '';
+  const difference = `${named(tested)}; ${differenceText(compared, build, aim)}`;
+  return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool]};
+}
+
+function differenceText(compared: BuildComparison, baseline: Build, aim: string): string {
+  if (compared.kind === 'same-file') return `the baseline is the same file${aim}. Did both paths get the same commit?`;
+  if (compared.kind === 'other-go')
+    return (
+      `it was built with ${compared.go} and the baseline with ${compared.baselineGo}, so their functions cannot be ` +
+      `compared${aim.replace('so', 'and')}. Build both with the same Go`
+    );
+  const {edited, moved} = compared;
+  const from = `from the baseline, ${named(baseline)}`;
+  const differ = ({length}: readonly string[]): string => counted(length, 'function differs', 'functions differ');
+  if (edited.length + moved.length === 0) return `no function differs ${from}${aim}`;
+  if (edited.length === 0) return `${differ(moved)} ${from}, but only in offsets`;
+  const others = moved.length === 0 ? '' : `; in ${counted(moved.length, 'other')}, only offsets have moved`;
+  return `${differ(edited)} ${from}${others}`;
+}
+
+function diffNotes({diff}: Change): string[] {
+  if (diff === undefined) return [];
+  const fileCount = new Set(diff.lines.map(({file}) => file)).size;
+  const found =
+    fileCount === 0
+      ? 'no changed line with code was found in the binary'
+      : `the search is aimed at ${counted(diff.lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
+  return [found, ...diff.warnings.map((warning) => `warning: ${warning}`)];
+}

@@ -1,0 +1,173 @@
+// cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
+// run the campaign.
+
+import {reasonOf} from '../../base/host/file-failure.ts';
+import {requireFolder} from '../../base/host/files.ts';
+import {lockFolder} from '../../base/host/folder-lock.ts';
+import {makeFolder} from '../../base/host/write-file.ts';
+import {InputError} from '../../base/input-error.ts';
+import {readFound} from '../../commands/campaign/causes/found.ts';
+import {Coordinator} from '../../commands/campaign/coordinator.ts';
+import {GuidedQueue} from '../../commands/campaign/guide/guided-queue.ts';
+import {
+  type ClaimedFolder,
+  claimCampaignFolder,
+  removeUnfinishedExplanations,
+} from '../../commands/campaign/output/claim-folder.ts';
+import {printReport} from '../../commands/campaign/output/write-reports.ts';
+import {jobOf} from '../../commands/campaign/queue/local-files.ts';
+import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
+import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
+import {CampaignResults, type ResultsOptions} from '../../commands/campaign/results/campaign-results.ts';
+import type {RunKey} from '../../commands/campaign/spec.ts';
+import {readState} from '../../commands/campaign/state/state.ts';
+import {readStoredPlans, type StoredPlan} from '../../commands/campaign/state/stored-plans.ts';
+import {Stopper} from '../../commands/campaign/stopper.ts';
+import {engineOf, offers} from '../../history/engine.ts';
+import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import {logLine} from '../../reports/campaign/terminal.ts';
+import {counted} from '../../reports/format.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+import {exitCodeOfOutcome} from '../exit-code.ts';
+import {parseJobs} from '../options/jobs.ts';
+import {pauseBusy} from '../output/busy.ts';
+import {programName} from '../program-name.ts';
+import {reproduceLine} from '../run/reproduce.ts';
+import {campaignLog, headLine} from './campaign-log.ts';
+import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
+import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
+import {failOnOf} from './fail-on.ts';
+
+/** The options as commander returns them. */
+export interface CampaignArguments extends SpecArguments {
+  readonly jobs?: string;
+  readonly queue?: Address;
+  readonly state: string;
+  readonly failOn?: FailOn;
+  readonly accept?: string;
+  readonly out: string;
+  readonly json?: boolean;
+}
+
+/** Someone who presses Ctrl-C can press it again, so even a run on real members may finish. */
+const GRACE_AFTER_INTERRUPT_MS = 120_000;
+/** The time limit is that of the command. */
+const GRACE_AFTER_LIMIT_MS = 3_000;
+
+const warn = (line: string): void => console.error(logLine(line));
+
+/** From a command that has done something before its campaign. */
+interface Prepared {
+  /** When --time begins, in the time of this process. */
+  readonly startedMs?: number;
+  /** Further entries for --accept. */
+  readonly accepted?: readonly string[];
+}
+
+/** Returns the exit code. */
+export async function campaignCommand(
+  names: readonly string[],
+  given: CampaignArguments,
+  {startedMs = 0, accepted}: Prepared = {},
+): Promise<number> {
+  const {out} = given;
+  // Real members that wait for a core or a disk miss their timeouts.
+  const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
+  const wanted = await wantedCampaign(names, given);
+  const failOn = failOnOf(given.failOn, wanted.specFor(undefined));
+  const earlier = {state: readState(given.state), accepted: readAccepted(given.accept, accepted), ...failOn};
+  const stored = readStoredPlans(given.state);
+  // Shards only read it.
+  if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
+  requireFolder(out, '--out');
+  const queue = given.queue && (await connectQueue(given.queue, warn));
+  let release: (() => void) | undefined;
+  try {
+    release = await writing(out, () => {
+      makeFolder(out);
+      return lockFolder(out);
+    });
+    const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
+    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs}, given, queue);
+  } finally {
+    release?.();
+    await queue?.close();
+  }
+}
+
+/** A folder that takes no file at the start is a mistake in the input. */
+async function writing<T>(out: string, write: () => T | Promise<T>): Promise<T> {
+  try {
+    return await write();
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new InputError(`--out ${out}: cannot write there: ${reasonOf(error)}`);
+  }
+}
+
+async function runIn(
+  claimed: ClaimedFolder,
+  {
+    local,
+    notes,
+    earlier,
+    stored,
+    threadCount,
+    startedMs,
+  }: WantedCampaign & {
+    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided'>;
+    readonly stored: readonly StoredPlan[];
+    readonly threadCount: number;
+    readonly startedMs: number;
+  },
+  given: CampaignArguments,
+  queue: CampaignQueue | undefined,
+): Promise<number> {
+  const {out, json = false} = given;
+  const {spec, seconds: secondsBefore} = claimed.file;
+  const print = json ? console.error : console.log;
+  // From the start of the process: loading and checking the input are a part of the command.
+  const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
+  const isGuided = offers(engineOf(spec), 'functions') && queue === undefined;
+  const guided = isGuided ? new GuidedQueue({spec, local, out, stored}) : undefined;
+  const reproduce = (run: RunKey): string => reproduceLine(run, guided?.jobOf(run) ?? jobOf(spec, run, local));
+  const program = programName();
+  const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
+  const saved = readFound(out);
+  removeUnfinishedExplanations(out, saved);
+  const results = new CampaignResults({
+    ...earlier,
+    out,
+    program,
+    command,
+    spec,
+    local,
+    saved: [saved],
+    stateFolder: given.state,
+  });
+  const log = campaignLog(out, seconds, print);
+  print(logLine(headLine(spec, given.queue?.shown ?? counted(threadCount, 'thread'))));
+  if (given.queue !== undefined) print(logLine(workerLine(given.queue, spec)));
+  for (const note of notes) print(logLine(note));
+  if (claimed.movedTo !== undefined)
+    print(logLine(`the finished campaign that was in ${out} is now in ${claimed.movedTo}`));
+  // A log gets the lines of the campaign, and no others.
+  if (process.stderr.isTTY !== true) pauseBusy();
+  const {timeMs} = spec.limits;
+  const stopper = new Stopper({
+    timeMs: timeMs === undefined ? undefined : timeMs - seconds() * 1000,
+    graceAfterInterruptMs: GRACE_AFTER_INTERRUPT_MS,
+    graceAfterLimitMs: GRACE_AFTER_LIMIT_MS,
+    onSignal: log.stopped,
+  });
+  try {
+    const options = {...claimed, out, results, local, guided, threadCount, stopper, seconds, reproduce, log, warn};
+    const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
+    if (json) console.log(JSON.stringify(report));
+    else print('');
+    printReport(out, report, json ? {print: () => {}} : {});
+    return exitCodeOfOutcome(report.outcome);
+  } finally {
+    stopper.close();
+  }
+}

@@ -1,0 +1,92 @@
+// cli/campaign/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few
+// minutes, and no progress bar.
+import {join} from 'node:path';
+import type {CampaignLog} from '../../commands/campaign/coordinator.ts';
+import type {Manifest} from '../../commands/campaign/output/manifest.ts';
+import type {CampaignSpec} from '../../commands/campaign/spec.ts';
+import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
+import {isActive, isViolation} from '../../reports/campaign/failing.ts';
+import {logLine} from '../../reports/campaign/terminal.ts';
+import {causeText, runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
+import {counted, grouped} from '../../reports/format.ts';
+
+/** The first line. `where`: the threads, or the queue. */
+export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: string): string {
+  return [
+    shard.count > 1 && `shard ${shard.index} of ${shard.count}`,
+    where,
+    limits.timeMs !== undefined && limitText(limits.timeMs / 1000),
+    seeds.last === undefined ? `id ${id}` : `seeds ${seeds.first}..${seeds.last}`,
+    `stops after ${counted(limits.stopAfter, 'cause')}`,
+    `etcdsim ${code}`,
+  ]
+    .filter((part) => part !== false)
+    .join(' · ');
+}
+
+const limitText = (seconds: number): string =>
+  seconds % 60 === 0 ? counted(seconds / 60, 'minute') : `${seconds} ${seconds === 1 ? 'second' : 'seconds'}`;
+
+/** '05:00', '1:02:03'. */
+function clockText(seconds: number): string {
+  const parts = [Math.floor(seconds / 60) % 60, Math.floor(seconds % 60)].map((part) => String(part).padStart(2, '0'));
+  return [...(seconds < 3600 ? [] : [Math.floor(seconds / 3600)]), ...parts].join(':');
+}
+
+/** `seconds`: the time that the campaign has used. */
+export function campaignLog(out: string, seconds: () => number, print: (line: string) => void): CampaignLog {
+  const tell = (text: string, ...more: string[]): void => {
+    const clock = clockText(seconds());
+    print(logLine(`${clock}  ${text}`));
+    for (const line of more) print(logLine(`${' '.repeat(clock.length + 7)}${line}`));
+  };
+  return {
+    continued: (runCount) => tell(`continuing after ${counted(runCount, 'run')}`),
+    selfCheck: ({isFound, runCount, failure}: NonNullable<Manifest['selfCheck']>) =>
+      tell(
+        failure === undefined
+          ? `self-check: deliberate defect ${isFound ? 'found after' : 'not found in'} ${counted(runCount, 'run')}`
+          : `self-check: the build fails: ${failure}`,
+      ),
+    replays: ({count, passCount, failCount}) => {
+      const rest = count - passCount - failCount;
+      const parts = [
+        counted(passCount, 'passes', 'pass'),
+        counted(failCount, 'still fails', 'still fail'),
+        ...(rest === 0 ? [] : [`${grouped(rest)} without a result`]),
+      ];
+      tell(`${counted(count, 'earlier failure')} replayed: ${parts.join(', ')}`);
+    },
+    cause: (cause, report) => {
+      const [run] = cause.runs ?? [];
+      const origin = run === undefined ? '' : ` (${run.scenario} seed ${run.seed})`;
+      if (cause.comparison?.isUnfinished === true)
+        return tell(`FOUND  ${cause.title}${origin}`, 'It is not yet compared with the baseline.');
+      // Its explanation is yet to come.
+      const text = causeText({...cause, isExplained: true}, report);
+      tell(`${statusWord(cause, report)}  ${cause.title}${origin}`, ...(text === '' ? [] : [text]));
+    },
+    explaining: (name, number, count) =>
+      tell(`explaining ${number} of ${count}: ${join(out, 'causes', name, 'index.html')}`),
+    progress: (report) => tell(progressText(report)),
+    stopped: (signal) =>
+      tell(
+        `${signal}: running seeds may finish; ${signal === 'SIGINT' ? 'a second Ctrl-C' : 'another signal'} stops at once`,
+      ),
+  };
+}
+
+function progressText(report: CampaignReport): string {
+  const causes = report.causes.filter(isViolation);
+  const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
+  const waitingCount = totalOf(report, 'violationCount') - failedCount;
+  const errorCount = totalOf(report, 'errorCount');
+  const differenceCount = report.causes.filter((cause) => isActive(cause) && cause.isDifference === true).length;
+  return [
+    counted(totalOf(report, 'runCount'), 'run'),
+    causes.length === 0 ? 'no cause' : `${counted(causes.length, 'cause')} in ${grouped(failedCount)} of them`,
+    ...(waitingCount > 0 ? [`${counted(waitingCount, 'failed run')} without a cause yet`] : []),
+    ...(differenceCount === 0 ? [] : [`${counted(differenceCount, 'difference')} from the model`]),
+    ...(errorCount === 0 ? [] : [`${counted(errorCount, 'error')} of etcdsim`]),
+  ].join(', ');
+}

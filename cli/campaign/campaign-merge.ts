@@ -1,0 +1,111 @@
+// cli/campaign/campaign-merge.ts: `etcdsim campaign merge`: one result, one report and one night of the state from the folders
+// of the shards.
+
+import {reasonOf} from '../../base/host/file-failure.ts';
+import {requireFolder} from '../../base/host/files.ts';
+import {lockFolder} from '../../base/host/folder-lock.ts';
+import {InputError} from '../../base/input-error.ts';
+import {mergedFile, mergeShards} from '../../commands/campaign/merge/merge.ts';
+import {findShards} from '../../commands/campaign/merge/shards.ts';
+import {claimMergeFolder} from '../../commands/campaign/output/claim-folder.ts';
+import {writeManifest} from '../../commands/campaign/output/manifest.ts';
+import {printReport, writeReports} from '../../commands/campaign/output/write-reports.ts';
+import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
+import type {CampaignResults} from '../../commands/campaign/results/campaign-results.ts';
+import {readState} from '../../commands/campaign/state/state.ts';
+import {Stopper} from '../../commands/campaign/stopper.ts';
+import {codeName} from '../../explain/repeat/code-commit.ts';
+import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import {isActive} from '../../reports/campaign/failing.ts';
+import {logLine} from '../../reports/campaign/terminal.ts';
+import {shardRow} from '../../reports/campaign/words.ts';
+import {counted} from '../../reports/format.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+import {exitCodeOfOutcome} from '../exit-code.ts';
+import {parseJobs} from '../options/jobs.ts';
+import {parseCount, parseTimeLimitMs} from '../options/values.ts';
+import {programName} from '../program-name.ts';
+import {failOnOf} from './fail-on.ts';
+
+/** The options as commander returns them. */
+export interface MergeArguments {
+  readonly out: string;
+  readonly state: string;
+  readonly failOn?: FailOn;
+  readonly accept?: string;
+  readonly minRuns?: string;
+  readonly requireAll?: boolean;
+  readonly time: string;
+  readonly jobs?: string;
+  readonly json?: boolean;
+}
+
+const warn = (line: string): void => console.error(logLine(line));
+
+/** Returns the exit code. */
+export async function campaignMergeCommand(folders: readonly string[], given: MergeArguments): Promise<number> {
+  const {out, json = false} = given;
+  const limits = {threadCount: parseJobs(given.jobs), timeMs: parseTimeLimitMs(given.time, '--time')};
+  const minRuns =
+    given.minRuns === undefined ? undefined : parseCount(given.minRuns, '--min-runs', 1, Number.MAX_SAFE_INTEGER);
+  const accepted = readAccepted(given.accept);
+  const state = readState(given.state);
+  const shards = findShards(folders, out);
+  const failOn = failOnOf(given.failOn, shards.spec);
+  const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
+  requireFolder(given.state, '--state');
+  requireFolder(out, '--out');
+  const release = await lockFolder(out);
+  try {
+    const print = json ? console.error : console.log;
+    const program = programName();
+    const movedTo = claimMergeFolder(out, file);
+    if (movedTo !== undefined) print(logLine(`the merge that was in ${out} is now in ${movedTo}`));
+    const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
+    const options = {out, program, command, spec: file.spec, state, stateFolder: given.state, accepted, ...failOn};
+    const {results, warnings = [], ...reservations} = await mergeShards(shards, options);
+    // Another version makes other runs of the same seeds.
+    const isSameCode = file.spec.code === codeName();
+    if (isSameCode) await findRest(results, limits, print);
+    results.causes.save();
+    const otherCode = isSameCode ? [] : [`The shards ran etcdsim ${file.spec.code}, so this merge made no experiment.`];
+    const report = results.report(file, {...reservations, warnings: [...warnings, ...otherCode]});
+    await writeReports(out, report, warn);
+    results.record(file);
+    writeManifest(out, {...file, ...results.counts});
+    const {tally} = results;
+    const totals = [
+      counted(tally.total('runCount'), 'run'),
+      counted(tally.total('violationCount'), 'failure'),
+      counted(report.causes.filter(isActive).length, 'cause'),
+    ];
+    print(`${shardRow(report)?.text.replace(/^\d+ of \d+/, '$& shards')}. ${totals.join(', ')}.\n`);
+    if (json) console.log(JSON.stringify(report));
+    printReport(out, report, json ? {print: () => {}} : {});
+    return exitCodeOfOutcome(report.outcome);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).syscall === undefined) throw error;
+    throw new InputError(
+      `${(error as NodeJS.ErrnoException).path ?? out}: ${reasonOf(error)}; the merge is incomplete`,
+    );
+  } finally {
+    release();
+  }
+}
+
+/** Makes the experiments and explanations that no shard had time for. */
+async function findRest(
+  results: CampaignResults,
+  {threadCount, timeMs}: {readonly threadCount: number; readonly timeMs: number},
+  print: (line: string) => void,
+): Promise<void> {
+  const stopper = new Stopper({timeMs});
+  await results
+    .findCauses({
+      threadCount,
+      stopper,
+      warn,
+      onStart: (task) => task.kind === 'explain' && print(`explaining ${task.name}`),
+    })
+    .finally(() => stopper.close());
+}

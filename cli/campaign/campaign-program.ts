@@ -1,0 +1,142 @@
+// cli/campaign/campaign-program.ts: the command `campaign` and its options.
+import type {Command} from 'commander';
+import {Option} from 'commander';
+import {InputError} from '../../base/input-error.ts';
+import {PLANTS} from '../../cluster/plants.ts';
+import type {Exits} from '../data-dir/data-dir-program.ts';
+import {binaryOption, jobsOption, listedOption, queueOption} from '../options/options.ts';
+import {collect} from '../options/values.ts';
+
+const AFTER = `
+The same command in the same folder continues a campaign that was interrupted.
+Exit codes: 0 passed, 1 failed, 2 invalid input, 3 not enough runs, interrupted or undecided, 4 etcdsim failed
+
+Example: etcdsim campaign swarm power-loss --release 3.5 --time 20m --out out`;
+
+export function addCampaign(program: Command, exits: Exits): void {
+  const campaign = program
+    .command('campaign')
+    .description('search with new seeds for a given time, as in a nightly job, and report the root causes of failures')
+    .argument('[scenario...]', 'names from `etcdsim scenarios`, case files, or `all` (default)')
+    .addHelpText('after', AFTER)
+    .action(
+      exits(async (names: string[], given) => (await import('./campaign-command.ts')).campaignCommand(names, given)),
+    );
+  addCampaignOptions(campaign);
+  addMerge(campaign, exits);
+}
+
+export function addCampaignOptions(campaign: Command): void {
+  addLimits(campaign.optionsGroup('Seeds and limits:'));
+  addCluster(campaign.optionsGroup('Cluster and plan:'));
+  addNights(campaign.optionsGroup('Results:'));
+  addChange(campaign.optionsGroup('The change, with --baseline:'));
+}
+
+function addMerge(campaign: Command, exits: Exits): void {
+  const merge = campaign
+    .command('merge')
+    .description('combine the shards of a campaign into one result and one report, and update the state')
+    .argument('<folder...>', 'the --out folder of each shard')
+    .option(
+      '--min-runs <n>',
+      "do not pass with fewer runs in all shards together (default: the sum of the shards' values)",
+    )
+    .option('--require-all', 'do not pass unless every scenario and case has run in some shard, or was skipped')
+    .option('--time <duration>', 'time for the causes that no shard has explained', '2m')
+    .addOption(jobsOption())
+    .addHelpText(
+      'after',
+      '\nExit codes: those of `campaign`\n\nExample: etcdsim campaign merge shards/* --fail-on new --out report',
+    )
+    .action(
+      exits(async (folders: string[]) => {
+        // commander gives an option to `campaign` wherever it stands.
+        const other = campaign.options.find(
+          (one) =>
+            campaign.getOptionValueSource(one.attributeName()) === 'cli' &&
+            !merge.options.some(({long}) => long === one.long),
+        );
+        if (other !== undefined)
+          throw new InputError(`${other.long} is for the shards; \`campaign merge\` takes it from their folders`);
+        return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
+      }),
+    );
+  addNights(merge.optionsGroup('Results:'));
+}
+
+function addNights(command: Command): void {
+  command
+    .option(
+      '--baseline <path>',
+      'the build before your change, or a release to download: only failures that are new in --binary fail the job',
+    )
+    .option(
+      '--state <folder>',
+      'where the root causes of earlier campaigns and their minimal reproductions are kept',
+      '.etcdsim',
+    )
+    .addOption(
+      new Option(
+        '--fail-on <causes>',
+        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result (default: any; with --baseline new, and an undecided cause gives exit code 3)',
+      ).choices(['any', 'new', 'undecided']),
+    )
+    .option(
+      '--accept <file>',
+      'root causes that do not fail the job; each line is the number of a bug or the name of a cause',
+    )
+    .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
+    .option('--json', 'print one JSON document');
+}
+
+function addChange(campaign: Command): void {
+  campaign
+    .option(
+      '--diff <file>',
+      'aim at the lines that this unified diff changes, and report those that never ran; - reads standard input',
+    )
+    .option(
+      '--git-range <a..b>',
+      'the same for the diff between two commits in the current folder, as in origin/main...HEAD',
+    )
+    .option(
+      '--same-behaviour',
+      'for a refactoring: fail if a client or the stored data shows a difference from the baseline, even if it breaks no guarantee',
+    );
+}
+
+function addLimits(campaign: Command): void {
+  campaign
+    .option(
+      '--time <duration>',
+      'end the command after this time, explanations included (default: 10m without --seeds)',
+    )
+    .option('--seeds <a..b>', 'run these seeds, as in 1..5000 (default: those that --id selects)')
+    .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
+    .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
+    .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
+    .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
+    .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')
+    .addOption(queueOption('hand the runs to `etcdsim worker` processes on other machines, through this database'))
+    .addOption(jobsOption('all cores, or 1 with --etcd'));
+}
+
+function addCluster(campaign: Command): void {
+  const plants = PLANTS.map(({name}) => name);
+  campaign
+    .option(
+      '--release <x.y.z>',
+      'etcd release; can be repeated, or a list with commas (default: the newest patches of the three newest minors)',
+      collect,
+      [],
+    )
+    .addOption(binaryOption('run this etcd on the virtual clock'))
+    .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
+    .option('--members <n>', 'number of initial members, from 1 to 9')
+    .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
+    .option('--plan <file>', 'run the plan in this file with each seed')
+    .option('--no-exemptions', 'also send requests that trigger known bugs of etcd, and tolerate none of those bugs')
+    .option('--set <path=value>', 'change a field of the plans; can be repeated', collect, [])
+    .addOption(listedOption('--plant <name>', 'enable a deliberate defect', plants));
+}

@@ -1,0 +1,170 @@
+// cli/campaign/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here,
+// before anything is written.
+import {randomBytes} from 'node:crypto';
+import {InputError} from '../../base/input-error.ts';
+import {findPlant} from '../../cluster/plants.ts';
+import {checkedBinary, type LocalFiles} from '../../commands/campaign/queue/local-files.ts';
+import {planOrRecord, readPlan} from '../../commands/campaign/runs/plan-file.ts';
+import {withShippedCases} from '../../commands/campaign/shipped-cases.ts';
+import {type CampaignSpec, firstSeedOf} from '../../commands/campaign/spec.ts';
+import {codeName} from '../../explain/repeat/code-commit.ts';
+import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
+import {binaryOverride} from '../../history/overrides.ts';
+import {isCasePath} from '../../library/file/run-file.ts';
+import {counted} from '../../reports/format.ts';
+import {buildsAt, useBinaries} from '../options/binary-option.ts';
+import {overridesOf, type PlanGiven, viewOverride} from '../options/plan-options.ts';
+import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from '../options/values.ts';
+import {baselineOf} from './campaign-baseline.ts';
+import {fromHere, targetsOf} from './campaign-targets.ts';
+import {type DiffGiven, givenDiff} from './diff-option.ts';
+
+/** The options as commander returns them. */
+export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'>, DiffGiven {
+  readonly exemptions?: boolean | undefined;
+  readonly release: readonly string[];
+  readonly etcd: readonly string[];
+  readonly binary?: readonly string[];
+  readonly plant?: string;
+  readonly time?: string;
+  readonly seeds?: string;
+  readonly id?: string;
+  readonly shard?: string;
+  readonly stopAfter: string;
+  readonly minRuns?: string;
+  readonly requireAll?: boolean;
+  readonly sameBehaviour?: boolean;
+  readonly queue?: unknown;
+}
+
+export interface WantedCampaign {
+  /** `keptId`: that of the campaign in the output folder, for a command that names none. */
+  readonly specFor: (keptId: string | undefined) => CampaignSpec;
+  readonly local: LocalFiles;
+  /** What the user must know about it. */
+  readonly notes: readonly string[];
+}
+
+const DEFAULT_TIME = '10m';
+const SHARDS_MAX = 10_000;
+
+/** Throws InputError. */
+export async function wantedCampaign(
+  typed: readonly string[],
+  given: SpecArguments,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<WantedCampaign> {
+  const limits = limitsOf(given);
+  const shard = parseShard(given.shard ?? '1/1');
+  const seeds = given.seeds === undefined ? undefined : parseSeeds(given.seeds);
+  if (seeds !== undefined && seeds.last - seeds.first + 1 < shard.count)
+    throw new InputError(
+      `--shard ${given.shard}: each shard needs a seed, but --seeds has ${counted(seeds.last - seeds.first + 1, 'seed')}`,
+    );
+  if (given.baseline !== undefined && (given.binary ?? []).length === 0)
+    throw new InputError(
+      `--baseline ${given.baseline}: it is the build before a change; add the build after it with --binary PATH`,
+    );
+  if (given.sameBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
+    throw new InputError(
+      '--same-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
+    );
+  const namedId = idOf(given, shard, env);
+  if (given.plant !== undefined) findPlant(given.plant);
+  if (given.plant !== undefined && given.etcd.length > 0)
+    throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+  const diff = await givenDiff(given);
+  const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
+  const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
+  const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [], before?.[1])});
+  const baseline = before && baselineOf(before, builds, diff);
+  const engine = engineOf({
+    overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
+  });
+  const real = releasesWithBinary(engine) ?? [];
+  const texts = given.release.flatMap((text) => text.split(','));
+  const releases = [...new Set(texts.map((text) => parseRelease(text, real, 'v2-and-v3')))];
+  const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
+  if (missing !== undefined)
+    throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
+  const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(typed), given);
+  const overrides = [...ofPlans, ...builds];
+  const {targets, skipped, untested, cases, notes} = await targetsOf(names, {
+    releases,
+    overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
+  });
+  const fixed = {
+    code: codeName(),
+    targets,
+    skipped,
+    untested,
+    cases,
+    binaries: binaries.map(({release, hash}) => ({release, hash})),
+    overrides,
+    ...(given.plant === undefined ? {} : {plant: given.plant}),
+    ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
+  };
+  return {
+    specFor: (keptId) => {
+      const id = namedId ?? keptId ?? randomBytes(6).toString('hex');
+      return {id, ...fixed, seeds: seeds ?? {first: firstSeedOf(id)}, shard, limits};
+    },
+    local: {
+      binaries: Object.fromEntries(binaries.map(({release, path}) => [release, path])),
+      baseline: baseline?.build,
+    },
+    notes: [...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
+  };
+}
+
+function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
+  const plans = typed.filter((name) => isCasePath(name) && planOrRecord(name) !== undefined);
+  const [file = given.plan] = plans;
+  if (file !== undefined && typed.length + (given.plan === undefined ? 0 : 1) > 1)
+    throw new InputError(`${file}: a plan is a campaign of its own; give it without scenarios, cases or other plans`);
+  const {members, for: length, set, exemptions} = given;
+  const settings = overridesOf({members, for: length, set, exemptions, plan: file});
+  if (file !== undefined) {
+    const {scenario, override} = readPlan(fromHere(file));
+    return {names: [scenario], overrides: [override, ...settings]};
+  }
+  if (typed.length > 0 && typed.every(isCasePath) && settings.length > 0)
+    throw new InputError(
+      '--members, --for, --set and --no-exemptions are for scenarios; a case has its own cluster and steps',
+    );
+  return {names: typed.length === 0 ? ['all'] : typed, overrides: settings};
+}
+
+export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : undefined, ...given}: SpecArguments) {
+  const count = (text: string, option: string): number => parseCount(text, option, 1, Number.MAX_SAFE_INTEGER);
+  return {
+    ...(time === undefined ? {} : {timeMs: parseTimeLimitMs(time, '--time')}),
+    stopAfter: count(given.stopAfter, '--stop-after'),
+    ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
+    ...(given.requireAll === true ? {requireAll: true} : {}),
+    ...(given.sameBehaviour === true ? {sameBehaviour: true} : {}),
+  };
+}
+
+function parseShard(text: string): CampaignSpec['shard'] {
+  const [index = 0, count = 0] = /^(\d+)\/(\d+)$/.exec(text)?.slice(1).map(Number) ?? [];
+  if (count < 1 || count > SHARDS_MAX)
+    throw new InputError(
+      `--shard ${text}: write it as 3/16 for the third of 16 parts, with at most ${SHARDS_MAX} parts`,
+    );
+  if (index < 1 || index > count) throw new InputError(`--shard ${text}: use 1/${count} to ${count}/${count}`);
+  return {index, count};
+}
+
+/** Undefined: any id will do. */
+function idOf(given: SpecArguments, {count}: CampaignSpec['shard'], env: NodeJS.ProcessEnv): string | undefined {
+  // An empty one comes from a variable that is not set, and would give each night the same seeds.
+  if (given.id !== undefined && !/^\P{Cc}{1,100}$/u.test(given.id.trim()))
+    throw new InputError('--id: takes 1 to 100 characters in one line, such as the number of the build');
+  const id = given.id ?? (env['GITHUB_RUN_ID'] || env['CI_PIPELINE_ID'] || undefined);
+  if (id !== undefined || count === 1) return id;
+  if (given.seeds !== undefined) return `seeds-${given.seeds}`;
+  throw new InputError(
+    `--shard ${given.shard}: all shards must agree on their seeds; give each the same --id, such as the number of the build, or --seeds`,
+  );
+}

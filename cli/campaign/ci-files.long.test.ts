@@ -1,0 +1,55 @@
+// The files in docs/examples/ci/ pass the checks of their systems, and each check notices a mistake.
+import {spawnSync} from 'node:child_process';
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, describe, expect, test} from 'vitest';
+import {findWorkflowChecks} from '../../base/testing/outside.ts';
+
+const EXAMPLES = join(import.meta.dirname, '../../docs/examples/ci');
+const programs = findWorkflowChecks();
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-ci-files-'));
+afterAll(() => rmSync(folder, {recursive: true}));
+
+/** The command, the start of the names of its files, and a mistake in the first of them. */
+const CHECKS = [
+  ['actionlint -shellcheck= -pyflakes=', 'github', ['restore-keys', 'restore-key']],
+  ['check-jsonschema --builtin-schema vendor.github-workflows', 'github', ['timeout-minutes', 'timeout-hours']],
+  ['check-jsonschema --builtin-schema vendor.gitlab-ci', 'gitlab', ['resource_group', 'resource-group']],
+  ['kubernetes-validate --strict', 'kubernetes', ['secretKeyRef', 'secretRef']],
+];
+
+const names = readdirSync(EXAMPLES).sort();
+
+test('every file has a check, and installs one commit in the stock image', () => {
+  for (const name of names) {
+    // Prow's own check is in no package; ci-jobs.long.test.ts runs that job.
+    expect([...CHECKS.map(([, start]) => start), 'prow']).toContain(name.split('-')[0]);
+    const text = readFileSync(join(EXAMPLES, name), 'utf8');
+    expect(new Set(text.match(/\S*https?:\/\/\S+/g))).toEqual(new Set(['git+https://HOST/PATH/etcdsim.git#COMMIT']));
+    expect(text).not.toMatch(/\b(make|go) build\b/);
+    expect(new Set(text.match(/(?<=(image|container): ).*/g))).toEqual(new Set(['node:24']));
+  }
+});
+
+/** actionlint knows the inputs of an action only by its tag, so it gets a copy with tags in place of hashes. */
+function withTags(name: string): string {
+  const text = readFileSync(join(EXAMPLES, name), 'utf8').replace(/@[0-9a-f]{40} # (v\d+)\S*/g, '@$1');
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+describe.runIf(programs !== undefined)('the checks', () => {
+  test.each(CHECKS)('%s', (command, start, [right, wrong]) => {
+    const [program, ...args] = command.split(' ');
+    const check = (files) => {
+      const {status, stdout, stderr} = spawnSync(join(programs, program), [...args, ...files], {encoding: 'utf8'});
+      return {status, output: stdout + stderr};
+    };
+    const files = names.filter((name) => name.startsWith(start)).map(withTags);
+    expect(check(files)).toEqual({status: 0, output: expect.not.stringContaining('WARN')});
+    const broken = join(folder, 'broken.yml');
+    writeFileSync(broken, readFileSync(files[0], 'utf8').replace(right, wrong));
+    expect(check([broken])).toEqual({status: 1, output: expect.stringContaining(wrong)});
+  });
+});

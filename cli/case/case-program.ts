@@ -1,0 +1,34 @@
+// cli/case/case-program.ts: the commands for cases: `init`, `new` and `bisect`; `run` takes case files too.
+import {type Command, Option} from 'commander';
+import type {Exits} from '../data-dir/data-dir-program.ts';
+import {binaryOption, jobsOption} from '../options/options.ts';
+
+export function addCases(program: Command, exits: Exits): void {
+  program
+    .command('init')
+    .description('set up a project: a first case, lines for .gitignore and, with --ci, a nightly workflow')
+    .addOption(
+      new Option('--ci <system>', 'also write a workflow for a nightly campaign').choices(['github', 'gitlab']),
+    )
+    .option('--yaml', 'write the case in YAML instead of TypeScript')
+    .addHelpText('after', '\nExisting files are never overwritten.\n\nExample: etcdsim init --ci github')
+    .action(exits(async (given) => (await import('../campaign/init-command.ts')).initCommand(given)));
+  program
+    .command('bisect')
+    .description('run a case on every release and print where it fails')
+    .argument('<case...>', 'case files (.ts, .js, .yaml or .json), or numbers of bugs whose cases come with etcdsim')
+    .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
+    .addOption(binaryOption('run only these binaries, each on the virtual clock'))
+    .option('--download', 'run the official binary of each release from 3.3 on, and download those that are missing')
+    .addOption(jobsOption())
+    .option('--json', 'one JSON document on standard output')
+    .addHelpText('after', '\nExample: etcdsim bisect my.case.ts --releases 3.4-3.7')
+    .action(exits(async (paths: string[], given) => (await import('./case-command.ts')).bisectCommand(paths, given)));
+  program
+    .command('new')
+    .description('write a new case that you can edit')
+    .argument('<title>', 'what the case shows; the file is named after it')
+    .option('--yaml', 'write a YAML file instead of TypeScript')
+    .addHelpText('after', '\nExample: etcdsim new "a key survives a leader change"')
+    .action(exits(async (title: string, given) => (await import('./new-command.ts')).newCommand(title, given)));
+}

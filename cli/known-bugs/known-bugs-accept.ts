@@ -1,0 +1,52 @@
+// cli/known-bugs/known-bugs-accept.ts: `etcdsim known-bugs accept run.json`: prints the line with which --accept accepts the failure.
+
+import {readText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {attribute} from '../../commands/campaign/causes/attribute.ts';
+import {fixesOf, nameOfCure, nameOfFinding} from '../../commands/campaign/causes/names.ts';
+import {acceptedLines} from '../../commands/campaign/results/accepted-failures.ts';
+import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
+import {isRepeatable} from '../../history/engine.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {EXIT_OK} from '../exit-code.ts';
+
+/** Runs the command. */
+export async function knownBugsAcceptCommand(path: string, {hash = false}: {readonly hash?: boolean}): Promise<number> {
+  const record = decodeRunRecord(readText(path), path);
+  const finding = mainFinding(record);
+  if (record.verdict !== 'violation' || finding === undefined) throw new InputError(`${path}: this run did not fail`);
+  if (record.plant !== undefined)
+    throw new InputError(`${path}: this run has the deliberate defect ${record.plant}, which is never accepted`);
+  const diagnosis = hash ? undefined : await causeOf(record, path);
+  // The findings of older formats lack a part of what a name consists of.
+  const hasName = !hash && record.formatVersion > 2 && finding.rule !== 'unrecognized';
+  const name = (diagnosis && nameOfCure(diagnosis)) ?? (hasName ? nameOfFinding(finding, record.scenario) : undefined);
+  if (name === undefined) {
+    for (const line of acceptedLines(record)) console.log(line);
+    return EXIT_OK;
+  }
+  const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
+  const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
+  console.log(`${name}  # ${printable(comment)}`);
+  return EXIT_OK;
+}
+
+/** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */
+async function causeOf(recorded: RunRecord, path: string): Promise<Diagnosis | undefined> {
+  if (!isRepeatable(recorded)) return undefined;
+  try {
+    const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
+    if (record.verdict !== 'violation' || repeated?.failure === 'other') return undefined;
+    const {diagnosis, hasOther} = await attribute(record, path, {changes: [], accepted: []});
+    return hasOther ? undefined : diagnosis;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,29 @@
+// cli/known-bugs/known-bugs-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
+
+import {
+  bugId,
+  caseOf,
+  knownBug,
+  newestAffected,
+  newestFailing,
+  reportWithCase,
+} from '../../commands/campaign/shipped-cases.ts';
+import {releaseNamed} from '../../library/file/release-range.ts';
+import {namedCase} from '../../library/file/run-file.ts';
+import {Search} from '../compat/known-bug-fields.ts';
+import type {RunArguments} from '../run/run-command.ts';
+import {runCommand} from '../run/run-command.ts';
+
+/** Runs the command, with the output and the exit codes of `etcdsim run`. */
+export async function knownBugsFindCommand(
+  text: string,
+  given: Pick<RunArguments, 'release' | 'seeds' | 'jobs' | 'json'>,
+): Promise<number> {
+  const report = await reportWithCase(text);
+  if (report !== undefined) return runCommand([report.path], {...newestFailing(report), ...given, set: []});
+  const id = bugId(text);
+  const path = caseOf(id);
+  const release = releaseNamed(given.release ?? newestAffected(id), '--release', 'v2-and-v3');
+  const search = new Search(id, knownBug(id), release, (await namedCase(path)).options);
+  return runCommand([path], {...given, release, search, set: []});
+}

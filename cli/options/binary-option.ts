@@ -1,0 +1,70 @@
+// cli/options/binary-option.ts: `--binary PATH`, for every command that has it.
+
+import {statSync} from 'node:fs';
+import {delimiter, resolve} from 'node:path';
+import {readText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {
+  BINARIES_VARIABLE,
+  otherPlaces,
+  rememberProgram,
+  requireGoProgram,
+  sha256Of,
+} from '../../cluster/binary/build-file.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {pathOfBinary, pathOfRelease} from '../../commands/get-binaries/given-binary.ts';
+import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
+import {downloadOutput} from '../output/download-progress.ts';
+
+/** Each build with the release that it is judged as, oldest first. Downloads releases that are named. Throws InputError. */
+export async function buildsAt(paths: readonly string[], option: string, baseline?: Build): Promise<[string, Build][]> {
+  const given = [];
+  for (const path of paths) {
+    const place = `${option} ${path}`;
+    // The user has not typed the names that `--download` asks for, so a folder of that name is a coincidence.
+    const find = option === '--download' ? pathOfRelease : pathOfBinary;
+    given.push({path: await find(path, place, downloadOutput()), place});
+  }
+  return Object.entries(findBuilds(given, baseline));
+}
+
+/** Threads and child processes find these files by their hashes, even if no folder can remember them. */
+function announce(files: readonly string[]): void {
+  if (files.length > 0) process.env[BINARIES_VARIABLE] = [...new Set([...files, ...otherPlaces()])].join(delimiter);
+}
+
+/**
+ * The overrides that choose these binaries. From now on, a record that names one of them by its hash finds it here.
+ * `baseline`: the build before the change, if there is one. Throws InputError.
+ */
+export async function useBinaries(paths: readonly string[], baseline?: Build): Promise<PlanOverride[]> {
+  const builds = await buildsAt(paths, '--binary', baseline);
+  for (const [release, build] of builds)
+    if (isNewerThanTables(release))
+      console.error(`etcd ${nameOfBuild(build)} is expected to behave like ${modelOf(release)}, the nearest model.`);
+  announce(builds.map(([, {file}]) => file));
+  return builds.map(([release, build]) => buildOverride(release, build));
+}
+
+/**
+ * For a command that repeats the record at `path`: names its binaries and Go programs. Throws InputError if the record
+ * does not have one of them.
+ */
+export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
+  // The command itself says what is wrong with its argument.
+  const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
+  const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
+  const exact = paths.filter((one) => isRecorded(sha256Of(one)));
+  const files = exact.map((one) => requireGoProgram(resolve(one), `--binary ${one}`));
+  for (const file of files) rememberProgram(file);
+  announce(files);
+  const others = Object.values(buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {});
+  const other = others.find(({sha256}) => text !== undefined && !isRecorded(sha256));
+  if (other !== undefined)
+    throw new InputError(
+      `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
+        `To try its plan on this one: run --plan ${shellWord(path)} --binary ${shellWord(other.file)} --seeds 1..20`,
+    );
+}

@@ -1,0 +1,64 @@
+// What a command prints and saves does not depend on the number of threads.
+import {spawnSync} from 'node:child_process';
+import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, test} from 'vitest';
+import {LAGGING_FOLLOWERS, planText} from '../../scenarios/testing/plans.ts';
+
+const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
+
+const withoutSeconds = (text: string) => text.replaceAll(/"(cpuS|s)econds":[\d.e-]+/g, '"$1econds":0');
+
+/** Runs the command with 1 and 3 threads, expects the same, and returns its output. */
+function sameWithAnyJobs(command: string) {
+  const [one, three] = ['1', '3'].map((jobs) => {
+    const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+    const {status, stdout, stderr} = spawnSync(PROGRAM, [...command.split(' '), '--jobs', jobs], {
+      cwd,
+      encoding: 'utf8',
+    });
+    const files = readdirSync(cwd, {recursive: true, encoding: 'utf8'}).sort();
+    const lines = files.filter((name) => name.endsWith('.jsonl')).map((name) => readFileSync(join(cwd, name), 'utf8'));
+    return {status, stderr, stdout: withoutSeconds(stdout), files, lines: lines.map(withoutSeconds)};
+  });
+  expect(three).toEqual(one);
+  expect(one.stderr).toBe('');
+  return one.stdout;
+}
+
+test('run: --max-failures ends at the same seed, and the same failure is explained', () => {
+  // Short runs: the explanation must end by itself. Where a time limit ends it depends on the machine.
+  const plan = join(mkdtempSync(join(tmpdir(), 'etcdsim-')), 'lagging.json');
+  writeFileSync(plan, planText({...LAGGING_FOLLOWERS, safetyUs: 1_000_000}));
+  const command = `run ${plan} --plant stale-read --release 3.5 --seeds 1..500 --max-failures 2 --json`;
+  const {failures, causes, stoppedBy, releases} = JSON.parse(sameWithAnyJobs(command));
+  expect([failures.length, causes.length, stoppedBy]).toEqual([2, 1, '--max-failures']);
+  expect([releases, failures[0].releases]).toEqual([['3.5.37'], ['3.5.37']]);
+});
+
+test('run --guided changes the same plans', () => {
+  const command = 'run healthy --for 1s --seeds 1..30 --digests --json';
+  const guided = JSON.parse(sameWithAnyJobs(`${command} --guided`));
+  expect(guided.digests).not.toEqual(JSON.parse(sameWithAnyJobs(command)).digests);
+});
+
+test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
+  const command =
+    'upgrade --path 3.5.9,3.6.18 --was none --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json';
+  const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
+  expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([{first: 5, last: 5}, ['19557'], 5]);
+});
+
+test('bisect: tables come in the order of the cases, rows in that of the releases', () => {
+  // The first case takes longer.
+  const tables = JSON.parse(sameWithAnyJobs('known-bugs verify 14025 6145 --releases 3.0.4,3.5.3-3.5.6 --json'));
+  expect(tables.map(({rows}) => rows.map(({releases}) => releases.join()))).toEqual([
+    ['3.5.3,3.5.4', '3.5.5,3.5.6'],
+    ['3.0.4', '3.5.3,3.5.4,3.5.5,3.5.6'],
+  ]);
+});
+
+test('disk-faults', () => {
+  expect(sameWithAnyJobs('disk-faults --only directories --release 3.5')).toContain('3.5.37');
+});

@@ -1,0 +1,65 @@
+// cli/options/options.ts: options that several commands have, and options whose values the help and the completion list.
+// Import only small modules here: `--help` loads all of them.
+
+import {Option} from 'commander';
+import {parseAddress} from '../../commands/campaign/queue/postgres-address.ts';
+import {HISTORY_NAMES} from '../../scenarios/operations/history-names.ts';
+import {collect} from './values.ts';
+
+const VALUES = new WeakMap<Option, readonly string[]>();
+
+/** An option with these values. Its command checks them, because it can say more about a wrong one than commander. */
+export function listedOption(flags: string, description: string, values: readonly string[], after = ''): Option {
+  const shown = values.map((value) => (value.includes(' ') ? `"${value}"` : value)).join(', ');
+  const option = new Option(flags, `${description}: ${shown}${after === '' ? '' : ` (${after})`}`);
+  VALUES.set(option, values);
+  return option;
+}
+
+/** The values that the help lists for an option; undefined: it has no list. */
+export const valuesOf = (option: Option): readonly string[] | undefined => VALUES.get(option) ?? option.argChoices;
+
+/**
+ * An option that has got a clearer name, followed by its old name, which is hidden and keeps working. Commands read
+ * the value of both under the old name.
+ */
+export function withOldName(option: Option, oldName: string): [Option, Option] {
+  const old = new Option(option.flags.replace(/^\S+/, oldName), `the same as ${option.long}`).hideHelp();
+  option.attributeName = () => old.attributeName();
+  return [option, old];
+}
+
+/** An option for old scripts, or for the maintenance of etcdsim. It works, but the help does not list it. */
+export const hiddenOption = (flags: string, description: string): Option => new Option(flags, description).hideHelp();
+
+/** `--jobs`; jobs.ts reads its value. `auto`: what that word means for the command. */
+export const jobsOption = (auto = 'all cores'): Option =>
+  new Option('--jobs <n>', `parallel runs: a number, a share of the cores such as 50%, or auto for ${auto}`).default(
+    'auto',
+  );
+
+/** `--queue`. It is read first, because a password with a space arrives as two arguments, and a message about the second would show it. */
+export const queueOption = (description: string): Option =>
+  new Option(
+    '--queue <url>',
+    `${description}, as in postgres://USER@HOST/DATABASE; the password can be in PGPASSWORD`,
+  ).argParser(parseAddress);
+
+/** The releases through which a scenario takes its cluster, and the cluster's history; release-path.ts reads them. */
+export const pathOptions = (): Option[] => [
+  new Option('--path <a,b,…>', 'upgrade path: releases in order, as in 3.4.23,3.5.16,3.6'),
+  new Option('--from <release>', 'with --to, in place of --path: its first release'),
+  new Option('--via <a,b,…>', 'releases between them (default: the newest patch of each minor between)'),
+  new Option('--to <release>', 'its last release'),
+  ...withOldName(
+    listedOption('--cluster-history <name>', 'what happened to the cluster before the upgrade', HISTORY_NAMES),
+    '--history',
+  ),
+];
+
+/** `purpose`: what the command does with it. */
+export const binaryOption = (purpose: string): Option =>
+  new Option(
+    '--binary <path>',
+    `${purpose}: a release to download (3.7.4), the program, its folder, its archive or a saved image; may be repeated`,
+  ).argParser(collect);

@@ -1,0 +1,187 @@
+// cli/pull-request/pull-request-command.ts: `etcdsim pull-request`: gets the builds before and after a change, and gives them to `campaign`.
+import {cpSync, existsSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
+import {isAbsolute, join, normalize, resolve} from 'node:path';
+import {must} from '../../base/assert.ts';
+import {readText, requireFolder, writeText} from '../../base/host/files.ts';
+import {makeFolder} from '../../base/host/write-file.ts';
+import {InputError} from '../../base/input-error.ts';
+import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
+import {readState} from '../../commands/campaign/state/state.ts';
+import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
+import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
+import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
+import {BUILDS_FOLDER, hashOfBuild, keepBuild} from '../../commands/pull-request/kept-builds.ts';
+import {BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
+import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
+import {logLine} from '../../reports/campaign/terminal.ts';
+import {counted} from '../../reports/format.ts';
+import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
+import {limitsOf} from '../campaign/campaign-spec.ts';
+import {EXIT_OK, EXIT_UNKNOWN} from '../exit-code.ts';
+import {buildsAt} from '../options/binary-option.ts';
+import {parseJobs} from '../options/jobs.ts';
+import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
+
+/** The options as commander returns them. */
+interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
+  readonly out?: string;
+  readonly build?: string;
+  readonly built?: string;
+  readonly base?: string;
+}
+
+interface Job {
+  readonly given: PullRequestArguments;
+  readonly out: string;
+  readonly say: (line: string) => void;
+}
+
+/** Paths of etcd. `binary` can begin with older releases. */
+interface Builds {
+  readonly binary: readonly string[];
+  readonly baseline: string;
+}
+
+/** A run takes a few seconds on one core, so even a slow laptop makes this many. A job that runs almost nothing does not. */
+const MS_PER_RUN = 30_000;
+
+/** Returns the exit code. */
+export async function pullRequestCommand(names: readonly string[], given: PullRequestArguments): Promise<number> {
+  const ci = ciJobOf(process.env);
+  const out = given.out ?? (ci.artifacts === undefined ? 'etcdsim-pull-request' : join(ci.artifacts, 'etcdsim'));
+  const say = (line: string): void => (given.json === true ? console.error : console.log)(logLine(line));
+  requireBuilds(given);
+  // A mistake in these should not wait for two builds.
+  const minRuns = given.minRuns ?? minRunsOf(given);
+  parseJobs(given.jobs);
+  readAccepted(given.accept);
+  readState(given.state);
+  requireFolder(out, '--out');
+
+  // Finished builds need not come from the checkout in which the command runs.
+  const hasRange = given.build !== undefined || given.base !== undefined || ci.base !== undefined;
+  const change = hasRange ? readChange(process.cwd(), given.base, ci) : undefined;
+  if (change !== undefined) for (const line of changeLines(change)) say(line);
+  const carried = carriedAccepts(change?.commits ?? [], ci.text);
+  for (const {name, place} of carried) say(`accepts ${name}, as ${place} says`);
+
+  const job = {given, out, say};
+  let builds: Builds | string;
+  try {
+    builds =
+      given.build === undefined ? await finishedBuilds(job) : await ownBuilds(job, must(change, 'it has a range'));
+  } catch (error) {
+    if (!(error instanceof BuildInterrupted)) throw error;
+    console.error(`INTERRUPTED  ${error.message}`);
+    return EXIT_UNKNOWN;
+  }
+  if (typeof builds === 'string') return reportNothingToTest(builds, ci, given.json === true);
+
+  makeFolder(out);
+  const diff = given.gitRange === undefined ? (given.diff ?? savedDiff(change, out)) : undefined;
+  const options = {...given, ...builds, out, diff, state: copyOfState(given.state, out), ...(minRuns && {minRuns})};
+  const code = await campaignCommand(names, options, {
+    startedMs: performance.now(),
+    accepted: carried.map(({name}) => name),
+  });
+  prepareUpload(out, ci, code);
+  return code;
+}
+
+function requireBuilds({build, built, binary = [], baseline, etcd}: PullRequestArguments): void {
+  if (etcd.length > 0) throw new InputError('--etcd: builds are compared on the virtual clock; use --binary');
+  if (build === undefined) {
+    if (binary.length === 0 || baseline === undefined)
+      throw new InputError(
+        'give your command that builds etcd with --build COMMAND, or two finished builds with --binary PATH --baseline PATH',
+      );
+    if (built !== undefined) throw new InputError('--built is for --build; a finished build is given with --binary');
+    return;
+  }
+  if (build.trim() === '')
+    throw new InputError('--build: the command is empty; give the one with which you build etcd');
+  if (baseline !== undefined)
+    throw new InputError('--build and --baseline cannot be combined: the command builds the baseline too, at --base');
+  if (built !== undefined && (isAbsolute(built) || normalize(built).startsWith('..')))
+    throw new InputError(`--built ${built}: give a path below the folder in which the command runs, as in bin/etcd`);
+}
+
+/** Undefined: the seeds end the campaign, so every scenario runs. */
+function minRunsOf(given: PullRequestArguments): string | undefined {
+  const {timeMs} = limitsOf(given);
+  if (timeMs === undefined) return undefined;
+  return String(given.seeds === undefined ? Math.ceil(timeMs / MS_PER_RUN) : 1);
+}
+
+function changeLines({base, source, commits, files, uncommitted, isShallow}: Change): string[] {
+  const parts = `${counted(commits.length, 'commit')}${uncommitted.length > 0 ? ' and uncommitted changes' : ''}`;
+  return [
+    `the change: ${counted(files.length, 'file')} in ${parts} since ${base.slice(0, 7)} (from ${source})`,
+    ...(isShallow ? ['this clone is shallow, so Etcdsim-Accept is not read from the commits that it lacks'] : []),
+  ];
+}
+
+/** A text says why there is nothing to test. */
+async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds | string> {
+  const {build: command = '', built = 'bin/etcd', binary: older = []} = given;
+  // A job with a wrong base must not be green for every pull request.
+  if (change.files.length === 0 && change.commits.length === 0)
+    throw new InputError(
+      `${change.source}: nothing has changed since then; name the commit before your change with --base`,
+    );
+  if (!hasCode(change)) return 'the change touches no code of the binary';
+  const worktree = new Worktree(change);
+  try {
+    say('building the change');
+    const tested = await worktree.build('change', {command, built});
+    say('building the base');
+    const baseline = await worktree.build('base', {command, built});
+    const builds = kept({binary: [tested], baseline}, out);
+    return typeof builds === 'string' ? builds : {...builds, binary: [...older, ...builds.binary]};
+  } finally {
+    worktree.close();
+  }
+}
+
+async function finishedBuilds({given, out}: Job): Promise<Builds | string> {
+  const filesAt = async (paths: readonly string[], option: string): Promise<string[]> =>
+    (await buildsAt(paths, option)).map(([, {file}]) => file);
+  const binary = await filesAt(given.binary ?? [], '--binary');
+  const [baseline] = await filesAt([must(given.baseline, 'it was checked')], '--baseline');
+  return kept({binary, baseline: must(baseline, 'a path has a build')}, out);
+}
+
+function kept({binary, baseline}: Builds, out: string): Builds | string {
+  if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline))) return 'both builds are the same file';
+  return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out)};
+}
+
+/** Returns the path. Unlike a range of commits, it includes what is not committed yet. */
+function savedDiff(change: Change | undefined, out: string): string | undefined {
+  if (change === undefined || change.diff.length === 0) return undefined;
+  const path = join(out, 'change.diff');
+  writeFileSync(path, change.diff);
+  return path;
+}
+
+/** Otherwise a failure of the change would be a known one when the command is run again. */
+function copyOfState(state: string, out: string): string {
+  const copy = join(out, 'state-copy');
+  if (resolve(state) === resolve(copy))
+    throw new InputError(`--state ${state}: is replaced each time; use another folder`);
+  rmSync(copy, {recursive: true, force: true});
+  if (existsSync(state)) cpSync(state, copy, {recursive: true, dereference: true});
+  return copy;
+}
+
+function prepareUpload(out: string, {isCi, artifacts}: CiJob, code: number): void {
+  const causes = join(out, CAUSES_FOLDER);
+  const hasRecords = code !== EXIT_OK || (existsSync(causes) && readdirSync(causes).length > 0);
+  // They have some hundred megabytes, which nobody needs without a failure to replay.
+  if (isCi && !hasRecords) rmSync(join(out, BUILDS_FOLDER), {recursive: true, force: true});
+  const junit = join(out, 'junit.xml');
+  if (artifacts === undefined || !existsSync(junit)) return;
+  writeText(join(artifacts, PROW_JUNIT), readText(junit));
+  // Prow may look into subfolders too, and would then show each test twice.
+  rmSync(junit);
+}

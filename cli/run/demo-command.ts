@@ -1,0 +1,86 @@
+// cli/run/demo-command.ts: `npm start`: a deliberate defect found and explained, a few healthy runs, and the command for the user's release.
+
+import {findPlant} from '../../cluster/plants.ts';
+import type {SavedRun} from '../../commands/campaign/output/result-store.ts';
+import type {JobResult} from '../../commands/campaign/runs/job.ts';
+import {runJob} from '../../commands/campaign/runs/job.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import type {Explanation} from '../../reports/run/stale-read.ts';
+import {explainStaleRead} from '../../reports/run/stale-read.ts';
+import {newestOf} from '../../server-core/release/released.ts';
+import {EXIT_ERROR} from '../exit-code.ts';
+import {programName} from '../program-name.ts';
+import {reproduceLine} from './reproduce.ts';
+import {runCommand} from './run-command.ts';
+import {saveRecord} from './save.ts';
+
+const DEFECT = findPlant('stale-read');
+/** Seeds that are tried until the defect shows itself in a way that is easy to explain. */
+const DEFECT_SEEDS_MAX = 50;
+const SCENARIOS = ['healthy', 'power-loss', 'partition-leader', 'swarm'];
+const SEEDS = '1..2';
+const OUT = 'etcdsim-out';
+
+/** Returns the exit code: 0 if the defect is found and the healthy cluster passes. */
+export async function demoCommand({jobs = 'auto'}: {readonly jobs?: string} = {}): Promise<number> {
+  console.log(`1. A cluster with a deliberate defect: ${DEFECT.summary}.\n`);
+  const found = await findDefect();
+  if (found === undefined) {
+    console.error(`etcdsim failed: the deliberate defect was not found in ${DEFECT_SEEDS_MAX} runs`);
+    return EXIT_ERROR;
+  }
+  for (const line of defectLines(found, saveRecord(found.result, OUT))) console.log(line);
+  console.log('\n2. The same etcd without the defect, with power cuts, network partitions and other faults:\n');
+  const code = await runCommand(SCENARIOS, {seeds: SEEDS, jobs, set: []});
+  const release = newestOf('3.5');
+  console.log(`\n3. Now try your release, or your upgrade:\n`);
+  console.log(`  ${programName()} run swarm --release ${release} --seeds 1..100`);
+  console.log(`  ${programName()} upgrade --from ${release} --to ${newestOf('3.6')}`);
+  return code;
+}
+
+interface FoundDefect {
+  readonly result: JobResult;
+  readonly explanation: Explanation;
+  /** The verdict of the same seed without the defect. */
+  readonly isOkWithout: boolean;
+}
+
+async function findDefect(): Promise<FoundDefect | undefined> {
+  const {scenario, name: plant} = DEFECT;
+  const commands = {program: programName(), out: OUT};
+  const base = {scenario, overrides: [], twice: false, wantRecord: false, commands};
+  for (let seed = 1; seed <= DEFECT_SEEDS_MAX; seed++) {
+    const result = await runJob({...base, seed, plant});
+    throwIfError(result);
+    if (result.verdict !== 'violation' || result.record === undefined) continue;
+    const explanation = explainStaleRead(decodeRunRecord(result.record, 'the record of this run').operations);
+    if (explanation === undefined) continue;
+    const without = await runJob({...base, seed});
+    throwIfError(without);
+    return {result, explanation, isOkWithout: without.verdict === 'ok'};
+  }
+  return undefined;
+}
+
+/** A run in which etcdsim itself failed ends the command, with the message and the stack trace of that failure. */
+function throwIfError({findings}: JobResult): void {
+  const failure = findings.find(({kind}) => kind === 'error');
+  if (failure === undefined) return;
+  throw Object.assign(new Error(failure.message), failure.stack === undefined ? {} : {stack: failure.stack});
+}
+
+function defectLines({result, explanation, isOkWithout}: FoundDefect, saved: SavedRun | undefined): string[] {
+  const {title, events, guarantee} = explanation;
+  return [
+    `FAILED  ${title}`,
+    '',
+    ...events.map((event) => `  ${event}`),
+    '',
+    `etcd guarantees: ${guarantee}`,
+    ...(isOkWithout ? ['The same run without the defect: ok.'] : []),
+    '',
+    ...(saved?.page === undefined ? [] : [`  open       ${saved.page}`]),
+    `  reproduce  ${reproduceLine(result, {plant: DEFECT.name, overrides: []})}`,
+  ];
+}

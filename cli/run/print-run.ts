@@ -1,0 +1,237 @@
+// cli/run/print-run.ts: the text output of a run and of a campaign.
+
+import pc from 'picocolors';
+import {skippedLines} from '../../commands/campaign/all.ts';
+import {inOrder} from '../../commands/campaign/causes/describe.ts';
+import type {ResultStore, SavedRun} from '../../commands/campaign/output/result-store.ts';
+import type {FailedRun, ScenarioTotals, Tally} from '../../commands/campaign/results/tally.ts';
+import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
+import {decidingFinding} from '../../commands/campaign/runs/job.ts';
+import type {RunsEnd} from '../../commands/campaign/runs/store-runs.ts';
+import {isRepeatable} from '../../history/engine.ts';
+import type {VerdictKind} from '../../history/verdict.ts';
+import {isCasePath} from '../../library/file/run-file.ts';
+import type {Outcome} from '../../reports/campaign/campaign-report.ts';
+import {availabilityText, counted, longDuration} from '../../reports/format.ts';
+import {shellWord} from '../../reports/reproduce.ts';
+import {coverageLines} from '../campaign/coverage-lines.ts';
+import {verdictOfOutcome} from '../exit-code.ts';
+import {tableLines} from '../output/table.ts';
+import {isVerbose} from '../output/verbose.ts';
+import {programName} from '../program-name.ts';
+import {replayLine, reproduceLine} from './reproduce.ts';
+
+/** Failures that are printed; the others are counted. */
+const FAILURES_SHOWN = 10;
+
+/** Faults without effect that are printed; a long run has many. */
+const IDLE_FAULTS_SHOWN = 5;
+
+const COLOURS = {ok: pc.green, violation: pc.red, error: pc.magenta, unknown: pc.yellow} as const;
+
+const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
+
+const verdictText = (verdict: VerdictKind): string => COLOURS[verdict](verdict);
+
+/** One run. */
+export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined, isExplained = false): string[] {
+  const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
+  if (verdict === 'error') return [errorLine({...result, ...decidingFinding(result), saved}, reproduceLine(job, job))];
+  const repeated = job.twice && otherDigest === undefined ? ', the same twice' : '';
+  const count = `${scenario} seed ${seed}: ${verdictText(verdict)}, ${operationCount} operations`;
+  const etcd = result.releases?.length ? `, etcd ${result.releases.join(', ')}` : '';
+  // Real processes have no events and no digest.
+  const isReal = !isRepeatable(job);
+  const lines = isReal
+    ? [`${count} in ${seconds(simulatedUs)} on real binaries${etcd}`]
+    : [
+        `${count}, ${eventCount} events in ${seconds(simulatedUs)} of virtual time${etcd}`,
+        `digest ${digest}${repeated}`,
+      ];
+  const {availability} = result;
+  if (isVerbose() && availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
+    lines.push(availabilityText(availability));
+  if (verdict !== 'ok' && result.failureLines?.length) lines.unshift(...result.failureLines, '');
+  if (verdict === 'ok') lines.push(...coverageLines(result.leftOut));
+  for (const {check, message, atUs, source} of result.findings.slice(0, FAILURES_SHOWN)) {
+    // The code frame above already shows it.
+    if (source !== undefined && result.failureLines?.length) continue;
+    lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
+  }
+  if (result.findings.length > FAILURES_SHOWN)
+    lines.push(`… and ${result.findings.length - FAILURES_SHOWN} more findings`);
+  for (const {message, atUs = 0} of (result.differences ?? []).slice(0, FAILURES_SHOWN))
+    lines.push(`${pc.bold('difference')} at ${seconds(atUs)}: ${message}`);
+  lines.push(...(result.notes ?? []));
+  const idle = result.idleFaults ?? [];
+  lines.push(...idle.slice(0, IDLE_FAULTS_SHOWN));
+  if (idle.length > IDLE_FAULTS_SHOWN)
+    lines.push(`… and ${idle.length - IDLE_FAULTS_SHOWN} more in the timeline of the record`);
+  if (result.recordProblem !== undefined) lines.push(`no record: ${result.recordProblem}`);
+  if (saved?.record !== undefined) lines.push(`record ${saved.record}`);
+  if (saved?.page !== undefined) lines.push(`page   ${saved.page}`);
+  if (verdict !== 'ok') {
+    lines.push(`reproduce: ${reproduceLine(job, job)}`);
+    if (verdict === 'violation' && !isReal && !isExplained && isCasePath(scenario) && saved?.record !== undefined)
+      lines.push(`explain:   ${programName()} explain ${shellWord(saved.record)}`);
+    const atEvent = result.findings[0]?.atEvent;
+    if (saved?.record !== undefined && atEvent !== undefined) {
+      lines.push(`           ${replayLine(saved.record, atEvent)}`);
+    }
+  }
+  return lines;
+}
+
+/** An error of the simulator or the tester: one line with all that a report needs. */
+function errorLine(
+  {scenario, seed, message, saved}: Pick<FailedRun, 'scenario' | 'seed' | 'saved'> & {readonly message: string},
+  reproduce: string,
+): string {
+  const trace = saved?.error === undefined ? '' : `; stack trace: ${saved.error}`;
+  const text = message.replaceAll(/\s+/g, ' ');
+  return `${scenario} seed ${seed}: ${verdictText('error')} in etcdsim: ${text}; reproduce: ${reproduce}${trace}`;
+}
+
+/** Why and when a campaign ended early. */
+export function stopLine({stoppedBy, seconds: time, abandonedCount}: RunsEnd): string {
+  const open = abandonedCount === 0 ? '' : ` ${counted(abandonedCount, 'run')} in progress had no result yet.`;
+  return `Stopped by ${stoppedBy} after ${longDuration(Math.round(time * 1_000_000))}.${open}`;
+}
+
+export interface TableOptions {
+  readonly outcome: Outcome;
+  readonly store: ResultStore;
+  readonly page: string | undefined;
+  /** True: violations are omitted, because they follow by cause. */
+  readonly isExplained: boolean;
+  /** The shipped cases of `all`, which share one row. */
+  readonly inTurns: readonly string[];
+}
+
+/** Many runs: a table by scenario, then the failures. */
+export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions): string[] {
+  const {outcome, store, page, isExplained, inTurns} = options;
+  const lines: string[] = [];
+  if (end.stoppedBy !== undefined)
+    lines.push(`${stopLine(end)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
+  lines.push(...scenarioTable(withCasesTogether(tally, inTurns)));
+  const time = `${seconds(tally.total('simulatedUs'))} of virtual time in ${end.seconds.toFixed(1)} s`;
+  lines.push(`${counted(tally.total('runCount'), 'run')}, ${time}: ${verdictText(verdictOfOutcome(outcome))}`);
+  if (outcome === 'interrupted' || outcome === 'not-enough')
+    lines.push(`no run failed, but this is not a pass: ${partialText(tally, outcome)}`);
+  lines.push(
+    ...(isVerbose() ? statisticsLines(tally) : []),
+    ...coverageLines(tally.leftOut),
+    ...tally.scenarios.flatMap(acceptedLines),
+    ...skippedCaseLines(tally),
+  );
+  if (page !== undefined) lines.push(`page ${page}`);
+  const mismatches = tally.total('mismatchCount');
+  if (mismatches > 0) lines.push(pc.red(`${counted(mismatches, 'digest')} differed in the second run`));
+  const listed = tally.failures.filter(({line}) => !isExplained || line.verdict !== 'violation');
+  const shown = listed.slice(0, FAILURES_SHOWN);
+  for (const failure of shown) lines.push('', ...failedRunLines(failure));
+  const more = (isExplained ? listed.length : tally.failureCount) - shown.length;
+  if (more > 0) lines.push('', `… and ${more} more${store.hasAllLines ? `, all in ${store.results}` : ''}`);
+  if (store.omittedCount > 0) {
+    lines.push(
+      `${counted(store.omittedCount, 'run')} with findings have no record, because the records of this campaign need 1 GB already`,
+    );
+  }
+  return lines;
+}
+
+const statisticsLines = (tally: Tally): string[] => [
+  availabilityText({
+    leaderChangeCount: tally.total('leaderChangeCount'),
+    leaderlessUs: tally.total('leaderlessUs'),
+    rejectedCount: tally.total('rejectedCount'),
+  }),
+  `${counted(tally.pairs.size, 'pair')} of coverage points reached`,
+];
+
+function skippedCaseLines({skipped}: Tally): string[] {
+  if (isVerbose() || skipped.size === 0) return skippedLines(skipped).map((line) => `skipped ${line}`);
+  return [`${counted(skipped.size, 'case was', 'cases were')} skipped (--verbose says why).`];
+}
+
+function partialText({scenarios}: Tally, outcome: Outcome): string {
+  const idleCount = scenarios.filter(({runCount}) => runCount === 0).length;
+  return outcome === 'interrupted' ? 'the campaign was interrupted' : `${counted(idleCount, 'scenario')} did not run`;
+}
+
+function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioTotals): string[] {
+  if (acceptedCount === 0) return [];
+  const shown = acceptedSeeds.slice(0, FAILURES_SHOWN);
+  const more = acceptedCount > shown.length ? ', … (all in results.jsonl)' : '';
+  const seeds = `${acceptedCount === 1 ? 'seed' : 'seeds'} ${shown.join(', ')}${more}`;
+  return [`${scenario}: ${counted(acceptedCount, 'run')} failed in a way that is accepted by --accept: ${seeds}`];
+}
+
+const SUMMED = [
+  'runCount',
+  'okCount',
+  'violationCount',
+  'acceptedCount',
+  'errorCount',
+  'unknownCount',
+  'operationCount',
+  'simulatedUs',
+] as const;
+
+/** The list of failures names each case that has one. */
+function withCasesTogether({scenarios}: Tally, inTurns: readonly string[]): readonly ScenarioTotals[] {
+  const cases = scenarios.filter(({scenario}) => inTurns.includes(scenario));
+  const [first] = cases;
+  if (first === undefined) return scenarios;
+  const releases = inOrder(cases.flatMap((row) => row.releases));
+  const total = {...first, scenario: counted(cases.length, 'shipped case'), releases};
+  for (const name of SUMMED) total[name] = cases.reduce((sum, row) => sum + row[name], 0);
+  return [...scenarios.filter((row) => !cases.includes(row)), total];
+}
+
+function scenarioTable(scenarios: readonly ScenarioTotals[]): string[] {
+  const ifAccepted = (cell: string): string[] => (scenarios.some((row) => row.acceptedCount > 0) ? [cell] : []);
+  const rows = scenarios.map((row) => [
+    row.scenario,
+    String(row.runCount),
+    String(row.okCount),
+    String(row.violationCount),
+    ...ifAccepted(String(row.acceptedCount)),
+    String(row.errorCount),
+    String(row.unknownCount),
+    String(row.operationCount),
+    seconds(row.simulatedUs),
+    releasesText(row.releases),
+  ]);
+  return tableLines(
+    [
+      'scenario',
+      'runs',
+      'ok',
+      'violation',
+      ...ifAccepted('accepted'),
+      'error',
+      'unknown',
+      'operations',
+      'virtual time',
+      'etcd',
+    ],
+    rows,
+  );
+}
+
+/** Scenarios with upgrades draw many releases. */
+const releasesText = (releases: readonly string[]): string =>
+  releases.length <= 2 ? releases.join(', ') : `${releases.length} from ${releases[0]} to ${releases.at(-1)}`;
+
+/** A failure in a list. */
+function failedRunLines(failure: FailedRun): string[] {
+  const {scenario, seed, finding, saved} = failure;
+  const {verdict, releases = [], reproduce = ''} = failure.line;
+  if (verdict === 'error') return [errorLine({...failure, message: finding.message}, reproduce)];
+  const lines = [`${scenario} seed ${seed}: ${pc.bold(finding.check)}: ${finding.message}`];
+  if (releases.length > 0) lines.push(`  etcd       ${releases.join(', ')}`);
+  if (saved?.page !== undefined) lines.push(`  page       ${saved.page}`);
+  return [...lines, `  reproduce: ${reproduce}`];
+}

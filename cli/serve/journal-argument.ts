@@ -1,0 +1,38 @@
+// cli/serve/journal-argument.ts: a command that takes a run record also takes the journal of a served run, as `kill -9` leaves it. Its record is made first.
+import {existsSync} from 'node:fs';
+import {join} from 'node:path';
+import type {Command} from 'commander';
+import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../../library/journal/journal-name.ts';
+
+/** Their arguments are files of any kind. `serve` reads a journal itself. */
+const WITH_FILES: readonly string[] = ['run', 'check'];
+
+/** For the hook `preAction`. Throws InputError. */
+export async function recordsForJournals(command: Command): Promise<void> {
+  if (command.name() === 'serve') return;
+  for (const [index, argument] of command.registeredArguments.entries()) {
+    if (argument.name() !== 'run.json' && !WITH_FILES.includes(command.name())) continue;
+    const given: string | string[] = command.processedArgs[index];
+    const paths: string[] = [];
+    for (const named of [given].flat()) {
+      const path = argument.name() === 'run.json' ? fileOfRun(named) : named;
+      paths.push(isJournal(path) ? await recordFor(path) : path);
+    }
+    command.processedArgs[index] = Array.isArray(given) ? paths : paths[0];
+  }
+}
+
+/** The folder of a run stands for its record, or else its journal. */
+function fileOfRun(path: string): string {
+  return [RECORD_FILE, JOURNAL_FILE].map((name) => join(path, name)).find((file) => existsSync(file)) ?? path;
+}
+
+async function recordFor(journal: string): Promise<string> {
+  const [{recordOfJournal}, {printNotice}] = await Promise.all([
+    import('../../commands/serve/session/judge-served.ts'),
+    import('../records/repeat.ts'),
+  ]);
+  const {path, notes} = await recordOfJournal(journal);
+  printNotice(journal, [`the record of this journal is ${path}.`, ...notes].join(' '));
+  return path;
+}

@@ -1,0 +1,133 @@
+// cli/upgrade/upgrade-command.ts: `etcdsim upgrade`: is this upgrade safe for this cluster?
+import {InputError} from '../../base/input-error.ts';
+import {DamagedDir, damagedLines, isBroken} from '../../commands/etcd-files/damaged-dir.ts';
+import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
+import {answerWithoutRuns} from '../../commands/upgrade/answer.ts';
+import {upgradeLines} from '../../commands/upgrade/answer-text.ts';
+import {completeAnswer, withWrongLists} from '../../commands/upgrade/complete-answer.ts';
+import {withConfigs} from '../../commands/upgrade/config/on-route.ts';
+import {answerDocument} from '../../commands/upgrade/document/answer-document.ts';
+import {pagePath, writePage} from '../../commands/upgrade/page/write-page.ts';
+import {planOf} from '../../commands/upgrade/plan/plan-of.ts';
+import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
+import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
+import {stagesRun} from '../../commands/upgrade/walk.ts';
+import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
+import {buildsAt} from '../options/binary-option.ts';
+import {parseJobs} from '../options/jobs.ts';
+import {withEnds} from '../options/release-path.ts';
+import {parseSeedsOrCount, seedsText} from '../options/values.ts';
+import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
+import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
+import {configsGiven} from './upgrade-config.ts';
+import type {EndpointsGiven, Live} from './upgrade-endpoints.ts';
+import {withEndpoints} from './upgrade-endpoints.ts';
+import {type QuestionGiven, questionOf} from './upgrade-question.ts';
+import {withExactReleases} from './upgrade-releases.ts';
+import {searched} from './upgrade-search.ts';
+
+/** Options as typed by the user. */
+export interface UpgradeGiven extends QuestionGiven, EndpointsGiven {
+  readonly seeds?: string;
+  readonly jobs?: string;
+  readonly plan?: boolean;
+  readonly out?: string;
+  readonly check?: boolean;
+  readonly etcd: readonly string[];
+  readonly binary?: readonly string[];
+  readonly download?: boolean;
+  readonly json?: boolean;
+}
+
+const SEEDS_MAX = 1000;
+
+/** Prints the answer; returns the exit code: 0 if no problem was found, 3 if a run has no result, else 1. */
+export async function upgradeCommand(given: UpgradeGiven): Promise<number> {
+  try {
+    return await withEndpoints(withEnds(given), answered);
+  } catch (error) {
+    if (!(error instanceof DamagedDir)) throw error;
+    return damagedAnswer(error, given.json === true);
+  }
+}
+
+/** The upgrade cannot begin, because a member does not work on its directory. */
+function damagedAnswer(dir: DamagedDir, json: boolean): number {
+  const [safety, headline] = isBroken(dir) ? ['not-safe', 'NOT SAFE.'] : ['undecided', 'UNDECIDED'];
+  const {path, starts, damages} = dir;
+  if (json) console.log(JSON.stringify({safety, directory: path, starts, damages}, undefined, 2));
+  else
+    for (const line of [`${headline} The data directory ${path} is damaged.`, '', ...damagedLines(dir)])
+      console.log(line);
+  return safety === 'not-safe' ? EXIT_VIOLATION : EXIT_UNKNOWN;
+}
+
+async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
+  const configs = configsGiven(typed);
+  const builds =
+    typed.binary === undefined || typed.binary.length === 0 ? [] : await buildsAt(typed.binary, '--binary');
+  const names = builds.map(([release]) => release);
+  const {given, notes: releaseNotes} = withExactReleases(typed, configs, names);
+  const {from, json = false, plan = false, check = false, download = false} = given;
+  const etcd = binariesOf(given.etcd);
+  const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
+  const threadCount = parseJobs(given.jobs);
+  const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, {live, binaries: names});
+  if (check) await requireCheck(upgrade, etcd);
+  else if (given.etcd.length > 0)
+    throw new InputError('--etcd is for --rehearse, which runs the upgrade on real servers');
+  const page = given.out === undefined ? undefined : pagePath(given.out);
+  const binaries =
+    builds.length > 0 || download ? await requireBuilds(upgrade, {builds, download}, from === undefined) : undefined;
+  const withInputs = (found: UpgradeAnswer): UpgradeAnswer =>
+    withTls(withConfigs(found, configs), live?.certificates ?? [], Date.now());
+  const beforeRuns = withWrongLists(withInputs(answerWithoutRuns(upgrade)));
+  const simulated = await searched(upgrade, {
+    data,
+    allowed,
+    seeds,
+    threadCount,
+    beforeRuns,
+    hasBinaries: binaries !== undefined,
+  });
+  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs);
+  const answer = withUnknownReleases(await completeAnswer(withInputs(decided)), stagesRun(upgrade));
+  const real = check ? await checkLines(answer, etcd) : undefined;
+  const notes = [
+    ...releaseNotes,
+    ...buildNotes(builds),
+    ...routeNotes,
+    ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
+    ...(data?.notes ?? []),
+    ...(live?.notes ?? []),
+  ];
+  const circumstances = {
+    isReleaseAssumed: from === undefined,
+    hasPlan: plan,
+    notes,
+    chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? allowed : {},
+  };
+  const document = answerDocument(answer, circumstances);
+  if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
+  else {
+    for (const line of upgradeLines(document)) console.log(line);
+    for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);
+    if (plan) for (const line of ['', ...planOf(answer)]) console.log(line);
+  }
+  if (page !== undefined) {
+    const whole = answerDocument(answer, {...circumstances, hasPlan: true});
+    await writePage(page, answer, whole, real?.lines);
+    (json ? console.error : console.log)(`\nPage: ${page}`);
+  }
+  if (real?.isAsSimulated === false) return EXIT_ERROR;
+  if (answer.safety === 'undecided') return EXIT_UNKNOWN;
+  return answer.safety === 'no-problem-found' ? EXIT_OK : EXIT_VIOLATION;
+}
+
+/** Without the contents of data directories. */
+function printJson(
+  {upgrade: {data: _data, backup: _backup, facts: _facts, ...upgrade}, ...answer}: UpgradeAnswer,
+  more: object,
+): void {
+  console.log(JSON.stringify({...answer, upgrade, ...more}, undefined, 2));
+}

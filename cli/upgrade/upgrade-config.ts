@@ -1,0 +1,49 @@
+// cli/upgrade/upgrade-config.ts: the options --config and --flags of `upgrade`.
+import {withOwnKeys} from '../../cluster/setup/token-key.ts';
+import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
+import type {ConfigFlags} from '../../commands/upgrade/config/on-route.ts';
+import {flagsOfConfigs} from '../../commands/upgrade/config/on-route.ts';
+import {readConfigs} from '../../commands/upgrade/config/read-config.ts';
+import {shownValue} from '../../commands/upgrade/config/secrets.ts';
+import type {UserFlags} from '../../commands/upgrade/flags.ts';
+import {requireFlags} from '../../commands/upgrade/flags.ts';
+import {flagsInWords, wordsOfFlags} from '../options/flag-words.ts';
+
+export interface ConfigGiven {
+  readonly config?: readonly string[];
+  readonly flags?: string;
+  readonly check?: boolean;
+}
+
+/** With --config-file, the other flags have no effect, and --flags is a configuration like the others. */
+const namesFile = (flags: string): boolean => /(^|\s)--?config-file[=\s]/.test(flags);
+
+export const configsGiven = ({config = [], flags = ''}: ConfigGiven): MemberConfig[] =>
+  readConfigs(config, namesFile(flags) ? [{path: '--flags', form: 'command-line', text: `${flags}\n`}] : []);
+
+/** The flags of the simulation; those of --flags replace those of --config. `releases` begins with the present one. Throws InputError. */
+export function flagsGiven(
+  {flags: text = '', check = false}: ConfigGiven,
+  configs: readonly MemberConfig[],
+  releases: readonly string[],
+): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> {
+  const own = namesFile(text) ? {} : flagsOf(text);
+  requireFlags(releases[0] ?? '', own);
+  if (configs.length === 0) return {flags: own};
+  const {flags, commandLine} = flagsOfConfigs(configs, releases);
+  // No user should have to copy a private key for a simulation. Real servers need the files.
+  const complete = (some: UserFlags): UserFlags => {
+    const token = some['auth-token'];
+    return {...some, ...(token === undefined || check ? {} : {'auth-token': withOwnKeys(token)}), ...own};
+  };
+  return {flags: complete(flags), commandLine: complete(commandLine)};
+}
+
+/** Where the members' logs are, on their own machines. */
+export const walDirsGiven = ({flags = ''}: ConfigGiven, configs: readonly MemberConfig[]): string[] =>
+  [namesFile(flags) ? undefined : flagsOf(flags)['wal-dir'], ...configs.map(({walDir}) => walDir)].flatMap(
+    (dir) => dir ?? [],
+  );
+
+/** Flags as on etcd's command line: `etcd --quota-backend-bytes=100000000 --name m1 --pre-vote`. */
+const flagsOf = (text: string): UserFlags => flagsInWords(wordsOfFlags(text), shownValue);

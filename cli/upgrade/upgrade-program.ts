@@ -1,0 +1,121 @@
+// cli/upgrade/upgrade-program.ts: the command `upgrade`.
+import type {Command} from 'commander';
+import {Option} from 'commander';
+import {METHODS, PROPERTIES} from '../../commands/upgrade/setting.ts';
+import type {Exits} from '../data-dir/data-dir-program.ts';
+import {binaryOption, hiddenOption, jobsOption, listedOption, withOldName} from '../options/options.ts';
+import {collect} from '../options/values.ts';
+
+const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
+
+export function addUpgrade(program: Command, exits: Exits): void {
+  const ways = Object.entries(METHODS).map(([way, what]) => `${way}: ${what}`);
+  const {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck} = renamedOptions();
+  const command = program
+    .command('upgrade')
+    .description('check whether an upgrade or downgrade is safe, by trying it on many simulated clusters')
+    .optionsGroup('The upgrade:')
+    .option(
+      '--from <x.y.z>',
+      'release of the cluster now, also as an image or its tag (default: that of the image in --config)',
+    )
+    .option('--to <x.y.z>', 'release that it should have; 3.6 is the newest patch of 3.6')
+    .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
+    .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
+    .option(
+      '--kubernetes <a,b,…>',
+      "the target is kubeadm's etcd of this Kubernetes, as in 1.34; 1.33,1.34 also gives the start",
+    )
+    .addOption(
+      listedOption('--by <way>', 'how members get a release', Object.keys(METHODS), ways.join('; ')).default(
+        'in-place',
+      ),
+    )
+    .optionsGroup('Your cluster:')
+    .option(
+      '--config <file>',
+      'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option',
+      collect,
+      [],
+    )
+    .option(
+      '--data-dir <dir,…>',
+      'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
+      appended,
+    )
+    .option('--wal-dir <dir,…>', 'logs that members keep outside their data directories, in the same order', appended)
+    .option(
+      '--snapshot <file>',
+      'a file of `etcdctl snapshot save`, also compressed; the answer is for the cluster that it came from, or with --by restoring for a restore',
+    )
+    .option(
+      '--was <a,b,…>',
+      'earlier releases of the cluster, the oldest first, or none (default: try none and the minor before)',
+    )
+    .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
+    .addOption(clusterHistory)
+    .addOption(oldHistory)
+    .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))
+    .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
+  withEndpointOptions(command)
+    .optionsGroup('Runs:')
+    .option(
+      '--seeds <n|a..b>',
+      'try each kind of cluster with this number of seeds, or with these seeds, as in 21..40',
+      '1',
+    )
+    .addOption(jobsOption())
+    .optionsGroup('Output:')
+    .addOption(steps)
+    .addOption(oldPlan)
+    .option('--out <file|dir>', 'also write a page with answer and steps (FILE.html, or DIR/upgrade.html)')
+    .option('--json', 'print one JSON document')
+    .optionsGroup('Real etcd:')
+    .addOption(binaryOption('also run the routes on real binaries, which then decide; give the etcd of each release'))
+    .option('--download', 'as --binary, and download the official release wherever a route has no binary')
+    .addOption(rehearse)
+    .addOption(oldCheck)
+    .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))
+    .option('--etcd <release=path>', 'a real binary for --rehearse; repeat it for each release', collect, [])
+    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.18')
+    .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
+}
+
+/** In `run`, the old names of these options mean something else. */
+function renamedOptions() {
+  const [clusterHistory, oldHistory] = withOldName(
+    listedOption(
+      '--cluster-history <name,…>',
+      'what has happened to the cluster',
+      PROPERTIES.past,
+      'default: all that are possible',
+    ),
+    '--history',
+  );
+  const [steps, oldPlan] = withOldName(
+    new Option('--steps', 'also print the steps: commands, health checks, and the rollback from each step'),
+    '--plan',
+  );
+  const [rehearse, oldCheck] = withOldName(
+    new Option('--rehearse', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd'),
+    '--check',
+  );
+  return {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck};
+}
+
+const withEndpointOptions = (command: Command): Command =>
+  command
+    .optionsGroup('Your running cluster (as in etcdctl, also with its ETCDCTL_* variables):')
+    .option(
+      '--endpoints [url,…]',
+      'read status, members and alarms from these client URLs; without a value, from ETCDCTL_ENDPOINTS',
+    )
+    .option('--fetch-snapshot', 'also read a snapshot from there, into a temporary file')
+    .option('--cacert <file>', 'verify the members with this CA')
+    .option('--cert <file>', 'identify with this client certificate')
+    .option('--key <file>', 'use this key for --cert')
+    .option('--insecure-skip-tls-verify', 'accept any certificate of a member')
+    .option('--user <name[:password]>', 'log in as this user')
+    .option('--password <password>', 'log in with this password; ETCDCTL_PASSWORD keeps it out of the process list')
+    .option('--dial-timeout <duration>', 'wait this long for a connection (default: 2s)')
+    .option('--command-timeout <duration>', 'wait this long for an answer (default: 5s)');

@@ -1,0 +1,53 @@
+// cli/upgrade/upgrade-search.ts: the simulated upgrades of `etcdsim upgrade`, and what the user sees while they run.
+import {printable} from '../../base/printable.ts';
+import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
+import {answerUpgrade} from '../../commands/upgrade/answer.ts';
+import {verdictOf} from '../../commands/upgrade/document/verdict.ts';
+import type {Upgrade} from '../../commands/upgrade/runs.ts';
+import type {Allowed} from '../../commands/upgrade/setting.ts';
+import {answerFromSnapshot} from '../../commands/upgrade/snapshot-answer.ts';
+import type {UserData} from '../../commands/upgrade/user-data.ts';
+import {largestDatabase, SLOW_BYTES} from '../../commands/upgrade/user-data.ts';
+import type {SeedRange} from '../options/values.ts';
+import {showsProgress} from '../output/busy.ts';
+import {Progress} from '../output/progress.ts';
+
+interface Search {
+  readonly data: UserData | undefined;
+  readonly allowed: Allowed;
+  readonly seeds: SeedRange;
+  readonly threadCount: number;
+  /** What the inputs show without a run. */
+  readonly beforeRuns: UpgradeAnswer;
+  /** They can overrule a failure of the model. */
+  readonly hasBinaries: boolean;
+}
+
+export async function searched(upgrade: Upgrade, search: Search): Promise<UpgradeAnswer> {
+  const {data, allowed, seeds, threadCount, beforeRuns, hasBinaries} = search;
+  const progress = new Progress(1);
+  let hasTold = !showsProgress();
+  const tell = (verdict: string): void => {
+    if (!hasTold) progress.note(printable(`So far: ${verdict} The search continues.`));
+    hasTold = true;
+  };
+  if (beforeRuns.safety.startsWith('not-safe')) tell(verdictOf(beforeRuns, {}).headline);
+  const options = {
+    seeds: seeds.last - seeds.first + 1,
+    firstSeed: seeds.first,
+    threadCount,
+    onRun: (hasFailed: boolean, plannedCount: number) => progress.add(hasFailed, plannedCount),
+    onProblem: (what: string) => tell(`${hasBinaries ? 'the model fails' : 'NOT SAFE in at least one case'}: ${what}.`),
+  };
+  const ask = (asked: Upgrade, settings: Allowed): Promise<UpgradeAnswer> => {
+    const steps = largestDatabase(asked.data) < SLOW_BYTES ? {} : {onStep: (text: string) => progress.note(text)};
+    return answerUpgrade({...asked, ...steps}, {...options, allowed: settings});
+  };
+  try {
+    return await (data?.snapshot === undefined || upgrade.by === 'restoring'
+      ? ask(upgrade, allowed)
+      : answerFromSnapshot(upgrade, data, allowed, ask));
+  } finally {
+    progress.stop();
+  }
+}

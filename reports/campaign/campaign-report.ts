@@ -1,0 +1,245 @@
+// reports/campaign/campaign-report.ts: the result of a campaign as one document. The terminal, the page, JUnit, the job summary and the annotations are made from it
+// alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
+
+/** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
+export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
+
+/** `new`: no earlier night had it. `resolved`: its small case passes, and no run of this night has it. */
+export type CauseStatus = 'new' | 'open' | 'resolved' | 'accepted';
+
+/** Which causes fail the job. Without a baseline, `new` means that no earlier night had them. */
+export type FailOn = 'any' | 'new' | 'undecided';
+
+/** A failed run on the baseline: with its own seed, or with equally many new futures on both builds. */
+export interface BaselineComparison {
+  /** `new`: only the build fails, or significantly more often. `old`: the baseline fails in the same way. */
+  readonly verdict: 'new' | 'old' | 'undecided';
+  /** The run with the same seed has decided it. `difference`: the first result of it that differs, as a sentence. */
+  readonly isSameSeed?: boolean | undefined;
+  readonly difference?: string | undefined;
+  /** Otherwise: the time from which the runs had new seeds. */
+  readonly fromUs?: number | undefined;
+  readonly seedCount: number;
+  readonly failedCount: number;
+  readonly baselineFailedCount: number;
+  /** Of a new one: the result of Fisher's exact test, and the level that holds although it is made after each seed. */
+  readonly pValue?: number | undefined;
+  readonly level?: number | undefined;
+  /** What has prevented a verdict, without a full stop. */
+  readonly why?: string | undefined;
+  /** The campaign has not come to the end of the comparison. */
+  readonly isUnfinished?: boolean | undefined;
+}
+
+/** One run, for a list of examples. */
+export interface ReportedRun {
+  readonly scenario: string;
+  readonly seed: number;
+  readonly message?: string | undefined;
+  /** Repeats it; quoted for a shell. */
+  readonly command?: string | undefined;
+  readonly page?: string | undefined;
+}
+
+export interface ReportedCause {
+  /** The same in every night: `14370`, `exit-after-restart`. */
+  readonly name: string;
+  readonly status: CauseStatus;
+  /** What failed, in a user's words, without a full stop. */
+  readonly title: string;
+  /** The check that found it; it selects the test in JUnit. */
+  readonly check: string;
+  /** Which runs fail, or what else is known, without a full stop: 'One member, etcd 3.4.20'. */
+  readonly detail?: string | undefined;
+  /** `ids`: of the catalogue. `fixedIn`: '3.4.21'. */
+  readonly knownBug?:
+    | {readonly ids: readonly string[]; readonly title?: string | undefined; readonly fixedIn?: string | undefined}
+    | undefined;
+  /** Of `knownBug`: anything but `proven` is printed as "possibly". */
+  readonly certainty: 'proven' | 'possible' | 'unknown';
+  /** False: "not yet explained", and `command` explains it. */
+  readonly isExplained: boolean;
+  /** These runs only share a symptom: no search for their cause has ended. They do not count as a cause. */
+  readonly hasNoCauseYet?: boolean | undefined;
+  /** A binary behaves differently from the model, but breaks no guarantee. Its runs count as passed. */
+  readonly isDifference?: boolean | undefined;
+  /** Present if the campaign has a baseline, unless the cause is accepted or resolved. */
+  readonly comparison?: BaselineComparison | undefined;
+  /** Of one that the baseline is not shown to have: the page with one of its runs on both builds. */
+  readonly bothBuilds?: string | undefined;
+  /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
+  readonly isReal?: boolean | undefined;
+  /** The failed runs of this night, by scenario. Empty: only its small case fails, or it is resolved. */
+  readonly scenarios: readonly {readonly scenario: string; readonly runCount: number}[];
+  /** The date of its first night: '2026-12-03'. */
+  readonly firstSeen?: string | undefined;
+  /** Replays or explains it; quoted for a shell. */
+  readonly command?: string | undefined;
+  readonly page?: string | undefined;
+  readonly small?:
+    | {readonly path: string; readonly faults?: number | undefined; readonly operations?: number | undefined}
+    | undefined;
+  /** Some of its runs. */
+  readonly runs?: readonly ReportedRun[] | undefined;
+  /** Of a binary that is explained: sentences about the model, its events as a terminal prints them, and the command for `git bisect run`. */
+  readonly binary?:
+    | {readonly model: readonly string[]; readonly events: readonly string[]; readonly bisect?: string | undefined}
+    | undefined;
+  /** The explanation as the terminal prints it, for JUnit. */
+  readonly lines?: readonly string[] | undefined;
+}
+
+/** The runs of one scenario. Those that are in none of the other counts have passed. */
+export interface ReportedScenario {
+  readonly scenario: string;
+  readonly runCount: number;
+  /** Without the accepted ones. */
+  readonly violationCount: number;
+  readonly acceptedCount: number;
+  readonly errorCount: number;
+  readonly unknownCount: number;
+  /** Real time of its runs. */
+  readonly seconds: number;
+}
+
+export interface Night {
+  /** '2026-12-17'. */
+  readonly date: string;
+  readonly runCount: number;
+  /** Runs by the name of the scenario. */
+  readonly scenarios?: Readonly<Record<string, number>> | undefined;
+  /** Failed runs by the name of the cause; 0: only its small case failed. */
+  readonly causes: Readonly<Record<string, number>>;
+}
+
+export interface CoveredFunctions {
+  readonly count: number;
+  readonly neverRan: readonly string[];
+}
+
+/** Of the Go functions of etcd, raft and bbolt, without generated code. */
+export interface Coverage {
+  readonly packages: readonly (CoveredFunctions & {readonly name: string})[];
+  /**
+   * Those that differ from the baseline, also in libraries. `notMeasured`: more of them, in Go's standard library or in
+   * assembly. `movedCount`: how many more differ only in offsets.
+   */
+  readonly changed?:
+    | (CoveredFunctions & {readonly notMeasured: readonly string[]; readonly movedCount?: number | undefined})
+    | undefined;
+}
+
+export interface ReportedLine {
+  /** As in the diff. */
+  readonly file: string;
+  readonly line: number;
+  readonly function: string;
+  readonly hasRun: boolean;
+}
+
+export interface ChangedLines {
+  /** Those that have code in the binary, by file and in ascending order. */
+  readonly lines: readonly ReportedLine[];
+  /** Sentences about the parts of the diff that do not fit the binary. */
+  readonly warnings: readonly string[];
+}
+
+/** What says whether the outcome can be trusted. An absent part does not apply to this command. */
+export interface Trust {
+  /** `failure`: what the binary did in place of showing the defect. */
+  readonly selfCheck?:
+    | {
+        readonly defect: string;
+        readonly isFound: boolean;
+        readonly runCount: number;
+        readonly failure?: string | undefined;
+      }
+    | undefined;
+  /** Of --min-runs. */
+  readonly runsMin?: number | undefined;
+  /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */
+  readonly replays?: {readonly count: number; readonly passCount: number; readonly failCount: number} | undefined;
+  /** After a merge; the lists have numbers of shards. */
+  readonly shards?:
+    | {readonly count: number; readonly missing: readonly number[]; readonly repeated?: readonly number[] | undefined}
+    | undefined;
+  /** The campaign has not run to its end, whatever the outcome is. */
+  readonly isInterrupted?: boolean | undefined;
+  /** Some of the runs with an error of etcdsim or without a verdict. */
+  readonly undecidedRuns?: readonly ReportedRun[] | undefined;
+  /** Different pairs of situations that a member was in, one soon after the other. */
+  readonly pairCount?: number | undefined;
+  /** Marked places of the model; absent with real binaries, which have none. */
+  readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
+  /** Of binaries on the virtual clock. */
+  readonly coverage?: Coverage | undefined;
+  /** With --diff or --git-range. */
+  readonly changedLines?: ChangedLines | undefined;
+  /** Anything else that a reader must know, in sentences. */
+  readonly warnings?: readonly string[] | undefined;
+}
+
+/** One kind of first difference between the builds, in runs that pass. */
+export interface ChangedBehaviour {
+  /** For the accept file. */
+  readonly name: string;
+  /** Of the example, without a full stop. */
+  readonly text: string;
+  readonly runCount: number;
+  readonly example: ReportedRun;
+  /** The page with one of these runs on both builds. */
+  readonly bothBuilds?: string | undefined;
+  readonly isAccepted: boolean;
+}
+
+/** The runs that pass and execute the change, and what the same seeds gave on the baseline. */
+export interface ChangeSummary {
+  readonly executedCount: number;
+  readonly identicalCount: number;
+  readonly timingCount: number;
+  readonly differences: readonly ChangedBehaviour[];
+}
+
+export interface CampaignReport {
+  readonly outcome: Outcome;
+  /** The first line after its first word. Absent: it is made from the other fields. */
+  readonly reason?: string | undefined;
+  /** With `new`, open causes are no failure in JUnit and in annotations. */
+  readonly failOn: FailOn;
+  /** The build before the change, and the Go functions that differ from it. */
+  readonly baseline?:
+    | {
+        readonly version: string;
+        readonly sha256: string;
+        readonly commit?: string | undefined;
+        readonly changed: readonly string[];
+        readonly isSameFile?: boolean;
+      }
+    | undefined;
+  /** Absent without a baseline, or if that is the same file. */
+  readonly change?: ChangeSummary | undefined;
+  /** The command line; quoted for a shell. */
+  readonly command: string;
+  /** Version and commit of etcdsim. */
+  readonly codeVersion: string;
+  readonly releases: readonly string[];
+  /** Of binaries: each of `releases` with its commit or hash. */
+  readonly builds?: readonly string[] | undefined;
+  /** '2026-12-17'. Absent: the command has no state, so no cause is called new. */
+  readonly date?: string | undefined;
+  /** Real time; after a merge, that of the longest shard. */
+  readonly seconds?: number | undefined;
+  /** '3/16', if this is one shard of several. */
+  readonly shard?: string | undefined;
+  /** In any order. */
+  readonly causes: readonly ReportedCause[];
+  /** Also those without a run. */
+  readonly scenarios: readonly ReportedScenario[];
+  /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
+  readonly skipped?: readonly string[] | undefined;
+  /** Scenarios that could not start: because of the set-up, or on both builds. */
+  readonly untested?: readonly {readonly scenario: string; readonly why: string}[] | undefined;
+  /** Oldest first; the last one is this night. */
+  readonly nights: readonly Night[];
+  readonly trust: Trust;
+}

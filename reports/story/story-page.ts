@@ -1,0 +1,43 @@
+// reports/story/story-page.ts: the page of a failure: one HTML file with its data and code inside.
+import {template} from '../bundle.ts';
+import {fillTemplate} from '../page-template.ts';
+import {type PackedStory, packStory} from './picture/packed-story.ts';
+import {plain, type Story} from './story.ts';
+
+/** What the page leads to. Addresses are relative to its folder. */
+export interface StoryLinks {
+  /** The command that runs the small case again. Absent: the page shows that of the original run. */
+  readonly replay?: string | undefined;
+  /** Files next to the page, in this order: 'original run', 'plan'. */
+  readonly places: readonly {readonly label: string; readonly href: string}[];
+  /** The command that prints the trace of the small case. */
+  readonly trace?: string | undefined;
+  /** The command for `git bisect run`. */
+  readonly bisect?: string | undefined;
+  /** Of binaries in the small case: the last lines, and the file with all. */
+  readonly logs?:
+    | readonly {
+        readonly member: string;
+        readonly href: string;
+        readonly lineCount: number;
+        readonly lines: readonly string[];
+      }[]
+    | undefined;
+}
+
+/** What the page contains as JSON. */
+export interface StoryPageData {
+  readonly story: PackedStory;
+  readonly links: StoryLinks;
+}
+
+/** The page. Equal stories and links give equal pages. */
+export async function renderStoryPage(story: Story, links: StoryLinks): Promise<string> {
+  const events = story.events.map(({text}, index) => `${index + 1}. ${plain(text)}`);
+  const text = [story.title, plain(story.why), '', ...events, '', links.replay ?? story.run.command].join('\n');
+  return fillTemplate(await template('story'), {
+    title: story.title,
+    data: {story: packStory(story), links} satisfies StoryPageData,
+    text,
+  });
+}

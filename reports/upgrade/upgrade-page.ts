@@ -1,0 +1,68 @@
+// reports/upgrade/upgrade-page.ts: what the page of an upgrade shows.
+
+/** `by-hand`: what no command can do on every machine. `diff`: a line of the change above it. */
+export interface PlanLine {
+  readonly kind: 'prose' | 'shell' | 'by-hand' | 'diff';
+  readonly text: string;
+}
+
+/** One numbered part of a plan. */
+export interface PlanPart {
+  readonly title: string;
+  readonly lines: readonly PlanLine[];
+}
+
+const MARGINS: Readonly<Record<PlanLine['kind'], string>> = {prose: '', shell: '', 'by-hand': '# ', diff: '#   '};
+
+/** The line as a shell takes it: what is done by hand is a comment. */
+export const typedLine = ({kind, text}: PlanLine): string => `${MARGINS[kind]}${text}`;
+
+export type Tone = 'good' | 'bad' | 'open';
+
+/** A release on a route, and how the move to it ends. */
+export interface RouteStop {
+  readonly release: string;
+  /** What is done on it before the next move. */
+  readonly notes: readonly string[];
+  /** Absent for the first one. `labels`: the longest first; the picture has the first that fits. */
+  readonly move?: {readonly tone: Tone; readonly labels: readonly string[]};
+}
+
+export interface DrawnRoute {
+  readonly title: string;
+  readonly stops: readonly RouteStop[];
+}
+
+export interface Cell {
+  readonly text: string;
+  readonly tone?: Tone;
+  readonly note?: string | undefined;
+}
+
+export type PageBlock =
+  | {readonly kind: 'paragraph'; readonly label?: string | undefined; readonly text: string; readonly href?: string}
+  | {readonly kind: 'bullets'; readonly items: readonly string[]}
+  | {readonly kind: 'table'; readonly head: readonly string[]; readonly rows: readonly (readonly Cell[])[]};
+
+export interface PageSection {
+  readonly title: string;
+  readonly blocks: readonly PageBlock[];
+}
+
+/** All texts are plain. */
+export interface UpgradePage {
+  /** `3.5.9 → 3.6.14`. */
+  readonly path: string;
+  /** `not safe if`, and what follows it in the title. */
+  readonly verdict: string;
+  readonly condition: string;
+  readonly tone: Tone;
+  readonly summary: readonly PageBlock[];
+  readonly routes: readonly DrawnRoute[];
+  readonly sections: readonly PageSection[];
+  /** The plan, or why there is none. */
+  readonly steps: readonly PlanPart[] | string;
+  /** What was tried, and what was not. */
+  readonly scope: readonly PageBlock[];
+  readonly codeVersion: string;
+}

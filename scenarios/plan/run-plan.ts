@@ -1,0 +1,284 @@
+// scenarios/plan/run-plan.ts: runs a plan in the simulation, event by event, and judges it. commands/campaign/runs/run-on-binaries.ts runs the same phases
+// (scenarios/plan/run.ts) on real members, and recordOf() judges both.
+// Guarantee: the record of a simulated run is a pure function of plan, seed, plant and code; tracing does not change it.
+
+import {CODE_VERSION} from '../../base/code-version.ts';
+import {Digest} from '../../base/digest.ts';
+import {judgeRun, lostWritesNow} from '../../cluster/end/judge.ts';
+import type {Phases} from '../../cluster/end/phases.ts';
+import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import type {Member} from '../../cluster/members/members.ts';
+import type {LoggedLine, StacksRequest} from '../../cluster/model/simulated-options.ts';
+import type {StepComparison} from '../../cluster/operator/look.ts';
+import type {Operator} from '../../cluster/operator/operator.ts';
+import {findPlant} from '../../cluster/plants.ts';
+import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
+import {KEY_FILES} from '../../cluster/setup/token-key.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {BugAct} from '../../history/acts.ts';
+import {availabilityOf} from '../../history/availability.ts';
+import {operationCounts} from '../../history/call-log.ts';
+import {overridesFor, scheduleOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import type {PlanOverride} from '../../history/overrides.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
+import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
+import type {TraceLine} from '../../sim/trace.ts';
+import type {World} from '../../sim/world.ts';
+import {undrawnTraffic} from '../search/undrawn.ts';
+import {runDiscoveryCluster, startProxy} from './discovery-cluster.ts';
+import {checkpointsOf} from './lease-checkpoints.ts';
+import type {Plan} from './plan.ts';
+import {releasesOf} from './plan.ts';
+import {Run} from './run.ts';
+import {setupProblemOf} from './setup-problem.ts';
+import {tokenTtlOf} from './token-ttl.ts';
+
+/** How a run was started; its record says so. */
+export interface RunOrigin {
+  readonly seed: number;
+  readonly plant?: string | undefined;
+  /** How the plan differs from the drawn one. */
+  readonly overrides?: readonly PlanOverride[] | undefined;
+  /** The run is compared with another one. */
+  readonly comparison?: StepComparison | undefined;
+}
+
+export interface RunOptions extends RunOrigin {
+  /** Default: the one that the overrides choose. */
+  readonly engine?: VirtualEngine | undefined;
+  /** Known bugs that no member has. */
+  readonly fixes?: readonly string[];
+  /** Keep the full trace. */
+  readonly traced?: boolean;
+  /** Stop after this kernel event, even if operations are open. The history of a run that is stopped by this is not checked. */
+  readonly untilEvent?: number | undefined;
+  /** Records each step of the members, for a picture. */
+  readonly steps?: StepRecording;
+  /** Receives the world at the end of the run, and may keep it. Without it, the next run uses the pages of the disks. */
+  readonly inspect?: (world: World) => void;
+  readonly stacks?: StacksRequest;
+  /** Receives what the members log. */
+  readonly log?: (line: LoggedLine) => void;
+}
+
+export interface RunOutcome {
+  readonly record: RunRecord;
+  /** Empty unless traced. */
+  readonly trace: readonly TraceLine[];
+  /** Where known bugs took their wrong branch. */
+  readonly acts: readonly BugAct[];
+  /** For a comparison: the steps, and the members that they chose. */
+  readonly operator: Pick<Operator, 'seen' | 'targets'>;
+}
+
+/** Runs a plan in the simulation to its end and judges it. Throws InputError if its binaries cannot run it. */
+export function runPlan(plan: Plan, options: RunOptions): RunOutcome {
+  const problem = setupProblemOf(plan, options.engine ?? virtualEngineOf(options));
+  if (problem !== undefined) throw problem;
+  const port = simulatedClusterOf(plan, options);
+  try {
+    return runOn(port, plan, options);
+  } finally {
+    port.close();
+  }
+}
+
+function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutcome {
+  const {run, proxyFindings} = begin(port, plan, options);
+  const {continues = false} = plan;
+  const {untilEvent = Number.POSITIVE_INFINITY} = options;
+  let lostBefore: readonly Finding[] | undefined;
+  playSimulated(run.phases(), port, () => {
+    if (lostBefore === undefined && run.hasFinding()) {
+      if (!continues) return false;
+      lostBefore = lostWritesNow(port, run.running());
+    }
+    return port.sim.kernel.eventCount < untilEvent;
+  });
+  run.end.findings.push(...(run.program?.conclude(plan.faults) ?? []));
+  playSimulated(run.end.read(), port, () => true);
+  run.end.findings.push(...(proxyFindings?.() ?? []));
+  const {sim: world} = port;
+  const {trace} = world;
+  const {digest, eventCount} = port.fingerprint;
+  // The record must name its engine, so that it can be repeated.
+  const {overrides = overridesFor(port.engine)} = options;
+  const record = recordOf(
+    run,
+    plan,
+    {...options, overrides},
+    {
+      lostBefore,
+      isWhole: eventCount < untilEvent,
+      eventCount,
+      marks: trace.marks(),
+      digest: digestOf(digest, port.recorder),
+    },
+  );
+  if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
+  else options.inspect(world);
+  return {record, trace: trace.lines, acts: port.acts, operator: run.operator};
+}
+
+function begin(port: SimulatedCluster, plan: Plan, options: RunOptions) {
+  const run = new Run(plan, port, options.comparison);
+  // The discovery service is a member of the model, which a binary cannot reach.
+  const bootstrap = port.model === undefined ? 'static' : plan.cluster.bootstrap;
+  if (bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);
+  const proxyFindings = bootstrap === 'discovery-with-proxy' ? startProxy(port, plan) : undefined;
+  return {run, proxyFindings};
+}
+
+/** The world of a run at a time before its end, or after `untilEvent` if that comes first. Nothing is judged. */
+export function planUntil(plan: Plan, options: RunOptions, atUs: number): SimulatedCluster {
+  const port = simulatedClusterOf(plan, options);
+  const {run} = begin(port, plan, options);
+  const {sim} = port;
+  const {untilEvent = Number.POSITIVE_INFINITY} = options;
+  const goesOn = (): boolean => sim.kernel.eventCount < untilEvent && (plan.continues === true || !run.hasFinding());
+  const phases = run.phases();
+  for (let next = phases.next(); next.done !== true; next = phases.next(true)) {
+    sim.runUntil(Math.min(next.value.untilUs, atUs), goesOn);
+    if (next.value.untilUs > atUs || !goesOn()) break;
+  }
+  return port;
+}
+
+/** Runs the events of the simulation up to the times that the phases want. */
+function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () => boolean): void {
+  for (let next = phases.next(); next.done !== true; ) {
+    let goesOn = true;
+    sim.runUntil(next.value.untilUs, () => {
+      goesOn = mayContinue();
+      return goesOn;
+    });
+    next = phases.next(goesOn);
+  }
+}
+
+/** The simulated world of a plan. */
+function simulatedClusterOf(
+  {cluster, world, faults}: Plan,
+  {seed, traced = false, plant, fixes = [], log, stacks, steps, engine, overrides}: RunOptions,
+): SimulatedCluster {
+  const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
+  const chosen = engine ?? virtualEngineOf({overrides});
+  return new SimulatedCluster({
+    engine: chosen,
+    failpoints: [...new Set(faults.flatMap((fault) => (fault.kind === 'failpoint' ? [fault.name] : [])))],
+    hasPeerTls: chosen.program === 'binary' && hasPeerTls({...cluster.flags, ...cluster.binaryFlags}),
+    seed,
+    traced,
+    scheduling: {
+      delayUsMax: world.schedulingDelayUsMax,
+      starvedOneIn: world.starvedOneIn,
+      starvedUsMax: world.starvedUsMax,
+    },
+    link: {
+      latencyUsMin: world.linkLatencyUsMin,
+      latencyUsSpread: world.linkLatencyUsSpread,
+      lossOneIn: world.linkLossOneIn,
+    },
+    disk: {syncUsMin: world.fsyncUsMin, syncUsMax, slowSyncUsMax: Math.max(50_000, syncUsMax)},
+    walSegmentBytes: cluster.walSegmentBytes,
+    keyFiles: KEY_FILES,
+    fixes,
+    log,
+    stacks,
+    steps,
+    ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
+  });
+}
+
+/** What the world shows at the end of a run. */
+export interface SeenEnd {
+  /** False: it was stopped early, so its history proves nothing. */
+  readonly isWhole: boolean;
+  /** See FinishedRun. */
+  readonly lostBefore?: readonly Finding[] | undefined;
+  readonly eventCount: number;
+  readonly marks: Readonly<Record<string, number>>;
+  readonly digest: string;
+}
+
+/** Judges a run and makes its record. Throws InputError if it has failed after a problem of the set-up. */
+export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: RunOrigin, seen: SeenEnd): RunRecord {
+  const {members, port, calmFromUs, isSettled} = run;
+  for (const fault of run.nemesis.unfinished) port.recorder.event(fault);
+  const {operations, timeline, calls} = port.recorder;
+  const voters = members.all.filter(({membership}) => membership === 'voter');
+  const hasRandomCallers = (plan.traffic.workloads.randomCallers ?? 0) > 0;
+  for (const name of undrawnTraffic(plan)) port.recorder.leftOut.add(name);
+  if (plan.cluster.bootstrap !== 'static' && port.model === undefined) port.recorder.leftOut.add('discovery');
+  const {
+    findings: found,
+    evidence,
+    leftOut,
+  } = judgeRun({
+    port,
+    end: run.end,
+    watched: run.watched,
+    history: seen.isWhole ? (hasRandomCallers ? 'partial' : 'whole') : 'cut',
+    first: 'watched',
+    faults: plan.faults,
+    lostBefore: seen.lostBefore,
+    cluster: port.inside?.recording.log({calmFromUs, isSettled, undocumented: undocumentedIn(plan)}),
+    running: run.running(),
+    voters: voters.map(({name, brokenBy}) => ({name, isBroken: brokenBy !== undefined})),
+    leaseCheckpoints: checkpointsOf(plan),
+    tokenTtlUs: tokenTtlOf(plan),
+  });
+  const {findings, accepted} = withoutAccepted(found, plan.accept);
+  if (findings.length > 0 && port.recorder.obstacle !== undefined) throw port.recorder.obstacle;
+  const [{name: member}] = members.everyone as [Member];
+  const notes = accepted.map((text) => ({kind: 'note', atUs: port.nowUs(), member, text}) as const);
+  return {
+    format: RUN_RECORD_FORMAT,
+    formatVersion: RUN_RECORD_VERSION,
+    codeVersion: CODE_VERSION,
+    schedule: scheduleOf(port.engine.clock === 'real' ? {} : port.engine),
+    scenario: plan.scenario,
+    seed,
+    members: members.everyone.map(({name}) => name),
+    releases: releasesOf(plan),
+    ...(plant === undefined ? {} : {plant}),
+    ...(overrides.length === 0 ? {} : {overrides: [...overrides]}),
+    plan,
+    verdict: verdictOf(findings),
+    findings,
+    ...(plan.accept === undefined ? {} : {accept: plan.accept}),
+    leftOut,
+    ...evidence,
+    timeline: [...evidence.timeline, ...notes],
+    statistics: {
+      simulatedUs: port.nowUs(),
+      eventCount: seen.eventCount,
+      ...operationCounts(operations, calls),
+      marks: seen.marks,
+      situations: [...run.nemesis.situations].sort(),
+      availability: availabilityOf({timeline, operations, calls, endUs: port.nowUs()}),
+    },
+    digest: seen.digest,
+  };
+}
+
+/** What a plan does on purpose that no guide allows; undefined: nothing. */
+function undocumentedIn({scenario}: Plan): string | undefined {
+  return scenario === 'skip-minor' ? 'members skip a minor' : undefined;
+}
+
+/** Every event of the world, and every result that a client received. */
+function digestOf(ofEvents: string, {operations, calls = []}: Pick<RunRecord, 'operations' | 'calls'>): string {
+  const digest = new Digest();
+  digest.text(ofEvents);
+  for (const {callUs, returnUs, outcome} of operations) {
+    digest.integer(callUs);
+    digest.integer(returnUs ?? 0);
+    digest.text(outcome.kind === 'error' ? outcome.error : outcome.kind);
+    if (outcome.kind === 'ok') digest.integer(outcome.response.revision);
+  }
+  for (const {outcome} of calls) digest.text(JSON.stringify(outcome));
+  return digest.hex();
+}

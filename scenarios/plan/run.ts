@@ -1,0 +1,296 @@
+// scenarios/plan/run.ts: what happens in the run of a plan: a phase with faults, then the end of every run (cluster/end/), in which the clients of
+// the plan must make progress. Both worlds run it; how time passes is the matter of scenarios/plan/run-plan.ts.
+
+import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
+import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/end/run-end.ts';
+import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
+import {Nemesis} from '../../cluster/faults/nemesis.ts';
+import type {Member} from '../../cluster/members/members.ts';
+import {Members} from '../../cluster/members/members.ts';
+import {TesterPrograms} from '../../cluster/members/process-failure.ts';
+import type {StepComparison} from '../../cluster/operator/look.ts';
+import {Operator} from '../../cluster/operator/operator.ts';
+import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
+import {joinFlags} from '../../cluster/setup/unsimulated-flags.ts';
+import {joiningNames} from '../../cluster/steps/steps.ts';
+import {startBackground} from '../../cluster/traffic/background-traffic.ts';
+import {trafficClient} from '../../cluster/traffic/traffic-client.ts';
+import {userOfClient} from '../../cluster/traffic/users.ts';
+import type {Env} from '../../env/env.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {sleepUs} from '../../env/fiber.ts';
+import {clientOf} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {PROGRAM} from '../../history/program-log.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
+import {Client} from '../../server-core/client/client.ts';
+import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
+import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
+import {runAudit} from '../audit/run-audit.ts';
+import {auditSettingsOf} from '../audits.ts';
+import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
+import {initialCheckUsMax} from './initial-check.ts';
+import {Liveness, revocationsUs} from './liveness.ts';
+import type {Plan} from './plan.ts';
+import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
+import {PlanProgram} from './plan-program.ts';
+
+type Mode = 'draw' | 'probe' | 'stop';
+
+/** Once the cluster is idle, open watches receive the last events within this time. A watcher needs less to notice a dead connection. */
+const WATCHES_US = 30_000_000;
+
+export class Run implements EndingRun {
+  readonly port: ClusterPort;
+  readonly members: Members;
+  readonly nemesis: Nemesis;
+  readonly operator: Operator;
+  readonly testers: TesterPrograms;
+  readonly liveness: Liveness;
+  readonly end: RunEnd;
+  readonly program: PlanProgram | undefined;
+  mode: Mode = 'draw';
+  /** The operator wants no traffic for a while. */
+  private isPaused = false;
+  private readonly plan: Plan;
+  /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
+  private readonly startUsMax: number;
+
+  constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison) {
+    this.plan = plan;
+    this.port = port;
+    port.recorder.hasExemptions = plan.exemptions !== false;
+    this.startUsMax = initialCheckUsMax(plan);
+    const {cluster, traffic} = plan;
+    const names = initialNames(plan);
+    this.members = new Members({
+      port,
+      names,
+      joining: joiningNames(plan.steps, names),
+      release: cluster.release,
+      specOf: (member) => this.specOf(member, names),
+      ended: ({name}, {how, message}, isExplained) => port.inside?.recording.ended(name, how, message, isExplained),
+    });
+    const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
+    const program = clientOf(port.engine);
+    this.program = program && new PlanProgram(port, this.members, program);
+    const faulted = program === undefined ? clientHosts : [...clientHosts, PROGRAM];
+    this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
+    this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
+    this.liveness = new Liveness({plan, port, members: this.members});
+    this.end = new RunEnd(port, this);
+    const clients: Client[] = [];
+    for (const [index, host] of clientHosts.entries()) this.startClient(index, host, names, clients);
+    startBackground({
+      traffic,
+      oldestRelease: oldestReleaseOf(plan),
+      releases: releasesOf(plan),
+      // Binaries get a static member list.
+      v2Proxy: port.model === undefined ? undefined : proxyEndpointOf(plan),
+      port,
+      startClient: (host, program) => {
+        this.testers.expectToLast(host);
+        port.program(host, 'client', (env) => program(env, names.map(clientAddress), clients));
+      },
+      isHealed: () => this.mode !== 'draw',
+      isOver: () => this.mode === 'stop',
+      isPaused: () => this.isPaused,
+    });
+    this.operator = new Operator({
+      port,
+      members: this.members,
+      steps: plan.steps,
+      hasFaults: plan.faults.length > 0,
+      startUsMax: this.startUsMax,
+      setClientEndpoints: (serving) => {
+        for (const client of clients) client.setEndpoints(serving.map(clientAddress));
+      },
+      traffic: {
+        pause: () => {
+          this.isPaused = true;
+        },
+        resume: () => {
+          this.isPaused = false;
+        },
+        isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
+      },
+      onStep: (step) => this.nemesis.schedule.stepChanged(step),
+      onHealthy: () => port.inside?.recording.look(this.running()),
+      onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),
+      runAudit: (env, step, cluster) =>
+        runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.engine.clock)}),
+      comparison,
+    });
+  }
+
+  private specOf(member: Member, names: readonly string[]): StartSpec {
+    const {cluster} = this.plan;
+    const known = names.includes(member.name) ? names : this.members.names;
+    // An operator takes the flags of discovery away with the binary that they were for.
+    const asksAround =
+      this.port.model !== undefined &&
+      member.isInitial &&
+      names.includes(member.name) &&
+      member.release === cluster.release;
+    const discovery = asksAround ? discoveryOf(this.plan) : undefined;
+    const named = discovery === undefined ? known : [member.name];
+    return {
+      release: member.release,
+      flags: flagsOf(cluster, this.port.engine.program === 'binary' ? member.release : undefined),
+      discovery,
+      initialCluster: named.map((name) => ({name, peerUrl: this.members.named(name).peerUrl})),
+      forceNewCluster: isForced(member, this.port.recorder.timeline),
+      initialClusterState: member.isInitial ? 'new' : 'existing',
+    };
+  }
+
+  private startClient(index: number, host: string, servers: readonly string[], clients: Client[]): void {
+    const {traffic} = this.plan;
+    const {port} = this;
+    this.testers.expectToLast(host);
+    port.program(host, 'client', (env) => {
+      const {requestTimeoutUs} = traffic;
+      const user = userOfClient(traffic, index);
+      const options = {endpoints: servers.map(clientAddress), requestTimeoutUs};
+      const client = new Client(env, user === undefined ? options : {...options, user});
+      clients.push(client);
+      const {recorder} = port;
+      const known = knownFieldsOf(oldestReleaseOf(this.plan));
+      const own = {index, plan: traffic, client, recorder, switch: {mode: () => this.clientMode}, known};
+      return this.afterV2Only(env, trafficClient(env, own));
+    });
+  }
+
+  /** A client that connects to members without gRPC waits longer after each attempt, up to two minutes. So it starts when they are upgraded. */
+  private *afterV2Only(env: Env, program: Fiber<void>): Fiber<void> {
+    while (this.hasV2Only && this.mode !== 'stop') yield* sleepUs(env.clock, LOOK_EVERY_US);
+    yield* program;
+  }
+
+  /** Members have no v3 API before all of them are 3.0. */
+  private get hasV2Only(): boolean {
+    return this.members.everyone.some(({release, membership}) => membership !== 'outside' && isV2Only(release));
+  }
+
+  /** `ranBefore` is the binary that runs. */
+  running(): RecordedMember[] {
+    return this.members.all.map(({name, release, ranBefore = release, server}) => ({name, release: ranBefore, server}));
+  }
+
+  private startOperator(): ProgramHandle {
+    return this.port.program('operator', 'operator', (env) => this.operator.run(env));
+  }
+
+  private get clientMode(): Mode | 'pause' {
+    if (this.mode === 'stop') return 'stop';
+    return this.hasV2Only || (this.mode === 'draw' && this.isPaused) ? 'pause' : this.mode;
+  }
+
+  /** What was watched while it ran, and found. */
+  get watched(): Finding[] {
+    const {liveness, members, operator, port, testers} = this;
+    const steps = operator.findings.map((finding) => liveness.explainStep(finding));
+    return [...testers.findings, ...members.findings, ...port.observed, ...steps];
+  }
+
+  /** Since when there was no fault; undefined: they were not over. What steps do shows in the cluster's log itself. */
+  get calmFromUs(): number | undefined {
+    if (this.plan.faults.length === 0) return 0;
+    const {healedUs} = this.liveness;
+    return healedUs > 0 ? healedUs : undefined;
+  }
+
+  /** All phases are done, and the cluster is idle. */
+  get isSettled(): boolean {
+    return this.mode === 'stop' && this.liveness.isIdle();
+  }
+
+  /** All phases; findings of what is watched end them at once. The cluster exists, but nothing of it has started. */
+  *phases(): Phases {
+    const {plan, port, members, nemesis} = this;
+    const {recorder} = port;
+    recorder.event({kind: 'phase', atUs: 0, phase: 'safety'});
+    members.startAll();
+    nemesis.start(plan.faults);
+    const operating = plan.steps.length === 0 ? undefined : this.startOperator();
+    const {program} = this;
+    if (!(program === undefined ? yield {untilUs: plan.safetyUs} : yield* program.underFaults(plan.safetyUs))) return;
+    while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
+    yield* this.end.phases();
+  }
+
+  /** The clients of the plan show the progress. */
+  heal(): ProgressDemand {
+    const {plan, port, liveness} = this;
+    port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'heal'});
+    this.mode = 'probe';
+    liveness.heal();
+    this.nemesis.heal();
+    port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
+    return {
+      limitUs: plan.livenessUs + revocationsUs(plan) + this.startUsMax,
+      isMet: () => liveness.hasProgress(),
+      missed: (deadlineUs) => liveness.missed(deadlineUs),
+    };
+  }
+
+  stopClients(): void {
+    this.mode = 'stop';
+  }
+
+  *awaitClients(): Phases<boolean> {
+    return this.program === undefined || (yield* this.program.finish());
+  }
+
+  isIdle = (): boolean => this.liveness.isIdle();
+  mustBeIdle = (): boolean => true;
+  /** A quorum can make progress while other members still start. */
+  idleUsMax = (): number => IDLE_US_MAX + this.startUsMax;
+  expectWatches = (): number => WATCHES_US;
+
+  /** A finding of what is watched ends the run. */
+  hasFinding(): boolean {
+    const {members, operator, port, testers} = this;
+    // Called after every event.
+    if (members.findings.length > 0 || operator.findings.length > 0 || testers.findings.length > 0) return true;
+    return port.inside?.lineages.hasFinding === true;
+  }
+}
+
+/** The command line of every member. `release`: only flags that it has; simulated members of every release have all of these settings. */
+function flagsOf(
+  {
+    tickMs,
+    electionTicks,
+    snapshotCount,
+    snapshotCatchUpEntries,
+    backendBatchLimit,
+    flags,
+    binaryFlags,
+  }: Plan['cluster'],
+  release: string | undefined,
+): Readonly<Record<string, string>> {
+  const settings: readonly (readonly [value: number, ...names: string[]])[] = [
+    [tickMs, 'heartbeat-interval'],
+    [tickMs * electionTicks, 'election-timeout'],
+    [snapshotCount, 'snapshot-count'],
+    [snapshotCatchUpEntries, 'experimental-snapshot-catchup-entries', 'snapshot-catchup-entries'],
+    [backendBatchLimit, 'backend-batch-limit'],
+  ];
+  const isKnown = (name: string): boolean => release === undefined || hasFlagNamed(release, name);
+  const known = settings.flatMap(([value, ...names]) => {
+    const name = names.find(isKnown);
+    return name === undefined ? [] : [[name, `${value}`] as const];
+  });
+  return {...Object.fromEntries(known), ...(release === undefined ? flags : joinFlags(flags, binaryFlags))};
+}
+
+/** --force-new-cluster drops all entries after the stored commit index. After an election, some of them can be committed. etcd: restartAsStandaloneNode. */
+function isForced({name, forcedAtUs}: Member, timeline: readonly TimelineEvent[]): boolean {
+  if (forcedAtUs === undefined) return false;
+  return !timeline.some(
+    (event) => event.kind === 'role' && event.member === name && event.role === 'leader' && event.atUs > forcedAtUs,
+  );
+}

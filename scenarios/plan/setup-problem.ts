@@ -1,0 +1,34 @@
+// scenarios/plan/setup-problem.ts: what keeps a plan from running on the user's binaries: a tool that is not next to them, or
+// a flag that they lack. That is never a verdict about etcd.
+
+import {SetupProblem} from '../../base/input-error.ts';
+import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {restoreTools, toolNextTo} from '../../cluster/binary/tool-commands.ts';
+import type {Engine} from '../../history/engine.ts';
+import type {Build} from '../../history/overrides.ts';
+import {requireFlags} from './binary-flags.ts';
+import type {Plan} from './plan-schema.ts';
+
+function problemIn(check: () => unknown): SetupProblem | undefined {
+  try {
+    check();
+    return undefined;
+  } catch (error) {
+    if (error instanceof SetupProblem) return error;
+    throw error;
+  }
+}
+
+/** The error that a restore with this binary would give; undefined: it has the tool. */
+export const missingRestoreTool = (release: string, build: Build): SetupProblem | undefined =>
+  problemIn(() => toolNextTo(locateBuild(build), {name: 'snapshot-restore', release, tools: restoreTools(release)}));
+
+export function missingTool({steps}: Plan, builds: Readonly<Record<string, Build>>): SetupProblem | undefined {
+  const restoring = steps.flatMap((step) => (step.kind === 'snapshot-restore' ? [step.release] : []));
+  return restoring.map((release) => builds[release] && missingRestoreTool(release, builds[release])).find(Boolean);
+}
+
+export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undefined {
+  if (engine.program === 'model' || engine.clock === 'real') return undefined;
+  return missingTool(plan, engine.binaries) ?? problemIn(() => requireFlags(plan, engine.binaries));
+}

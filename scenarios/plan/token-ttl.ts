@@ -1,0 +1,11 @@
+// scenarios/plan/token-ttl.ts: how long the members of a plan keep a token that is not used.
+import {commonTokenTtlUs} from '../../cluster/end/promised-settings.ts';
+import {hasUsers} from '../../cluster/traffic/users.ts';
+import type {Plan} from './plan-schema.ts';
+import {releasesOf} from './plan-schema.ts';
+
+/** In microseconds. Undefined: the plan has no users, or not all members have simple tokens that end after the same time. */
+export function tokenTtlOf({cluster, steps, traffic}: Pick<Plan, 'cluster' | 'steps' | 'traffic'>): number | undefined {
+  if (!hasUsers(traffic)) return undefined;
+  return commonTokenTtlUs(releasesOf({cluster, steps}).map((release) => ({release, flags: cluster.flags})));
+}
