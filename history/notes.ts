@@ -17,6 +17,13 @@ function textOf(about: NoteAbout): string {
       const crash = about.how === 'stall' ? [] : [about.how === 'kill' ? 'is killed' : 'loses power'];
       return `${[...stall, ...crash].join(' and then ') || 'continues'} at ${about.name}`;
     }
+    case 'stalls':
+      return `goroutines begin to stall at ${about.at}`;
+    case 'go-variables': {
+      const set = about.set.length === 0 ? [] : [`set: ${about.set.join(', ')}`];
+      const missing = about.missing.length === 0 ? [] : [`not found in the binary: ${about.missing.join(', ')}`];
+      return `Go variables ${[...set, ...missing].join('; ')}`;
+    }
     case 'mark':
       return `${about.isFailure === true ? 'failure' : 'mark'}: ${about.text}`;
     case 'idle-fault':

@@ -19,6 +19,13 @@ const noteAbout = z.discriminatedUnion('kind', [
     how: z.enum(['stall', 'kill', 'power-off']),
     delayUs: count,
   }),
+  z.strictObject({
+    kind: z.literal('stalls'),
+    at: z.enum(['locks', 'lines']),
+    places: z.array(z.strictObject({name: z.string(), stack})),
+    stalls: z.array(z.tuple([atUs, count, count])),
+  }),
+  z.strictObject({kind: z.literal('go-variables'), set: z.array(z.string()), missing: z.array(z.string())}),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
 ]);

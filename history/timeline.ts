@@ -19,6 +19,7 @@ const FAULT_FAMILIES = {
   pause: 'process',
   failpoint: 'process',
   function: 'process',
+  stalls: 'process',
   'slow-disk': 'disk',
   'stall-disk': 'disk',
   'fsync-error': 'disk',
@@ -94,6 +95,16 @@ export interface StackFrame {
   readonly line: number;
 }
 
+export interface StalledPlace {
+  /** A function with the number of the lock in it, as in `mvcc.(*store).Compact#2`, or a line of the plan. */
+  readonly name: string;
+  /** The innermost frames of the first goroutine that stalled there. */
+  readonly stack: readonly StackFrame[];
+}
+
+/** `place`: an index into the places of the same note. */
+export type Stall = readonly [atUs: number, delayUs: number, place: number];
+
 export type NoteAbout =
   /** A step of the operator begins. `isInner`: it is a part of another step, and so not in the plan. */
   | {readonly kind: 'step'; readonly step: OperatorStep; readonly isInner?: boolean | undefined}
@@ -107,6 +118,15 @@ export type NoteAbout =
       readonly how: 'stall' | 'kill' | 'power-off';
       readonly delayUs: number;
     }
+  /** All stalls that one fault has caused in a member. The note has the time of the first. */
+  | {
+      readonly kind: 'stalls';
+      readonly at: 'locks' | 'lines';
+      readonly places: readonly StalledPlace[];
+      readonly stalls: readonly Stall[];
+    }
+  /** The first start of a binary: which of the plan's Go variables it has. */
+  | {readonly kind: 'go-variables'; readonly set: readonly string[]; readonly missing: readonly string[]}
   /** The user's program or test has marked this moment. `isFailure`: it has failed there. */
   | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
   /** A fault of the plan did nothing. Only people read `reason`. */

@@ -18,6 +18,11 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   const [flag] = Object.keys(plan.cluster.binaryFlags ?? {});
   if (flag !== undefined && !offers(engine, 'functions'))
     throw new InputError(`cluster.binaryFlags: ${flag} is only for a binary on the virtual clock; add --binary PATH`);
+  const [variable] = Object.keys(plan.cluster.goVariables ?? {});
+  if (variable !== undefined && !offers(engine, 'functions'))
+    throw new InputError(
+      `cluster.goVariables: ${variable} is only for a binary on the virtual clock; add --binary PATH`,
+    );
   if (engine.program === 'model') {
     for (const release of releasesOf(plan)) checkRelease(release, 'the plan', 'v2-and-v3');
     return;

@@ -41,6 +41,7 @@ describe('plans', () => {
       'disk-error',
       'ignored-directory-fsync',
       'function',
+      'stalls',
     ]);
     for (const kind of all) expect(kinds.filter((set) => set.has(kind)).length).toBeLessThan(200);
   });

@@ -15,7 +15,7 @@ export interface TrapAction {
 }
 
 export interface FunctionTrap {
-  /** `name`: of a function, or one of DISK_MOMENTS. */
+  /** `name`: of a function, or one of MOMENTS. */
   matches(name: string): boolean;
   /** Called each time that a matching place is reached. After it has returned an action, the trap is removed. */
   reached(name: string, stack: () => GoFrame[]): TrapAction | undefined;
@@ -28,9 +28,29 @@ export const DISK_MOMENTS = {
   rename: ['disk.beforeRename', 'disk.afterRename'],
 } as const;
 
+/** A trap can name the moment at which a program writes a line of the level info, as if it were a function. */
+export const LOG_MOMENT = 'log.info';
+
+export const MOMENTS: readonly string[] = [...Object.values(DISK_MOMENTS).flat(), LOG_MOMENT];
+
+/** It stalls goroutines inside functions, for as long as it is armed. Times are those of the world. */
+export interface StallTrap {
+  /** Operations on locks and channels, or lines as `file.go:12`. */
+  readonly at: 'locks' | readonly string[];
+  matches(place: string): boolean;
+  /** A process has so many matching places. Undefined: its Go is too old. */
+  placed(count: number | undefined): void;
+  /** Before that time, goroutines pass the place. */
+  restsUntilUs(place: string): number;
+  /** Returns how long the goroutine stalls. */
+  reached(place: string, stack: () => GoFrame[]): number;
+}
+
 export class FunctionTraps {
   /** Replaced at each change, so that a process notices one with a single comparison. */
   armed: readonly FunctionTrap[] = [];
+  /** The same holds for these. */
+  stalls: readonly StallTrap[] = [];
   /** For an observer: a stalled goroutine is about to continue. */
   onStallEnd: (() => void) | undefined;
 
@@ -40,6 +60,14 @@ export class FunctionTraps {
 
   disarm(trap: FunctionTrap): void {
     if (this.armed.includes(trap)) this.armed = this.armed.filter((other) => other !== trap);
+  }
+
+  /** Returns what disarms it. */
+  armStalls(trap: StallTrap): () => void {
+    this.stalls = [...this.stalls, trap];
+    return () => {
+      this.stalls = this.stalls.filter((other) => other !== trap);
+    };
   }
 
   /** The action of the first of these traps that acts now. */

@@ -3,6 +3,7 @@
 
 import type {LoggedCall} from '../../history/call-log.ts';
 import {isNoteAbout, notesAbout} from '../../history/notes.ts';
+import {stalledPeriodsIn} from '../../history/stalls.ts';
 import {isDelayAt, type TimelineEvent} from '../../history/timeline.ts';
 import {actsAfterPause, expiresByWallClock, reportsEndlessTime} from './lease-bugs.ts';
 
@@ -64,7 +65,9 @@ export class Leadership {
     this.resumedLeaders = resumedLeadersIn(faults, this.terms);
     this.clockSteps = clockStepsIn(timeline, this.terms);
     this.slowRenewals = timeline.flatMap((event) =>
-      isDelayAt(event, 'beforeCheckpointInLeaseRenew') || isNoteAbout(event, 'function-hit')
+      isDelayAt(event, 'beforeCheckpointInLeaseRenew') ||
+      isNoteAbout(event, 'function-hit') ||
+      isNoteAbout(event, 'stalls')
         ? disturbanceOf(event)
         : [],
     );
@@ -172,10 +175,14 @@ function releaseAt(timeline: readonly TimelineEvent[], member: string, atUs: num
 }
 
 /** A goroutine that stalls may hold a lock, or be raft's loop. Then its member acts like a paused one. */
-const stallsAsPauses = (timeline: readonly TimelineEvent[]): TimelineEvent[] =>
-  notesAbout(timeline, 'function-hit').map(({atUs, member, text, about}) => {
-    return {kind: 'fault', fault: 'pause', atUs, untilUs: atUs + about.delayUs, members: [member], detail: text};
+function stallsAsPauses(timeline: readonly TimelineEvent[]): TimelineEvent[] {
+  const atFunctions = notesAbout(timeline, 'function-hit').map(({atUs, member, about}) => {
+    return {member, fromUs: atUs, untilUs: atUs + about.delayUs};
   });
+  return [...atFunctions, ...stalledPeriodsIn(timeline)].map(({member, fromUs, untilUs}) => {
+    return {kind: 'fault', fault: 'pause', atUs: fromUs, untilUs, members: [member], detail: 'a stall'};
+  });
+}
 
 function resumedLeadersIn(timeline: readonly TimelineEvent[], terms: readonly Term[]): ResumedLeader[] {
   return timeline.flatMap((event) => {
@@ -247,8 +254,11 @@ function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCal
 function disturbanceOf(event: TimelineEvent): Span[] {
   const {kind, atUs} = event;
   if (isNoteAbout(event, 'function-hit')) return [{fromUs: atUs, untilUs: atUs + event.about.delayUs + RECOVERY_US}];
+  if (isNoteAbout(event, 'stalls'))
+    return stalledPeriodsIn([event]).map(({fromUs, untilUs}) => ({fromUs, untilUs: untilUs + RECOVERY_US}));
   // Until it acts, a fault at a function disturbs nothing.
-  if (kind === 'phase' || kind === 'note' || (kind === 'fault' && event.fault === 'function')) return [];
+  if (kind === 'phase' || kind === 'note' || (kind === 'fault' && ['function', 'stalls'].includes(event.fault)))
+    return [];
   const endUs = kind === 'fault' ? (event.untilUs ?? Number.POSITIVE_INFINITY) : atUs;
   return [{fromUs: atUs, untilUs: endUs + RECOVERY_US}];
 }

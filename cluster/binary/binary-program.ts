@@ -7,11 +7,13 @@ import type {Env} from '../../env/env.ts';
 import {after, type Fiber, select} from '../../env/fiber.ts';
 import {Promised} from '../../env/sync.ts';
 import {finding} from '../../history/findings/finding.ts';
+import {noteOf} from '../../history/notes.ts';
 import type {Build} from '../../history/overrides.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
 import {framesOf} from '../../sim/linux/go-table.ts';
+import {integersOf} from '../../sim/linux/go-variables.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {LinuxSpec} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
@@ -66,6 +68,8 @@ export class BinaryProgram implements MemberProgram {
   private readonly running = new Map<string, RunningEtcd>();
   /** The user's programs, by machine. */
   private readonly users = new Map<string, UserProcess>();
+  /** The binaries for which the timeline says which Go variables they have. */
+  private readonly noted = new Set<string>();
   private hasDumped = false;
   private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
 
@@ -107,10 +111,12 @@ export class BinaryProgram implements MemberProgram {
     const accepting = new Set<number>();
     const servesPeers = new Promised<void>();
     const {args, variables, files} = this.launchOf(name, given);
+    this.noteVariables(name, path);
     const spec: LinuxSpec = {
       path,
       argv: ['etcd', ...args],
       variables,
+      integers: options.goVariables,
       files,
       failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],
       functions: () => functionSpecOf(path),
@@ -136,6 +142,16 @@ export class BinaryProgram implements MemberProgram {
     const process = startLinuxProcess(machine, `etcd ${release}`, spec, this.turnOf(name, given, servesPeers));
     const etcd: RunningEtcd = {release, flags, path, process, output, accepting, hasDiskFailed: false};
     this.running.set(name, etcd);
+  }
+
+  private noteVariables(member: string, path: string): void {
+    const {cluster, options, noted} = this;
+    const names = Object.keys(options.goVariables ?? {});
+    if (names.length === 0 || noted.has(path)) return;
+    noted.add(path);
+    const set = names.filter((name) => integersOf(path).has(name));
+    const missing = names.filter((name) => !set.includes(name));
+    cluster.historyOf(member).recorder.event(noteOf(cluster.nowUs(), member, {kind: 'go-variables', set, missing}));
   }
 
   /**

@@ -69,6 +69,7 @@ export class BinaryView extends OutsideView {
   private readonly isObserved: boolean;
   private readonly steps: StepRecording | undefined;
   private readonly runView: RunView | undefined;
+  private readonly readsEverySync: boolean;
   private areMessagesHidden = false;
 
   constructor(
@@ -77,12 +78,14 @@ export class BinaryView extends OutsideView {
       readonly isObserved: boolean;
       readonly steps?: StepRecording | undefined;
       readonly runView?: RunView | undefined;
+      readonly readsEverySync?: boolean | undefined;
     },
   ) {
     super(cluster, options);
     this.steps = options.steps;
     this.runView = options.runView;
     this.runView?.attach(cluster.sim, () => this.viewDatabases());
+    this.readsEverySync = options.readsEverySync === true;
     this.place = cluster;
     this.isObserved = options.isObserved;
     this.lineages = new LogLineages(() => cluster.place());
@@ -156,7 +159,12 @@ export class BinaryView extends OutsideView {
     if (this.areMessagesHidden) data.process.hidden();
     this.compareKeys(data);
     const machine = this.place.sim.machine(member);
-    data.stopLooking = onDatabaseMoments(machine, snapFolder(DATA_DIR), (moment) => this.keepDatabase(data, moment));
+    data.stopLooking = onDatabaseMoments(
+      machine,
+      snapFolder(DATA_DIR),
+      (moment) => this.keepDatabase(data, moment),
+      this.readsEverySync,
+    );
     this.recordStart(member, data.process, disk);
     this.states.reached('started', member);
   }
@@ -204,10 +212,11 @@ export class BinaryView extends OutsideView {
   }
 
   private keepDatabase({disk, lineage, process, seen}: Data, moment: DatabaseMoment): void {
-    const file = disk.image(DATABASE);
-    if (file === undefined || seen === undefined || process?.isForeign === true) return;
+    if (seen === undefined || process?.isForeign === true) return;
     const atUs = this.place.nowUs();
-    const state = lineage.specification.stored(seen, file, atUs, moment);
+    if (moment === 'commit') return lineage.specification.committed(seen, () => disk.image(DATABASE), atUs);
+    const file = disk.image(DATABASE);
+    const state = file && lineage.specification.stored(seen, file, atUs, moment);
     if (state !== undefined) this.runView?.stored.push({member: seen.member, atUs, state});
   }
 

@@ -19,6 +19,10 @@ const NOT_STANDARD = /^(?:[^/[(]+\.[^/[(]+\/|main\.)/;
 
 export const isOwnName = (fullName: string): boolean => OWN.test(fullName) && !LIBRARY.test(fullName);
 
+/** etcd logs with zap, and before 3.5 also with capnslog. zap's Infof is inlined into the adapter for raft's lines. */
+const LOGGERS = /^(?:zap\.\(\*Logger\)\.Info|\w+\.\(\*zapRaftLogger\)\.Infof|capnslog\.\(\*PackageLogger\)\.Infof?)$/;
+
+const loggers = new WeakMap<GoTable, readonly GoFunction[]>();
 const ownFunctions = new WeakMap<GoTable, readonly GoFunction[]>();
 
 function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
@@ -60,7 +64,13 @@ export async function withObservers<T>(given: Observers, run: () => T | Promise<
 /** For a process of the binary at this path. Undefined: its table cannot be read. */
 export function functionSpecOf(path: string): FunctionSpec | undefined {
   const table = tableOf(path);
-  return table && {table, own: ownFunctionsOf(table)};
+  if (table === undefined) return undefined;
+  if (!loggers.has(table))
+    loggers.set(
+      table,
+      table.functions.filter(({name}) => LOGGERS.test(name)),
+    );
+  return {table, own: ownFunctionsOf(table), loggers: loggers.get(table) ?? []};
 }
 
 /** Undefined: coverage is not being measured. */

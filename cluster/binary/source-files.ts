@@ -2,18 +2,11 @@
 // A diff has paths from the root of a repository. Go records absolute paths, or with -trimpath the path of the module,
 // which can have a version: server/embed/etcd.go is go.etcd.io/etcd/server/v3@v3.7.5/embed/etcd.go. So a path must be
 // the end of a recorded one, and what remains before it, the root, must be the same for all files of the diff.
-import type {GoLines} from '../../sim/linux/go-lines.ts';
+import {type GoLines, spellingsOf} from '../../sim/linux/go-lines.ts';
 import {isOwnName} from './etcd-functions.ts';
 import type {FileSide} from './source-diff.ts';
 
 const VENDOR = /^(?:.*\/)?vendor\//;
-
-/** A folder such as v3 can be the version of a module, or a real folder, as in client/v3. */
-function spellingsOf(file: string): string[] {
-  const parts = file.replace(/@v\d[^/]*/, '').split('/');
-  const withoutOne = parts.flatMap((part, at) => (/^v\d+$/.test(part) ? [parts.toSpliced(at, 1)] : []));
-  return [parts, ...withoutOne].map((one) => `/${one.join('/')}`);
-}
 
 /** Comments and empty lines have no code, so one that has shows that the binary was built from another version. */
 export function misplacedLine({texts}: FileSide, file: string, program: GoLines): number | undefined {

@@ -15,6 +15,7 @@ import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {armFunctionFault, detailOf} from './function-fault.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
+import {armStalls, detailOfStalls} from './stalls-fault.ts';
 
 /** An active fault. */
 export interface Effect extends FaultSettings {
@@ -115,6 +116,10 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
       const disarms = machinesOf(targets, port).map((machine) => armFunctionFault(fault, machine, port));
       const releases = fault.how === 'stall' ? [] : targets.map((name) => members.bringBack(name));
       return {detail: detailOf(fault), lift: () => releaseAll([...disarms, ...releases])};
+    }
+    case 'stalls': {
+      const disarms = machinesOf(targets, port).map((machine) => armStalls(fault, machine, port));
+      return {detail: detailOfStalls(fault), lift: () => releaseAll(disarms)};
     }
     default:
       return unreachable(fault);

@@ -25,6 +25,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   clock: 'machines',
   failpoint: 'failpoints',
   function: 'functions',
+  stalls: 'functions',
   compact: 'machines',
   'expire-leases': 'machines',
   'pause-client': 'machines',

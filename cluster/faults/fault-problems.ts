@@ -6,7 +6,11 @@ import type {Fault} from './fault-schema.ts';
 /** The mistakes in a list of faults. */
 export const faultProblems = (faults: readonly Fault[]): Problem[] =>
   faults.flatMap((fault, index) => {
-    const problems = [...whenProblems(fault), ...(fault.kind === 'failpoint' ? failpointProblems(fault) : [])];
+    const problems = [
+      ...whenProblems(fault),
+      ...(fault.kind === 'failpoint' ? failpointProblems(fault) : []),
+      ...(fault.kind === 'stalls' ? stallsProblems(fault) : []),
+    ];
     return problems.map(({at, message}) => ({at: `faults.${index}.${at}`, message}));
   });
 
@@ -33,4 +37,10 @@ export function* failpointProblems({
   }
   if (how === 'delay' && delayUs === undefined) yield {at: 'delayUs', message: 'this setting is missing; how is delay'};
   if (how !== 'delay' && delayUs !== undefined) yield {at: 'delayUs', message: 'only with "how": "delay"'};
+}
+
+/** Also for faults of cases. */
+export function* stallsProblems({at, lines}: Extract<Fault, {kind: 'stalls'}>): Generator<Problem> {
+  if (at === 'lines' && lines === undefined) yield {at: 'lines', message: 'this setting is missing; at is lines'};
+  if (at !== 'lines' && lines !== undefined) yield {at: 'lines', message: 'only with "at": "lines"'};
 }

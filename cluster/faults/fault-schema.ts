@@ -72,6 +72,9 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('function').describe(
     'once within durationUs, when a binary calls a Go function that matches name, the goroutine stalls for delayUs; with kill or power-off, the member then crashes',
   ),
+  fault('stalls').describe(
+    'during durationUs, goroutines of a binary stall again and again for up to delayUs: at one in oneIn of its operations on locks and channels, or of the given lines',
+  ),
   fault('compact').describe(
     'the watches of your program lose their connections, and resume only after holdUs and a compaction up to the current revision',
   ),

@@ -12,6 +12,8 @@ const YEAR_US = 365 * 24 * HOUR_US;
 /** What a failpoint does: gofail's `panic`, also with a loss of power, its `sleep` and its `return`. */
 export const FAILPOINT_ACTIONS = ['kill', 'power-off', 'delay', 'error'] as const;
 const FUNCTION_ACTIONS = ['stall', 'kill', 'power-off'] as const;
+/** In a shorter stall, hardly another goroutine would get any work. */
+export const STALL_US_MIN = 600;
 
 export interface FaultSetting {
   readonly values: z.ZodType;
@@ -24,6 +26,8 @@ const setting = <Values extends z.ZodType>(values: Values, byDefault: z.infer<Va
 const dataFile = setting(z.enum(DATA_ROLES), 'wal');
 const count = setting(whole(1, 1_000_000), 1);
 const odds = setting(whole(1, 1_000_000_000), 1);
+const pick = setting(whole(0, 1_000_000_000), 0);
+const sourceLine = z.string().regex(/^.+\.go:[1-9]\d*$/, 'write a line as file.go:12');
 
 /** The moment of the program for which a fault waits, and how many such moments it counts. */
 const moment = <const Names extends readonly [ProgramMoment, ...ProgramMoment[]]>(...names: Names) => ({
@@ -91,7 +95,18 @@ export const FAULT_SETTINGS = {
     delayUs: setting(whole(0, DRAWN_US_MAX), 100_000),
     /** Only one in this number of the matching functions counts, and `pick` chooses which ones. */
     oneIn: odds,
-    pick: setting(whole(0, 1_000_000_000), 0),
+    pick,
+    /** Only calls count that have a function on their stack whose name contains this, in upper or lower case. */
+    within: setting(z.string().min(1).max(1_000).optional(), undefined),
+  },
+  stalls: {
+    at: setting(z.enum(['locks', 'lines']), 'locks'),
+    /** Only for `lines`. A file is named by the end of its path. */
+    lines: setting(z.array(sourceLine).min(1).max(10_000).readonly().optional(), undefined),
+    /** The longest stall. */
+    delayUs: setting(whole(STALL_US_MIN, DRAWN_US_MAX), 20_000),
+    oneIn: odds,
+    pick,
   },
   ...CLIENT_FAULT_SETTINGS,
 } as const satisfies Record<string, Record<string, FaultSetting>>;

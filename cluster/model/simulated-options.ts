@@ -27,6 +27,10 @@ export interface SimulatedOptions extends WorldOptions {
   readonly hasPeerTls?: boolean | undefined;
   /** Only for binaries. */
   readonly deployment?: Deployment | undefined;
+  /** For binaries with symbols: global integers to set. */
+  readonly goVariables?: Readonly<Record<string, number>> | undefined;
+  /** For binaries: the database is read after each of its syncs. The run is the same with and without that. */
+  readonly readsEverySync?: boolean | undefined;
   /** For binaries with gofail: the only failpoints that the run will arm. Default: any. */
   readonly failpoints?: readonly string[];
   /** Deliberate defects of all members. */

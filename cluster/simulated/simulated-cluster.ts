@@ -107,7 +107,13 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.view =
       this.engine.program === 'model'
         ? (this.inside ?? new OutsideView(this, outside))
-        : new BinaryView(this, {...outside, isObserved, steps: options.steps, runView: options.runView});
+        : new BinaryView(this, {
+            ...outside,
+            isObserved,
+            steps: options.steps,
+            runView: options.runView,
+            readsEverySync: options.readsEverySync,
+          });
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 

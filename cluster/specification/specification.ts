@@ -24,6 +24,8 @@ import {type StoredPart, type StoredState, storedDifferences, storedState} from 
 
 /** A state that has gone wrong shows in many later responses. */
 const DIFFERENCES_MAX = 10;
+/** Reading takes time in proportion to the size. Of a database n times as large, each nth commit is read. */
+const BYTES_PER_COMMIT = 1024 * 1024;
 const NO_PROGRESS: Progress = {index: 0, revision: 0};
 
 interface SeenDatabase {
@@ -57,6 +59,8 @@ export class Specification {
   private readonly processes: SeenProcess[] = [];
   private readonly running = new Map<string, SeenProcess>();
   private readonly databases: SeenDatabase[] = [];
+  /** What was read at the last commit of each process, and how many of the next ones are left out. */
+  private readonly lastCommits = new Map<SeenProcess, {readonly stored: StoredState; skips: number}>();
   /** The data with which the first member began, such as a restored snapshot. */
   private initial: {readonly file: FileData; readonly index: number | undefined} | undefined;
 
@@ -100,6 +104,17 @@ export class Specification {
     const stored = storedState(file);
     if (stored !== undefined && stored.consistentIndex > 0) this.databases.push({process, atUs, moment, stored});
     return stored;
+  }
+
+  /** The process has committed a transaction. Of the revisions, only those that are new since its last one are kept. */
+  committed(process: SeenProcess, database: () => FileData | undefined, atUs: number): void {
+    const last = this.lastCommits.get(process);
+    if (last !== undefined && last.skips-- > 0) return;
+    const file = database();
+    const stored = file && storedState(file, last?.stored);
+    if (stored === undefined || stored.consistentIndex === 0) return;
+    this.lastCommits.set(process, {stored, skips: Math.floor(stored.sizeBytes / BYTES_PER_COMMIT)});
+    this.databases.push({process, atUs, moment: 'commit', stored});
   }
 
   /** A database keeps the members as an earlier release has stored them, so no single release explains them. */

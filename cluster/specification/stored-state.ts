@@ -5,6 +5,7 @@ import {WireError} from '../../base/wire.ts';
 import type {FileData} from '../../env/file-image.ts';
 import {ProgramPanic} from '../../env/program-panic.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
+import type {Entry} from '../../server-core/backend/bolt/tree.ts';
 import type {BucketName} from '../../server-core/backend/types.ts';
 import {dbContent} from '../../server-core/datadir/db-content.ts';
 import {readDb} from '../../server-core/datadir/db-file.ts';
@@ -13,7 +14,7 @@ import {decodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import {storedLease} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {alarmMember} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {decodeMember} from '../../server-core/membership/member.ts';
-import {isTombstoneKey, mainOf} from '../../server-core/mvcc/revision.ts';
+import {endOfMain, isTombstoneKey, mainOf} from '../../server-core/mvcc/revision.ts';
 import {firstDifference, type Mismatch, mismatch} from './first-difference.ts';
 import type {ModelState} from './model-state.ts';
 
@@ -36,12 +37,19 @@ export type StoredPart = keyof typeof PARTS | 'auth' | 'compactRevision';
 
 export interface StoredState {
   readonly consistentIndex: number;
-  /** The bucket `key`: every revision that no compaction has removed. */
+  readonly sizeBytes: number;
+  /** The bucket `key`: every revision above `readAbove` that no compaction has removed. */
   readonly revisions: ReadonlyMap<ByteString, Uint8Array>;
+  readonly readAbove: number;
+  readonly lastRevision: number;
   /** Revisions up to this one may or may not have been removed; 0: no compaction is in progress. */
   readonly compactingTo: number;
   readonly parts: Readonly<Record<StoredPart, unknown>>;
 }
+
+const firstKeyAbove = (revision: number): ByteString => (revision === 0 ? '' : endOfMain(revision));
+/** Keys of the bucket `key` begin with a positive 64-bit number. */
+const AFTER_ALL_REVISIONS = '\x80';
 
 function tablesIn(rows: Rows): Record<keyof typeof PARTS, unknown> {
   const tables = Object.entries(PARTS).map(([name, [bucket, read]]) => {
@@ -52,19 +60,31 @@ function tablesIn(rows: Rows): Record<keyof typeof PARTS, unknown> {
   return Object.fromEntries(tables);
 }
 
-/** Undefined: the file cannot be read. etcd reports that itself when it starts. */
-export function storedState(file: FileData): StoredState | undefined {
+/**
+ * Undefined: the file cannot be read. etcd reports that itself when it starts. The revisions of the state `before` are left
+ * out, unless a compaction has begun or ended since then.
+ */
+export function storedState(file: FileData, before?: StoredState): StoredState | undefined {
   try {
     const database = readDb('db', file);
     const {consistentIndex, scheduledCompactRevision, finishedCompactRevision, auth} = dbContent('db', database);
     const rows: Rows = (bucket, visit) => database.bucket(bucket)?.forEach(visit);
-    const revisions = new Map<ByteString, Uint8Array>();
-    // The pages of the file continue to change.
-    rows('key', (key, value) => void revisions.set(key, value.slice()));
+    const compactingTo = scheduledCompactRevision === finishedCompactRevision ? 0 : scheduledCompactRevision;
+    const onlyGrows =
+      before?.compactingTo === compactingTo && before.parts.compactRevision === scheduledCompactRevision;
+    const readAbove = onlyGrows ? before.lastRevision : 0;
+    const keys = database.bucket('key');
+    const entries: Entry[] = [];
+    keys?.collect(firstKeyAbove(readAbove), undefined, Number.MAX_SAFE_INTEGER, entries);
+    const lastKey = keys?.lastKey();
     return {
       consistentIndex,
-      revisions,
-      compactingTo: scheduledCompactRevision === finishedCompactRevision ? 0 : scheduledCompactRevision,
+      sizeBytes: database.sizeBytes,
+      // The pages of the file continue to change.
+      revisions: new Map(entries.map(({key, value}) => [key, value.slice()])),
+      readAbove,
+      lastRevision: lastKey === undefined ? 0 : mainOf(lastKey),
+      compactingTo,
       parts: {
         ...tablesIn(rows),
         auth: {enabled: auth.enabled, revision: auth.revision},
@@ -77,9 +97,11 @@ export function storedState(file: FileData): StoredState | undefined {
   }
 }
 
-function revisionDifference({revisions, compactingTo}: StoredState, rows: Rows, above: number): Mismatch | undefined {
-  const due = new Map<ByteString, Uint8Array>();
-  rows('key', (key, value) => void due.set(key, value));
+function revisionDifference(
+  {revisions, compactingTo}: StoredState,
+  due: StoredState['revisions'],
+  above: number,
+): Mismatch | undefined {
   for (const key of new Set([...due.keys(), ...revisions.keys()])) {
     const [got, expected] = [revisions.get(key), due.get(key)];
     if (got !== undefined && expected !== undefined && equalBytes(got, expected)) continue;
@@ -95,12 +117,9 @@ function revisionDifference({revisions, compactingTo}: StoredState, rows: Rows, 
 
 /** Of two databases with the same consistent index; `expected` is that of `other`. */
 export function differenceOfStored(own: StoredState, other: StoredState): Mismatch | undefined {
-  const rows: Rows = (_bucket, visit) => {
-    for (const [key, value] of other.revisions) visit(key, value);
-  };
   // A compaction that is in progress has removed more on one side.
   const above = Math.max(own.compactingTo, other.compactingTo);
-  return revisionDifference(own, rows, above) ?? firstDifference(own.parts, other.parts);
+  return revisionDifference(own, other.revisions, above) ?? firstDifference(own.parts, other.parts);
 }
 
 /** The first difference in each part. Only revisions above `above` are compared, and the other parts that `counts`. */
@@ -117,8 +136,9 @@ export function storedDifferences(
     compactRevision: Math.max(0, applier.store.compactRevision),
   };
   const names = (Object.keys(due) as StoredPart[]).filter(counts);
+  const revisions = applier.backend.batch.range('key', firstKeyAbove(stored.readAbove), AFTER_ALL_REVISIONS, 0);
   return [
-    revisionDifference(stored, rows, above),
+    revisionDifference(stored, new Map(revisions.map(({key, value}) => [key, value])), above),
     ...names.map((name) => firstDifference(stored.parts[name], due[name], name)),
   ].filter((found) => found !== undefined);
 }

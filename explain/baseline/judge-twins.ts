@@ -6,6 +6,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {innerStallsIn} from '../../history/stalls.ts';
 import {
   differenceOf,
   differencesOf,
@@ -55,7 +56,7 @@ export function timeOf(finding: Finding, record: RunRecord): number {
 }
 
 const stallsOf = ({timeline}: RunRecord, untilUs: number): string =>
-  notesAbout(timeline, 'function-hit')
+  [...notesAbout(timeline, 'function-hit'), ...innerStallsIn(timeline)]
     .filter(({atUs}) => atUs <= untilUs)
     .map(({atUs, member}) => `${member} ${atUs}`)
     .join();

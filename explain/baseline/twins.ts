@@ -2,6 +2,7 @@
 import {InputError} from '../../base/input-error.ts';
 import {withView} from '../../cluster/binary/current-view.ts';
 import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
+import {namesMoments} from '../../cluster/faults/function-fault.ts';
 import {RunView, type ViewOptions} from '../../cluster/specification/run-view.ts';
 import {overridesFor, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {notesAbout} from '../../history/notes.ts';
@@ -90,7 +91,7 @@ function atCorrespondingFunctions(plan: Plan, {timeline}: RunRecord, build: Buil
   const hits = notesAbout(timeline, 'function-hit');
   const names = new Set(hits.length === 0 ? [] : functionsOf(build).names);
   const faults = plan.faults.map((fault) => {
-    const isLacked = fault.kind === 'function' && !fault.name.startsWith('disk.') && !names.has(fault.name);
+    const isLacked = fault.kind === 'function' && !namesMoments(fault.name) && !names.has(fault.name);
     const hit = isLacked ? hits.find(({about}) => about.name === fault.name) : undefined;
     const caller = hit?.stack?.find(({name}) => names.has(name));
     if (hit === undefined || caller === undefined || fault.kind !== 'function') return fault;

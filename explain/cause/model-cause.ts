@@ -60,6 +60,7 @@ async function onModel(record: RunRecord, seed: number): Promise<RunRecord | und
 /** The model has no Go functions. A crash at one of them becomes a crash at the beginning of the fault. */
 function withoutFunctions(plan: Plan): Plan {
   const faults = plan.faults.flatMap((fault): Plan['faults'][number][] => {
+    if (fault.kind === 'stalls') return [];
     if (fault.kind !== 'function') return [fault];
     const {how, atUs, durationUs, target} = fault;
     return how === 'stall' ? [] : [{kind: how, atUs, durationUs, target}];

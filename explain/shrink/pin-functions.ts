@@ -11,7 +11,8 @@ export const withPinnedFunctions =
   (plan) => {
     const hits = new Set(notesAbout(timeline, 'function-hit'));
     const faults = plan.faults.map((fault) => {
-      if (fault.kind !== 'function') return fault;
+      // The name of a line of the log does not say which function has written it.
+      if (fault.kind !== 'function' || fault.name.startsWith('log.')) return fault;
       const matches = matcherOf(fault);
       const hit = [...hits].find(
         ({atUs, about}) =>

@@ -14,6 +14,7 @@ const FAULTS: Readonly<Record<string, readonly [name: string, one: string, sever
   'reset-connections': ['connection reset', 'loses its connections', 'lose their connections'],
   'unknown-host': ['unknown host', 'has a host name that does not resolve', 'have host names that do not resolve'],
   function: ['fault at a function', 'waits for a call of a function', 'wait for a call of a function'],
+  stalls: ['stalled goroutines', 'has goroutines that stall', 'have goroutines that stall'],
   'slow-disk': ['slow disk', 'has a slow disk', 'have slow disks'],
   'stall-disk': ['disk stall', 'has a disk that does not answer', 'have disks that do not answer'],
   'fsync-error': ['fsync error', 'gets an error from fsync', 'get errors from fsync'],

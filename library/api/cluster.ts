@@ -98,7 +98,8 @@ export type AwaitedState =
   | 'conf-change-appended'
   | 'applied'
   | 'snapshot-sent'
-  | 'snapshot-received';
+  | 'snapshot-received'
+  | 'stalled';
 
 export interface AnotherOptions {
   /** Number of initial members. Default: 3. */

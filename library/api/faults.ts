@@ -23,6 +23,7 @@ export type FaultKind =
   | ClockFault
   | FailpointFault
   | FunctionFault
+  | StallsFault
   | CompactFault
   | ExpireLeasesFault
   | PauseClientFault
@@ -174,7 +175,8 @@ export interface FunctionFault {
   readonly kind: 'function';
   /**
    * A function of etcd, raft or bbolt, with the last part of its package: `mvcc.(*store).Compact`. Any other `*` stands for any text.
-   * The moments around system calls are `disk.beforeWrite` and `disk.afterWrite`, and the same with `Sync` and `Rename`. Default: *, any function.
+   * The moments around system calls are `disk.beforeWrite` and `disk.afterWrite`, and the same with `Sync` and `Rename`.
+   * `log.info` is the moment at which a member writes a line of that level. Default: *, any function.
    */
   readonly name?: string;
   /** With `kill` and `power-off`, the member crashes at the end of the stall. Default: stall. */
@@ -186,6 +188,23 @@ export interface FunctionFault {
   /** Only one in this number of the matching functions counts. Default: 1, each. */
   readonly oneIn?: number;
   /** Another number chooses other functions for `oneIn`. Default: 0. */
+  readonly pick?: number;
+  /** Only calls count that have a function on their stack whose name contains this, such as `compact`. Default: all calls. */
+  readonly within?: string;
+}
+
+/** Goroutines stall again and again in the middle of functions of etcd, raft and bbolt. Binaries only, from Go 1.18 on. */
+export interface StallsFault {
+  readonly kind: 'stalls';
+  /** `locks`: before operations on locks and channels, and atomic ones. Default: locks. */
+  readonly at?: 'locks' | 'lines';
+  /** For `lines`: each with the end of its file's path, as in `mvcc/kvstore.go:210`. */
+  readonly lines?: readonly string[];
+  /** The longest stall. The shortest takes 0.6 ms. Default: 20 ms. */
+  readonly delay?: Duration;
+  /** Only one in this number of the places counts. Default: 1, each. */
+  readonly oneIn?: number;
+  /** Another number chooses other places for `oneIn`. Default: 0. */
   readonly pick?: number;
 }
 

@@ -7,13 +7,14 @@ import type {Random} from '../../base/random.ts';
 import type {Effect, FaultedMembers, Release} from '../../cluster/faults/fault-effects.ts';
 import {applyFault} from '../../cluster/faults/fault-effects.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
-import {failpointProblems} from '../../cluster/faults/fault-problems.ts';
+import {failpointProblems, stallsProblems} from '../../cluster/faults/fault-problems.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {
   FAULT_SETTINGS,
   type FaultSetting,
   type FaultSettings,
   isClientFaultKind,
+  STALL_US_MIN,
 } from '../../cluster/faults/fault-settings.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
@@ -111,6 +112,10 @@ export function faultOf(given: FaultKind): Fault {
     ...Object.fromEntries(settings.filter(([, value]) => value !== undefined)),
   };
   if (fault.kind === 'bad-link') return {...fault, latencyUs: Math.min(fault.latencyUs, FAR_US)};
+  const [mistake] = fault.kind === 'stalls' ? stallsProblems(fault) : [];
+  if (mistake !== undefined) throw new InputError(`fault stalls: ${mistake.at}: ${mistake.message}`);
+  if (fault.kind === 'stalls' && fault.delayUs < STALL_US_MIN)
+    throw new InputError(`fault stalls: delay: at least ${STALL_US_MIN}us`);
   if (fault.kind !== 'failpoint') return fault;
   const {delayUs: _, ...withoutDelay} = fault;
   const failpoint = fault.how === 'delay' || named['delay'] !== undefined ? fault : withoutDelay;

@@ -19,7 +19,11 @@ export async function firstToReach(
   checkName(state, AWAITED_STATE_NAMES, 'reached: there is no state');
   const {states, engine} = cluster.port;
   if (states === undefined || !offers(engine, needOfState(state)))
-    throw new NeedsSimulation('reached needs the simulation, with the model seen from inside');
+    throw new NeedsSimulation(
+      state === 'stalled'
+        ? "the state 'stalled' needs --binary"
+        : 'reached needs the simulation, with the model seen from inside',
+    );
   const withinUs = toUs(within, 'within');
   let found: string | undefined;
   const look = (name: string): void => {

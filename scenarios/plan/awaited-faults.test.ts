@@ -42,7 +42,8 @@ function runWithElections(fault: Fault): RunRecord {
   return runPlan({...plan, faults: [fault, ...plan.faults.filter(({kind}) => kind !== 'kill')]}, {seed: 1}).record;
 }
 
-test.each(AWAITED_STATE_NAMES)('a member is killed when: %s', (state) => {
+// Only binaries stall.
+test.each(AWAITED_STATE_NAMES.filter((state) => state !== 'stalled'))('a member is killed when: %s', (state) => {
   const kill: Fault = {kind: 'kill', atUs: 0, durationUs: SECOND_US, target: same, when: {state}};
   const {findings, timeline} = state === 'voted-late' ? runWithElections(kill) : run([lag, kill], {steps: grow});
   expect([findings, idleFaults(timeline)]).toEqual([[], []]);

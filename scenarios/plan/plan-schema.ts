@@ -43,6 +43,16 @@ const cluster = z.strictObject({
     .describe(
       'flags and variables that only --binary takes, such as {"ETCD_VERIFY": "all"}; with --binary, they can also stand in `flags`',
     ),
+  goVariables: z
+    .record(z.string().min(1).max(1_000), whole(0, 1_000_000_000_000))
+    .optional()
+    .describe(
+      'only for --binary with symbols: global integers of Go to set before the start, such as {"mvcc.chanBufLen": 4}',
+    ),
+  readsEverySync: z
+    .boolean()
+    .optional()
+    .describe('only for --binary: the database is compared with the model after each of its syncs'),
   bootstrap: z
     .enum(['static', 'discovery', 'discovery-with-proxy'])
     .default('static')

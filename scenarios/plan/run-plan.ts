@@ -183,6 +183,8 @@ function simulatedClusterOf(
     },
     disk: {syncUsMin: world.fsyncUsMin, syncUsMax, slowSyncUsMax: Math.max(50_000, syncUsMax)},
     walSegmentBytes: cluster.walSegmentBytes,
+    goVariables: cluster.goVariables,
+    readsEverySync: cluster.readsEverySync,
     keyFiles: KEY_FILES,
     fixes,
     log,

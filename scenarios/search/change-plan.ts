@@ -31,12 +31,14 @@ function withFault(plan: Plan, random: Random, change: (fault: Fault) => Fault):
   return {...plan, faults: plan.faults.map((fault) => (fault === chosen ? change(fault) : fault))};
 }
 
+/** The model, whose plans are changed too, never stalls. */
+const STATES = AWAITED_STATE_NAMES.filter((state) => state !== 'stalled');
+
 const CHANGES: readonly Change[] = [
   // The same fault at another time, or in a state that matters.
   (plan, _other, random) =>
     withFault(plan, random, (fault) => ({...fault, atUs: Math.max(0, fault.atUs - random.below(EARLIER_US_MAX))})),
-  (plan, _other, random) =>
-    withFault(plan, random, (fault) => ({...fault, when: {state: random.pick(AWAITED_STATE_NAMES)}})),
+  (plan, _other, random) => withFault(plan, random, (fault) => ({...fault, when: {state: random.pick(STATES)}})),
   (plan, _other, random) => withFault(plan, random, (fault) => ({...fault, target: {who: 'next-leader'}})),
   // A fault, the clients or the conditions of another plan of the same scenario.
   (plan, other, random) => {

@@ -143,7 +143,7 @@ const CRASH_POINTS: readonly FailpointName[] = [
 ];
 
 /** `unknown-host` is for cases and for plans that users write. scenarios/search/function-faults.ts draws `function`, and the scenario `clients` those of the user's program. */
-export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function' | ClientFaultKind>;
+export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function' | 'stalls' | ClientFaultKind>;
 
 type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
 

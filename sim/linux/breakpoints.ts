@@ -1,9 +1,10 @@
-// sim/linux/breakpoints.ts: the breakpoints of one process, for coverage and for faults at functions.
+// sim/linux/breakpoints.ts: the breakpoints of one process, for coverage and for faults at and inside functions.
 // Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
 import type {Fiber} from '../../env/fiber.ts';
-import type {FunctionTrap, TrapAction} from '../function-traps.ts';
+import {type FunctionTrap, LOG_MOMENT, type TrapAction} from '../function-traps.ts';
 import type {CoveredCode} from './coverage.ts';
 import {framesOf, type GoFunction, type GoTable} from './go-table.ts';
+import {InnerStalls} from './inner-stalls.ts';
 import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {act} from './trap-action.ts';
@@ -12,8 +13,9 @@ import {type StallPoint, stallPointOf} from './x86-64/goroutine-stall.ts';
 import {breakpointAddress, callFunction, REG} from './x86-64/registers.ts';
 
 interface Site {
+  /** A logger can also be one of the program's own functions, so two sites can have the same address. */
   readonly function: GoFunction;
-  readonly traps: FunctionTrap[];
+  readonly trap: FunctionTrap;
 }
 
 /** A goroutine that is entering its stall. */
@@ -26,16 +28,20 @@ interface Entering {
 export class Breakpoints implements CoveredCode, ThreadTraps {
   private readonly process: Supervision;
   private readonly own: readonly GoFunction[];
+  private readonly loggers: readonly GoFunction[];
   private readonly table: GoTable;
+  private readonly inner: InnerStalls;
   private readonly matching = new WeakMap<FunctionTrap, readonly GoFunction[]>();
   private readonly entering = new Map<Thread, Entering>();
   private traps: readonly FunctionTrap[] = [];
-  private sites = new Map<number, Site>();
+  private sites = new Map<number, Site[]>();
 
-  constructor(process: Supervision, {table, own}: FunctionSpec) {
+  constructor(process: Supervision, functions: FunctionSpec) {
     this.process = process;
-    this.own = own;
-    this.table = table;
+    this.own = functions.own;
+    this.loggers = (functions.loggers ?? []).map((one) => ({...one, name: LOG_MOMENT}));
+    this.table = functions.table;
+    this.inner = new InnerStalls(process, functions, (address) => this.update(address));
     process.spec.coverage?.attach(this);
   }
 
@@ -55,16 +61,18 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   followTraps(): void {
     const {machine, spec} = this.process;
     spec.coverage?.beforeRun?.(machine.kernel.nowUs);
+    this.inner.follow();
     const {armed} = machine.traps;
     if (armed === this.traps) return;
     const before = this.sites;
     this.traps = armed;
     this.sites = new Map();
     for (const trap of armed) {
-      const functions = this.matching.get(trap) ?? this.own.filter(({name}) => trap.matches(name));
+      const functions =
+        this.matching.get(trap) ?? [...this.own, ...this.loggers].filter(({name}) => trap.matches(name));
       this.matching.set(trap, functions);
       for (const one of functions)
-        this.sites.set(one.address, {function: one, traps: [...(this.sites.get(one.address)?.traps ?? []), trap]});
+        this.sites.set(one.address, [...(this.sites.get(one.address) ?? []), {function: one, trap}]);
     }
     for (const address of new Set([...before.keys(), ...this.sites.keys()]))
       if (before.has(address) !== this.sites.has(address)) this.update(address);
@@ -80,13 +88,18 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     spec.coverage?.reached(address, machine.name, machine.kernel.nowUs);
     const entering = this.entering.get(thread);
     if (entering?.point.afterCall === address) return this.stall(thread, entering);
-    const site = this.sites.get(address);
+    const inside = this.inner.reached(thread, address);
+    if (inside !== undefined) return inside;
     const stack = () => framesOf(spec.path, thread.stack('at entry'));
-    const action = site && machine.traps.reached(site.traps, site.function.name, stack);
-    if (site === undefined || action === undefined) {
-      this.stepOver(thread, address);
-      return 'passed';
+    for (const site of this.sites.get(address) ?? []) {
+      const action = machine.traps.reached([site.trap], site.function.name, stack);
+      if (action !== undefined) return this.begin(thread, site, action);
     }
+    this.stepOver(thread, address);
+    return 'passed';
+  }
+
+  private begin(thread: Thread, site: Site, action: TrapAction): 'passed' | Fiber<void> {
     this.followTraps();
     const {name} = site.function;
     const point = action.stallUs === 0 ? undefined : stallPointOf(this.table, site.function);
@@ -123,6 +136,7 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
 
   private isWanted(address: number): boolean {
     if (this.sites.has(address) || this.process.spec.coverage?.awaits(address) === true) return true;
+    if (this.inner.awaits(address)) return true;
     return this.entering.size > 0 && [...this.entering.values()].some(({point}) => point.afterCall === address);
   }
 

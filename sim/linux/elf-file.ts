@@ -19,7 +19,8 @@ interface Part {
 /** Its methods throw RangeError if the file is damaged. */
 export class ElfFile {
   readonly bytes: Buffer;
-  private readonly base: number;
+  /** What is added to the addresses in the file. */
+  readonly base: number;
   private readonly segments: readonly Part[];
 
   constructor(bytes: Buffer) {

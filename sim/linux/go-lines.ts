@@ -11,18 +11,25 @@ export interface LineCode {
   readonly addresses: number[];
 }
 
+/** A folder such as v3 can be the version of a module, or a real folder, as in client/v3. */
+export function spellingsOf(file: string): string[] {
+  const parts = file.replace(/@v\d[^/]*/, '').split('/');
+  const withoutOne = parts.flatMap((part, at) => (/^v\d+$/.test(part) ? [parts.toSpliced(at, 1)] : []));
+  return [parts, ...withoutOne].map((one) => `/${one.join('/')}`);
+}
+
 export class GoLines {
   private readonly table: GoTable;
   private readonly byFile = new Map<string, GoFunction[]>();
   private readonly known = new Map<string, ReadonlyMap<number, LineCode>>();
 
-  constructor(table: GoTable) {
+  constructor(table: GoTable, functions: readonly GoFunction[] = table.functions) {
     this.table = table;
-    for (const one of table.functions) {
+    for (const one of functions) {
       for (const file of table.filesOf(one)) {
-        const functions = this.byFile.get(file) ?? [];
-        this.byFile.set(file, functions);
-        functions.push(one);
+        const inFile = this.byFile.get(file) ?? [];
+        this.byFile.set(file, inFile);
+        inFile.push(one);
       }
     }
   }
@@ -30,6 +37,13 @@ export class GoLines {
   /** As the compiler has recorded them. */
   get files(): string[] {
     return [...this.byFile.keys()];
+  }
+
+  /** `path`: a recorded name, or the end of one, with or without the version of its module. */
+  filesEndingWith(path: string): string[] {
+    const name = path.slice(path.lastIndexOf('/') + 1);
+    const fits = (file: string): boolean => file === path || spellingsOf(file).some((one) => one.endsWith(`/${path}`));
+    return this.files.filter((file) => file.endsWith(name) && fits(file));
   }
 
   /** Those that have code from this file. */

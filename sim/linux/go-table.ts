@@ -21,6 +21,10 @@ export interface GoFunction {
 const LAYOUT = {go2: 0xfffffffb, go16: 0xfffffffa, go18: 0xfffffff0, go20: 0xfffffff1} as const;
 /** Offsets in the entry of a function. Those from `funcdataCount` on are for Go 1.20 and later. */
 const ENTRY = {name: 0, files: 16, lines: 20, pcdataCount: 24, unit: 28, funcdataCount: 39, pcdata: 40} as const;
+/** Go 1.20 has added a field before `pcdata`. */
+const PCDATA_OF_GO18 = 36;
+/** The first table of a function marks unsafe points. All other instructions have this value. */
+const SAFE_POINT = -1;
 const INLINE = {pcdata: 2, funcdata: 3, bytes: 16, name: 4, parentPc: 8} as const;
 /** Indexes of pointers in the runtime's moduledata. That of `gofunc` depends on the release. */
 const MODULE = {minPc: 20, goFunc: [40, 41, 42, 43]} as const;
@@ -49,6 +53,7 @@ export class GoTable {
   private readonly parts: Parts;
   private readonly module: ((index: number) => number) | undefined;
   private inlineTrees: number | undefined;
+  private readonly frames = new Map<number, readonly GoFrame[]>();
   private byName: Map<string, GoFunction> | undefined;
 
   /** Throws RangeError if there is no table with a known layout. */
@@ -107,9 +112,13 @@ export class GoTable {
   }
 
   /** The source of an instruction, innermost first. Before Go 1.20, an inlined function has the name of its caller. */
-  framesAt(address: number): GoFrame[] {
+  framesAt(address: number): readonly GoFrame[] {
+    const known = this.frames.get(address);
+    if (known !== undefined) return known;
     const outer = this.at(address);
-    return outer === undefined ? [] : this.sourceOf(outer)(address);
+    const frames = outer === undefined ? [] : this.sourceOf(outer)(address);
+    this.frames.set(address, frames);
+    return frames;
   }
 
   /** framesAt() for many instructions of one function, whose tables it reads only once. */
@@ -147,6 +156,20 @@ export class GoTable {
     if (tree === undefined) return [];
     const count = Math.max(...[...this.values(tree.indexes)].map(({value}) => value)) + 1;
     return Array.from({length: count}, (_, index) => this.inlined(tree.offset, index).fullName);
+  }
+
+  get knowsSafePoints(): boolean {
+    return this.layout === LAYOUT.go18 || this.layout === LAYOUT.go20;
+  }
+
+  /** May Go preempt a goroutine before this instruction? go: isAsyncSafePoint. */
+  isSafePoint(one: GoFunction, address: number): boolean {
+    const {bytes} = this.file;
+    if (!this.knowsSafePoints || bytes.readUInt32LE(one.entry + ENTRY.pcdataCount) === 0) return false;
+    const table = bytes.readUInt32LE(one.entry + (this.layout === LAYOUT.go18 ? PCDATA_OF_GO18 : ENTRY.pcdata));
+    if (this.reader(table)(address - one.address) !== SAFE_POINT) return false;
+    const [innermost] = this.framesAt(address);
+    return innermost !== undefined && !/^(?:runtime|reflect)\.|\.s$/.test(`${innermost.name} ${innermost.file}`);
   }
 
   private fileOf({entry}: GoFunction, number: number): string {

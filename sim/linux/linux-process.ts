@@ -22,6 +22,7 @@ import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
 import {hasRaceDetector, needsClockJitter} from './go-build.ts';
 import {GoMonitor} from './go-monitor.ts';
+import {setIntegers} from './go-variables.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
 import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
@@ -178,6 +179,7 @@ class SupervisedProcess implements Supervision {
     }
     signalEachCpuSecond(this.tracee.pid);
     if (isSteady && spec.isBrief !== true) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
+    if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);
@@ -205,7 +207,7 @@ class SupervisedProcess implements Supervision {
       spec.beforeRun?.();
       if (this.isReleased) return;
       const isArmed = traps.armed.length > 0;
-      if (isArmed) this.loadBreakpoints();
+      if (isArmed || traps.stalls.length > 0) this.loadBreakpoints();
       this.breakpoints?.followTraps();
       clock.publish(isArmed && this.breakpoints === undefined);
       const call = thread.continueWith(result);

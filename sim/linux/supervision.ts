@@ -30,6 +30,8 @@ export interface FunctionSpec {
   readonly table: GoTable;
   /** Those of the program itself. In Go's runtime, a goroutine cannot stall safely. */
   readonly own: readonly GoFunction[];
+  /** A call of one of these is LOG_MOMENT. */
+  readonly loggers?: readonly GoFunction[];
 }
 
 export interface LinuxSpec {
@@ -37,6 +39,8 @@ export interface LinuxSpec {
   readonly path: string;
   readonly argv: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
+  /** Global variables of Go to set before the first instruction (go-variables.ts). */
+  readonly integers?: Readonly<Record<string, number>> | undefined;
   /** Files that are not on the virtual disk, by absolute path. They are read-only, and the owner may replace them. */
   readonly files?: ReadonlyMap<string, Uint8Array>;
   /** For a build with gofail: the failpoints that can be armed through its Machine. Each hit costs a stop. */

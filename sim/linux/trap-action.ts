@@ -1,6 +1,6 @@
 // sim/linux/trap-action.ts: what a thread does when a fault at a function acts, and the traps at its system calls.
 import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
-import {DISK_MOMENTS, type FunctionTrap, type TrapAction} from '../function-traps.ts';
+import {DISK_MOMENTS, type FunctionTrap, MOMENTS, type TrapAction} from '../function-traps.ts';
 import {OpenFile} from './files.ts';
 import {framesOf} from './go-table.ts';
 import type {Thread} from './thread.ts';
@@ -39,7 +39,7 @@ export function* trapsAtCall(thread: Thread, call: number, when: 'before' | 'aft
   const standsIn = breakpoints === undefined && when === 'before' && !IDLE_CALLS.includes(call);
   if (moment === undefined && !standsIn) return;
   const traps = machine.traps.armed.filter(
-    (trap) => (moment !== undefined && trap.matches(moment)) || (standsIn && !isForDisk(trap)),
+    (trap) => (moment !== undefined && trap.matches(moment)) || (standsIn && !isForMoment(trap)),
   );
   const name = moment ?? `syscall.${nameOfCall(call)}`;
   const action = machine.traps.reached(traps, name, () => framesOf(spec.path, thread.stack()));
@@ -49,5 +49,4 @@ export function* trapsAtCall(thread: Thread, call: number, when: 'before' | 'aft
 /** A thread that makes these has no goroutine to stall. */
 const IDLE_CALLS: readonly number[] = [NR.futex, NR.nanosleep, NR.epoll_wait, NR.epoll_pwait];
 
-const isForDisk = (trap: FunctionTrap): boolean =>
-  Object.values(DISK_MOMENTS).some((moments) => moments.some((moment) => trap.matches(moment)));
+const isForMoment = (trap: FunctionTrap): boolean => MOMENTS.some((moment) => trap.matches(moment));

@@ -16,6 +16,7 @@ const differs = <Facts>(what: (facts: Facts & Differing) => string) =>
 const DATABASE_MOMENTS = {
   start: 'before its restart',
   stall: 'at the end of a stall',
+  commit: 'after a commit',
   defragmentation: 'after a defragmentation',
   snapshot: 'after a received snapshot',
   end: 'at the end of the run',

@@ -5,11 +5,13 @@ import {getWord, setWord, words} from './abi.ts';
 
 /** Offsets in user_regs_struct. */
 // biome-ignore format: a table
-const AT = {rbp: 32, r10: 56, r9: 64, r8: 72, rax: 80, rcx: 88, rdx: 96, rsi: 104, rdi: 112, origRax: 120, rip: 128, rsp: 152} as const;
+const AT = {r14: 8, rbp: 32, r10: 56, r9: 64, r8: 72, rax: 80, rcx: 88, rdx: 96, rsi: 104, rdi: 112, origRax: 120, rip: 128, rsp: 152} as const;
 
 export const REG = {
   programCounter: AT.rip,
   stackPointer: AT.rsp,
+  /** In Go code, since Go 1.17. */
+  goroutine: AT.r14,
   /** The number of the system call that the next instruction makes, and of the one at which the thread has stopped. */
   nextCall: AT.rax,
   call: AT.origRax,

@@ -1,0 +1,138 @@
+// sim/linux/inner-stalls.ts: the stalls inside the functions of one process: which places are armed or rest, and the way
+// of a goroutine from a place into its stall and back (x86-64/preemption.ts).
+import {Deadline, type Fiber} from '../../env/fiber.ts';
+import type {StallTrap} from '../function-traps.ts';
+import {framesOf} from './go-table.ts';
+import {type StallPlace, stallPlacesOf} from './stall-places.ts';
+import type {FunctionSpec, Supervision} from './supervision.ts';
+import type {Thread} from './thread.ts';
+import {getWord} from './x86-64/abi.ts';
+import {hasRoomToPreempt, type Preemption, preemptionOf} from './x86-64/preemption.ts';
+import {callFunction, REG} from './x86-64/registers.ts';
+
+interface Site extends StallPlace {
+  readonly trap: StallTrap;
+  /** The time of the world from which it is armed. */
+  fromUs: number;
+}
+
+interface Preempted {
+  readonly name: string;
+  readonly stallUs: number;
+  isInSyscall: boolean;
+}
+
+/** After a goroutine that had no room on its stack. Without a rest, a loop would stop in each round. */
+const RETRY_US = 1_000;
+
+export class InnerStalls {
+  private readonly process: Supervision;
+  private readonly functions: FunctionSpec;
+  private readonly refresh: (address: number) => void;
+  private readonly armed = new Map<number, Site[]>();
+  /** The earliest comes last. */
+  private resting: Site[] = [];
+  /** By the addresses of the goroutines. */
+  private readonly preempted = new Map<number, Preempted>();
+  private traps: readonly StallTrap[] = [];
+  private preemption: Preemption | undefined;
+
+  /** `refresh`: an address has begun or ceased to be awaited. */
+  constructor(process: Supervision, functions: FunctionSpec, refresh: (address: number) => void) {
+    this.process = process;
+    this.functions = functions;
+    this.refresh = refresh;
+  }
+
+  /** Before a thread runs. */
+  follow(): void {
+    const {kernel, traps} = this.process.machine;
+    if (traps.stalls !== this.traps) this.change(traps.stalls);
+    while ((this.resting.at(-1)?.fromUs ?? Number.POSITIVE_INFINITY) <= kernel.nowUs)
+      this.arm(this.resting.pop() as Site);
+  }
+
+  awaits(address: number): boolean {
+    return this.armed.has(address) || (this.preempted.size > 0 && this.preemption?.resumes.includes(address) === true);
+  }
+
+  /** The thread stands before the instruction at this address. Undefined: it can execute that. */
+  reached(thread: Thread, address: number): 'passed' | Fiber<void> | undefined {
+    const {preemption} = this;
+    if (preemption === undefined || !this.awaits(address)) return undefined;
+    const {tracee} = this.process;
+    const regs = tracee.getRegs(thread.tid);
+    const site = this.armed.get(address)?.[0];
+    if (site !== undefined) return this.preempt(thread, site, regs, preemption);
+    const goroutine = getWord(regs, REG.goroutine);
+    const preempted = this.preempted.get(goroutine);
+    if (preempted === undefined) return undefined;
+    if (preempted.isInSyscall) {
+      this.preempted.delete(goroutine);
+      if (this.preempted.size === 0) preemption.resumes.forEach(this.refresh);
+      return this.stall(preempted, () => callFunction(tracee, thread.tid, preemption.exitSyscall, address));
+    }
+    preempted.isInSyscall = true;
+    callFunction(tracee, thread.tid, preemption.enterSyscall, address);
+    return 'passed';
+  }
+
+  private preempt(thread: Thread, site: Site, regs: Int32Array, preemption: Preemption): 'passed' | undefined {
+    const {machine, spec, tracee} = this.process;
+    const {name, trap} = site;
+    this.disarm(site);
+    if (!hasRoomToPreempt(tracee, regs)) {
+      this.rest(site, machine.kernel.nowUs + RETRY_US);
+      return undefined;
+    }
+    const stallUs = trap.reached(name, () => framesOf(spec.path, thread.stack()));
+    this.rest(site, trap.restsUntilUs(name));
+    this.preempted.set(getWord(regs, REG.goroutine), {name, stallUs, isInSyscall: false});
+    if (this.preempted.size === 1) preemption.resumes.forEach(this.refresh);
+    callFunction(tracee, thread.tid, preemption.preempt, getWord(regs, REG.programCounter));
+    return 'passed';
+  }
+
+  private *stall({name, stallUs}: Preempted, leave: () => void): Fiber<void> {
+    const {clock, digest, env} = this.process;
+    digest.text(name);
+    const end = new Deadline(env.clock, clock.nowUs + stallUs);
+    while (!end.ready()) yield end;
+    leave();
+  }
+
+  private change(traps: readonly StallTrap[]): void {
+    const added = traps.filter((trap) => !this.traps.includes(trap));
+    this.traps = traps;
+    this.resting = this.resting.filter(({trap}) => traps.includes(trap));
+    for (const site of new Set([...this.armed.values()].flat())) if (!traps.includes(site.trap)) this.disarm(site);
+    if (added.length > 0) this.preemption ??= preemptionOf(this.functions.table);
+    for (const trap of added) {
+      const all = this.preemption && stallPlacesOf(this.functions, trap.at);
+      const places = all?.filter(({name}) => trap.matches(name));
+      trap.placed(places?.length);
+      for (const place of places ?? []) this.rest({...place, trap, fromUs: 0}, trap.restsUntilUs(place.name));
+    }
+  }
+
+  private rest(site: Site, untilUs: number): void {
+    site.fromUs = untilUs;
+    this.resting.splice(this.resting.findLastIndex(({fromUs}) => fromUs > untilUs) + 1, 0, site);
+  }
+
+  private arm(site: Site): void {
+    for (const address of site.addresses) {
+      this.armed.set(address, [...(this.armed.get(address) ?? []), site]);
+      this.refresh(address);
+    }
+  }
+
+  private disarm(site: Site): void {
+    for (const address of site.addresses) {
+      const others = (this.armed.get(address) ?? []).filter((other) => other !== site);
+      if (others.length > 0) this.armed.set(address, others);
+      else this.armed.delete(address);
+      this.refresh(address);
+    }
+  }
+}
