@@ -17,6 +17,11 @@ export class Fifo<T> {
     return this.items[this.head];
   }
 
+  /** The item that so many others are before. */
+  at(index: number): T | undefined {
+    return index < this.length ? this.items[this.head + index] : undefined;
+  }
+
   push(item: T): void {
     this.items[this.tail++] = item;
   }

@@ -41,6 +41,8 @@ export interface Connection {
   trySend(frame: Frame): boolean;
   /** Ready when a frame waits or the connection has ended; takes the frame, or undefined at the end. */
   readonly receive: Waitable<Frame | undefined>;
+  /** MSG_PEEK: a frame that `receive` has ready, by its place in the queue. */
+  peek?(index: number): Frame | undefined;
   /** Ready once this side has noticed that the connection ended, read or not. For writers, which never receive. */
   readonly ended: Waitable<void>;
   /** How it ended, if this side has noticed; undefined while it is open. */

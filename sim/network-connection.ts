@@ -293,6 +293,10 @@ export class Side implements Connection, KernelEvent {
     this.room.notify();
   }
 
+  peek(index: number): Frame | undefined {
+    return this.arrived.at(index);
+  }
+
   private take(): Frame | undefined {
     const frame = this.arrived.shift();
     if (frame === undefined) return undefined;

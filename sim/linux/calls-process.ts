@@ -1,7 +1,7 @@
 // sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
 import type {Fiber} from '../../env/fiber.ts';
 import {answer, give, type Handlers, unsupported} from './call-support.ts';
-import {ANOTHER_PROCESS, type OtherThread, VIRTUAL_PID} from './supervision.ts';
+import {ANOTHER_PROCESS, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
 import {E, getWord, SIG, words} from './x86-64/abi.ts';
@@ -19,14 +19,18 @@ function readDurationUs({process}: Thread, address: number): number {
   return getWord(time, 0) * 1_000_000 + Math.ceil(getWord(time, 8) / 1_000);
 }
 
+/** Returns how many threads it has woken. */
+export function wakeFutex({futexes}: Supervision, address: number, countMax: number): number {
+  const waiters = futexes.get(address);
+  const count = Math.min(waiters?.length ?? 0, countMax >>> 0);
+  for (let left = count; left > 0; left--) waiters?.shift()?.wake();
+  return count;
+}
+
 const futex: Handler = (thread, [address, operation, value, timeout]) => {
-  const {futexes, tracee, clock} = thread.process;
+  const {tracee, clock} = thread.process;
   const command = operation & FUTEX.COMMAND;
-  if (command === FUTEX.WAKE || command === FUTEX.WAKE_BITSET) {
-    const woken = futexes.get(address)?.splice(0, value >>> 0) ?? [];
-    for (const waiter of woken) waiter.wake();
-    return woken.length;
-  }
+  if (command === FUTEX.WAKE || command === FUTEX.WAKE_BITSET) return wakeFutex(thread.process, address, value);
   if (command !== FUTEX.WAIT && command !== FUTEX.WAIT_BITSET) return unsupported(thread, `futex operation ${command}`);
   if (tracee.peekInts(address, 4)[0] !== (value | 0)) return E.AGAIN;
   const timeoutUs = timeout === 0 ? Number.POSITIVE_INFINITY : readDurationUs(thread, timeout);

@@ -115,8 +115,10 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
     setWord(tracee.getRegs(pid, regs), REG.programCounter, entry);
     tracee.setRegs(pid, regs);
   }
+}
 
-  // Old releases of Go seed their random numbers with rdtsc. The loader needs the real one.
+/** For a process that has not begun. Old releases of Go seed their random numbers with rdtsc. The loader needs the real one. */
+export function trapCounter(tracee: Tracee): void {
   inject(tracee, NR.prctl, PRCTL.SET_TSC, PRCTL.TSC_SIGSEGV);
 }
 

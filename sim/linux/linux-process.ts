@@ -26,10 +26,11 @@ import {setIntegers} from './go-variables.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
 import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
-import {launch} from './launch.ts';
+import {launch, trapCounter} from './launch.ts';
 import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {isOutput} from './outputs.ts';
+import {PreparedCalls} from './prepared-calls.ts';
 import {ProcessClock} from './process-clock.ts';
 import {SharedMemory} from './shared-memory.ts';
 import {
@@ -44,6 +45,8 @@ import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
 import {trapsAtCall} from './trap-action.ts';
 import {type CallName, E, NR, nameOfCall, SIG} from './x86-64/abi.ts';
+import {addCallDetours} from './x86-64/call-detours.ts';
+import {replaceCounter} from './x86-64/counter.ts';
 import {guardSelects} from './x86-64/select-guard.ts';
 import {steadyRuntime} from './x86-64/steady-runtime.ts';
 
@@ -129,6 +132,7 @@ class SupervisedProcess implements Supervision {
   readonly bound = new Set<string>();
   breakpoints: Breakpoints | undefined;
   readonly selectGuard: ThreadTraps | undefined;
+  readonly prepared: PreparedCalls | undefined;
   private readonly process: Process;
   private readonly leaveCore: () => void;
   private readonly tickPhaseUs: number;
@@ -178,7 +182,12 @@ class SupervisedProcess implements Supervision {
       throw error;
     }
     signalEachCpuSecond(this.tracee.pid);
-    if (isSteady && spec.isBrief !== true) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
+    const isPatched = isSteady && spec.isBrief !== true;
+    if (!(isPatched && replaceCounter(this.tracee, spec.path))) trapCounter(this.tracee);
+    if (isPatched) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
+    // The guard of `select` counts anew after each call, so it needs their stops.
+    const mayPrepare = isPatched && spec.guardsSelects !== true && this.memory.hasRoomForAnswers;
+    this.prepared = mayPrepare && addCallDetours(this.tracee, spec.path) ? new PreparedCalls(this) : undefined;
     if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
@@ -199,7 +208,7 @@ class SupervisedProcess implements Supervision {
   }
 
   private *run(thread: Thread): Fiber<void> {
-    const {clock, digest, env, spec} = this;
+    const {clock, env, prepared, spec} = this;
     const {traps} = this.machine;
     for (let result = NATIVE; result !== ENDED; ) {
       // A fault can pause the process within one of its own calls, and that holds only fibers that wait.
@@ -210,6 +219,7 @@ class SupervisedProcess implements Supervision {
       if (isArmed || traps.stalls.length > 0) this.loadBreakpoints();
       this.breakpoints?.followTraps();
       clock.publish(isArmed && this.breakpoints === undefined);
+      if (!this.isFarAhead()) prepared?.allow();
       const call = thread.continueWith(result);
       if (call === undefined) return;
       clock.collect();
@@ -219,24 +229,38 @@ class SupervisedProcess implements Supervision {
         continue;
       }
       const {nowUs} = clock;
-      if (nowUs > clock.machineUs + AHEAD_US_MAX) {
+      if (this.isFarAhead()) {
         const caughtUp = new Deadline(env.clock, nowUs);
         while (!caughtUp.ready()) yield caughtUp;
         if (this.isReleased) return;
       }
       if (traps.armed.length > 0) yield* trapsAtCall(thread, call, 'before');
       if (this.isReleased) return;
-      const isVisible = clock.isSteady && isOutput(call, this.descriptors[thread.args[0] | 0]);
+      const fd = thread.args[0] | 0;
+      const isVisible = clock.isSteady && isOutput(call, this.descriptors[fd]);
       if (isVisible) spec.onOutput?.(this.machine.kernel.nowUs, call);
       const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call));
+      // A call that waits can change its descriptor both before and after other threads run.
+      if (typeof outcome !== 'number') prepared?.outdate(fd);
       result = typeof outcome === 'number' ? outcome : yield* outcome;
+      prepared?.outdate(fd);
       if (clock.isSteady && !this.isReleased) clock.passCall(isVisible);
       if (traps.armed.length > 0 && !this.isReleased) yield* trapsAtCall(thread, call, 'after');
-      digest.u32(nowUs);
-      digest.u32(thread.id * HANDLERS.length + call);
-      digest.u32(result);
-      if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
+      this.recordCall(thread, nowUs, call, result);
     }
+  }
+
+  /** Its next call must wait for the machine's clock. */
+  private isFarAhead(): boolean {
+    return this.clock.nowUs > this.clock.machineUs + AHEAD_US_MAX;
+  }
+
+  recordCall(thread: OtherThread, beganUs: number, call: number, result: number): void {
+    const {digest, env} = this;
+    digest.u32(beganUs);
+    digest.u32(thread.id * HANDLERS.length + call);
+    digest.u32(result);
+    if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
   }
 
   private describe(call: number): string {
@@ -247,6 +271,7 @@ class SupervisedProcess implements Supervision {
     const free = this.descriptors.indexOf(undefined);
     const fd = free < 0 ? this.descriptors.length : free;
     this.descriptors[fd] = descriptor;
+    this.prepared?.follow(fd, descriptor);
     return fd;
   }
 

@@ -12,8 +12,8 @@ const UPTIME_US = 1_000_000;
 /** How often a thread may read the clock before it is preempted. Each of these readings has then taken a microsecond. */
 const QUANTUM_READINGS = {ticking: 1_000, steady: 10_000} as const;
 const STEP_NS = 1_000;
-/** A system call that takes no time counts as so many readings. */
-const READINGS_PER_CALL = 10;
+/** A system call that takes no time counts as ten readings. */
+export const CALL_NS = 10 * STEP_NS;
 /** How many `select` statements it may execute without a system call. */
 const QUANTUM_SELECTS = 10_000;
 
@@ -98,7 +98,7 @@ export class ProcessClock {
   /** For a steady clock: a call has ended. Without any time for the others, a loop of them would never end. */
   passCall(isOutput: boolean): void {
     if (isOutput) this.ownUs = this.nowUs + 1;
-    else setWord(this.page.ints, CLOCK.now, this.ticks() + READINGS_PER_CALL * STEP_NS);
+    else setWord(this.page.ints, CLOCK.now, this.ticks() + CALL_NS);
   }
 
   /** The time stamp counter of a running thread. */

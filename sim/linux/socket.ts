@@ -155,6 +155,25 @@ export class Socket extends Descriptor implements Task {
     return connection.ending === 'closed' || this.hasPeerShutDown ? 0 : E.AGAIN;
   }
 
+  /**
+   * Copies all that a read would give, and returns its length. Undefined: it is too much, or reads have more to tell than
+   * these bytes and then EAGAIN.
+   */
+  copyUnread(into: Uint8Array, at: number, bytesMax: number): number | undefined {
+    const {connection} = this;
+    if (connection?.peek === undefined || connection.ending !== undefined) return undefined;
+    if (this.hasPeerShutDown || this.unread.length > 0) return undefined;
+    for (let index = 0, length = 0; ; index++) {
+      const frame = connection.peek(index);
+      if (frame === undefined) return length;
+      const {payload} = frame;
+      if (!(payload instanceof Uint8Array) || payload.length === 0 || length + payload.length > bytesMax)
+        return undefined;
+      into.set(payload, at + length);
+      length += payload.length;
+    }
+  }
+
   /** Are there bytes to read? */
   private refill({receive}: Connection): boolean {
     while (this.unread.length === 0) {

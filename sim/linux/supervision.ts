@@ -95,6 +95,11 @@ export interface ThreadTraps {
   trapped(thread: OtherThread): 'foreign' | 'passed' | Fiber<void>;
 }
 
+export interface CallLog {
+  /** The thread has stopped. This executes the calls that it has answered by itself. */
+  catchUp(thread: OtherThread): void;
+}
+
 export interface Supervision extends SocketPlace {
   readonly spec: LinuxSpec;
   readonly machine: Machine;
@@ -114,6 +119,10 @@ export interface Supervision extends SocketPlace {
   /** Undefined: none has been needed yet, or the functions of the program are not known. */
   readonly breakpoints: ThreadTraps | undefined;
   readonly selectGuard: ThreadTraps | undefined;
+  /** Undefined: each call stops. */
+  readonly prepared: CallLog | undefined;
+  /** Puts a call that has ended into the digest and the trace. */
+  recordCall(thread: OtherThread, beganUs: number, call: number, result: number): void;
   addThread(tid: number): void;
   /** Returns the descriptor's number. */
   install(descriptor: Descriptor): number;

@@ -105,9 +105,11 @@ export class Thread implements Wait {
     for (let signal = 0, cpuSeconds = 0, ticks = 0; ; ) {
       const status = tracee.run(tid, signal);
       const event = stopEvent(status);
+      signal = event === EVENT.NONE ? stopSignal(status) : 0;
+      // SIGXCPU comes at any instruction, also in the middle of an entry of the log.
+      if (signal !== SIG.XCPU) process.prepared?.catchUp(this);
       if (event === EVENT.SECCOMP) return 'call';
       if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
-      signal = event === EVENT.NONE ? stopSignal(status) : 0;
       const trap = signal === SIG.TRAP ? this.trapped() : 'foreign';
       if (typeof trap !== 'string') return trap;
       if (trap === 'passed') {
