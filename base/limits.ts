@@ -38,6 +38,7 @@ export const LIMITS = {
   members: {value: 9, unit: 'count', what: 'initial members of a cluster'},
   planSteps: {value: 1_000, unit: 'count', what: 'steps of the operator in a plan'},
   planFaults: {value: 100_000, unit: 'count', what: 'faults in a plan'},
+  planRequests: {value: 100_000, unit: 'count', what: 'requests that a plan lists'},
   planTime: {value: 12 * HOUR, unit: 'seconds', what: 'each time in a plan'},
   planMemory: {
     value: 2_000_000_000,

@@ -21,6 +21,7 @@ import type {ClusterRecording} from './evidence/cluster-recording.ts';
 import type {PendingWatches} from './evidence/late-watches.ts';
 import type {LogLineages} from './evidence/log-lineages.ts';
 import type {ProgramActivity} from './evidence/program-activity.ts';
+import type {RaftMessages} from './evidence/raft-messages.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import type {Recorder} from './evidence/recorder.ts';
 import type {DiscoveryState, MemberState} from './setup/states.ts';
@@ -133,6 +134,7 @@ export type Signal = 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 /** The machines of a cluster on the virtual clock, for faults that real machines do not allow. */
 export interface VirtualMachines {
   readonly network: SimNetwork;
+  readonly raftMessages: RaftMessages;
   /** The user's program, for the faults that are aimed at it. */
   readonly clients: ProgramActivity;
   machine(member: string): Machine;

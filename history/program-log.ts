@@ -8,6 +8,9 @@ export const PROGRAM = 'program';
 /** Clients from this number on are the user's programs. It is above the clients of a case and of its traffic. */
 export const FIRST_PROGRAM_CLIENT = 10_000;
 
+/** The connections and logins of the requests that a plan lists count from here. */
+export const FIRST_PLANNED_CLIENT = 5_000;
+
 /** The client that makes the calls of faults, such as a compaction. */
 export const FAULT_CLIENT = FIRST_PROGRAM_CLIENT - 1;
 

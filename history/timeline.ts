@@ -11,6 +11,7 @@ const FAULT_FAMILIES = {
   partition: 'network',
   'bad-link': 'network',
   clog: 'network',
+  'hold-message': 'network',
   'reset-connections': 'network',
   'unknown-host': 'network',
   kill: 'process',
@@ -158,8 +159,12 @@ export const failpointSettings = ({name, how, afterHits}: ArmedFailpoint): Fault
   failpoint: {name, how, afterHits},
 });
 
-export const partitionSettings = ({shape, clientsToo}: PartitionSettings): FaultSettings => ({
-  detail: `${shape}${clientsToo ? ', clients too' : ''}`,
+export const partitionSettings = ({
+  shape,
+  clientsToo,
+  loses,
+}: PartitionSettings & {readonly loses?: boolean | undefined}): FaultSettings => ({
+  detail: `${shape}${clientsToo ? ', clients too' : ''}${loses === true ? ', messages are lost' : ''}`,
   partition: {shape, clientsToo},
 });
 

@@ -235,6 +235,16 @@ export class Side implements Connection, KernelEvent {
     this.reschedule(atUs, Math.max);
   }
 
+  /** The frame that was last sent to this side, and all later ones, wait for hurry(). */
+  holdLast(): void {
+    const {underWay, network} = this;
+    this.lastDueUs = network.kernel.nowUs + network.holdUsMax;
+    for (let count = underWay.length; count > 0; count--) {
+      const next = must(underWay.shift(), 'frames were counted');
+      underWay.push(count === 1 ? {item: next.item, dueUs: this.lastDueUs} : next);
+    }
+  }
+
   hurry(): void {
     this.reschedule(this.network.kernel.nowUs + this.inbound.meanDelayUs, Math.min);
   }

@@ -16,6 +16,7 @@ import {promisesDurability} from '../evidence/durable-log.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
 import {tapPeers} from '../evidence/peer-tap.ts';
+import type {RaftMessages} from '../evidence/raft-messages.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import {storedKeys} from '../evidence/stored-keys.ts';
 import type {LogRecord} from '../evidence/wal-tail.ts';
@@ -76,6 +77,7 @@ export class BinaryView extends OutsideView {
     cluster: SeenCluster & ProgramPlace,
     options: OutsideViewOptions & {
       readonly isObserved: boolean;
+      readonly raftMessages: RaftMessages;
       readonly steps?: StepRecording | undefined;
       readonly runView?: RunView | undefined;
       readonly readsEverySync?: boolean | undefined;
@@ -93,7 +95,8 @@ export class BinaryView extends OutsideView {
     if (!this.isObserved) return;
     tapPeers(cluster.sim.network, PEER_PORT, {
       isMember: (host) => this.processes.has(host),
-      sent: (member, message) => {
+      sent: (member, message, side) => {
+        options.raftMessages.sent(side, message);
         this.processes.get(member)?.sent(message);
         this.recordLogs(member);
         return this.steps?.sentBy(member, message, cluster.nowUs);

@@ -1,7 +1,10 @@
 // cluster/evidence/awaited-states.ts: states of members for which a fault can wait. Simulated members report each raft step here; without a
 // waiting fault that costs one comparison. A fault begins in an event of its own, never inside the step that it waited for.
 import {NO_MEMBER} from '../../base/ids.ts';
+import {WireError} from '../../base/wire.ts';
+import {decodeInternalRaftRequest} from '../../server-core/etcdserverpb/raft-request.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
+import type {Entry} from '../../server-core/raftpb/types.ts';
 import type {ServerObserver} from '../../server-core/server/observer.ts';
 
 /** By name: what a member does or has at that moment. */
@@ -14,6 +17,8 @@ export const AWAITED_STATES = {
   applied: 'a member has applied an entry that is not in its database file yet',
   'snapshot-sent': 'the leader sends a snapshot',
   'snapshot-received': 'a follower has received a snapshot and not applied it',
+  compacting: 'a member has a compaction to do',
+  stopping: 'a member gets SIGTERM',
   stalled: 'a goroutine of a binary begins to stall because of a fault',
 } as const satisfies Readonly<Record<string, string>>;
 
@@ -38,15 +43,36 @@ function hasOpenConfChange(raft: RawNode, appliedIndex: number): boolean {
   return false;
 }
 
+/** The tag of InternalRaftRequest.compaction. Few other entries contain this byte, so few are decoded. */
+const COMPACTION_TAG = 0x3a;
+const COMPACTION_BYTES_MAX = 200;
+
+export function isCompaction({type, data}: Entry): boolean {
+  if (type !== 'EntryNormal' || data === undefined) return false;
+  if (data.length > COMPACTION_BYTES_MAX || !data.includes(COMPACTION_TAG)) return false;
+  try {
+    return decodeInternalRaftRequest(data).body.kind === 'compaction';
+  } catch (error) {
+    // An entry of the v2 API, or one that a disk has damaged.
+    if (error instanceof WireError) return false;
+    throw error;
+  }
+}
+
 type Act = (member: string) => void;
 
 /** What waits for states of the members of one cluster. */
 export class AwaitedStates {
-  private waiting: {readonly state: AwaitedState; readonly act: Act}[] = [];
+  private waiting: {readonly state: AwaitedState; readonly act: Act; readonly repeats?: true}[] = [];
 
   /** Calls `act` once, as soon as any member is in that state. It runs inside the member: it must only schedule events. */
   once(state: AwaitedState, act: Act): void {
     this.waiting.push({state, act});
+  }
+
+  /** As once(), but each time. The model reports a state after each step for as long as it lasts. */
+  each(state: AwaitedState, act: Act): void {
+    this.waiting.push({state, act, repeats: true});
   }
 
   /** The member is in that state now. */
@@ -72,6 +98,7 @@ export class AwaitedStates {
       applied: (entry, stateDigest, store) => {
         observer.applied(entry, stateDigest, store);
         this.reached('applied', member);
+        if (this.waiting.length > 0 && isCompaction(entry)) this.reached('compacting', member);
       },
       sendsSnapshot: (to) => {
         observer.sendsSnapshot(to);
@@ -83,7 +110,7 @@ export class AwaitedStates {
   private trigger(holds: (state: AwaitedState) => boolean, member: string): void {
     if (!this.waiting.some(({state}) => holds(state))) return;
     const due = this.waiting.filter(({state}) => holds(state));
-    this.waiting = this.waiting.filter((one) => !due.includes(one));
+    this.waiting = this.waiting.filter((one) => one.repeats === true || !due.includes(one));
     for (const {act} of due) act(member);
   }
 }

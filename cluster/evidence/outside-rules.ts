@@ -6,7 +6,7 @@ import {NO_MEMBER} from '../../base/ids.ts';
 import {PromiseWatch} from '../../checkers/raft/durable-promises.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft/raft-invariants.ts';
 import type {HardState, Message} from '../../server-core/raftpb/types.ts';
-import type {AwaitedState} from './awaited-states.ts';
+import {type AwaitedState, isCompaction} from './awaited-states.ts';
 import type {CommittedLog} from './committed-log.ts';
 import type {DurableLog} from './durable-log.ts';
 import {hashOfEntry} from './entry-hashes.ts';
@@ -99,6 +99,7 @@ export class OutsideRules implements RaftReader {
       if (record.kind === 'state' && this.isLateVote(record.state)) reached('voted-late');
       if (record.kind === 'entry' && this.isLeader) reached('appended');
       if (record.kind === 'entry' && record.entry.type !== 'EntryNormal') reached('conf-change-appended');
+      if (record.kind === 'entry' && isCompaction(record.entry)) reached('compacting');
       log.take(record, replaced);
       if (record.kind === 'state' && records[at + 1]?.kind !== 'snapshot') this.observe();
     }

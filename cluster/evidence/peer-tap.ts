@@ -11,7 +11,7 @@ export interface PeerListener {
   /** Does a member of the cluster under test run on this host? */
   isMember(host: string): boolean;
   /** What it returns is called when the message arrives. */
-  sent(member: string, message: Message): (() => void) | undefined;
+  sent(member: string, message: Message, side: Side): (() => void) | undefined;
   /** A member uses a connection that cannot be read. No message is reported after that. */
   hidden(): void;
 }
@@ -45,7 +45,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
       isHidden = true;
       listener.hidden();
     }
-    const waiting = messages.flatMap((message) => listener.sent(hostAt(side.localAddress), message) ?? []);
+    const waiting = messages.flatMap((message) => listener.sent(hostAt(side.localAddress), message, side) ?? []);
     if (waiting.length > 0) arrivals.set(frame, waiting);
   };
 }

@@ -13,6 +13,7 @@ import {obstacleTo} from './fault-needs.ts';
 import {type Fault, isClientFault} from './fault-schema.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {armFunctionFault, detailOf} from './function-fault.ts';
+import {holdMessage} from './hold-message.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
 import {armStalls, detailOfStalls} from './stalls-fault.ts';
@@ -69,10 +70,10 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
       const releases = targets.map((name) => members.pause(name));
       return {detail: 'SIGSTOP', lift: () => releaseAll(releases)};
     }
-    case 'partition': {
-      const {lift} = port.network.cut(directionsOf(fault, targets, members.names, scene.clientHosts));
-      return {...partitionSettings(fault), lift};
-    }
+    case 'partition':
+      return partition(fault, targets, scene);
+    case 'hold-message':
+      return {detail: `holds ${fault.type} number ${fault.afterHits}`, lift: holdMessage(fault, targets, port)};
     case 'bad-link':
       return badLink(fault, targets, scene);
     case 'clog': {
@@ -124,6 +125,21 @@ export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): E
     default:
       return unreachable(fault);
   }
+}
+
+function partition(
+  fault: Extract<Fault, {kind: 'partition'}>,
+  targets: Targets,
+  {port, members, clientHosts}: FaultScene,
+): Effect {
+  const directions = directionsOf(fault, targets, members.names, clientHosts);
+  const cut = port.network.cut(directions);
+  const lift = (): void => {
+    // As after a timeout of TCP, or behind a firewall that has forgotten the connections.
+    if (fault.loses === true) for (const [from, to] of directions) port.network.resetAll(from, to);
+    cut.lift();
+  };
+  return {...partitionSettings(fault), lift};
 }
 
 function badLink(

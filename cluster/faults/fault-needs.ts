@@ -11,6 +11,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   partition: 'network',
   'bad-link': 'network',
   clog: 'network',
+  'hold-message': 'raft',
   'reset-connections': 'network',
   'unknown-host': 'machines',
   'power-off': 'machines',
@@ -57,6 +58,7 @@ export function unmetNeedOf({kind, when, how}: WantedFault, engine: Engine): Fau
 export function obstacleTo(fault: WantedFault, engine: Engine): string | undefined {
   const need = unmetNeedOf(fault, engine);
   if (need === undefined) return undefined;
+  if (fault.kind === 'hold-message') return 'a held raft message needs the model seen from inside, or --binary';
   if (need === 'inside' || need === 'raft')
     return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
   if (need === 'functions') return 'a fault at a Go function needs --binary';

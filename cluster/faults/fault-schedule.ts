@@ -1,5 +1,5 @@
 // cluster/faults/fault-schedule.ts: decides when each fault of a plan begins and which members it hits, for plans
-// (nemesis.ts) and for served clusters. A fault with `when` waits from its time on: for a step of the operator, then
+// (nemesis.ts) and for served clusters. The requests of a plan have a schedule too. A fault with `when` waits from its time on: for a step of the operator, then
 // for a state of a member. Targets are chosen when the fault begins.
 
 import {unreachable} from '../../base/assert.ts';
@@ -15,36 +15,39 @@ const AFTER_ELECTION_US_MAX = 200_000;
 /** `member`: the one of the step or the state that a fault has waited for. It is what the target `same` means. */
 type Continue = (member: string | undefined) => void;
 
+/** A fault, or anything else that is timed and aimed like one. */
+type Timed = Pick<Fault, 'atUs' | 'when' | 'target'>;
+
 /** What a schedule needs from its cluster. */
-export interface FaultHands {
+export interface FaultHands<Move extends Timed = Fault> {
   /** Chooses the targets. */
   readonly random: Random;
   nowUs(): number;
   at(timeUs: number, act: () => void): void;
   leader(): string | undefined;
   /** The members that this fault may hit now. */
-  candidates(fault: Fault): readonly string[];
+  candidates(fault: Move): readonly string[];
   /** `ofStep`: the member of the step that the fault has waited for before. */
-  awaitState(state: NonNullable<When['state']>, proceed: Continue, ofStep: string | undefined): void;
+  awaitState(state: NonNullable<When['state']>, proceed: Continue, ofStep: string | undefined, fault: Move): void;
   /** `targets` is empty if no member fits. */
-  begin(fault: Fault, targets: readonly string[]): void;
+  begin(fault: Move, targets: readonly string[]): void;
 }
 
-export class FaultSchedule {
+export class FaultSchedule<Move extends Timed = Fault> {
   /** Faults that have not started. */
-  readonly pending = new Set<Fault>();
+  readonly pending = new Set<Move>();
   /** What the operator does now. */
   step: CurrentStep | undefined;
-  private readonly hands: FaultHands;
+  private readonly hands: FaultHands<Move>;
   private awaitingStep: {readonly when: When; readonly proceed: Continue}[] = [];
   private isStopped = false;
 
-  constructor(hands: FaultHands) {
+  constructor(hands: FaultHands<Move>) {
     this.hands = hands;
   }
 
   /** `beginUs`: the time from which `atUs` of the faults counts. */
-  add(faults: readonly Fault[], beginUs = 0): void {
+  add(faults: readonly Move[], beginUs = 0): void {
     for (const fault of faults) {
       this.pending.add(fault);
       this.hands.at(beginUs + fault.atUs, () => {
@@ -68,13 +71,13 @@ export class FaultSchedule {
     this.isStopped = true;
   }
 
-  private awaitStep(fault: Fault, when: When): void {
+  private awaitStep(fault: Move, when: When): void {
     const {state, afterUs = 0} = when;
     const {hands} = this;
     const start: Continue = (member) => hands.at(hands.nowUs() + afterUs, () => this.due(fault, member));
     const awaitState: Continue = (member) => {
       if (state === undefined) start(member);
-      else hands.awaitState(state, start, member);
+      else hands.awaitState(state, start, member, fault);
     };
     if (!waitsForStep(when)) awaitState(undefined);
     else if (this.step !== undefined && isAwaited(when, this.step)) awaitState(this.step.member);
@@ -82,13 +85,13 @@ export class FaultSchedule {
   }
 
   /** What the fault waited for has happened; `same`: at this member. */
-  private due(fault: Fault, same?: string): void {
+  private due(fault: Move, same?: string): void {
     if (fault.target.who === 'next-leader') this.awaitElection(fault, this.hands.leader());
     else this.begin(fault, same);
   }
 
   /** The fault begins soon after another member than `former` is elected. */
-  private awaitElection(fault: Fault, former: string | undefined): void {
+  private awaitElection(fault: Move, former: string | undefined): void {
     if (this.isStopped) return;
     const {hands} = this;
     const leader = hands.leader();
@@ -97,13 +100,13 @@ export class FaultSchedule {
     hands.at(hands.nowUs() + waitUs, () => (isElected ? this.begin(fault) : this.awaitElection(fault, former)));
   }
 
-  private begin(fault: Fault, same?: string): void {
+  private begin(fault: Move, same?: string): void {
     if (this.isStopped) return;
     this.pending.delete(fault);
     this.hands.begin(fault, this.targetsOf(fault, same));
   }
 
-  private targetsOf(fault: Fault, same: string | undefined): readonly string[] {
+  private targetsOf(fault: Move, same: string | undefined): readonly string[] {
     const {hands} = this;
     const {target} = fault;
     const names = hands.candidates(fault);

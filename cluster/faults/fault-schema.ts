@@ -15,7 +15,7 @@ const memberName = z.string().regex(/^m[1-9]\d?$/);
  * The members that a fault hits; resolved when it starts, at random where there is a choice. A fault of the next leader starts soon after
  * another member than the current leader is elected. `same` is the member of `when`. `named` are those of these names that are members then.
  */
-const target = z.discriminatedUnion('who', [
+export const targetSchema = z.discriminatedUnion('who', [
   z.strictObject({who: z.literal('leader')}),
   z.strictObject({who: z.literal('next-leader')}),
   z.strictObject({who: z.literal('same')}),
@@ -28,17 +28,17 @@ const target = z.discriminatedUnion('who', [
 /**
  * What a fault waits for after `atUs`: a step of the operator, by its kind or its label, then a state of any member, then a time. States need simulated members.
  */
-const when = z.strictObject({
+export const whenSchema = z.strictObject({
   step: z.enum(STEP_KINDS).optional(),
   label: labelSchema.optional(),
   state: z.enum(AWAITED_STATE_NAMES).optional(),
   afterUs: us.optional(),
 });
 
-const lasting = {atUs: us, durationUs: us, when: when.optional()};
+const lasting = {atUs: us, durationUs: us, when: whenSchema.optional()};
 
 const fault = <Kind extends keyof FaultSettings>(kind: Kind) =>
-  z.strictObject({kind: z.literal(kind), ...lasting, target, ...planSettings(kind)});
+  z.strictObject({kind: z.literal(kind), ...lasting, target: targetSchema, ...planSettings(kind)});
 
 export const faultSchema = z.discriminatedUnion('kind', [
   fault('kill').describe('SIGKILL; restarted after durationUs'),
@@ -47,11 +47,16 @@ export const faultSchema = z.discriminatedUnion('kind', [
     'the power fails after this number of writes to such a file, before the fsync; restarted after durationUs',
   ),
   fault('pause').describe('SIGSTOP, then SIGCONT'),
-  fault('partition').describe('the target is cut off from its peers, with clientsToo from clients as well'),
+  fault('partition').describe(
+    'the target is cut off from its peers, with clientsToo from clients as well; with loses, its connections break, so what was sent meanwhile never arrives',
+  ),
   fault('bad-link').describe(
     'links between the target and its peers have more latency, lose one frame in lossOneIn (0: none), and can have a bandwidth such as 10MB/s',
   ),
   fault('clog').describe('frames to the target are held and arrive in one burst'),
+  fault('hold-message').describe(
+    'the raft message of this type that the target sends as number afterHits is held until the fault ends, with what follows on its connection',
+  ),
   fault('reset-connections').describe('all connections of the target are reset; durationUs is 0'),
   fault('unknown-host').describe('the host name of the target does not resolve; open connections stay'),
   fault('slow-disk').describe('disk operations take factor times as long'),
@@ -100,7 +105,7 @@ export type ClientFault = Extract<Fault, {kind: ClientFaultKind}>;
 export const isClientFault = (fault: Fault): fault is ClientFault => isClientFaultKind(fault.kind);
 
 export type Target = Fault['target'];
-export type When = z.infer<typeof when>;
+export type When = z.infer<typeof whenSchema>;
 
 export const waitsForStep = (when: When | undefined): when is When => (when?.step ?? when?.label) !== undefined;
 

@@ -15,6 +15,22 @@ const FUNCTION_ACTIONS = ['stall', 'kill', 'power-off'] as const;
 /** In a shorter stall, hardly another goroutine would get any work. */
 export const STALL_US_MIN = 600;
 
+/** The raft messages that members exchange on their streams. */
+export const HELD_MESSAGES = [
+  'MsgApp',
+  'MsgAppResp',
+  'MsgHeartbeat',
+  'MsgHeartbeatResp',
+  'MsgPreVote',
+  'MsgPreVoteResp',
+  'MsgVote',
+  'MsgVoteResp',
+  'MsgProp',
+  'MsgReadIndex',
+  'MsgReadIndexResp',
+  'MsgTimeoutNow',
+] as const;
+
 export interface FaultSetting {
   readonly values: z.ZodType;
   /** Absent: a case must give it too. */
@@ -61,6 +77,7 @@ export const FAULT_SETTINGS = {
   partition: {
     shape: setting(z.enum(['isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring']), 'isolate'),
     clientsToo: setting(z.boolean(), false),
+    loses: setting(z.boolean().optional(), undefined),
   },
   'bad-link': {
     latencyUs: setting(whole(0, DRAWN_US_MAX), 50_000),
@@ -68,6 +85,7 @@ export const FAULT_SETTINGS = {
     bandwidth: setting(bandwidthSchema.optional(), undefined),
   },
   clog: {},
+  'hold-message': {type: setting(z.enum(HELD_MESSAGES), 'MsgApp'), afterHits: count},
   'reset-connections': {},
   'unknown-host': {},
   'slow-disk': {factor: setting(whole(1, 10_000), 100)},

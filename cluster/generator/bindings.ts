@@ -33,6 +33,7 @@ export interface Bindings {
   /** A server has chosen a lease id, which may be part of stored keys from then on. */
   hasDrawnLease: boolean;
   addedCount: number;
+  numberedCount: number;
   /** The term of the leader that all members last reported. */
   term: string;
 }
@@ -59,6 +60,7 @@ export function emptyBindings(): Bindings {
     renewedMs: new Map(),
     hasDrawnLease: false,
     addedCount: 0,
+    numberedCount: 0,
     term: '',
   };
 }
@@ -101,6 +103,8 @@ function resolveReference(reference: Reference, bindings: Bindings, shared: Shar
       return bindings.leaders.get(reference.slot) ?? {name: 'nobody', key: 'nobody/1', rev: '1', lease: NO_LEASE};
     case 'repeat':
       return reference.text.repeat(reference.count);
+    case 'numbered':
+      return `${reference.text}${bindings.numberedCount++}`;
   }
 }
 

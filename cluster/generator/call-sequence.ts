@@ -3,10 +3,12 @@
 // between the clusters, and revisions near the current one depend on earlier operations. A reference without a value
 // yet has a fixed value that no server chooses. So any part of a sequence is also one, which makes it possible to shrink
 // it.
+import {z} from 'zod';
 import type {Plain} from './codec.ts';
 
 /** Whose token a call carries. `auto` is root's while authentication is enabled. */
-export type Caller = 'auto' | 'nobody' | 'root' | 'alice' | 'bob' | 'forged' | 'stale';
+export const CALLERS = ['auto', 'nobody', 'root', 'alice', 'bob', 'forged', 'stale'] as const;
+export type Caller = (typeof CALLERS)[number];
 
 /** The value of a response that later operations use, and its slot. */
 export interface Binding {
@@ -14,18 +16,27 @@ export interface Binding {
   readonly slot: number | string;
 }
 
+const place = z.int().min(0).max(999);
+/** More than gRPC lets etcd receive. */
+const REPEATED_MAX = 4_000_000;
+
 /** A reference inside a request. */
-export type Reference =
-  | {readonly $: 'lease'; readonly slot: number}
-  | {readonly $: 'rev'; readonly from: 'head' | 'compacted'; readonly plus: number}
-  | {readonly $: 'member'; readonly index: number}
-  /** The index of the v2 store. */
-  | {readonly $: 'v2-index'; readonly plus: number}
-  | {readonly $: 'added'; readonly slot: number}
-  | {readonly $: 'url'; readonly of: number}
-  | {readonly $: 'lock'; readonly slot: number}
-  | {readonly $: 'leader'; readonly slot: number}
-  | {readonly $: 'repeat'; readonly text: string; readonly count: number};
+export const referenceSchema = z.discriminatedUnion('$', [
+  z.strictObject({$: z.literal('lease'), slot: place}),
+  z.strictObject({$: z.literal('rev'), from: z.enum(['head', 'compacted']), plus: z.int()}),
+  z.strictObject({$: z.literal('member'), index: place}),
+  // The index of the v2 store.
+  z.strictObject({$: z.literal('v2-index'), plus: z.int()}),
+  z.strictObject({$: z.literal('added'), slot: place}),
+  z.strictObject({$: z.literal('url'), of: place}),
+  z.strictObject({$: z.literal('lock'), slot: place}),
+  z.strictObject({$: z.literal('leader'), slot: place}),
+  z.strictObject({$: z.literal('repeat'), text: z.string().max(16), count: z.int().min(0).max(REPEATED_MAX)}),
+  // The text, followed by a number that no earlier request had.
+  z.strictObject({$: z.literal('numbered'), text: z.string()}),
+]);
+
+export type Reference = Readonly<z.infer<typeof referenceSchema>>;
 
 interface ToMember {
   readonly rpc: string;

@@ -8,7 +8,7 @@ import {existsSync} from 'node:fs';
 import {createRequire} from 'node:module';
 import {fileURLToPath} from 'node:url';
 import type {loadSync as LoadSync, MethodDefinition} from '@grpc/proto-loader';
-import {assert} from '../../base/assert.ts';
+import {assert, must} from '../../base/assert.ts';
 
 /** In the published package they are next to the bundle. */
 function protoFolder(): string {
@@ -32,9 +32,16 @@ const FILES = [
 /** Longer byte strings are compared and shown by length and digest. */
 const SHOWN_BYTES_MAX = 512;
 
-interface FieldShape {
-  readonly bytes: boolean;
+/** One field of a message, as the .proto files declare it. */
+export interface FieldShape {
+  readonly kind: 'bool' | 'bytes' | 'string' | 'int64' | 'uint64' | 'uint32' | 'enum' | 'message';
+  /** The name of its message. */
   readonly message: string | undefined;
+  /** The names of its enum. */
+  readonly values: readonly string[];
+  readonly isRepeated: boolean;
+  /** At most one field with this name is set. */
+  readonly oneof: string | undefined;
 }
 type MessageShape = ReadonlyMap<string, FieldShape>;
 
@@ -51,25 +58,53 @@ export interface Codec {
   rpc(name: string): Rpc;
   /** Names of all RPCs, in the order of the files. */
   readonly names: readonly string[];
+  /** The fields of a message, by name. */
+  fieldsOf(type: string): MessageShape;
   encode(rpc: Rpc, request: Plain): Uint8Array;
   /** The response with every field present, bytes as strings. */
   decode(rpc: Rpc, response: Uint8Array): Plain;
 }
 
-interface DescriptorField {
+interface EnumDescriptor {
   readonly name: string;
-  readonly type: string;
-  readonly typeName: string;
+  readonly value: readonly {readonly name: string}[];
 }
 
-function shapeOf(fields: readonly DescriptorField[]): MessageShape {
+interface MessageDescriptor {
+  readonly field: readonly {
+    readonly name: string;
+    readonly type: string;
+    readonly typeName: string;
+    readonly label: string;
+    readonly oneofIndex?: number;
+  }[];
+  readonly enumType: readonly EnumDescriptor[];
+  readonly oneofDecl: readonly {readonly name: string}[];
+}
+
+/** `enums`: those that are declared outside of messages. */
+function shapeOf({field, enumType, oneofDecl}: MessageDescriptor, enums: readonly EnumDescriptor[]): MessageShape {
   return new Map(
-    fields.map(({name, type, typeName}) => [
-      name,
-      {bytes: type === 'TYPE_BYTES', message: type === 'TYPE_MESSAGE' ? typeName.split('.').at(-1) : undefined},
-    ]),
+    field.map((one) => {
+      const kind = one.type.replace('TYPE_', '').toLowerCase() as FieldShape['kind'];
+      const typeName = one.typeName.split('.').at(-1);
+      const declared = kind === 'enum' ? [...enumType, ...enums].find(({name}) => name === typeName) : undefined;
+      const shape = {
+        kind,
+        message: kind === 'message' ? typeName : undefined,
+        values: declared?.value.map(({name}) => name) ?? [],
+        isRepeated: one.label === 'LABEL_REPEATED',
+        oneof: Object.hasOwn(one, 'oneofIndex') ? oneofDecl[one.oneofIndex ?? 0]?.name : undefined,
+      };
+      return [one.name, shape];
+    }),
   );
 }
+
+let loaded: Codec | undefined;
+
+/** Reading the .proto files takes longer than many requests. */
+export const sharedCodec = (): Codec => (loaded ??= loadCodec());
 
 /** Reads the .proto files next to this module. */
 export function loadCodec(): Codec {
@@ -86,11 +121,14 @@ export function loadCodec(): Codec {
   });
   const shapes = new Map<string, MessageShape>();
   const rpcs = new Map<string, Rpc>();
+  const enums = Object.values(definition).flatMap((entry) =>
+    entry.format === 'Protocol Buffer 3 EnumDescriptorProto' ? [entry.type as EnumDescriptor] : [],
+  );
   for (const [fullName, entry] of Object.entries(definition)) {
     const shortName = fullName.split('.').at(-1) ?? fullName;
     if ('format' in entry) {
-      const {type} = entry as unknown as {type: {field?: readonly DescriptorField[]}};
-      if (type.field !== undefined) shapes.set(shortName, shapeOf(type.field));
+      const type = entry.type as MessageDescriptor | EnumDescriptor;
+      if ('field' in type) shapes.set(shortName, shapeOf(type, enums));
       continue;
     }
     for (const [method, given] of Object.entries(entry as Readonly<Record<string, MethodDefinition<object, object>>>)) {
@@ -107,6 +145,7 @@ export function loadCodec(): Codec {
       assert(found !== undefined, 'no such RPC', {name});
       return found;
     },
+    fieldsOf: (type) => must(shapes.get(type), 'no such message', {type}),
     encode: (rpc, request) => rpc.definition.requestSerialize(toMessage(shapes, rpc.requestType, request) as object),
     decode: (rpc, response) => toPlain(rpc.definition.responseDeserialize(Buffer.from(response))),
   };
@@ -122,8 +161,8 @@ function toMessage(shapes: ReadonlyMap<string, MessageShape>, type: string, valu
     const field = shape.get(name);
     assert(field !== undefined, 'no such field', {type, name});
     // proto3 encoders omit empty bytes; only in a oneof is an empty value a value.
-    if (field.bytes && item === '' && !(type === 'Compare' && name === 'value')) continue;
-    if (field.bytes) message[name] = Array.isArray(item) ? item.map(toBuffer) : toBuffer(item);
+    if (field.kind === 'bytes' && item === '' && !(type === 'Compare' && name === 'value')) continue;
+    if (field.kind === 'bytes') message[name] = Array.isArray(item) ? item.map(toBuffer) : toBuffer(item);
     else message[name] = field.message === undefined ? item : toMessage(shapes, field.message, item);
   }
   return message;

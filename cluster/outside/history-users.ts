@@ -4,7 +4,6 @@
 
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
-import {FIRST_PROGRAM_CLIENT} from '../../history/program-log.ts';
 import {fromBase64Url} from '../../server-core/auth/passwords.ts';
 import type {Caller} from '../evidence/record-call.ts';
 
@@ -14,11 +13,15 @@ type Sender = Omit<Caller, 'recorder'>;
 
 export class Senders {
   private readonly byToken = new Map<string, Sender>();
-  private count = 0;
+  private nextClient: number;
+
+  constructor(firstClient: number) {
+    this.nextClient = firstClient;
+  }
 
   /** A number for another client. */
   next(): number {
-    return FIRST_PROGRAM_CLIENT + this.count++;
+    return this.nextClient++;
   }
 
   /** A member has given this token to the login. */

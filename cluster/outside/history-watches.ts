@@ -1,5 +1,6 @@
 // cluster/outside/history-watches.ts: the watches on one stream of a real client. One id on one stream is one watch: the member is judged, and not
 // how its client resumes. etcd: rpc.proto, service Watch; clientv3, watchGRPCStream.dispatchEvent.
+import {FIRST_PROGRAM_CLIENT} from '../../history/program-log.ts';
 import type {WatchFilter, WatchLogRequest} from '../../history/watch-log.ts';
 import type {CallError} from '../../server-core/client/client.ts';
 import type {WatchEvent} from '../../server-core/client/watcher.ts';
@@ -42,7 +43,7 @@ export class RecordedWatches {
       const recording = startRecording({watches: this.all, nowUs: recorder.now}, client, user, request);
       recording.endpoint = this.member;
       this.asked.push({recording, cancelled: []});
-      recorder.leftOut.add('open-watches');
+      if (client >= FIRST_PROGRAM_CLIENT) recorder.leftOut.add('open-watches');
     } else if (cancel !== undefined) {
       // From now on, the member need not send anything for this watch.
       this.close(cancel.watchId, CANCELLED);

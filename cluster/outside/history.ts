@@ -1,6 +1,7 @@
 // cluster/outside/history.ts: the frames of real clients as the history that the checks take. It only looks, so a run has the same events without it.
 import {hostOf} from '../../base/address.ts';
 import {TOKEN_OWNER} from '../../history/call-log.ts';
+import {FIRST_PROGRAM_CLIENT} from '../../history/program-log.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {certificateNameOf} from '../../server-core/auth/certificate-token.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../../server-core/etcdserverpb/auth-messages.ts';
@@ -42,15 +43,16 @@ export class OutsideHistory implements GateTap {
   /** By connection. */
   private readonly origins = new Map<number, Origin>();
   private readonly processes = new Map<number, Origin>();
-  private readonly senders = new Senders();
+  private readonly senders: Senders;
   private readonly tap = new RpcTap({
     rpc: (place, method, token) => this.begin(this.lineOf(place), method, token),
     http: (place, request) => this.beginHttp(this.lineOf(place), request),
     closed: (c) => void this.origins.delete(c),
   });
 
-  constructor(port: Pick<ClusterPort, 'historyOf'>) {
+  constructor(port: Pick<ClusterPort, 'historyOf'>, firstClient = FIRST_PROGRAM_CLIENT) {
     this.port = port;
+    this.senders = new Senders(firstClient);
   }
 
   /** The connection belongs to this process. All connections of a process are one client. */

@@ -133,10 +133,11 @@ export class MemberNetwork implements NetworkFaults {
     return {lift};
   }
 
-  /** Resets every connection of a host. */
-  resetAll(host: string): void {
+  /** Resets every connection of a host. `other`: only those with this host. */
+  resetAll(host: string, other?: string): void {
     this.identify();
-    const isOfHost = (link: RelayLink): boolean => link.from === host || link.to === host;
+    const has = ({from, to}: RelayLink, name: string): boolean => from === name || to === name;
+    const isOfHost = (link: RelayLink): boolean => has(link, host) && (other === undefined || has(link, other));
     for (const connection of this.connections()) if (isOfHost(connection.route.there)) connection.reset();
   }
 

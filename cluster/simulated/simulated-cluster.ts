@@ -24,6 +24,7 @@ import {BinaryView} from '../binary/binary-view.ts';
 import {takeView} from '../binary/current-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
+import {RaftMessages} from '../evidence/raft-messages.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
 import {OutsideView} from '../members/outside-view.ts';
@@ -89,6 +90,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     if (options.steps !== undefined && this.engine.program === 'model') this.tapClients(options.steps.calls);
     this.machines = {
       network: this.network,
+      raftMessages: new RaftMessages(this.network),
       clients: new ProgramActivity(() => this.sim.nowUs),
       machine: (name) => this.machineOf(name),
       faultHost: () => (this.faultHost ??= this.host('faults')),
@@ -113,6 +115,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
             steps: options.steps,
             runView: options.runView,
             readsEverySync: options.readsEverySync,
+            raftMessages: this.machines.raftMessages,
           });
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
@@ -264,6 +267,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   signal(name: string, signal: Signal): void {
     const machine = this.machineOf(name);
+    if (signal === 'SIGTERM') this.states?.reached('stopping', name);
     if (signal === 'SIGSTOP') machine.pause();
     else if (signal === 'SIGCONT') machine.resume();
     else if (signal === 'SIGTERM') this.etcd.terminate(name);

@@ -11,6 +11,11 @@ const FAULTS: Readonly<Record<string, readonly [name: string, one: string, sever
   partition: ['partition', 'is cut off from its peers', 'are cut off from their peers'],
   'bad-link': ['bad link', 'has a bad link to its peers', 'have bad links to their peers'],
   clog: ['held messages', 'receives its messages late, all at once', 'receive their messages late, all at once'],
+  'hold-message': [
+    'held raft message',
+    'sends a raft message that arrives late',
+    'send raft messages that arrive late',
+  ],
   'reset-connections': ['connection reset', 'loses its connections', 'lose their connections'],
   'unknown-host': ['unknown host', 'has a host name that does not resolve', 'have host names that do not resolve'],
   function: ['fault at a function', 'waits for a call of a function', 'wait for a call of a function'],

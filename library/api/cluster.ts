@@ -97,6 +97,8 @@ export type AwaitedState =
   | 'appended'
   | 'conf-change-appended'
   | 'applied'
+  | 'compacting'
+  | 'stopping'
   | 'snapshot-sent'
   | 'snapshot-received'
   | 'stalled';

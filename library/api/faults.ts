@@ -16,6 +16,7 @@ export type FaultKind =
   | SimpleFault
   | PartitionFault
   | BadLinkFault
+  | HoldMessageFault
   | SlowDiskFault
   | BadSectorsFault
   | DiskErrorFault
@@ -67,6 +68,29 @@ export interface PartitionFault {
   readonly shape?: 'isolate' | 'one-way-in' | 'one-way-out' | 'halves' | 'bridge' | 'ring';
   /** Cuts them off from clients as well. */
   readonly clientsToo?: boolean;
+  /** The connections break, so what was sent meanwhile never arrives. Default: it arrives when the partition ends. */
+  readonly loses?: boolean;
+}
+
+/** One raft message that the member sends is held until the fault ends, with what follows on its connection. Simulation only. */
+export interface HoldMessageFault {
+  readonly kind: 'hold-message';
+  /** Default: MsgApp. */
+  readonly type?:
+    | 'MsgApp'
+    | 'MsgAppResp'
+    | 'MsgHeartbeat'
+    | 'MsgHeartbeatResp'
+    | 'MsgPreVote'
+    | 'MsgPreVoteResp'
+    | 'MsgVote'
+    | 'MsgVoteResp'
+    | 'MsgProp'
+    | 'MsgReadIndex'
+    | 'MsgReadIndexResp'
+    | 'MsgTimeoutNow';
+  /** Which message of that type it is. Default: 1, the next one. */
+  readonly afterHits?: number;
 }
 
 /** The links between the members and their peers are slow or lose messages. */

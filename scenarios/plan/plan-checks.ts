@@ -3,6 +3,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {faultProblems} from '../../cluster/faults/fault-problems.ts';
+import {requestProblems} from '../../cluster/requests/request-problems.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import type {StepKind} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
@@ -30,6 +31,7 @@ export function settingProblems(plan: Partial<Plan>): Problem[] {
   const problems: Problem[] = [];
   if (history !== undefined) problems.push(...historyProblems({history, cluster}));
   if (faults !== undefined) problems.push(...faultProblems(faults), ...bootstrapProblems({cluster, faults, steps}));
+  if (plan.requests !== undefined) problems.push(...requestProblems(plan.requests));
   if (steps !== undefined) {
     problems.push(...flagProblems({cluster, steps}));
     const ofSteps = stepProblems(initialNames({cluster}), steps);
@@ -59,12 +61,18 @@ const V3_STEPS: readonly StepKind[] = [
 ];
 
 /** A cluster that begins with 2.x has only the v2 API for a part of the run, or all of it. */
-function v2Problems({cluster, steps, traffic}: Partial<Plan> & Pick<Plan, 'cluster' | 'steps'>): Problem[] {
+function v2Problems({
+  cluster,
+  steps,
+  traffic,
+  requests = [],
+}: Partial<Plan> & Pick<Plan, 'cluster' | 'steps'>): Problem[] {
   const old = releasesOf({cluster, steps}).find(isV2Only);
   if (old === undefined) return [];
   const problems = steps.flatMap(({kind}, index): Problem[] =>
     V3_STEPS.includes(kind) ? [{at: `steps.${index}`, message: `${kind}: not in a plan with etcd ${old}`}] : [],
   );
+  if (requests.length > 0) problems.push({at: 'requests', message: `etcd ${old} has only the v2 API; remove them`});
   if (traffic === undefined) return problems;
   const {watcherCount, leaseHolderCount, workloads} = traffic;
   const {v2Users = 0, ...others} = workloads;

@@ -7,6 +7,7 @@ import {z} from 'zod';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
+import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
 import {releaseSchema, stepSchema} from '../../cluster/steps/steps.ts';
@@ -90,6 +91,11 @@ export const planSchema = z.strictObject({
   world: world.prefault({}),
   traffic: trafficSchema.prefault({}),
   faults: z.array(faultSchema).max(LIMITS.planFaults.value).default([]).describe('faults, each with its time'),
+  requests: z
+    .array(requestGroupSchema)
+    .max(LIMITS.planRequests.value)
+    .optional()
+    .describe('groups of single requests, each with its time and its target'),
   history: z
     .string()
     .overwrite(normalizeHistory)

@@ -4,6 +4,7 @@
 
 import {LIMITS} from '../../base/limits.ts';
 import {SECOND_US} from '../../base/time-units.ts';
+import {requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import type {Plan} from './plan-schema.ts';
 
@@ -26,6 +27,11 @@ export function sizeProblems(plan: Plan): Problem[] {
     const way = `use a shorter safetyUs, fewer operationsPerSecond or a smaller valueSizeBytes`;
     const at = traffic.valueSizeBytes > VALUE_BYTES_USUAL ? 'traffic.valueSizeBytes' : 'safetyUs';
     problems.push({at, message: `${what}; the limit is about ${operationCountMax}: ${way}`});
+  }
+  const requestCount = requestCountOf(plan.requests);
+  if (requestCount > LIMITS.planRequests.value) {
+    const message = `${requestCount} requests are more than the limit of ${LIMITS.planRequests.value}; remove some`;
+    problems.push({at: 'requests', message});
   }
   const tickCount = lengthUs / (cluster.tickMs * 1_000);
   if (tickCount > TICKS_MAX) {

@@ -12,6 +12,7 @@ import {TesterPrograms} from '../../cluster/members/process-failure.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
+import {PlannedRequests, REQUESTS_HOST} from '../../cluster/requests/planned-requests.ts';
 import {joinFlags} from '../../cluster/setup/unsimulated-flags.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
 import {startBackground} from '../../cluster/traffic/background-traffic.ts';
@@ -47,6 +48,7 @@ export class Run implements EndingRun {
   readonly members: Members;
   readonly nemesis: Nemesis;
   readonly operator: Operator;
+  private readonly requests: PlannedRequests | undefined;
   readonly testers: TesterPrograms;
   readonly liveness: Liveness;
   readonly end: RunEnd;
@@ -76,13 +78,23 @@ export class Run implements EndingRun {
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
     const program = clientOf(port.engine);
     this.program = program && new PlanProgram(port, this.members, program);
-    const faulted = program === undefined ? clientHosts : [...clientHosts, PROGRAM];
+    const {requests: groups = []} = plan;
+    const faulted = [
+      ...clientHosts,
+      ...(program === undefined ? [] : [PROGRAM]),
+      ...(groups.length === 0 ? [] : [REQUESTS_HOST]),
+    ];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
     this.end = new RunEnd(port, this);
     const clients: Client[] = [];
     for (const [index, host] of clientHosts.entries()) this.startClient(index, host, names, clients);
+    const moments = {
+      isHealed: () => this.mode !== 'draw',
+      isOver: () => this.mode === 'stop',
+      isPaused: () => this.isPaused,
+    };
     startBackground({
       traffic,
       oldestRelease: oldestReleaseOf(plan),
@@ -94,10 +106,13 @@ export class Run implements EndingRun {
         this.testers.expectToLast(host);
         port.program(host, 'client', (env) => program(env, names.map(clientAddress), clients));
       },
-      isHealed: () => this.mode !== 'draw',
-      isOver: () => this.mode === 'stop',
-      isPaused: () => this.isPaused,
+      ...moments,
     });
+    const timeoutUs = traffic.requestTimeoutUs;
+    this.requests =
+      groups.length === 0
+        ? undefined
+        : new PlannedRequests({groups, port, members: this.members, timeoutUs, ...moments});
     this.operator = new Operator({
       port,
       members: this.members,
@@ -116,7 +131,10 @@ export class Run implements EndingRun {
         },
         isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
       },
-      onStep: (step) => this.nemesis.schedule.stepChanged(step),
+      onStep: (step) => {
+        this.nemesis.schedule.stepChanged(step);
+        this.requests?.schedule.stepChanged(step);
+      },
       onHealthy: () => port.inside?.recording.look(this.running()),
       onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),
       runAudit: (env, step, cluster) =>
@@ -214,6 +232,7 @@ export class Run implements EndingRun {
     recorder.event({kind: 'phase', atUs: 0, phase: 'safety'});
     members.startAll();
     nemesis.start(plan.faults);
+    this.requests?.start();
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
     const {program} = this;
     if (!(program === undefined ? yield {untilUs: plan.safetyUs} : yield* program.underFaults(plan.safetyUs))) return;
@@ -228,6 +247,7 @@ export class Run implements EndingRun {
     this.mode = 'probe';
     liveness.heal();
     this.nemesis.heal();
+    this.requests?.heal();
     port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
     return {
       limitUs: plan.livenessUs + revocationsUs(plan) + this.startUsMax,

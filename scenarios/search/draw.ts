@@ -121,7 +121,7 @@ export type FaultKind = Exclude<Fault['kind'], FileFaultKind>;
  * Failpoints at which a crash leaves an incomplete operation, on paths that every run takes. Not drawn: those of compactions and
  * defragmentations, which only steps and flags cause, and those of requests that drawn traffic does not send. They would never be reached.
  */
-const CRASH_POINTS: readonly FailpointName[] = [
+export const CRASH_POINTS: readonly FailpointName[] = [
   'raftBeforeLeaderSend',
   'raftBeforeSave',
   'raftAfterSave',
@@ -143,7 +143,7 @@ const CRASH_POINTS: readonly FailpointName[] = [
 ];
 
 /** `unknown-host` is for cases and for plans that users write. scenarios/search/function-faults.ts draws `function`, and the scenario `clients` those of the user's program. */
-export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'function' | 'stalls' | ClientFaultKind>;
+export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'hold-message' | 'function' | 'stalls' | ClientFaultKind>;
 
 type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
 

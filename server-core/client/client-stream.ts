@@ -16,6 +16,7 @@ export interface StreamCarrier {
   /** False: the connection has ended, and nothing was sent. */
   send(message: object): boolean;
   halfClose(): void;
+  credit?(bytes: number): void;
   cancel(): void;
 }
 
@@ -56,6 +57,11 @@ export class ClientStream {
   /** Closes the sending side: no more requests follow. */
   halfClose(): void {
     this.carrier.halfClose();
+  }
+
+  /** On a stream with a window: the server may send that many more bytes. */
+  credit(bytes: number): void {
+    this.carrier.credit?.(bytes);
   }
 
   /** Gives the stream up. */

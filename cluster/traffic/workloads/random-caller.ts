@@ -31,7 +31,7 @@ import {
   type SendOp,
   type SingleOp,
 } from '../../generator/call-sequence.ts';
-import {type Codec, loadCodec, type Plain} from '../../generator/codec.ts';
+import {type Codec, type Plain, sharedCodec} from '../../generator/codec.ts';
 import {drawPlan} from '../../generator/draw-plan.ts';
 import {commonFeatures} from '../../generator/features.ts';
 import {DEFAULTS, OF_USERS, type Setting} from '../../generator/settings.ts';
@@ -60,9 +60,6 @@ const TOPICS: Readonly<Record<RandomCallTopic, Partial<Setting>>> = {
   members: {workloads: ['members']},
   maintenance: {workloads: ['maintenance']},
 };
-
-/** Reading the .proto files takes longer than many requests. */
-let loadedCodec: Codec | undefined;
 
 const listIn = (fields: Fields | undefined, name: string): Fields[] => (fields?.[name] ?? []) as Fields[];
 
@@ -101,8 +98,7 @@ class RandomCaller {
     this.restriction = this.requests.stream('restriction').pick(restrictions);
     const bulk = this.requests.stream('bulk');
     if (bulk.below(BULK_ONE_IN) === 0) this.ops.push(...bulkWrites(bulk.pick(BULK_KEY_COUNTS)));
-    loadedCodec ??= loadCodec();
-    this.codec = loadedCodec;
+    this.codec = sharedCodec();
     // The library of clients would choose the member and the token, and repeat calls.
     this.endpoints = place.client.endpoints.map((address) => new Endpoint(env, address, new Signal()));
     for (const endpoint of this.endpoints) env.spawn('endpoint', endpoint.run());

@@ -1,0 +1,86 @@
+// cluster/requests/member-links.ts: one connection to each member, for the requests of a plan. Everything on them is recorded
+// as for a real client. The library of clients is not used, because it would choose the member and repeat calls.
+import type {Env} from '../../env/env.ts';
+import {after, condition, type Fiber, Signal, select, sleepUs} from '../../env/fiber.ts';
+import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
+import type {ClientStream} from '../../server-core/client/client-stream.ts';
+import {Endpoint} from '../../server-core/client/endpoint.ts';
+import {clientAddress} from '../etcdctl/commands.ts';
+import {OutsideHistory} from '../outside/history.ts';
+import type {ClusterPort} from '../port.ts';
+
+/** gRPC would wait a second or more, and so miss the first moments of a member. */
+const REDIAL_US = 5_000;
+/** A member takes no requests before it has found a leader. */
+const CONNECT_US = 3_000_000;
+
+export interface MemberLink {
+  readonly endpoint: Endpoint;
+  readonly changed: Signal;
+  /** By RPC and slot. */
+  readonly streams: Map<string, ClientStream>;
+  /** Its process has ended. After a power cut, nothing on the connection says so. */
+  isStale: boolean;
+}
+
+export class MemberLinks {
+  private readonly env: Env;
+  private readonly port: ClusterPort;
+  private readonly history: OutsideHistory;
+  private readonly links = new Map<string, MemberLink>();
+  private connectionCount = 0;
+
+  constructor(env: Env, port: ClusterPort) {
+    this.env = env;
+    this.port = port;
+    this.history = new OutsideHistory(port, FIRST_PLANNED_CLIENT);
+    port.onMemberEnd((member) => {
+      const link = this.links.get(member);
+      if (link !== undefined) link.isStale = true;
+    });
+  }
+
+  /** The link as it is, without connecting. */
+  existing(member: string): MemberLink | undefined {
+    return this.links.get(member);
+  }
+
+  /** Undefined: the member is down, or has not taken a connection in time. */
+  *connected(member: string): Fiber<MemberLink | undefined> {
+    const {env, port} = this;
+    const deadline = after(env.clock, CONNECT_US);
+    while (['starting', 'serving'].includes(port.stateOf(member).kind) && !deadline.ready()) {
+      const link = this.usable(member);
+      const {endpoint, changed} = link;
+      if (endpoint.state === 'connecting')
+        yield* select(env, {dialled: condition(changed, () => endpoint.state !== 'connecting'), deadline});
+      if (endpoint.state === 'ready') return link;
+      yield* sleepUs(env.clock, REDIAL_US);
+    }
+    return undefined;
+  }
+
+  /** Ends the watches that can never receive anything again, which the end of the run would wait for. */
+  closeStale(): void {
+    for (const {endpoint, isStale} of this.links.values()) if (isStale) endpoint.close();
+  }
+
+  private usable(member: string): MemberLink {
+    const known = this.links.get(member);
+    if (known !== undefined && !known.isStale && known.endpoint.state !== 'failed') return known;
+    known?.endpoint.close();
+    const {env, history} = this;
+    const changed = new Signal();
+    const endpoint = new Endpoint(env, clientAddress(member), changed);
+    const c = this.connectionCount++;
+    endpoint.tap = {
+      sent: (payload) => history.sent(c, member, payload),
+      received: (payload) => history.received(c, member, payload),
+      closed: () => history.received(c, member, {kind: 'closed', how: 'closed'}),
+    };
+    env.spawn(`connection to ${member}`, endpoint.run());
+    const link = {endpoint, changed, streams: new Map(), isStale: false};
+    this.links.set(member, link);
+    return link;
+  }
+}

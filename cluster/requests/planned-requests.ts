@@ -1,0 +1,117 @@
+// cluster/requests/planned-requests.ts: starts each group of a plan's requests at its moment. When the faults end, it undoes
+// what would keep other clients from showing progress: authentication, alarms, and members that never start.
+import {must} from '../../base/assert.ts';
+import type {Env} from '../../env/env.ts';
+import {type Fiber, sleepUs, until} from '../../env/fiber.ts';
+import {Channel} from '../../env/sync.ts';
+import {offers} from '../../history/engine.ts';
+import {needOfState} from '../faults/fault-needs.ts';
+import {FaultSchedule} from '../faults/fault-schedule.ts';
+import type {When} from '../faults/fault-schema.ts';
+import type {Fields} from '../generator/bindings.ts';
+import type {Members} from '../members/members.ts';
+import type {ClusterPort} from '../port.ts';
+import {listIn} from './known-values.ts';
+import {apiCallsOf, type RequestGroup} from './request-schema.ts';
+import {Requester} from './requester.ts';
+
+/** The machine of the client. */
+export const REQUESTS_HOST = 'requests';
+
+/** The model reports a state after each step for as long as it lasts. */
+const REPEAT_US = 100_000;
+/** A request that has timed out can still take effect, so cleaning up is repeated until the run is over. */
+const CLEAN_UP_US = 200_000;
+
+export interface PlannedRequestsOptions {
+  readonly groups: readonly RequestGroup[];
+  readonly port: ClusterPort;
+  readonly members: Members;
+  readonly timeoutUs: number;
+  readonly isHealed: () => boolean;
+  readonly isOver: () => boolean;
+  /** The operator wants no traffic now. */
+  readonly isPaused: () => boolean;
+}
+
+type Work = (requester: Requester, env: Env) => Fiber<void>;
+
+export class PlannedRequests {
+  readonly schedule: FaultSchedule<RequestGroup>;
+  private readonly options: PlannedRequestsOptions;
+  /** Groups become due inside the events of members, in which no fiber of the client may start. */
+  private readonly due = new Channel<Work>(Number.MAX_SAFE_INTEGER);
+
+  constructor(options: PlannedRequestsOptions) {
+    this.options = options;
+    const {port, members, isPaused} = options;
+    this.schedule = new FaultSchedule<RequestGroup>({
+      random: port.random('requests'),
+      nowUs: () => port.nowUs(),
+      at: (timeUs, act) => port.at(timeUs, act),
+      leader: () => port.leader(),
+      candidates: () => members.names,
+      awaitState: (state, proceed, _ofStep, {repeats}) => this.awaitState(state, proceed, repeats === true),
+      begin: ({calls}, targets) => {
+        if (!isPaused())
+          for (const member of targets) this.due.trySend((requester) => requester.sendAll(calls, member));
+      },
+    });
+  }
+
+  start(): void {
+    const {port, groups} = this.options;
+    const canWait = ({when}: RequestGroup): boolean =>
+      when?.state === undefined || offers(port.engine, needOfState(when.state));
+    if (!groups.every(canWait)) port.recorder.leftOut.add('awaited-states');
+    port.program(REQUESTS_HOST, 'client', (env) => this.run(env));
+    this.schedule.add(groups.filter(canWait));
+  }
+
+  heal(): void {
+    this.schedule.stop();
+    this.due.trySend((requester, env) => this.cleanUp(requester, env));
+  }
+
+  private awaitState(state: NonNullable<When['state']>, proceed: (member: string) => void, repeats: boolean): void {
+    const {port} = this.options;
+    const states = must(port.states, 'the group can wait');
+    if (!repeats) return states.once(state, proceed);
+    const lastUs = new Map<string, number>();
+    states.each(state, (member) => {
+      const nowUs = port.nowUs();
+      if (nowUs >= (lastUs.get(member) ?? -REPEAT_US) + REPEAT_US) proceed(member);
+      lastUs.set(member, nowUs);
+    });
+  }
+
+  private *run(env: Env): Fiber<void> {
+    const requester = new Requester(env, this.options);
+    for (;;) env.spawn('group', must(yield* until(this.due.receive), 'it is never closed')(requester, env));
+  }
+
+  private *cleanUp(requester: Requester, env: Env): Fiber<void> {
+    const {groups, port, isOver} = this.options;
+    const sent = new Set(apiCallsOf(groups).map(({rpc}) => rpc));
+    requester.heal();
+    for (let round = 0; !isOver(); round++) {
+      const {serving} = port;
+      const member = serving[round % serving.length];
+      if (member !== undefined) yield* undo(sent, (rpc, request) => requester.ask({op: 'call', rpc, request}, member));
+      yield* sleepUs(env.clock, CLEAN_UP_US);
+      requester.closeStale();
+    }
+  }
+}
+
+type Ask = (rpc: string, request: Fields) => ReturnType<Requester['ask']>;
+
+function* undo(sent: ReadonlySet<string>, ask: Ask): Fiber<void> {
+  if (sent.has('Auth/AuthEnable')) yield* ask('Auth/AuthDisable', {});
+  const alarms = sent.has('Maintenance/Alarm') ? yield* ask('Maintenance/Alarm', {action: 'GET'}) : undefined;
+  for (const {memberID = 0, alarm = 0} of listIn(alarms?.(), 'alarms'))
+    yield* ask('Maintenance/Alarm', {action: 'DEACTIVATE', memberID, alarm});
+  const list = sent.has('Cluster/MemberAdd') ? yield* ask('Cluster/MemberList', {}) : undefined;
+  for (const {ID = 0, peerURLs} of listIn(list?.(), 'members'))
+    if (!/\/\/m\d/.test(`${peerURLs}`)) yield* ask('Cluster/MemberRemove', {ID});
+}

@@ -1,0 +1,165 @@
+// cluster/requests/requester.ts: the client that sends the calls of a plan, each to the member that it is meant for.
+import type {Env} from '../../env/env.ts';
+import {after, type Fiber, select, sleepUs, until} from '../../env/fiber.ts';
+import type {ClientStream} from '../../server-core/client/client-stream.ts';
+import type {CallEnd} from '../../server-core/client/endpoint.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {type Fields, NEEDS_TOKEN} from '../generator/bindings.ts';
+import type {ClusterPort} from '../port.ts';
+import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
+import {type MemberLink, MemberLinks} from './member-links.ts';
+import {type CallOf, isApiCall, type PlannedCall} from './request-schema.ts';
+
+/** More than any run sends on one stream. */
+const EVERYTHING_BYTES = 2 ** 30;
+
+export interface RequesterOptions {
+  readonly port: ClusterPort;
+  readonly timeoutUs: number;
+  /** No further call of the plan is sent. */
+  readonly isHealed: () => boolean;
+}
+
+const keyOf = ({rpc, stream}: CallOf<'send' | 'read' | 'close'>): string => `${rpc} ${stream}`;
+
+export class Requester {
+  private readonly env: Env;
+  private readonly options: RequesterOptions;
+  private readonly links: MemberLinks;
+  private readonly known: KnownValues;
+  /** The streams whose client reads slowly. */
+  private readonly slow: ClientStream[] = [];
+  /** What cancels each call that may wait for other clients. */
+  private readonly detached = new Set<() => void>();
+
+  constructor(env: Env, options: RequesterOptions) {
+    this.env = env;
+    this.options = options;
+    this.links = new MemberLinks(env, options.port);
+    this.known = new KnownValues(options.port);
+  }
+
+  /** Ends early if the member takes no connection. */
+  *sendAll(calls: readonly PlannedCall[], member: string): Fiber<void> {
+    const {env, links, known} = this;
+    const {isHealed, port} = this.options;
+    for (const call of calls) {
+      if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
+      else if (call.op === 'read') links.existing(member)?.streams.get(keyOf(call))?.credit(call.bytes);
+      else if (call.op === 'close') this.close(call, member);
+      else {
+        if (isApiCall(call) && !known.hasMembers && namesMember(call.request))
+          yield* this.ask({op: 'call', rpc: 'Cluster/MemberList'}, member);
+        const link = yield* links.connected(member);
+        if (link === undefined) return port.trace.mark('requests: no connection');
+        if (isHealed()) return;
+        if (call.op === 'http') link.endpoint.http('GET', call.path);
+        else if (call.op === 'send') this.send(call, link);
+        else yield* this.call(call, member);
+      }
+      if (isHealed()) return;
+    }
+  }
+
+  /** Slow readers catch up, and nothing waits for a lock any more. */
+  heal(): void {
+    for (const stream of this.slow.splice(0)) stream.credit(EVERYTHING_BYTES);
+    for (const cancel of this.detached) cancel();
+    this.closeStale();
+  }
+
+  closeStale(): void {
+    this.links.closeStale();
+  }
+
+  /** One call. Like clientv3, it gets a new token if necessary. Returns what decodes the response; undefined: it has failed. */
+  *ask(call: CallOf<'call'>, member: string): Fiber<(() => Fields) | undefined> {
+    const {known} = this;
+    for (let mayLogIn = call.rpc !== 'Auth/Authenticate'; ; mayLogIn = false) {
+      const link = yield* this.links.connected(member);
+      if (link === undefined) return undefined;
+      const prepared = known.prepare(call);
+      const isUnary = RPCS[prepared.method].kind === 'unary';
+      const end = yield* isUnary ? this.unary(call, prepared, link) : this.readAll(call, prepared, link);
+      if (end?.kind === 'reply') return known.learn(call, prepared.method, end.response);
+      const needsToken = mayLogIn && end?.kind === 'failure' && NEEDS_TOKEN.test(end.error.message);
+      const login = needsToken ? known.loginFor(call) : undefined;
+      if (login === undefined || (yield* this.ask(login, member)) === undefined) return undefined;
+    }
+  }
+
+  private *call(call: CallOf<'call'>, member: string): Fiber<void> {
+    const {times = 1, detached = false} = call;
+    if (times === 1 && !detached) return void (yield* this.ask(call, member));
+    const sent = Array.from({length: times}, () => this.env.spawn(call.rpc, this.ask(call, member)));
+    if (!detached) for (const {ended} of sent) yield* until(ended);
+  }
+
+  private *unary(
+    call: CallOf<'call'>,
+    {method, request, metadata}: PreparedCall,
+    {endpoint}: MemberLink,
+  ): Fiber<CallEnd | undefined> {
+    const sent = endpoint.send(method, request, metadata);
+    if (sent === undefined) return undefined;
+    const cancel = (): void => endpoint.forget(sent.id);
+    if (call.detached === true) this.detached.add(cancel);
+    const outcome = yield* select(this.env, {end: sent.end, late: this.deadlineOf(call)});
+    this.detached.delete(cancel);
+    if (outcome.kind === 'end') return outcome.value;
+    cancel();
+    return undefined;
+  }
+
+  /** For an RPC with one request and a stream of responses. */
+  private *readAll(
+    call: CallOf<'call'>,
+    {method, request, metadata}: PreparedCall,
+    {endpoint}: MemberLink,
+  ): Fiber<CallEnd | undefined> {
+    const stream = endpoint.openStream(method, metadata);
+    if (stream === undefined) return undefined;
+    stream.send(request);
+    stream.halfClose();
+    const late = this.deadlineOf(call);
+    for (;;) {
+      const next = yield* select(this.env, {event: stream.receive, late});
+      if (next.kind === 'event' && next.value.kind === 'message') continue;
+      stream.cancel();
+      const error = next.kind === 'event' && next.value.kind === 'end' ? next.value.failure : undefined;
+      return error && {kind: 'failure', error};
+    }
+  }
+
+  private deadlineOf({timeoutUs = this.options.timeoutUs}: CallOf<'call'>): ReturnType<typeof after> {
+    return after(this.env.clock, timeoutUs);
+  }
+
+  private send(call: CallOf<'send'>, {endpoint, streams}: MemberLink): void {
+    const {method, request, metadata} = this.known.prepare(call);
+    const takesMany = RPCS[method].kind === 'bidirectional';
+    const open = streams.get(keyOf(call));
+    if (takesMany && open !== undefined && !hasEnded(open) && open.send(request)) return;
+    open?.cancel();
+    const stream = endpoint.openStream(method, metadata, call.windowBytes);
+    if (stream === undefined) return;
+    streams.set(keyOf(call), stream);
+    if (call.windowBytes !== undefined) this.slow.push(stream);
+    stream.send(request);
+    if (!takesMany) stream.halfClose();
+  }
+
+  private close(call: CallOf<'close'>, member: string): void {
+    const streams = this.links.existing(member)?.streams;
+    const stream = streams?.get(keyOf(call));
+    streams?.delete(keyOf(call));
+    if (call.how === 'half') stream?.halfClose();
+    else stream?.cancel();
+  }
+}
+
+/** Drops the responses so far; they were recorded on the connection. */
+function hasEnded({receive}: ClientStream): boolean {
+  while (receive.ready()) if (receive.take().kind !== 'message') return true;
+  return false;
+}
