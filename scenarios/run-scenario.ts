@@ -50,9 +50,10 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   const isRateFixed = rest.some(({path}) => path === 'traffic' || path === 'traffic.operationsPerSecond');
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
+  const exemptions = !rest.some(({path, value}) => path === 'exemptions' && value === false);
   const draw = (from: DrawChoice) => {
     const drawn = drawPlan(
-      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed} : from),
+      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed, engine, exemptions} : from),
       seedOfPlan,
     );
     if (clientOf(engine) !== undefined)
@@ -93,7 +94,7 @@ function withoutSlowLogins(plan: Plan, {clock, program}: Engine): Plan {
  * The user's program must not fail because of our clients. So its plans get no random workloads and flags, which enable
  * authentication, fill the quota or lower limits, and our clients delete only their own keys.
  */
-const besideProgram = ({traffic, ...plan}: Plan): Plan => ({
+const besideProgram = ({traffic, requests: _, ...plan}: Plan): Plan => ({
   ...plan,
   traffic: {...traffic, weights: {...traffic.weights, get: Math.max(1, traffic.weights.get), deleteRange: 0}},
 });

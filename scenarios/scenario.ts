@@ -2,6 +2,7 @@
 import type * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
+import type {Engine} from '../history/engine.ts';
 import type {Plan} from './plan/plan.ts';
 
 /** A problem that real etcd servers have, and how operators avoid it. */
@@ -27,6 +28,8 @@ export interface Scenario {
   readonly hasPlainTraffic?: boolean;
   /** Faults, traffic and flags belong together: no situations and flags are drawn in addition. */
   readonly isComplete?: boolean;
+  /** Its part of a guided campaign, in parts of other scenarios. Absent: 1. */
+  readonly share?: number | undefined;
   /** Members get another binary. `--release` names the newer one, and the other is the newest patch of the minor before it. */
   readonly changesRelease?: boolean;
   /** The scenario shows this problem, so every run is a violation until etcd has fixed it. */
@@ -50,6 +53,10 @@ export interface DrawChoice {
   readonly history?: string | undefined;
   /** The seed of the run, for a complete scenario whose stories take turns. */
   readonly turn?: number | undefined;
+  /** For a complete scenario that draws only what the engine can do. Absent: the model. */
+  readonly engine?: Engine | undefined;
+  /** False, as with `--no-exemptions`: such a scenario also draws what shows known bugs. */
+  readonly exemptions?: boolean | undefined;
 }
 
 /** Makes a scenario from its definition. */

@@ -149,3 +149,18 @@ export function usersOp(features: Features): fc.Arbitrary<Op> {
     [1, fc.constantFrom<Op>(tokenFor('alice'), tokenFor('bob'))],
   );
 }
+
+/** A change of what alice or bob may do. It is about ranges that most requests touch, so that they notice it. */
+export function permissionOp(features: Features): fc.Arbitrary<Op> {
+  const named = (rpc: string, request: fc.Arbitrary<Plain>): fc.Arbitrary<Op> =>
+    call(features, `Auth/${rpc}`, request, {as: fc.constant('auto')});
+  const [name, ownRole] = [one<Plain>('alice', 'bob'), one<Plain>('r0', 'r1')];
+  const keys = {key: one<Plain>('a', 'k'), range_end: one<Plain>('l', 'l', 'c')};
+  const perm = message({permType: one<Plain>('READ', 'WRITE', 'READWRITE'), ...keys});
+  return odds<Op>(
+    [4, named('RoleGrantPermission', message({name: ownRole, perm}))],
+    [2, named('RoleRevokePermission', message({role: ownRole, ...keys}))],
+    [2, named('UserGrantRole', message({user: name, role: ownRole}))],
+    [1, named('UserRevokeRole', message({name, role: ownRole}))],
+  );
+}

@@ -140,3 +140,9 @@ export function drawPlan(
   }
   return plan;
 }
+
+/** Draws from arbitraries, one value after the other. */
+export function samplerOf(random: Random): <T>(arbitrary: fc.Arbitrary<T>) => T {
+  const source = new fc.Random(makeSource(random.int32()));
+  return (arbitrary) => arbitrary.generate(source, undefined).value;
+}

@@ -9,8 +9,7 @@ import {alarmEndsPermissions} from '../search/draw-workloads.ts';
 import {absenceSteps, againSteps, leadSteps, wait} from './chain-steps.ts';
 import {named, Script, type StepFault} from './script.ts';
 
-const PARTS_MIN = 3;
-const PARTS_MAX = 6;
+const USUAL_LENGTH = {partsMin: 3, partsMax: 6};
 const VOTERS_MAX = 4;
 const healthy: Step = {kind: 'wait-healthy'};
 
@@ -102,11 +101,15 @@ const PARTS: readonly ((scene: Scene) => void)[] = [
 ];
 
 /** For the members of a fresh plan. */
-export function drawScript(plan: Plan, random: Random): Pick<Plan, 'steps' | 'faults'> {
+export function drawScript(
+  plan: Plan,
+  random: Random,
+  {partsMin, partsMax} = USUAL_LENGTH,
+): Pick<Plan, 'steps' | 'faults'> {
   const voters = Array.from({length: plan.cluster.memberCount}, (_, index) => `m${index + 1}`);
   const script = new Script(voters, random);
   const scene = {plan, random, script, voters, machineCount: voters.length};
-  for (let count = random.between(PARTS_MIN, PARTS_MAX); count > 0; count--) {
+  for (let count = random.between(partsMin, partsMax); count > 0; count--) {
     random.pick(PARTS)(scene);
     script.add(healthy);
   }

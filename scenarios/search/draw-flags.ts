@@ -37,7 +37,7 @@ const flag = (name: string, ...values: readonly string[]): FlagChoice['values'] 
 const hasOneRelease = (_: Plan, releases: readonly string[]): boolean => releases.length === 1;
 
 /** Faults after which a disk without fsync has lost acknowledged data. */
-const losesPageCache = (fault: Fault): boolean =>
+export const losesPageCache = (fault: Fault): boolean =>
   'how' in fault ? fault.how === 'power-off' : !KEEP_PAGE_CACHE.includes(fault.kind);
 const KEEP_PAGE_CACHE: readonly Fault['kind'][] = [
   'kill',

@@ -5,6 +5,7 @@ import {isV2Only} from '../../server-core/release/released.ts';
 import {hasAudit} from '../audits.ts';
 import {ALL_SCENARIOS} from '../catalog.ts';
 import {type Plan, releasesOf} from '../plan/plan.ts';
+import {avoidedTraffic} from './constraints.ts';
 import {undrawnWorkloads} from './draw-workloads.ts';
 
 /** None for a plan that the user wrote. */
@@ -16,6 +17,7 @@ export function undrawnTraffic(plan: Plan): TrafficName[] {
   // Automatic compaction is not drawn then.
   const compacts = !drawsFlags || maySend('compacted-deletions', releases, {hasExemptions: plan.exemptions !== false});
   return [
+    ...avoidedTraffic(plan),
     ...(scenario.hasPlainTraffic === true ? [] : undrawnWorkloads(plan)),
     ...(compacts ? [] : (['compacted-deletions'] as const)),
   ];

@@ -1,0 +1,158 @@
+// scenarios/search/generate.ts: the generator of plans. Each run takes a random subset of the kinds of requests, faults and
+// episodes in space/, and a configuration that fits them (swarm testing: Groce and others, ISSTA 2012).
+// Everything that it draws is written into the plan, so a search can change or remove each part.
+import {Random} from '../../base/random.ts';
+import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {commonFeatures} from '../../cluster/generator/features.ts';
+import {apiCallsOf, type RequestGroup} from '../../cluster/requests/request-schema.ts';
+import {canHaveUsers} from '../../cluster/traffic/users.ts';
+import type {Engine} from '../../history/engine.ts';
+import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {initialNames, type Plan, releasesOf} from '../plan/plan-schema.ts';
+import {constrained} from './constraints.ts';
+import {withFlags} from './draw-flags.ts';
+import {configured} from './space/configuration.ts';
+import {EPISODES, type EpisodeEntry, type EpisodeName} from './space/episodes.ts';
+import {type DrawnFaultKind, drawFault, FAULTS} from './space/faults.ts';
+import {probes} from './space/probes.ts';
+import {isFault, later, type Move, NO_AIM, named, oneIn, type Scene, sent, subsetOf} from './space/scene.ts';
+import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
+import {withAftermath} from './space/volleys.ts';
+
+type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', number>>>;
+
+/** How a preset differs from the tables. `*` stands for the entries that are not named. */
+export interface Mix {
+  readonly topics?: Percents<TopicName>;
+  readonly faults?: Percents<DrawnFaultKind>;
+  readonly episodes?: Percents<EpisodeName>;
+}
+
+/** The subset that one run uses. */
+export interface Swarm {
+  readonly topics: readonly TopicName[];
+  readonly faults: readonly DrawnFaultKind[];
+  readonly episodes: readonly EpisodeName[];
+}
+
+const USERS_ONE_IN = 3;
+/** Until the users exist. */
+const SET_UP_US = 200_000;
+/** One episode in so many begins before the one before it has ended. */
+const OVERLAP_ONE_IN = 4;
+
+export function drawSwarm(plan: Plan, mix: Mix, engine: Engine, random: Random): Swarm {
+  const fits = ({needsPeers}: {readonly percent: number; readonly needsPeers?: true}): boolean =>
+    needsPeers !== true || plan.cluster.memberCount > 1;
+  const topics = subsetOf(TOPICS, random.stream('topics'), mix.topics);
+  const faults = subsetOf(FAULTS, random.stream('faults'), mix.faults);
+  return {
+    topics: topics.length === 0 ? ['keys'] : topics,
+    faults: faults.filter((kind) => fits(FAULTS[kind]) && obstacleTo({kind}, engine) === undefined),
+    episodes: subsetOf(EPISODES, random.stream('episodes'), mix.episodes).filter((name) => fits(EPISODES[name])),
+  };
+}
+
+const enablesAuth = ({requests}: Plan): boolean => apiCallsOf(requests).some(({rpc}) => rpc === 'Auth/AuthEnable');
+
+export function sceneOf(
+  plan: Plan,
+  swarm: Swarm,
+  {engine, aim, random}: Pick<Scene, 'engine' | 'aim' | 'random'>,
+): Scene {
+  const {memberCount, tickMs, electionTicks} = plan.cluster;
+  const hasUsers = enablesAuth(plan);
+  const features = {...commonFeatures(releasesOf(plan), memberCount, random.below(2)), largeValues: false};
+  const topics = hasUsers ? [...swarm.topics, 'permissions' as const] : swarm.topics;
+  const scene: Scene = {
+    plan,
+    engine,
+    aim,
+    random,
+    names: initialNames(plan),
+    electionUs: tickMs * electionTicks * 1_000,
+    calls: callDrawer({topics, features, hasUsers, random: random.stream('calls')}),
+    fault: (target, wanted) => {
+      const used = swarm.faults.filter((kind) => wanted?.includes(kind) !== false);
+      const possible = (wanted ?? []).filter((kind) => obstacleTo({kind}, engine) === undefined) as DrawnFaultKind[];
+      const kinds = used.length > 0 ? used : possible;
+      return kinds.length === 0 ? undefined : drawFault(random.pick(kinds), target, scene);
+    },
+  };
+  return scene;
+}
+
+export function drawEpisode(scene: Scene, {draw}: EpisodeEntry): ReturnType<EpisodeEntry['draw']> {
+  const {moves, lengthUs} = draw(scene);
+  return {moves: withAftermath(scene, moves), lengthUs};
+}
+
+/** What draws the episodes that can come at any time. */
+export function episodeDrawer(scene: Scene, {episodes}: Swarm): () => ReturnType<EpisodeEntry['draw']> {
+  const entries = episodes.map((name): EpisodeEntry => EPISODES[name]).filter(({isFirst}) => isFirst !== true);
+  const weighted = (entries.length > 0 ? entries : [EPISODES.volley]).map((item) => ({item, weight: item.weight}));
+  return () => drawEpisode(scene, scene.random.pickWeighted(weighted));
+}
+
+/** The plan with these moves too, as far as its engine can make them and the constraints allow them. */
+export function withMoves(plan: Plan, moves: readonly Move[], engine: Engine): Plan {
+  const possible = moves.filter(
+    (move) => obstacleTo(isFault(move) ? move : {...move, kind: 'kill'}, engine) === undefined,
+  );
+  const inOrder = <T extends Move>(list: readonly T[]): T[] => list.toSorted((a, b) => a.atUs - b.atUs);
+  return constrained({
+    ...plan,
+    faults: inOrder<Fault>([...plan.faults, ...possible.filter(isFault)]),
+    requests: inOrder<RequestGroup>([...(plan.requests ?? []), ...possible.filter((move) => 'calls' in move)]),
+  });
+}
+
+/** By then the members have a leader. */
+export const firstMoveUs = ({cluster: {memberCount, tickMs, electionTicks}}: Plan): number =>
+  (memberCount === 1 ? 2 : 3) * tickMs * electionTicks * 1_000;
+
+/** The episode begins with the step of this label. */
+export const withStep = (label: string, moves: readonly Move[]): Move[] =>
+  moves.map(({atUs, when, ...move}) => ({
+    ...move,
+    atUs: 0,
+    when: when === undefined ? {label, afterUs: atUs} : {...when, label},
+  }));
+
+/** A binary without --bcrypt-cost needs a tenth of a CPU second for each login. */
+const canLogIn = (plan: Plan, {program}: Engine): boolean =>
+  canHaveUsers(releasesOf(plan)) &&
+  (program === 'model' || releasesOf(plan).every((release) => hasFlagNamed(release, 'bcrypt-cost')));
+
+/** `base` has the releases, the members, the length and the steps. */
+export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number): Plan {
+  const random = Random.fromSeed(lot);
+  const swarm = drawSwarm(base, mix, engine, random.stream('swarm'));
+  const hasUsers = oneIn(random, USERS_ONE_IN) && canLogIn(base, engine);
+  const wishes = {
+    hasUsers,
+    hasSnapshots: swarm.episodes.includes('absence') || base.steps.length > 0,
+    changesMembers: swarm.topics.includes('members') || base.steps.length > 0,
+  };
+  const bare = withFlags(configured(base, wishes, engine, random.stream('configuration')), lot, new Set());
+  const startUs = firstMoveUs(bare);
+  const plan = {...bare, requests: hasUsers ? [sent(startUs, named('m1'), setUpUsers(random))] : []};
+  const scene = sceneOf(plan, swarm, {engine, aim: NO_AIM, random: random.stream('moves')});
+  let atUs = startUs + (hasUsers ? SET_UP_US : 0);
+  const moves: Move[] = probes(scene, atUs, hasUsers);
+  const add = ({moves: drawn, lengthUs}: ReturnType<EpisodeEntry['draw']>): void => {
+    moves.push(...later(atUs, drawn));
+    atUs += oneIn(random, OVERLAP_ONE_IN) ? random.below(lengthUs) : lengthUs;
+  };
+  for (const entry of swarm.episodes.map((name): EpisodeEntry => EPISODES[name]))
+    if (entry.isFirst === true) add(drawEpisode(scene, entry));
+  const next = episodeDrawer(scene, swarm);
+  // Steps take their own time, so they begin the episodes.
+  const untilUs = plan.steps.length > 0 ? startUs + 2 * SET_UP_US : plan.safetyUs - SET_UP_US;
+  while (atUs < untilUs) add(next());
+  for (const {label} of plan.steps)
+    if (label !== undefined && oneIn(random, 2)) moves.push(...withStep(label, next().moves));
+  const inTime = moves.filter(({atUs: ownUs}) => plan.steps.length > 0 || ownUs < plan.safetyUs);
+  return withMoves(plan, inTime, engine);
+}

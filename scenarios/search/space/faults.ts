@@ -1,0 +1,121 @@
+// scenarios/search/space/faults.ts: the table of the faults that the search draws. The compiler keeps it complete: each kind
+// has an entry, or the reason why it has none.
+import {SECOND_US} from '../../../base/time-units.ts';
+import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/faults/fault-settings.ts';
+import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
+import {CRASH_POINTS} from '../draw.ts';
+import {anyScale, type Drawn, oneIn, type Scene} from './scene.ts';
+
+type Kind = Exclude<Fault['kind'], ClientFaultKind>;
+type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' | 'durationUs' | 'target'> & {
+  /** Absent: from a part of an election timeout to several. */
+  readonly durationUs?: number;
+};
+
+interface FaultEntry<K extends Kind> extends Drawn {
+  readonly needsPeers?: true;
+  readonly draw: (scene: Scene) => Settings<K>;
+}
+
+const NOT_DRAWN = {
+  'bad-sectors': 'raft tolerates only limited damage; lying-disks draws it within that limit',
+  'disk-error': 'as bad-sectors',
+  'ignored-directory-fsync': 'as bad-sectors',
+  'unknown-host': 'members keep their connections, so it is a partition that needs another fault first',
+} as const;
+
+export type DrawnFaultKind = Exclude<Kind, keyof typeof NOT_DRAWN>;
+
+const plain = (): object => ({});
+/** A fault that waits for a moment must end soon. Otherwise it would mostly act in the next start, which has very many. */
+const WINDOW_US = 300_000;
+const CRASHES = ['kill', 'kill', 'power-off'] as const;
+const MOMENTS = [LOG_MOMENT, LOG_MOMENT, LOG_MOMENT, ...Object.values(DISK_MOMENTS).flat()];
+
+/** A function that the search aims at, a line of the log, a call of the disk, or the first call of any of a random set. */
+function drawFunction({random, aim}: Scene): Settings<'function'> {
+  const isAimed = aim.functions.length > 0 && oneIn(random, 2);
+  const name = isAimed ? random.pick(aim.functions) : oneIn(random, 3) ? '*' : random.pick(MOMENTS);
+  const crashes = oneIn(random, 3);
+  return {
+    durationUs: isAimed ? 4 * WINDOW_US : WINDOW_US,
+    name,
+    how: crashes ? random.pick(CRASHES) : 'stall',
+    afterHits: random.between(1, random.pick([1, 3, 10])),
+    // Before a crash, the other goroutines get time to store what the stalled one has half done.
+    delayUs: crashes ? random.pick([0, 20_000, 120_000]) : anyScale(random, 4_000, SECOND_US),
+    oneIn: name === '*' ? random.pick([30, 100]) : 1,
+    pick: name === '*' ? random.below(1_000_000) : 0,
+  };
+}
+
+function drawStalls({random, aim}: Scene): Settings<'stalls'> {
+  const place =
+    aim.lines.length > 0 && oneIn(random, 2) ? {at: 'lines' as const, lines: aim.lines} : {at: 'locks' as const};
+  return {
+    durationUs: anyScale(random, WINDOW_US, 4 * SECOND_US),
+    ...place,
+    delayUs: random.pick([5_000, 20_000, 20_000, 150_000]),
+    oneIn: place.at === 'lines' ? random.pick([1, 2]) : random.pick([4, 16, 64]),
+    pick: random.below(1_000_000),
+  };
+}
+
+export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
+  kill: {percent: 45, draw: plain},
+  'power-off': {percent: 35, draw: plain},
+  'power-off-before-fsync': {
+    percent: 12,
+    draw: ({random}) => ({file: random.pick(['wal', 'db'] as const), afterWrites: random.between(1, 4)}),
+  },
+  pause: {percent: 25, draw: plain},
+  partition: {
+    percent: 35,
+    needsPeers: true,
+    draw: ({random}) => ({
+      shape: random.pick(['isolate', 'isolate', 'isolate', 'one-way-in', 'one-way-out', 'bridge'] as const),
+      clientsToo: oneIn(random, 8),
+      loses: !oneIn(random, 3),
+    }),
+  },
+  'bad-link': {
+    percent: 10,
+    needsPeers: true,
+    draw: ({random}) => ({latencyUs: anyScale(random, 2_000, 512_000), lossOneIn: random.pick([0, 5, 50])}),
+  },
+  clog: {percent: 20, needsPeers: true, draw: plain},
+  'hold-message': {
+    percent: 20,
+    needsPeers: true,
+    draw: ({random}) => ({type: random.pick(HELD_MESSAGES), afterHits: random.pick([1, 1, 2, 3])}),
+  },
+  'reset-connections': {percent: 10, draw: () => ({durationUs: 0})},
+  'slow-disk': {percent: 10, draw: ({random}) => ({factor: random.pick([10, 100])})},
+  'stall-disk': {percent: 25, draw: plain},
+  'fsync-error': {percent: 5, draw: plain},
+  'disk-full': {percent: 5, draw: plain},
+  clock: {
+    percent: 8,
+    draw: ({random}) => ({
+      stepUs: random.pick([0, 3_600 * SECOND_US, -3_600 * SECOND_US, 500_000, -500_000]),
+      driftPpm: random.pick([0, 500, -500]),
+    }),
+  },
+  failpoint: {
+    percent: 30,
+    draw: ({random}) => {
+      const place = {durationUs: 2 * WINDOW_US, name: random.pick(CRASH_POINTS), afterHits: random.between(1, 3)};
+      return oneIn(random, 2)
+        ? {...place, how: random.pick(CRASHES)}
+        : {...place, how: 'delay', delayUs: anyScale(random, 4_000, 256_000)};
+    },
+  },
+  function: {percent: 60, draw: drawFunction},
+  stalls: {percent: 35, draw: drawStalls},
+};
+
+export function drawFault(kind: DrawnFaultKind, target: Fault['target'], scene: Scene): Fault {
+  const durationUs = anyScale(scene.random, scene.electionUs / 8, 4 * scene.electionUs);
+  return {kind, atUs: 0, durationUs, target, ...FAULTS[kind].draw(scene)} as Fault;
+}

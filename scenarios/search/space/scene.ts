@@ -1,0 +1,77 @@
+// scenarios/search/space/scene.ts: what the entries of the search draw from, and what they produce.
+import type {Random} from '../../../base/random.ts';
+import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
+import type {Engine} from '../../../history/engine.ts';
+import type {Plan} from '../../plan/plan-schema.ts';
+
+/** A fault, or a group of requests. In an episode, its time counts from the beginning of that episode. */
+export type Move = Fault | RequestGroup;
+
+export const isFault = (move: Move): move is Fault => 'kind' in move;
+
+/** The code that a search is meant to test most. */
+export interface Aim {
+  /** Changed Go functions, and others that a run was the first to reach. */
+  readonly functions: readonly string[];
+  /** Changed lines, as `file.go:12`. */
+  readonly lines: readonly string[];
+}
+
+export const NO_AIM: Aim = {functions: [], lines: []};
+
+/** One run while it is drawn. */
+export interface Scene {
+  /** Its configuration, clients and steps. */
+  readonly plan: Plan;
+  readonly engine: Engine;
+  readonly aim: Aim;
+  readonly random: Random;
+  /** The initial members. */
+  readonly names: readonly string[];
+  readonly electionUs: number;
+  /** So many requests of the kinds that this run uses. Some belong together, so there can be more. */
+  calls(count: number): PlannedCall[];
+  /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
+  fault(target: Target, kinds?: readonly Fault['kind'][]): Fault | undefined;
+}
+
+export const LEADER: Target = {who: 'leader'};
+export const ALL: Target = {who: 'all'};
+/** The member of the state that a move has waited for. */
+export const SAME: Target = {who: 'same'};
+export const named = (...names: string[]): Target => ({who: 'named', names});
+
+/** Each doubling from min to max is equally likely. */
+export function anyScale(random: Random, min: number, max: number): number {
+  const low = min * 2 ** random.below(Math.max(1, 32 - Math.clz32(Math.floor((max - 1) / min))));
+  return random.between(low, Math.min(max, 2 * low));
+}
+
+export const oneIn = (random: Random, count: number): boolean => random.below(count) === 0;
+
+export const anyMember = ({random, names}: Scene): Target =>
+  names.length > 1 && oneIn(random, 3) ? LEADER : named(random.pick(names));
+
+export const sent = (atUs: number, target: Target, calls: PlannedCall[]): RequestGroup => ({atUs, target, calls});
+
+export const later = (byUs: number, moves: readonly Move[]): Move[] =>
+  moves.map((move) => ({...move, atUs: move.atUs + byUs}));
+
+/** An entry of one of the tables. */
+export interface Drawn {
+  /** The percentage of runs that can use it. Omitting most entries in each run finds more than always using all. */
+  readonly percent: number;
+}
+
+/** The names of the entries that one run uses. `percents` replaces those of the table. */
+export function subsetOf<Name extends string>(
+  table: Readonly<Record<Name, Drawn>>,
+  random: Random,
+  percents: Readonly<Partial<Record<string, number>>> = {},
+): Name[] {
+  const names = Object.keys(table) as Name[];
+  return names.filter(
+    (name) => random.stream(name).below(100) < (percents[name] ?? percents['*'] ?? table[name].percent),
+  );
+}
