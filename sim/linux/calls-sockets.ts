@@ -39,7 +39,7 @@ const onAnySocket = (handle: (socket: Socket | UdpSocket, ...rest: Parameters<Ha
 
 function giveEvents(thread: Thread, epoll: Epoll, into: number, countMax: number): number {
   const found = epoll.collect(countMax);
-  if (found.length > 0) answer(thread, into, new Uint8Array(Int32Array.from(found).buffer));
+  if (found.length > 0) thread.replyWith(into, found);
   return (found.length * 4) / EVENT_BYTES;
 }
 

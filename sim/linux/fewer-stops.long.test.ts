@@ -21,7 +21,7 @@ function build(files: Readonly<Record<string, string>>): string {
   return join(folder, 'program');
 }
 
-/** With `guardsSelects`, every call stops. */
+/** With `guardsSelects`, every call stops, and is read from the registers. */
 function run(path: string, seed: number, guardsSelects = false) {
   const world = new World({seed});
   let [output, hasEnded, stopCount] = ['', false, 0];
@@ -43,7 +43,7 @@ function run(path: string, seed: number, guardsSelects = false) {
 }
 
 describe.runIf(go !== undefined)('a small Go program', () => {
-  test('the calls that it answers by itself give the same run', () => {
+  test('the calls that it answers by itself or posts to the mailbox give the same run', () => {
     const path = build({'main.go': readFileSync(join(import.meta.dirname, 'testing/echo.go'), 'utf8')});
     for (const seed of [1, 2]) {
       const [prepared, stopping] = [run(path, seed), run(path, seed, true)];

@@ -22,8 +22,8 @@ export const STACK = 0x6f00_0000_0000;
 export const STACK_BYTES = 8 << 20;
 export const VDSO = STACK + STACK_BYTES + PAGE_BYTES;
 export const CLOCK_PAGE = VDSO + PAGE_BYTES;
-/** The clock page again, with the shared memory of x86-64/call-detours.ts after it. */
-export const PREPARED_CALLS = CLOCK_PAGE + PAGE_BYTES;
+/** The clock page again, with the rest of x86-64/call-memory.ts after it. */
+export const CALL_MEMORY = CLOCK_PAGE + PAGE_BYTES;
 
 /** The only real descriptor that a process uses: that of the memory that it shares with the supervisor. */
 export const SHARED_FD = 9;

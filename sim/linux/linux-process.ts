@@ -27,6 +27,7 @@ import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
 import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
 import {launch, trapCounter} from './launch.ts';
+import {Mailbox} from './mailbox.ts';
 import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {isOutput} from './outputs.ts';
@@ -133,6 +134,7 @@ class SupervisedProcess implements Supervision {
   breakpoints: Breakpoints | undefined;
   readonly selectGuard: ThreadTraps | undefined;
   readonly prepared: PreparedCalls | undefined;
+  readonly mailbox: Mailbox | undefined;
   private readonly process: Process;
   private readonly leaveCore: () => void;
   private readonly tickPhaseUs: number;
@@ -186,8 +188,12 @@ class SupervisedProcess implements Supervision {
     if (!(isPatched && replaceCounter(this.tracee, spec.path))) trapCounter(this.tracee);
     if (isPatched) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
     // The guard of `select` counts anew after each call, so it needs their stops.
-    const mayPrepare = isPatched && spec.guardsSelects !== true && this.memory.hasRoomForAnswers;
-    this.prepared = mayPrepare && addCallDetours(this.tracee, spec.path) ? new PreparedCalls(this) : undefined;
+    const mayDetour = isPatched && spec.guardsSelects !== true && this.memory.hasRoomForCalls;
+    if (mayDetour && addCallDetours(this.tracee, spec.path)) {
+      this.prepared = new PreparedCalls(this);
+      this.mailbox = new Mailbox(this.memory.clockPage);
+      this.tracee.copies = this.mailbox;
+    }
     if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;

@@ -1,5 +1,5 @@
 // sim/linux/shared-memory.ts: one sparse file in memory that a process shares with the supervisor. It begins with the
-// clock page and the answers of prepared-calls.ts. After that comes a slot for each mapping of a virtual file, with a copy
+// clock page and the rest of x86-64/call-memory.ts. After that comes a slot for each mapping of a virtual file, with a copy
 // that follows the file. The process's call of mmap is redirected to that slot.
 import {writeSync} from 'node:fs';
 import type {FileMirror} from '../disk-content.ts';
@@ -7,7 +7,7 @@ import {exceeded, limitOf} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
 import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
 import {NR, PAGE_BYTES} from './x86-64/abi.ts';
-import {PREPARED} from './x86-64/call-detours.ts';
+import {CALL_MEMORY_BYTES} from './x86-64/call-memory.ts';
 
 const MFD_CLOEXEC = 1;
 const PUNCH_HOLE_KEEP_SIZE = 3;
@@ -38,12 +38,12 @@ export class SharedMemory {
     this.requireRoom(PAGE_BYTES);
     this.fd = sys(NR.memfd_create, scratch('etcdsim').address, MFD_CLOEXEC);
     sys(NR.ftruncate, this.fd, this.fileOffsetOf(MAPPING_SLOTS));
-    this.clockPage = mapNative(PREPARED.end, this.fd);
+    this.clockPage = mapNative(CALL_MEMORY_BYTES, this.fd);
   }
 
   /** False: under this `ulimit -f`, only the clock page may be used. */
-  get hasRoomForAnswers(): boolean {
-    return this.slotBytes >= PREPARED.end;
+  get hasRoomForCalls(): boolean {
+    return this.slotBytes >= CALL_MEMORY_BYTES;
   }
 
   /**
@@ -89,7 +89,7 @@ export class SharedMemory {
   /** The clock page must not be used afterwards. */
   close(): void {
     for (const stop of this.slots.values()) stop();
-    sys(NR.munmap, this.clockPage.address, PREPARED.end);
+    sys(NR.munmap, this.clockPage.address, CALL_MEMORY_BYTES);
     sys(NR.close, this.fd);
   }
 }

@@ -8,6 +8,7 @@ import type {CodeObserver} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {GoMonitor} from './go-monitor.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
+import type {Mailbox} from './mailbox.ts';
 import type {ProcessClock} from './process-clock.ts';
 import type {SharedMemory} from './shared-memory.ts';
 import type {SocketPlace} from './socket.ts';
@@ -121,6 +122,8 @@ export interface Supervision extends SocketPlace {
   readonly selectGuard: ThreadTraps | undefined;
   /** Undefined: each call stops. */
   readonly prepared: CallLog | undefined;
+  /** Undefined: all calls are in the registers. */
+  readonly mailbox: Mailbox | undefined;
   /** Puts a call that has ended into the digest and the trace. */
   recordCall(thread: OtherThread, beganUs: number, call: number, result: number): void;
   addThread(tid: number): void;

@@ -1,9 +1,11 @@
 // sim/linux/thread.ts: one thread of a real process. It is stopped, except while its fiber runs: that continues it up to
 // its next system call, emulates the call, and waits on the virtual clock where the call does.
 import type {Fiber, Task, Wait} from '../../env/fiber.ts';
+import type {Reply} from './mailbox.ts';
 import type {Supervision, ThreadTraps} from './supervision.ts';
 import {EVENT, stopEvent, stopSignal} from './tracee.ts';
 import {E, getWord, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
+import {DATA} from './x86-64/call-memory.ts';
 import {ARGUMENT_REGS, emulateCounter, REG, stackOf} from './x86-64/registers.ts';
 
 /** In place of a result: the kernel executes the call. */
@@ -38,6 +40,9 @@ export class Thread implements Wait {
   /** False: it has not begun, or is stopped at a breakpoint. */
   isInCall = false;
   private readonly regs = new Int32Array(REGS_INTS);
+  /** If it has posted its call to the mailbox: the address at which it continues after that call. */
+  private site: number | undefined;
+  private reply: Reply | undefined;
   private task: Task | undefined;
   private deadlineUs = Number.POSITIVE_INFINITY;
   /** Of the wait that it is in: undefined while that goes on. */
@@ -78,6 +83,12 @@ export class Thread implements Wait {
     this.process.tracee.setRegs(this.tid, this.regs);
   }
 
+  /** Writes into memory that no other thread reads before the present call has ended. */
+  replyWith(address: number, ints: readonly number[]): void {
+    if (this.site !== undefined && ints.length * 4 <= DATA.bytesMax) this.reply = {address, ints};
+    else this.process.tracee.poke(address, new Uint8Array(Int32Array.from(ints).buffer));
+  }
+
   /**
    * Completes the present call with this result, and runs up to the next one. Returns its number, or undefined if a
    * signal has ended the process. If a fault acts at a breakpoint before that, it returns what the thread must do
@@ -85,7 +96,11 @@ export class Thread implements Wait {
    */
   continueWith(result: number): number | Fiber<void> | undefined {
     const {process, regs, tid, args} = this;
-    if (result !== NATIVE) {
+    const {mailbox} = process;
+    mailbox?.clear();
+    if (this.site !== undefined) {
+      mailbox?.answer(result, this.reply);
+    } else if (result !== NATIVE) {
       // The kernel skips a call with this number.
       setWord(regs, REG.call, -1);
       setWord(regs, REG.result, result);
@@ -94,14 +109,20 @@ export class Thread implements Wait {
     const stop = this.runToCall();
     this.isInCall = stop === 'call';
     if (stop !== 'call') return stop;
+    if (mailbox?.hasCall === true) {
+      this.site = mailbox.site;
+      return mailbox.takeCall(args);
+    }
     process.tracee.getRegs(tid, regs);
     for (let index = 0; index < 6; index++) args[index] = getWord(regs, ARGUMENT_REGS[index] as number);
     return getWord(regs, REG.call);
   }
 
   private runToCall(): 'call' | Fiber<void> | undefined {
-    const {process, tid} = this;
+    const {process, site, tid} = this;
     const {tracee} = process;
+    this.site = undefined;
+    this.reply = undefined;
     for (let signal = 0, cpuSeconds = 0, ticks = 0; ; ) {
       const status = tracee.run(tid, signal);
       const event = stopEvent(status);
@@ -109,6 +130,7 @@ export class Thread implements Wait {
       // SIGXCPU comes at any instruction, also in the middle of an entry of the log.
       if (signal !== SIG.XCPU) process.prepared?.catchUp(this);
       if (event === EVENT.SECCOMP) return 'call';
+      if (site !== undefined && signal !== SIG.XCPU) process.mailbox?.deliver(tracee, tid, site);
       if (event === EVENT.CLONE) process.addThread(tracee.newThread(tid));
       const trap = signal === SIG.TRAP ? this.trapped() : 'foreign';
       if (typeof trap !== 'string') return trap;
@@ -138,6 +160,7 @@ export class Thread implements Wait {
 
   /** Where it is, and the return addresses of its callers. */
   stack(place?: 'at entry'): number[] {
-    return stackOf(this.process.tracee, this.tid, place);
+    const addresses = stackOf(this.process.tracee, this.tid, place);
+    return this.site === undefined ? addresses : addresses.with(0, this.site);
   }
 }

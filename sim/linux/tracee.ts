@@ -1,6 +1,7 @@
 // sim/linux/tracee.ts: a real process under ptrace: stopping and continuing its threads, their registers, and its
 // memory. Everything is synchronous, and must happen on the thread of Node that started the process.
 import {readFileSync} from 'node:fs';
+import {pooledCopy} from '../../base/byte-pool.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
 import {get64, NR, PAGE_BYTES, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
 
@@ -31,6 +32,12 @@ export class TraceeEnded extends Error {
     const signal = status & 0x7f;
     super(signal === 0 ? `it ended with exit code ${status >> 8}` : `it was ended from outside by signal ${signal}`);
   }
+}
+
+/** Parts of a process's memory that can be read without a system call. */
+export interface MemoryCopies {
+  /** The result begins with these bytes, and has room to fill up their last word. */
+  copyOf(address: number, length: number): NativeMemory | undefined;
 }
 
 interface Buffers {
@@ -67,7 +74,10 @@ function moveDirectly({control, transfer}: Buffers, call: number, pid: number, a
 export class Tracee {
   /** Also the id of its first thread, and of its process group. */
   readonly pid: number;
+  copies: MemoryCopies | undefined;
   private readonly buffers = sharedBuffers();
+  /** It begins with the bytes that were read last. */
+  private peeked = this.buffers.transfer;
   private memoryFile: number | undefined;
   /** A new thread whose first stop was reported before its creation was. */
   private earlyThread: number | undefined;
@@ -163,23 +173,26 @@ export class Tracee {
 
   /** The result is valid until the next access to the memory of any process. */
   peek(address: number, length: number): Buffer {
-    this.move(false, address, length);
-    return this.buffers.transfer.bytes.subarray(0, length);
+    return this.fetch(address, length).bytes.subarray(0, length);
   }
 
   /** The same as 32-bit words, without an allocation. The last word is filled up with zeros. */
   peekInts(address: number, length: number): Int32Array {
-    const {ints} = this.buffers.transfer;
-    ints[length >> 2] = 0;
-    this.move(false, address, length);
+    const {bytes, ints} = this.fetch(address, length);
+    for (let at = length; at % 4 !== 0; at++) bytes[at] = 0;
     return ints;
+  }
+
+  private fetch(address: number, length: number): NativeMemory {
+    const copy = this.copies?.copyOf(address, length);
+    if (copy === undefined) this.move(false, address, length);
+    this.peeked = copy ?? this.buffers.transfer;
+    return this.peeked;
   }
 
   /** A copy of the bytes that were read last. */
   copyOfPeeked(length: number): Uint8Array {
-    const copy = Buffer.allocUnsafe(length);
-    this.buffers.transfer.bytes.copy(copy, 0, 0, length);
-    return new Uint8Array(copy.buffer, copy.byteOffset, length);
+    return pooledCopy(this.peeked.bytes, 0, length);
   }
 
   peekString(address: number): string {

@@ -7,10 +7,13 @@ import (
 	"io"
 	"net"
 	"os"
+	"os/signal"
+	"syscall"
 	"time"
 )
 
 var sizes = []int{1, 7, 100, 4095, 4096, 4097, 70000}
+var signals = make(chan os.Signal, 1)
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -27,6 +30,9 @@ func send() {
 			message[index] = byte(index + round)
 		}
 		must(connection.Write(message))
+		// The first thread gets it, in whichever call it is.
+		must(0, syscall.Tgkill(os.Getpid(), os.Getpid(), syscall.SIGUSR1))
+		<-signals
 		time.Sleep(time.Duration(round%3) * time.Millisecond)
 	}
 	connection.(*net.TCPConn).CloseWrite()
@@ -56,6 +62,7 @@ func store(connection net.Conn, bufferSize int) {
 }
 
 func main() {
+	signal.Notify(signals, syscall.SIGUSR1)
 	listener := must(net.Listen("tcp", ":7000"))
 	for _, bufferSize := range []int{2000, 4096, 32768} {
 		go send()
