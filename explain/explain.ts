@@ -3,6 +3,7 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
+import {requestCountOf} from '../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {RunSize, Story} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';
@@ -27,6 +28,7 @@ import type {ShrunkPlan} from './shrink/shrink-plan.ts';
 import {isStillLarge, shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
 import {causeOf} from './story/cause-of.ts';
+import {listedRequests} from './story/listed-requests.ts';
 import {lostWriteIn} from './story/lost-write.ts';
 import {withSecondFinding} from './story/second-finding.ts';
 import {storyOf} from './story/tell.ts';
@@ -305,7 +307,9 @@ export async function explainRun(
       },
     },
   );
-  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, sample};
+  const requests = listedRequests(shown.plan.requests ?? []);
+  const listed = requests.length === 0 ? story : {...story, requests};
+  return {story: withSecondFinding(listed, finding, shown.kept), failure, small: record, sample};
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
@@ -316,9 +320,14 @@ function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
 }
 
 /** Members that steps add count, too. */
-const sizeOf = ({statistics, members}: RunRecord, {faults, steps}: Plan): RunSize => ({
-  faults: faults.length,
-  steps: steps.length,
-  members: members.length,
-  operations: statistics.operationCount,
-});
+function sizeOf({statistics, members, operations}: RunRecord, plan: Plan): RunSize {
+  const {faults, steps, requests, traffic, safetyUs} = plan;
+  const drawn = operations.filter(({client, callUs}) => client < traffic.clientCount && callUs < safetyUs);
+  return {
+    faults: faults.length,
+    steps: steps.length,
+    members: members.length,
+    operations: statistics.operationCount,
+    ...(requests !== undefined && requests.length > 0 && {requests: requestCountOf(requests) + drawn.length}),
+  };
+}

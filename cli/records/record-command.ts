@@ -4,8 +4,10 @@ import {stringify} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
 import {Budget, EXPLANATION_EVENTS} from '../../explain/repeat/budget.ts';
 import {smallCaseOf} from '../../explain/shrink/small-case.ts';
+import {choiceOf} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
+import {optionsFor, shellWord} from '../../reports/reproduce.ts';
 import {programName} from '../program-name.ts';
 import {exitCodeAfter, repeatAndTell} from './repeat.ts';
 
@@ -34,8 +36,12 @@ async function printSmallCase(record: RunRecord, path: string): Promise<void> {
 }
 
 /** The run of a scenario: its plan in YAML, which `etcdsim run` takes like a case. */
-function printPlan({plan, seed, findings}: RunRecord): void {
+function printPlan({plan, seed, findings, plant, overrides = []}: RunRecord): void {
+  // The plan has all settings. Only what executes it is missing.
+  const ofEngine = overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
+  const defect = plant === undefined ? [] : [`--plant ${shellWord(plant)}`];
+  const command = [programName(), `run FILE --seed ${seed}`, ...defect, ...optionsFor({overrides: ofEngine})].join(' ');
   const [first] = findings;
   const reason = first === undefined ? '' : `# ${first.check}: ${first.message}\n`;
-  process.stdout.write(`${reason}# ${programName()} run FILE --seed ${seed}\n${stringify(plan, {lineWidth: 140})}`);
+  process.stdout.write(`${reason}# ${command}\n${stringify(plan, {lineWidth: 140})}`);
 }

@@ -62,8 +62,8 @@ function withoutFunctions(plan: Plan): Plan {
   const faults = plan.faults.flatMap((fault): Plan['faults'][number][] => {
     if (fault.kind === 'stalls') return [];
     if (fault.kind !== 'function') return [fault];
-    const {how, atUs, durationUs, target} = fault;
-    return how === 'stall' ? [] : [{kind: how, atUs, durationUs, target}];
+    const {how, atUs, durationUs, target, when} = fault;
+    return how === 'stall' ? [] : [{kind: how, atUs, durationUs, target, ...(target.who === 'same' && {when})}];
   });
   return {...plan, faults};
 }

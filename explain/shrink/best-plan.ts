@@ -3,6 +3,7 @@
 // fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
 
 import {InputError} from '../../base/input-error.ts';
+import {requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
@@ -84,13 +85,13 @@ const GROWTH_MAX = 1.5;
 const GROWTH_OF_FIRMER = 2.5;
 /** The user's program chooses its own requests, and sends more of them with each fault that no longer holds it up. */
 const GROWTH_OF_PROGRAM = 5;
-/** A change that did not work is tried again when a run costs this share, or has fewer faults and steps. */
+/** A change that did not work is tried again when a run costs this share, or has fewer faults, steps and requests. */
 const RETRY_SHARE = 0.5;
 /** A smaller plan never has more operations than the original one, or than this. */
 const FEW_OPERATIONS = 20;
 
 const operationsOf = ({record}: Witness): number => record.statistics.operationCount;
-const partsOf = ({faults, steps}: Plan): number => faults.length + steps.length;
+const partsOf = ({faults, steps, requests}: Plan): number => faults.length + steps.length + requestCountOf(requests);
 
 export class BestPlan {
   /** Of the witnesses, the one with the fewest operations. */
@@ -281,7 +282,9 @@ export class BestPlan {
 const isSameRun = (run: Witness, best: Witness): boolean =>
   run.record.digest === best.record.digest &&
   run.plan.safetyUs === best.plan.safetyUs &&
-  JSON.stringify([run.plan.faults, run.plan.steps]) === JSON.stringify([best.plan.faults, best.plan.steps]);
+  scheduleText(run.plan) === scheduleText(best.plan);
+
+const scheduleText = ({faults, steps, requests}: Plan): string => JSON.stringify([faults, steps, requests]);
 
 /** The fields that the changed plan has set, with their values. Empty: none. */
 function differenceOf(plan: Plan, changed: Plan): string {

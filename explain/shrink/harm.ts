@@ -11,6 +11,7 @@ import {runExperiment} from '../repeat/experiments.ts';
 import {lostWriteIn} from '../story/lost-write.ts';
 import {FailureTrials, sameFinding} from './failure-trials.ts';
 import {withLittleTraffic, withSlowFsync} from './plan-changes.ts';
+import {withMovesBefore} from './plan-moves.ts';
 import {MANY_OPERATIONS} from './shrink-plan.ts';
 
 /** Requests per second, with reads, so that clients can notice what is missing. */
@@ -70,7 +71,7 @@ export function withLaterHarm(run: FailedRun, budget: Budget): FailedRun {
   );
   if (next === undefined) return run;
   const safetyUs = Math.min(plan.safetyUs, (next.finding.atUs ?? plan.safetyUs) + FAULT_US);
-  const short = {...plan, safetyUs, faults: plan.faults.filter(({atUs}) => atUs < safetyUs)};
+  const short = {...withMovesBefore(plan, safetyUs), safetyUs};
   const [shown = next] = safetyUs < plan.safetyUs ? harmfulRuns(run, [[short, next.seed]], budget) : [];
   const isSmall = shown.record.operations.length <= Math.max(MANY_OPERATIONS, 2 * record.operations.length);
   return isSmall && shown.kept !== undefined ? {...shown, finding: shown.kept, kept: shown.finding} : run;
@@ -151,8 +152,7 @@ export function withMissedRead(run: FailedRun, failure: Diagnosis, budget: Budge
 /** Without the traffic after the read that misses the write. */
 function untilRead(run: FailedRun, trials: FailureTrials): FailedRun {
   const readUs = lostWriteIn(run.record, run.finding)?.read?.callUs ?? run.plan.safetyUs;
-  const faults = run.plan.faults.filter(({atUs}) => atUs < readUs);
-  const plan = {...run.plan, faults, safetyUs: Math.min(run.plan.safetyUs, readUs + FAULT_US)};
+  const plan = {...withMovesBefore(run.plan, readUs), safetyUs: Math.min(run.plan.safetyUs, readUs + FAULT_US)};
   const record = trials.repeat(plan, run.seed);
   const next = record && trials.failedRun(plan, record);
   return next !== undefined && hasMissedRead(next) ? next : run;

@@ -6,6 +6,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
+import {movesOf, shifted, withMovesBefore} from './plan-moves.ts';
 
 /** A change of a plan; undefined: there is nothing to change. */
 export type Change = (plan: Plan) => Plan | undefined;
@@ -15,9 +16,9 @@ export const REST_US = 200_000;
 
 /** Ends soon after the failure. */
 export function withoutTheRest(plan: Plan, endUs: number): Plan | undefined {
-  const faults = plan.faults.filter(({atUs}) => atUs < endUs);
   const safetyUs = Math.min(plan.safetyUs, endUs + REST_US);
-  return faults.length === plan.faults.length && safetyUs === plan.safetyUs ? undefined : {...plan, faults, safetyUs};
+  const hasRest = safetyUs < plan.safetyUs || movesOf(plan).some(({atUs}) => atUs >= endUs);
+  return hasRest ? {...withMovesBefore(plan, endUs), safetyUs} : undefined;
 }
 
 /** The members of the first restore as the initial ones. No single step of a restore can be removed, because the later ones name its members. */
@@ -28,16 +29,16 @@ export const withoutRestore: Change = (plan) => {
   const {members, release} = restore;
   const renamed = (_: string, value: unknown): unknown =>
     typeof value === 'string' && members.includes(value) ? `m${members.indexOf(value) + 1}` : value;
-  const {steps, faults}: Pick<Plan, 'steps' | 'faults'> = JSON.parse(
-    JSON.stringify({steps: plan.steps.slice(at + 1), faults: plan.faults}),
+  const parts: Pick<Plan, 'steps' | 'faults' | 'requests'> = JSON.parse(
+    JSON.stringify({steps: plan.steps.slice(at + 1), faults: plan.faults, requests: plan.requests}),
     renamed,
   );
-  return {...plan, history: 'fresh', cluster: {...plan.cluster, memberCount: members.length, release}, steps, faults};
+  return {...plan, history: 'fresh', cluster: {...plan.cluster, memberCount: members.length, release}, ...parts};
 };
 
-/** Ends soon after the last fault has started. */
+/** Ends soon after the last fault or group of requests has started. */
 export const untilLastFault: Change = (plan) =>
-  plan.faults.length === 0 ? undefined : withoutTheRest(plan, Math.max(...plan.faults.map(({atUs}) => atUs)) + 1);
+  plan.faults.length === 0 ? undefined : withoutTheRest(plan, Math.max(...movesOf(plan).map(({atUs}) => atUs)) + 1);
 
 /** A failure that needs no special moment shows in a shorter run, too. */
 export const SHORTER: readonly Change[] = [0.25, 0.5].map(
@@ -110,12 +111,10 @@ export const LESS_PATIENT: readonly Change[] = [5_000_000, 10_000_000].map(
   (livenessUs) => (plan) => (livenessUs < plan.livenessUs ? {...plan, livenessUs} : undefined),
 );
 
-/** Without the time before the first fault. */
+/** Without the time before the first fault or request. */
 export const EARLIER: readonly Change[] = [1_500_000, 2_500_000].map((firstUs) => (plan) => {
-  const byUs = Math.min(...plan.faults.map(({atUs}) => atUs)) - firstUs;
-  if (byUs < REST_US || byUs >= plan.safetyUs) return undefined;
-  const faults = plan.faults.map((fault) => ({...fault, atUs: fault.atUs - byUs}));
-  return {...plan, faults, safetyUs: plan.safetyUs - byUs};
+  const byUs = Math.min(...movesOf(plan).map(({atUs}) => atUs)) - firstUs;
+  return byUs < REST_US || byUs >= plan.safetyUs ? undefined : shifted(plan, 0, byUs);
 });
 
 /** For each part of a plan: what is simpler, the simplest first. */
@@ -215,8 +214,9 @@ const CONSEQUENCES_US = 3_000_000;
 const SINGLE_FAULTS_MAX = 3;
 
 /** Short runs with one fault each. The last faults before the failure come first, and no two of them are equal. */
-export function singleFaults({faults, steps}: Plan, endUs: number): Change[] {
-  if (faults.length < 2 || steps.length > 0) return [];
+export function singleFaults({faults, steps, requests = []}: Plan, endUs: number): Change[] {
+  // Listed requests are timed for their faults, so a fault cannot move alone.
+  if (faults.length < 2 || steps.length > 0 || requests.length > 0) return [];
   const shapeOf = (fault: Fault): string => JSON.stringify({...fault, atUs: 0, durationUs: 0});
   const before = faults.filter(({atUs}) => atUs < endUs + REST_US).toSorted((a, b) => b.atUs - a.atUs);
   const shapes = [...groupBy(before, shapeOf).values()].slice(0, SINGLE_FAULTS_MAX);
@@ -255,16 +255,15 @@ export const simplerFault = (index: number): Change[][] => [
 
 const SHORT_FAULT_US = 100_000;
 
-/** Without half of the time between a fault and the one before it. */
+/** Without half of the time between a fault and the move before it. */
 const nearerToEarlier =
   (index: number): Change =>
   (plan) => {
     const fromUs = plan.faults[index]?.atUs ?? 0;
-    const earlier = plan.faults.flatMap(({atUs}) => (atUs < fromUs ? [atUs] : []));
+    const earlier = movesOf(plan).flatMap(({atUs}) => (atUs < fromUs ? [atUs] : []));
     const byUs = Math.round((fromUs - Math.max(...earlier)) / 2);
     if (earlier.length === 0 || byUs < SECOND_US / 2 || fromUs > plan.safetyUs) return undefined;
-    const faults = plan.faults.map((fault) => (fault.atUs < fromUs ? fault : {...fault, atUs: fault.atUs - byUs}));
-    return {...plan, faults, safetyUs: plan.safetyUs - byUs};
+    return shifted(plan, fromUs, byUs);
   };
 
 function withoutWait(fault: Fault): Fault {

@@ -38,6 +38,9 @@ import {
   withoutTheRest,
   withSlowFsync,
 } from './plan-changes.ts';
+import {withMemberCount, withShortGaps} from './plan-moves.ts';
+import {withSilentClients} from './request-changes.ts';
+import {RequestShrinker} from './shrink-requests.ts';
 
 export interface ShrunkPlan extends Witness {
   readonly trials: number;
@@ -50,6 +53,7 @@ export interface ShrunkPlan extends Witness {
 const ROUNDS_MAX = 4;
 /** Each cut loses the seeds that would fail later, so it must be worth it. */
 const CUT_SHARE = 0.85;
+const SHORT_GAP_US = 100_000;
 const RATES = [1, 2, 5, 10, 20, 50, 100];
 /** For a failure that needs minutes. */
 const RATES_OF_LONG = [0.01, 0.1];
@@ -60,7 +64,9 @@ const MANY_STEPS = 10;
 
 /** Would a reader want more, if a limit has ended the search at this size? */
 export const isStillLarge = (small: RunSize, original: RunSize): boolean =>
-  small.operations > MANY_OPERATIONS || small.faults + small.steps > MANY_STEPS || !isReduced({small, original});
+  (small.requests ?? small.operations) > MANY_OPERATIONS ||
+  small.faults + small.steps > MANY_STEPS ||
+  !isReduced({small, original});
 
 /** Shrinks the plan; undefined: the run no longer fails. */
 export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
@@ -77,6 +83,56 @@ class Shrinker {
   }
 
   run(): ShrunkPlan {
+    const {search} = this;
+    if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
+    else this.shrinkDrawn();
+    return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
+  }
+
+  /** For a plan that lists its requests. */
+  private shrinkListed(): void {
+    const {search} = this;
+    const requests = new RequestShrinker(search);
+    // Neither change touches the past of the failure.
+    const cut: Change = (plan) => withoutTheRest(plan, this.endUs + 1);
+    search.attempt(allOf([withPinnedFunctions(this.record), cut]), 'once');
+    requests.guess();
+    this.removeLastSteps();
+    for (let round = 0; round < ROUNDS_MAX && !search.isEarly; round++) {
+      const before = this.plan;
+      search.attempt(cut, 'once');
+      this.each([[(plan) => ({...plan, faults: []})], [withoutRestore]], 'once');
+      this.removeMembers();
+      this.removeFrom('steps');
+      this.hasNeededSteps ||= !search.isEarly;
+      this.removeFrom('faults');
+      this.firstOf([1, 3].map((count) => (plan) => withMemberCount(plan, count)));
+      this.removeGaps();
+      requests.remove();
+      if (!search.attempt(withSilentClients) && this.plan.traffic.operationsPerSecond >= 1) this.removeTraffic();
+      search.attempt(withKills);
+      this.removeGaps();
+      requests.simplify();
+      this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
+      if (this.plan === before) break;
+    }
+  }
+
+  /** Between two moves, a failure needs no time, the time for a restart, or that for an election. */
+  private removeGaps(): void {
+    if (this.plan.steps.length > 0) return;
+    const {tickMs, electionTicks} = this.plan.cluster;
+    const gaps = [SHORT_GAP_US, 3 * tickMs * electionTicks * 1_000];
+    this.firstOf(
+      gaps.map((gapUs) => (plan) => {
+        const short = withShortGaps(plan, this.endUs, gapUs);
+        return short.safetyUs < CUT_SHARE * plan.safetyUs ? short : undefined;
+      }),
+    );
+  }
+
+  /** For a plan whose clients draw their requests. */
+  private shrinkDrawn(): void {
     const {search} = this;
     search.attempt(withPinnedFunctions(this.record), 'much');
     // The budget of binaries has few trials, so faults go first: their restarts make each trial expensive.
@@ -102,7 +158,6 @@ class Shrinker {
       this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
       if (this.plan === before) break;
     }
-    return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
   }
 
   private get plan(): Plan {

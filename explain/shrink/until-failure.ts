@@ -6,6 +6,7 @@ import {planRepeatable} from '../cause/plan-runs.ts';
 import {FAILING_WANTED, sampleOf} from '../cause/proof.ts';
 import type {Budget} from '../repeat/budget.ts';
 import {FailureTrials} from './failure-trials.ts';
+import {withMovesBefore} from './plan-moves.ts';
 import {MANY_OPERATIONS} from './shrink-plan.ts';
 
 /** Time that is left after the failure. */
@@ -29,7 +30,7 @@ export async function untilFailure(run: FailedRun, failure: Diagnosis, budget: B
 
 /** Undefined: the shorter run passes, or saves less than half of the requests. */
 function endingAt(safetyUs: number, run: FailedRun, failure: Diagnosis): FailedRun | undefined {
-  const plan = {...run.plan, safetyUs, faults: run.plan.faults.filter(({atUs}) => atUs < safetyUs)};
+  const plan = {...withMovesBefore(run.plan, safetyUs), safetyUs};
   const {operations} = run.record;
   if (operations.filter(({callUs}) => callUs < safetyUs).length * 2 > operations.length) return undefined;
   const trials = new FailureTrials(run, failure);

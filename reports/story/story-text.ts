@@ -64,6 +64,8 @@ export function eventLines({events, binary}: Story): string[] {
   ];
 }
 
+export const REQUESTS_TITLE = 'The requests of the minimal reproduction';
+
 export const OUTPUT_TITLE = 'The last output of your program';
 const OUTPUT_SHOWN = 10;
 
@@ -97,6 +99,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
+  if (story.requests !== undefined) lines.push('', `${REQUESTS_TITLE}:`, ...story.requests.map((line) => `  ${line}`));
   // A run from which nothing was removed is the smallest one only if the search has tried everything.
   const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
   lines.push(
@@ -137,12 +140,12 @@ function variantsText(variants: readonly Variant[]): string {
 export const shrinkText = (trials: number, trialsMax: number, best?: RunSize): string =>
   `run ${trials} of at most ${trialsMax}${best === undefined ? '' : `: ${sizeText(best)}`}`;
 
-function sizeText({faults, steps, members, operations}: RunSize): string {
+function sizeText({faults, steps, members, operations, requests}: RunSize): string {
   const parts = [
     faults > 0 ? counted(faults, 'fault') : '',
     steps > 0 ? counted(steps, 'step') : '',
     counted(members, 'member'),
-    counted(operations, 'operation'),
+    requests === undefined ? counted(operations, 'operation') : counted(requests, 'request'),
   ];
   return parts.filter((part) => part !== '').join(', ');
 }

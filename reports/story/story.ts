@@ -109,11 +109,14 @@ export interface RunSize {
   readonly steps: number;
   readonly members: number;
   readonly operations: number;
+  /** Only if the plan lists requests: those, and what its other clients send before the run ends. */
+  readonly requests?: number;
 }
 
 /** Has the search for a smaller run removed anything? */
 export const isReduced = ({original, small}: {readonly original: RunSize; readonly small: RunSize}): boolean =>
-  (['faults', 'steps', 'members', 'operations'] as const).some((part) => small[part] < original[part]);
+  (['faults', 'steps', 'members', 'operations'] as const).some((part) => small[part] < original[part]) ||
+  (small.requests ?? 0) < (original.requests ?? 0);
 
 export interface Story {
   /** What failed, as a user sees it, without a full stop: 'An acknowledged write was lost'. */
@@ -150,6 +153,8 @@ export interface Story {
    * events. `isUnfinished`: it is still large or not reduced at all, because a limit ended the search.
    */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
+  /** The requests that the plan of the small run lists, in lines. */
+  readonly requests?: readonly string[] | undefined;
   readonly picture: Picture;
   /** The last lines that the user's program has printed, if it is what failed. */
   readonly output?: readonly string[] | undefined;

@@ -3,7 +3,7 @@
 import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
 import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
-import {OUTPUT_TITLE, OWN_ASSERTION} from '../../story/story-text.ts';
+import {OUTPUT_TITLE, OWN_ASSERTION, REQUESTS_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
@@ -60,6 +60,12 @@ export function programOutput({output = []}: Story): HTMLElement | undefined {
   if (output.length === 0) return undefined;
   const text = h('pre', {tabindex: 0}, output.join('\n'));
   return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, OUTPUT_TITLE), text));
+}
+
+export function requestList({requests}: Story): HTMLElement | undefined {
+  if (requests === undefined) return undefined;
+  const text = h('pre', {tabindex: 0}, requests.join('\n'));
+  return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, REQUESTS_TITLE), text));
 }
 
 /** The same run with one change. */

@@ -1,0 +1,58 @@
+// explain/shrink/likely-requests.ts: guesses from a finding which of a plan's requests it needs. A right guess saves the
+// many trials that halving would take, and a wrong one costs a single short run.
+
+import {fieldsOf, textOf} from '../../cluster/generator/bindings.ts';
+import type {Plain} from '../../cluster/generator/codec.ts';
+import {isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {checkNamed} from '../../history/findings/checks.ts';
+import {isReadOnly} from '../../history/operation.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {isAboutUsers} from '../cause/failure.ts';
+
+type Guess = (call: PlannedCall) => boolean;
+
+const READS =
+  /\/(?:Range\w*|LeaseTimeToLive|LeaseLeases|MemberList|Status|Hash\w*|Snapshot|AuthStatus|\w+(?:Get|List)|Leader|Observe|Check)$/;
+
+const rpcOf = (call: PlannedCall): string => ('rpc' in call ? call.rpc : call.op);
+const serviceOf = (rpc: string): string => rpc.split('/')[0] ?? rpc;
+
+/** Does the request, or an operation in it, name the key or a range that contains it? */
+function touches(request: Plain | undefined, key: string): boolean {
+  if (typeof request !== 'object' || request === null) return false;
+  const fields = fieldsOf(request) ?? {};
+  const [from, end] = [fields['key'], textOf(fields['range_end'])];
+  if (typeof from === 'string' && (from === key || (from < key && (end === '\0' || key < end)))) return true;
+  return Object.values(request).some((part) => touches(part, key));
+}
+
+/** The calls to keep. Each guess is tried on what those before it have left. */
+export function guessesFor({findings, operations, calls = []}: RunRecord): Guess[] {
+  const found = findings.filter(({kind}) => kind === 'violation');
+  const ids = found.flatMap((one) => one.operations ?? []);
+  const shown = operations.filter(({id}) => ids.includes(id)).map(({request}) => request);
+  const answered = calls.filter(({returnUs}) => found.some(({atUs}) => atUs === returnUs)).map(({method}) => method);
+  const services = new Set([
+    'KV',
+    'sleep',
+    ...answered.map(serviceOf),
+    ...found.flatMap(({check}) => checkNamed(check).service ?? []),
+    ...(found.some(({watch}) => watch !== undefined) ? ['Watch'] : []),
+    ...(found.some(({lease}) => lease !== undefined) ? ['Lease'] : []),
+    ...(found.some(isAboutUsers) ? ['Auth'] : []),
+  ]);
+  const [key] = [...found.flatMap((one) => one.key ?? []), ...shown.flatMap((one) => ('key' in one ? one.key : []))];
+  const isOfService: Guess = (call) => services.has(serviceOf(rpcOf(call)));
+  const isNeededRead = (rpc: string): boolean =>
+    answered.includes(rpc) || (rpc === 'KV/Range' && shown.some(isReadOnly));
+  const isNoRead: Guess = (call) => !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
+  const isOfKey: Guess = (call) =>
+    key === undefined ||
+    !isApiCall(call) ||
+    serviceOf(call.rpc) !== 'KV' ||
+    call.rpc === 'KV/Compact' ||
+    touches(call.request, key);
+  // Many failures that are not about leases need one, so the others go without them if the first guess fails.
+  const isOfServiceOrLease: Guess = (call) => isOfService(call) || serviceOf(rpcOf(call)) === 'Lease';
+  return [isOfService, isOfServiceOrLease, isNoRead, isOfKey];
+}

@@ -1,0 +1,56 @@
+// explain/shrink/plan-moves.ts: faults and groups of requests are timed and aimed alike, so a change of time or of the
+// members must treat both.
+
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {RequestGroup} from '../../cluster/requests/request-schema.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+
+export type Move = Fault | RequestGroup;
+
+export const movesOf = ({faults, requests = []}: Plan): Move[] => [...faults, ...requests];
+
+/** `change` returns undefined for a move that is removed. */
+export function withEachMove(plan: Plan, change: <One extends Move>(move: One) => One | undefined): Plan {
+  const changed = <One extends Move>(moves: readonly One[]): One[] => moves.flatMap((move) => change(move) ?? []);
+  return {...plan, faults: changed(plan.faults), ...(plan.requests && {requests: changed(plan.requests)})};
+}
+
+export const withMovesBefore = (plan: Plan, endUs: number): Plan =>
+  withEachMove(plan, (move) => (move.atUs < endUs ? move : undefined));
+
+/** The moves from `fromUs` on, and the end, come earlier. */
+export const shifted = (plan: Plan, fromUs: number, byUs: number): Plan => ({
+  ...withEachMove(plan, (move) => (move.atUs < fromUs ? move : {...move, atUs: move.atUs - byUs})),
+  safetyUs: plan.safetyUs - byUs,
+});
+
+/** No time between two moves, the end of a fault and the failure at `endUs` is longer than `gapUs`. */
+export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
+  const ends = plan.faults.flatMap(({atUs, durationUs, when}) => (when === undefined ? [atUs + durationUs] : []));
+  const times = [...movesOf(plan).map(({atUs}) => atUs), ...ends, endUs].toSorted((a, b) => a - b);
+  const savedUs = (untilUs: number): number =>
+    times.reduce((sum, us, at) => sum + Math.max(0, Math.min(us, untilUs) - (times[at - 1] ?? us) - gapUs), 0);
+  const timeOf = (us: number): number => us - savedUs(us);
+  const short = withEachMove(plan, (move) => {
+    const atUs = timeOf(move.atUs);
+    return 'durationUs' in move && move.when === undefined
+      ? {...move, atUs, durationUs: timeOf(move.atUs + move.durationUs) - atUs}
+      : {...move, atUs};
+  });
+  return {...short, safetyUs: timeOf(plan.safetyUs)};
+}
+
+const BETWEEN_PEERS: readonly Fault['kind'][] = ['partition', 'bad-link', 'clog', 'hold-message'];
+
+/** Fewer members, which take over the moves of the others. Undefined: it has no more than these, or its steps name them. */
+export function withMemberCount(plan: Plan, memberCount: number): Plan | undefined {
+  if (memberCount >= plan.cluster.memberCount || plan.steps.length > 0) return undefined;
+  const nameOf = (name: string): string => `m${((Number(name.slice(1)) - 1) % memberCount) + 1}`;
+  const aimed = withEachMove(plan, (move) => {
+    const {target} = move;
+    if (memberCount === 1 && 'kind' in move && BETWEEN_PEERS.includes(move.kind)) return undefined;
+    if (target.who === 'named') return {...move, target: {...target, names: [...new Set(target.names.map(nameOf))]}};
+    return memberCount > 1 || target.who === 'same' ? move : {...move, target: {who: 'named', names: ['m1']}};
+  });
+  return {...aimed, cluster: {...plan.cluster, memberCount}};
+}

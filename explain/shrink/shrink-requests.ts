@@ -1,0 +1,89 @@
+// explain/shrink/shrink-requests.ts: the part of shrinking a plan that is about the requests which it lists.
+// Removals go from the end to the beginning: the same seed gives the same run up to the first move that is removed.
+
+import {partsByHalves, withoutPart} from '../../base/halves.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
+import type {BestPlan} from './best-plan.ts';
+import {guessesFor} from './likely-requests.ts';
+import {allOf, type Change} from './plan-changes.ts';
+import {withMemberCount} from './plan-moves.ts';
+import {
+  callsOf,
+  joinedWithEarlier,
+  onlyCalls,
+  simplerCalls,
+  simplerGroups,
+  withEachCall,
+  withoutCalls,
+  withoutOptions,
+  withSilentClients,
+} from './request-changes.ts';
+
+/** With more calls, single fields are not worth their trials. */
+const FEW_CALLS = 25;
+
+const withoutFaults: Change = (plan) => ({...plan, faults: []});
+const withoutSteps: Change = (plan) => ({...plan, steps: []});
+const alone: Change = (plan) => withMemberCount(plan, 1);
+
+export class RequestShrinker {
+  private readonly search: BestPlan;
+
+  constructor(search: BestPlan) {
+    this.search = search;
+  }
+
+  private get plan(): Plan {
+    return this.search.best.plan;
+  }
+
+  /** Few trials that can remove much. One member costs a fraction of three, so it comes first. */
+  guess(): void {
+    const {search} = this;
+    const calm = [withoutFaults, withoutSteps];
+    [[...calm, alone], [withoutSteps, alone], calm].some((changes) => search.attempt(allOf(changes), 'once'));
+    search.attempt(withSilentClients, 'once');
+    for (const isKept of guessesFor(search.best.record)) search.attempt(onlyCalls(isKept), 'once');
+    search.attempt(withoutOptions, 'once');
+  }
+
+  /** Whole groups, and then their calls. */
+  remove(): void {
+    const {search} = this;
+    const options = {isOver: () => search.isEarly, isOnePass: true};
+    for (const part of partsByHalves(() => this.plan.requests?.length ?? 0, options))
+      search.attempt((plan) => ({...plan, requests: withoutPart(plan.requests ?? [], part)}));
+    for (const part of partsByHalves(() => callsOf(this.plan).length, options)) search.attempt(withoutCalls(part));
+  }
+
+  /** What the remaining groups wait for, and the options and fields of their calls. */
+  simplify(): void {
+    if (callsOf(this.plan).length > FEW_CALLS) return;
+    const groupCount = this.plan.requests?.length ?? 0;
+    for (let index = groupCount - 1; index >= 0; index--) this.repeat(() => this.changesOfGroup(index));
+    for (let index = groupCount - 1; index > 0; index--) this.search.attempt(joinedWithEarlier(index));
+    for (let place = callsOf(this.plan).length - 1; place >= 0; place--) this.repeat(() => this.changesOfCall(place));
+  }
+
+  private changesOfGroup(index: number): Change[] {
+    const {requests = []} = this.plan;
+    const group = requests[index];
+    const simpler = group === undefined ? [] : simplerGroups(group, this.search.best.record.members);
+    return simpler.map((one) => (plan) => ({...plan, requests: requests.with(index, one)}));
+  }
+
+  private changesOfCall(place: number): Change[] {
+    const call = callsOf(this.plan)[place];
+    const simpler = call === undefined ? [] : simplerCalls(call);
+    return simpler.map((one) => withEachCall((other, at) => (at === place ? one : other)));
+  }
+
+  /** After a change that works, the list is made again. It continues at the same place, because the earlier ones have failed. */
+  private repeat(changes: () => readonly Change[]): void {
+    for (let at = 0; !this.search.isEarly; ) {
+      const change = changes()[at];
+      if (change === undefined) return;
+      if (!this.search.attempt(change)) at++;
+    }
+  }
+}
