@@ -8,16 +8,20 @@ import {needsOf} from './needs.ts';
 
 /** Gives a user a password, or removes the user. */
 interface Change {
+  readonly method: string;
   readonly user: string;
   /** Undefined: the user has none, or does not exist. */
   readonly password: number | undefined;
+  /** The user is made with no_password, and keeps none whatever is set later. etcd: authStore.UserChangePassword. */
+  readonly forbidsPassword: boolean;
   readonly callUs: number;
   /** Infinity: it may take effect at any time, or never. */
   readonly returnUs: number;
 }
 
 const LOGIN = 'Auth/Authenticate';
-const CHANGES = ['Auth/UserAdd', 'Auth/UserChangePassword', 'Auth/UserDelete'];
+const ADD = 'Auth/UserAdd';
+const CHANGES = [ADD, 'Auth/UserChangePassword', 'Auth/UserDelete'];
 const WRONG_PASSWORD = 'authentication failed';
 
 /** At most one finding of each kind. */
@@ -38,7 +42,17 @@ function changeOf({method, request, callUs, returnUs, outcome}: LoggedCall): rea
   if (outcome.kind === 'error' && outcome.effect === 'none') return [];
   const isCertain = outcome.kind === 'ok' && returnUs !== undefined;
   const password = method === 'Auth/UserDelete' ? undefined : (request.passwordNumber as number | undefined);
-  return [{user: String(request.name), password, callUs, returnUs: isCertain ? returnUs : Number.POSITIVE_INFINITY}];
+  const forbidsPassword = (request.options as {readonly noPassword?: boolean} | undefined)?.noPassword === true;
+  return [
+    {
+      method,
+      user: String(request.name),
+      password,
+      forbidsPassword,
+      callUs,
+      returnUs: isCertain ? returnUs : Number.POSITIVE_INFINITY,
+    },
+  ];
 }
 
 /** Changes of which the result may be current in some moment of this time. */
@@ -58,7 +72,9 @@ function wrongLogin({request, callUs, returnUs, outcome}: LoggedCall, changes: r
   if (possible.length === 0) return undefined;
   const isDenied = outcome.kind === 'error' && outcome.error.includes(WRONG_PASSWORD);
   const isWrong = outcome.kind === 'ok' && possible.every(({password}) => password !== given);
-  const isRight = isDenied && possible.every(({password}) => password === given);
+  const additions = changes.filter(({method}) => method === ADD);
+  const mayHaveNone = possibleIn(additions, name, callUs, returnUs).some(({forbidsPassword}) => forbidsPassword);
+  const isRight = isDenied && !mayHaveNone && possible.every(({password}) => password === given);
   if (!isWrong && !isRight) return undefined;
   return finding(isWrong ? 'wrong-password-accepted' : 'right-password-rejected', {user: name, atUs: returnUs});
 }

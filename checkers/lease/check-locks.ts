@@ -155,7 +155,9 @@ function proclaimProblem(
 ): Finding | undefined {
   const state = store.at(revision);
   const kv = state?.get(key);
-  if (state === undefined || (kv?.createRevision === created && kv.value === value)) return undefined;
+  // etcd only compares the revision in the request with that of the key, and a missing key has 0. Election.Proclaim.
+  const expected = created === 0 ? revision : created;
+  if (state === undefined || (kv?.createRevision === expected && kv.value === value)) return undefined;
   return finding('proclaimed-without-leading', {
     ...caller,
     name,

@@ -3,8 +3,8 @@
 
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {keyOfRun} from '../../commands/campaign/causes/groups.ts';
-import type {Growth} from '../../commands/campaign/guide/guide.ts';
-import {GUIDE_AHEAD, Guide} from '../../commands/campaign/guide/guide.ts';
+import {GUIDE_AHEAD} from '../../commands/campaign/guide/guide.ts';
+import {type Growth, GuidedSeeds} from '../../commands/campaign/guide/guided-seeds.ts';
 import {ResultStore} from '../../commands/campaign/output/result-store.ts';
 import {writeJunit, writeSharedPage} from '../../commands/campaign/output/write-reports.ts';
 import type {AcceptedFailures} from '../../commands/campaign/results/accepted-failures.ts';
@@ -66,7 +66,7 @@ interface Finished {
   readonly results: CampaignResults;
   readonly store: ResultStore;
   readonly end: RunsEnd;
-  readonly guide: Guide | undefined;
+  readonly guide: GuidedSeeds | undefined;
   /** With --digests, one line for each run. They are sorted, so that equal campaigns print equal lines. */
   readonly digests: readonly string[];
 }
@@ -108,7 +108,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
 async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished> {
   const {range, base, threadCount} = runs;
   const {stopper, accepted, out = DEFAULT_OUT} = given;
-  const guide = runs.isGuided === true ? new Guide({out}) : undefined;
+  const guide = runs.isGuided === true ? new GuidedSeeds({out}) : undefined;
   const isOneOfMany = runs.scenarios.length > 1;
   const jobOf = ({scenario, seed}: RunKey): Job => ({...base, scenario, seed, isOneOfMany, wantRecord: false});
   const jobAsRun = (run: RunKey): Job => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});

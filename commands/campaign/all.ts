@@ -14,6 +14,7 @@ import {shippedCaseFiles} from './shipped-cases.ts';
 
 /** About a second each. Most shipped cases need a tenth of that, and follow them. */
 const FIRST: readonly string[] = [
+  'search',
   'audit-keys',
   'audit-watches',
   'audit-users',

@@ -96,6 +96,12 @@ export const planSchema = z.strictObject({
     .max(LIMITS.planRequests.value)
     .optional()
     .describe('groups of single requests, each with its time and its target'),
+  subset: z
+    .array(z.string())
+    .optional()
+    .describe(
+      'the kinds of requests, faults and episodes that the generator has chosen for the plan; only variations read it',
+    ),
   history: z
     .string()
     .overwrite(normalizeHistory)

@@ -4,7 +4,6 @@ import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
 import type {FunctionFault} from '../../cluster/faults/function-fault.ts';
-import {DISK_MOMENTS} from '../../sim/function-traps.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 
 /** Longer than a round trip, than the interval between two commits of the backend, and than an election timeout. */
@@ -56,23 +55,6 @@ export function drawFunctionFault(plan: Plan, random: Random, {crashes, name}: F
     oneIn: name === undefined ? random.pick(ONE_IN) : 1,
     pick: name === undefined ? random.below(1_000_000) : 0,
   };
-}
-
-/** Stalls are cheap, so a run has many. Each crash costs a restart. */
-const STALL_COUNT = 12;
-const CRASH_COUNT = 3;
-
-/** The plan with stalls and crashes at drawn functions, and with a crash around a write, a sync or a rename. */
-export function withFunctionFaults(plan: Plan, random: Random): Plan {
-  const wishes: FunctionFaultWish[] = [
-    ...Array.from({length: STALL_COUNT}, () => ({crashes: false})),
-    ...Array.from({length: CRASH_COUNT}, () => ({crashes: true})),
-    {crashes: true, name: random.pick(Object.values(DISK_MOMENTS).flat())},
-  ];
-  return withFaults(
-    plan,
-    wishes.map((wish) => drawFunctionFault(plan, random, wish)),
-  );
 }
 
 export const withFaults = (plan: Plan, faults: readonly Fault[]): Plan => ({

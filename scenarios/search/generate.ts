@@ -5,7 +5,7 @@ import {Random} from '../../base/random.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {commonFeatures} from '../../cluster/generator/features.ts';
-import {apiCallsOf, type RequestGroup} from '../../cluster/requests/request-schema.ts';
+import type {RequestGroup} from '../../cluster/requests/request-schema.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import type {Engine} from '../../history/engine.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
@@ -54,7 +54,21 @@ export function drawSwarm(plan: Plan, mix: Mix, engine: Engine, random: Random):
   };
 }
 
-const enablesAuth = ({requests}: Plan): boolean => apiCallsOf(requests).some(({rpc}) => rpc === 'Auth/AuthEnable');
+/** The one that a plan was drawn with. A name that the tables no longer have is ignored. */
+export function swarmOf({subset = []}: Plan): Swarm {
+  const namesIn = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
+    (Object.keys(table) as Name[]).filter((name) => subset.includes(name));
+  const topics = namesIn(TOPICS);
+  return {topics: topics.length === 0 ? ['keys'] : topics, faults: namesIn(FAULTS), episodes: namesIn(EPISODES)};
+}
+
+/** The group that creates the users. Other requests depend on it. */
+export const isSetUp = (move: Move): boolean =>
+  !isFault(move) &&
+  move.calls.some((call) => call.op === 'call' && call.bind?.slot === 'root') &&
+  move.calls.some((call) => 'rpc' in call && call.rpc === 'Auth/AuthEnable');
+
+const enablesAuth = ({requests = []}: Plan): boolean => requests.some(isSetUp);
 
 export function sceneOf(
   plan: Plan,
@@ -136,9 +150,17 @@ export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number):
     changesMembers: swarm.topics.includes('members') || base.steps.length > 0,
   };
   const bare = withFlags(configured(base, wishes, engine, random.stream('configuration')), lot, new Set());
-  const startUs = firstMoveUs(bare);
-  const plan = {...bare, requests: hasUsers ? [sent(startUs, named('m1'), setUpUsers(random))] : []};
+  const requests = hasUsers ? [sent(firstMoveUs(bare), named('m1'), setUpUsers(random))] : [];
+  const plan = {...bare, requests, subset: [...swarm.topics, ...swarm.faults, ...swarm.episodes]};
   const scene = sceneOf(plan, swarm, {engine, aim: NO_AIM, random: random.stream('moves')});
+  return withMoves(plan, drawMoves(scene, swarm), engine);
+}
+
+/** Probes, and episodes for the whole run. */
+export function drawMoves(scene: Scene, swarm: Swarm): Move[] {
+  const {plan, random} = scene;
+  const hasUsers = enablesAuth(plan);
+  const startUs = firstMoveUs(plan);
   let atUs = startUs + (hasUsers ? SET_UP_US : 0);
   const moves: Move[] = probes(scene, atUs, hasUsers);
   const add = ({moves: drawn, lengthUs}: ReturnType<EpisodeEntry['draw']>): void => {
@@ -153,6 +175,5 @@ export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number):
   while (atUs < untilUs) add(next());
   for (const {label} of plan.steps)
     if (label !== undefined && oneIn(random, 2)) moves.push(...withStep(label, next().moves));
-  const inTime = moves.filter(({atUs: ownUs}) => plan.steps.length > 0 || ownUs < plan.safetyUs);
-  return withMoves(plan, inTime, engine);
+  return moves.filter(({atUs: ownUs}) => plan.steps.length > 0 || ownUs < plan.safetyUs);
 }

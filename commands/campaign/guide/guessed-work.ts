@@ -1,5 +1,6 @@
 // commands/campaign/guide/guessed-work.ts: what a plan will roughly cost on a binary, in events, before it has run.
 import {SECOND_US} from '../../../base/time-units.ts';
+import {requestCountOf} from '../../../cluster/requests/request-schema.ts';
 import type {Step} from '../../../cluster/steps/steps.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 
@@ -15,12 +16,13 @@ const STEP_SECONDS = 0.3;
 /** etcd accepts a new member only after five seconds of connections. */
 const SLOW_STEP_SECONDS: Partial<Record<Step['kind'], number>> = {audit: 15, add: 6};
 
-export function guessedWork({cluster, safetyUs, steps, traffic}: Plan): number {
+export function guessedWork({cluster, safetyUs, steps, traffic, requests}: Plan): number {
   const stepSeconds = steps.reduce((sum, {kind}) => sum + (SLOW_STEP_SECONDS[kind] ?? STEP_SECONDS), 0);
   const addedCount = steps.filter(({kind}) => kind === 'add').length;
   const {operationsPerSecond, valueSizeBytes, workloads} = traffic;
   const bytes = operationsPerSecond * valueSizeBytes + (workloads.largeWriters ?? 0) * LARGE_WRITER_BYTES;
   const ofClients = EVENTS_PER_REQUEST * operationsPerSecond + EVENTS_PER_WORKLOAD * Object.keys(workloads).length;
   const perSecond = EVENTS_PER_MEMBER_SECOND + ofClients + bytes / BYTES_PER_EVENT;
-  return (cluster.memberCount + addedCount / 2) * (safetyUs / SECOND_US + stepSeconds) * perSecond;
+  const listed = cluster.memberCount * EVENTS_PER_REQUEST * requestCountOf(requests);
+  return listed + (cluster.memberCount + addedCount / 2) * (safetyUs / SECOND_US + stepSeconds) * perSecond;
 }

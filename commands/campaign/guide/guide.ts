@@ -1,17 +1,15 @@
-// commands/campaign/guide/guide.ts: chooses the plans of `run --guided`. Half of them are new seeds. The others are
-// changed plans of runs that reached something new: a marked place in the model, a function of a binary, a pair of situations, or a fault in a
-// situation in which there was none before.
-import {join} from 'node:path';
-import {runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
-import {engineOf, offers} from '../../../history/engine.ts';
+// commands/campaign/guide/guide.ts: learns what runs reach, keeps the plans that reached something new, and varies them.
+// It is the same for the model and for binaries; only what a run can show differs.
+import {Random} from '../../../base/random.ts';
+import {type Change, nameOfLine} from '../../../cluster/binary/change.ts';
+import {engineOf} from '../../../history/engine.ts';
+import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
+import {aimedPlan, variedPlan} from '../../../scenarios/search/mutate.ts';
 import type {Job, JobResult} from '../runs/job.ts';
-import {jobWithPlan, KeptPlans} from './kept-plans.ts';
-
-/** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
-const QUIET_PARTS = 4;
-const QUIET_MIN = 50;
+import {variedScript} from './vary-script.ts';
 
 /**
  * A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at
@@ -19,93 +17,111 @@ const QUIET_MIN = 50;
  */
 export const GUIDE_AHEAD = 16;
 
-/** What a guided campaign has reached. */
-export interface Growth {
-  readonly runs: number;
-  readonly marks: number;
-  /** Different combinations of fault, role, phase of the store and call. */
-  readonly situations: number;
-  /** Different pairs of situations. */
-  readonly pairs: number;
-  /** Of binaries: the Go functions that have run. */
-  readonly functions?: number;
-  /** The number of the run that reached something new last; 0: none. */
-  readonly lastNewRun: number;
-  readonly hasStopped: boolean;
+/** For each scenario; the oldest ones are replaced. */
+const KEPT_MAX = 200;
+const DRAWN_PARENT_COUNT = 3;
+/** A few functions are enough to aim at, and to say why a plan was kept. */
+const FUNCTIONS_MAX = 200;
+/** A stall at changed code has no exact counterpart in the baseline, so a failure with one takes longer to decide. */
+const AIMED_ONE_IN = 3;
+
+interface KeptPlan {
+  readonly plan: Plan;
+  /** The Go functions that it was the first to reach, and the changed ones that it has reached. */
+  readonly functions: readonly string[];
+  /** Calls of changed functions per event. */
+  readonly callRate: number;
 }
 
-export interface GuideOptions {
-  /** Where the records of the campaign are saved: the page of a run names its plan there. */
-  readonly out: string;
+/** What one run has shown. It may omit what the guide knew before. */
+export interface Reached extends Pick<JobResult, 'verdict' | 'eventCount'> {
+  readonly functions: readonly string[];
+  /** See situationsOf(). */
+  readonly situations: readonly string[];
+  /** How many blocks of code no earlier run has executed. */
+  readonly newBlockCount: number;
+  /** How often it has reached each changed function or line that counts. */
+  readonly calls: Readonly<Record<string, number>>;
+}
+
+/** Marked places, what faults have met, and pairs of events. Functions alone would prefer a broad search to a deep one. */
+export const situationsOf = ({marks, situations = [], pairs = []}: JobResult): string[] => [
+  ...Object.keys(marks),
+  ...situations,
+  ...pairs,
+];
+
+/** The job with this plan. `record`: where its record will be, which names the plan in printed commands. */
+export function jobWithPlan(job: Job, plan: Plan, record: string): Job {
+  // The plan has the user's settings already.
+  const others = job.overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
+  return {...job, overrides: [planFileOverride(record, plan), ...others]};
+}
+
+/** Always the busiest one would leave the situations of the others untried. */
+const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
+  Array.from({length: DRAWN_PARENT_COUNT}, () => random.pick(plans)).reduce((best, one) =>
+    one.callRate > best.callRate ? one : best,
+  );
+
+function addNew(known: Map<string, number>, names: readonly string[]): string[] {
+  const added = [...new Set(names)].filter((name) => !known.has(name));
+  for (const name of added) known.set(name, known.size);
+  return added;
 }
 
 export class Guide {
-  private readonly out: string;
-  private readonly marks = new Set<string>();
-  private readonly situations = new Set<string>();
-  private readonly pairs = new Set<string>();
-  private readonly kept = new KeptPlans();
-  /** Jobs without a result yet, and those that failed, by scenario and seed. */
-  private readonly chosen = new Map<string, Job>();
-  private runs = 0;
-  private functionCount = 0;
-  private lastNewRun = 0;
+  /** Each with its place in the order in which they were learned. */
+  readonly functions = new Map<string, number>();
+  readonly situations = new Map<string, number>();
+  private readonly byScenario = new Map<string, readonly KeptPlan[]>();
+  private readonly changed: ReadonlySet<string>;
+  private readonly lines: readonly string[];
 
-  constructor({out}: GuideOptions) {
-    this.out = out;
+  /** `change`: how the build differs from its baseline. */
+  constructor(change?: Change) {
+    this.changed = new Set(change?.changed);
+    this.lines = [...new Set(change?.diff?.lines.map(nameOfLine))];
   }
 
-  /** The job as it is, or with a changed plan. */
-  choose(job: Job): Job {
-    const plan = this.kept.vary(job);
-    const measured = offers(engineOf(job), 'functions') ? {...job, measuresCoverage: true} : job;
-    const chosen =
-      plan === undefined ? measured : jobWithPlan(measured, plan, join(runFolder(this.out, job), 'run.json'));
-    this.chosen.set(nameOf(job), chosen);
-    return chosen;
+  /** Returns how much of it is new. */
+  learn(job: Job, reached: Reached): {readonly functionCount: number; readonly situationCount: number} {
+    const {functions, calls, verdict, eventCount, newBlockCount} = reached;
+    const added = addNew(this.functions, functions);
+    const situationCount = addNew(this.situations, reached.situations).length;
+    const changed = functions.filter((name) => this.changed.has(name));
+    const callCount = Object.values(calls).reduce((sum, count) => sum + count, 0);
+    const isWorthKeeping = added.length + situationCount + newBlockCount + changed.length + callCount > 0;
+    // Variations of a failed run would mostly fail in the same way.
+    if (isWorthKeeping && verdict === 'ok' && !isCasePath(job.scenario)) {
+      const kept = {
+        plan: planOf(job.scenario, job),
+        functions: [...new Set([...changed, ...added.slice(-FUNCTIONS_MAX)])],
+        callRate: callCount / Math.max(1, eventCount),
+      };
+      this.byScenario.set(job.scenario, [...(this.byScenario.get(job.scenario) ?? []), kept].slice(-KEPT_MAX));
+    }
+    return {functionCount: added.length, situationCount};
   }
 
-  /** Remembers what the run has reached. */
-  learn(result: JobResult): void {
-    const {marks, situations = [], pairs = [], functions = [], verdict} = result;
-    const job = this.chosen.get(nameOf(result));
-    if (job === undefined) return;
-    if (verdict === 'ok') this.chosen.delete(nameOf(result));
-    else this.chosen.set(nameOf(result), {...job, overrides: this.overridesOf(result) ?? job.overrides});
-    this.runs++;
-    const reachedCount = (): number => this.marks.size + this.situations.size + this.pairs.size;
-    const before = reachedCount();
-    for (const mark of Object.keys(marks)) this.marks.add(mark);
-    for (const situation of situations) this.situations.add(situation);
-    for (const pair of pairs) this.pairs.add(pair);
-    const added = this.kept.reach(functions);
-    this.functionCount += added.length;
-    if (reachedCount() === before && added.length === 0) return;
-    this.lastNewRun = this.runs;
-    if (isCasePath(job.scenario)) return;
-    this.kept.keep(job.scenario, {plan: planOf(job.scenario, job), functions: this.kept.notable(functions, added)});
-  }
-
-  /** With these overrides, the seed of a run that failed repeats it. */
-  overridesOf(run: Pick<JobResult, 'scenario' | 'seed' | 'folder'>): Job['overrides'] | undefined {
-    const job = this.chosen.get(nameOf(run));
-    if (job === undefined || run.folder === undefined) return job?.overrides;
-    return withOwnPlanFile(job.overrides, runFolder(this.out, job), run.folder);
-  }
-
-  get growth(): Growth {
-    const {runs, lastNewRun} = this;
-    const hasStopped = runs - lastNewRun >= Math.max(QUIET_MIN, runs / QUIET_PARTS);
-    return {
-      runs,
-      marks: this.marks.size,
-      situations: this.situations.size,
-      pairs: this.pairs.size,
-      ...(this.functionCount === 0 ? {} : {functions: this.functionCount}),
-      lastNewRun,
-      hasStopped,
-    };
+  /** Undefined, for about half of the jobs: it runs the plan of its own seed. */
+  vary(job: Job): Plan | undefined {
+    if (isCasePath(job.scenario)) return undefined;
+    const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
+    const all = this.byScenario.get(job.scenario) ?? [];
+    const aimed = all.filter(({callRate}) => callRate > 0);
+    const isVaried = all.length > 0 && random.below(2) === 0;
+    const parent = !isVaried ? undefined : aimed.length > 0 ? busiestOfSome(aimed, random) : random.pick(all);
+    const other = parent && random.pick(all).plan;
+    const functions = this.changed.size > 0 ? [...this.changed] : (parent?.functions ?? []);
+    const variation = {engine: engineOf(job), aim: {functions, lines: this.lines}, random};
+    if (parent !== undefined && other !== undefined && parent.plan.subset === undefined) {
+      const known = {changed: this.changed, reached: [...this.functions.keys()], own: parent.functions};
+      return variedScript(job, parent.plan, other, known, random);
+    }
+    const varied = parent && other && variedPlan(parent.plan, other, variation);
+    if (this.changed.size === 0 || random.below(AIMED_ONE_IN) > 0) return varied;
+    const plan = varied ?? planOf(job.scenario, job);
+    return plan.subset === undefined ? undefined : (aimedPlan(plan, variation) ?? varied);
   }
 }
-
-const nameOf = ({scenario, seed}: Pick<Job, 'scenario' | 'seed'>): string => `${scenario} ${seed}`;

@@ -7,6 +7,7 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {type Plan, releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -18,8 +19,7 @@ import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
-import {GUIDE_AHEAD} from './guide.ts';
-import {jobWithPlan, KeptPlans} from './kept-plans.ts';
+import {GUIDE_AHEAD, Guide, jobWithPlan, situationsOf} from './guide.ts';
 import {Lane, type Target} from './lane.ts';
 import {Shares} from './shares.ts';
 
@@ -39,6 +39,7 @@ interface Chosen {
   /** How many functions were known when it was chosen: in its lane, which its line omits, and in all. */
   readonly laneKnownCount: number;
   readonly knownCount: number;
+  readonly situationCount: number;
   isTaken: boolean;
 }
 
@@ -51,15 +52,13 @@ export class GuidedQueue {
   private readonly order: RunOrder;
   private readonly changed: ReadonlySet<string>;
   private readonly aim: Aim;
-  private readonly kept: KeptPlans;
+  private readonly guide: Guide;
   private readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
   /** The plans of the state that have not run yet, by lane. */
   private readonly stored = new Map<string, StoredPlan[]>();
   private readonly open: Chosen[] = [];
   private readonly lines = new Map<number, ResultLine>();
-  /** Each function that has run, with its place in the order in which they were learned. */
-  private readonly known = new Map<string, number>();
   private readonly faulted = new Set<string>();
   private readonly signatures = new Set<string>();
 
@@ -69,7 +68,7 @@ export class GuidedQueue {
     this.order = new RunOrder(spec);
     this.changed = new Set(spec.baseline?.changed);
     this.aim = new Aim(spec.baseline?.diff?.lines ?? []);
-    this.kept = new KeptPlans([...this.changed]);
+    this.guide = new Guide(spec.baseline);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
@@ -93,7 +92,7 @@ export class GuidedQueue {
       name,
       own.toSorted((a, b) => changedIn(b).length - changedIn(a).length),
     );
-    this.shares.add(name, lane.nextWork, own.flatMap(changedIn));
+    this.shares.add(name, lane.nextWork, own.flatMap(changedIn), ALL_SCENARIOS.find((one) => one.name === name)?.share);
   }
 
   /** Each result of the campaign, also those of earlier attempts. */
@@ -124,9 +123,16 @@ export class GuidedQueue {
   }
 
   /** What the line of a run in progress needs in addition. */
-  fieldsOf(run: RunKey, {functions = [], calls = {}, faulted = [], eventCount}: JobResult): Partial<ResultLine> {
-    const {job, lane, knownCount, laneKnownCount} = must(this.chosenAs(run), 'only runs in progress have a result');
-    const isNew = (name: string): boolean => (this.known.get(name) ?? knownCount) >= knownCount;
+  fieldsOf(run: RunKey, result: JobResult): Partial<ResultLine> {
+    const {functions = [], calls = {}, faulted = [], eventCount} = result;
+    const {job, lane, knownCount, laneKnownCount, situationCount} = must(
+      this.chosenAs(run),
+      'only runs in progress have a result',
+    );
+    const isNew = (name: string): boolean => (this.guide.functions.get(name) ?? knownCount) >= knownCount;
+    const situations = situationsOf(result).filter(
+      (name) => (this.guide.situations.get(name) ?? situationCount) >= situationCount,
+    );
     const {known} = this.laneOf(lane);
     const isNewInLane = (name: string): boolean => (known.get(name) ?? laneKnownCount) >= laneKnownCount;
     const keepsPlan = functions.some(isNew) && !isCasePath(run.scenario);
@@ -134,6 +140,7 @@ export class GuidedQueue {
       eventCount,
       functions: functions.filter((name) => isNewInLane(name) || this.changed.has(name)),
       ...(Object.keys(calls).length > 0 ? {calls} : {}),
+      ...(situations.length > 0 ? {situations} : {}),
       ...(faulted.length > 0 ? {faulted} : {}),
       ...(keepsPlan ? {plan: planOf(run.scenario, job)} : {}),
     };
@@ -165,18 +172,22 @@ export class GuidedQueue {
         counted: spec.baseline?.changed,
         diff: spec.baseline?.diff,
       };
-      const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.kept.vary(drawn);
+      const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.guide.vary(drawn);
       const job = plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), 'run.json'));
       const number = must(this.order.numberOf(run), 'it is a run of this shard');
-      const counts = {knownCount: this.known.size, laneKnownCount: lane.known.size};
+      const counts = {
+        knownCount: this.guide.functions.size,
+        situationCount: this.guide.situations.size,
+        laneKnownCount: lane.known.size,
+      };
       this.open.push({number, run, job, lane: name, ...counts, isTaken: false});
       return true;
     }
     return false;
   }
 
-  private learn({run, job, lane}: Chosen, line: ResultLine): void {
-    const {functions = [], eventCount = 0, findings = [], verdict} = line;
+  private learn({job, lane}: Chosen, line: ResultLine): void {
+    const {functions = [], eventCount = 0, findings = [], situations = [], verdict} = line;
     const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
     for (const name of replaced) this.shares.forget(name);
     const own = this.laneOf(lane);
@@ -185,22 +196,16 @@ export class GuidedQueue {
     if (lane !== CASES_LANE && own.cannotRun) this.shares.remove(lane);
     const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
-    const added = this.kept.reach(functions);
-    for (const name of added) this.known.set(name, this.known.size);
-    const isAimed = Object.keys(calls).length > 0 || functions.some((name) => this.changed.has(name));
+    const added = this.guide.learn(job, {verdict, eventCount, functions, situations, newBlockCount: 0, calls});
     const signatureCount = this.signatures.size;
     if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
     const hasNewFailure = this.signatures.size > signatureCount;
     const firstFaulted = (line.faulted ?? []).filter((name) => !this.faulted.has(name));
     for (const name of firstFaulted) this.faulted.add(name);
-    const news = {newFunctionCount: added.length + Number(hasNewLine), newFaultCount: firstFaulted.length};
+    const news = {
+      newFunctionCount: added.functionCount + added.situationCount + Number(hasNewLine),
+      newFaultCount: firstFaulted.length,
+    };
     this.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
-    // Variations of a failed run would mostly fail in the same way.
-    if (verdict !== 'ok' || isCasePath(run.scenario) || (added.length === 0 && !isAimed)) return;
-    this.kept.keep(run.scenario, {
-      plan: planOf(run.scenario, job),
-      functions: this.kept.notable(functions, added),
-      callRate: Object.values(calls).reduce((sum, count) => sum + count, 0) / Math.max(1, eventCount),
-    });
   }
 }

@@ -1,7 +1,6 @@
 // commands/campaign/guide/shares.ts: which scenario runs next on a binary. Each gets a share of the work, counted in
 // events, so a cheap one runs early and often. The share grows with the functions that few others reach, with what its
-// latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing; no list of
-// scenarios is involved.
+// latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing.
 
 /** So even the longest scenario has its first run after a few runs of each other one. */
 const GUESS_MAX = 150_000;
@@ -31,6 +30,8 @@ export interface RunYield {
 
 interface Account {
   readonly guess: number;
+  /** See Scenario. */
+  readonly share: number;
   readonly functions: Set<string>;
   readonly calls: Map<string, number>;
   startedCount: number;
@@ -52,10 +53,10 @@ export class Shares {
   private readonly reachCounts = new Map<string, number>();
 
   /** `changed`: those that it has reached in an earlier campaign. */
-  add(name: string, guess: number, changed: readonly string[] = []): void {
+  add(name: string, guess: number, changed: readonly string[] = [], share = 1): void {
     const calls = new Map(changed.map((one) => [one, 1]));
     const counts = {startedCount: 0, endedCount: 0, work: 0, gain: 0};
-    this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), functions: new Set(), calls, ...counts});
+    this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), share, functions: new Set(), calls, ...counts});
   }
 
   /** The calls of this function are no aim any more. */
@@ -75,7 +76,7 @@ export class Shares {
     let best: {readonly name: string; readonly account: Account; readonly used: number} | undefined;
     for (const [name, account] of this.accounts) {
       const perRun = account.endedCount === 0 ? account.guess : account.work / account.endedCount;
-      const shares = (1 + account.gain / 2) * (breadths.get(account) ?? 1) * (aims.get(account) ?? 1);
+      const shares = account.share * (1 + account.gain / 2) * (breadths.get(account) ?? 1) * (aims.get(account) ?? 1);
       const used = ((account.startedCount + 1) * perRun) / shares;
       if (best === undefined || used < best.used) best = {name, account, used};
     }

@@ -44,6 +44,8 @@ export interface ResultLine {
   readonly calls?: Readonly<Record<string, number>>;
   /** Of a run of a guided campaign: the functions at which a fault has acted. */
   readonly faulted?: readonly string[];
+  /** Of such a run: the situations that the guide did not know when it chose the run. */
+  readonly situations?: readonly string[];
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
   /** Of a run of a campaign: one difference from the model for each signature. */
