@@ -32,6 +32,7 @@ import {flagsOfBinary} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
+import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
@@ -106,6 +107,7 @@ export class BinaryProgram implements MemberProgram {
     const {log, runView} = options;
     const output = new ProcessOutput((line) => {
       cluster.historyOf(name).recorder.roles.logged(name, line);
+      this.noteSituation(name, line);
       log?.({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
     });
     const accepting = new Set<number>();
@@ -214,6 +216,14 @@ export class BinaryProgram implements MemberProgram {
       const text = process.dump();
       if (text !== undefined) stacks.receive(member, text);
     }
+  }
+
+  private noteSituation(member: string, line: string): void {
+    const {cluster} = this;
+    const [mark, index] = [markOfLine(line), snapshotOfLine(line)];
+    if (mark !== undefined) cluster.sim.trace.mark(mark);
+    if (index === undefined) return;
+    cluster.historyOf(member).recorder.event(noteOf(cluster.nowUs(), member, {kind: 'snapshot-installed', index}));
   }
 
   private lacks(member: string, what: string): void {

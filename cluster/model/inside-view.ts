@@ -59,9 +59,9 @@ export class InsideView implements MembersView, MemberInsides {
 
   /** The observer of the process that the member is about to start. */
   observer(member: ModelMember, spec: StartSpec): ServerObserver | undefined {
-    const {recorder, nowUs} = this.cluster;
+    const {recorder, nowUs, sim} = this.cluster;
     const {recording, states, steps} = this;
-    return this.isObserved ? member.observer(spec, {recorder, nowUs, recording, states, steps}) : undefined;
+    return this.isObserved ? member.observer(spec, {recorder, nowUs, recording, states, steps, trace: sim.trace}) : undefined;
   }
 
   ended(_member: string, end: MemberEnd): MemberEnd {

@@ -27,6 +27,7 @@ interface Recordings {
   readonly nowUs: () => number;
   readonly recording: ClusterRecording;
   readonly states: AwaitedStates;
+  readonly trace: {mark(name: string): void};
   readonly steps: StepRecording | undefined;
 }
 
@@ -63,7 +64,7 @@ export class ModelMember {
   }
 
   /** Records what one process does, for the checks. */
-  observer({release, flags}: StartSpec, {recorder, nowUs, recording, states, steps}: Recordings): ServerObserver {
+  observer({release, flags}: StartSpec, {recorder, nowUs, recording, states, steps, trace}: Recordings): ServerObserver {
     const {name, identity, etcd, lineage, store} = this;
     const {disk} = etcd.machine;
     const observer = raftWatch({
@@ -82,7 +83,7 @@ export class ModelMember {
       server: () => etcd.server,
       applied: (index) => recording.applied(name, index, etcd.running),
     });
-    const followed = states.follow(name, observer);
+    const followed = states.follow(name, markingReplacements(observer, trace));
     const monotonicUs = () => etcd.machine.clock.monotonicUs();
     return steps?.follow(name, followed, {now: nowUs, monotonicUs, server: () => etcd.server, lineage}) ?? followed;
   }
@@ -104,4 +105,17 @@ export class ModelMember {
     };
     return write;
   }
+}
+
+/** Raft itself has no access to the trace. */
+function markingReplacements(observer: ServerObserver, trace: Recordings['trace']): ServerObserver {
+  let lastIndex = 0;
+  return {
+    ...observer,
+    stepped: (raft, appliedIndex, changedFrom) => {
+      if (changedFrom > 0 && changedFrom <= lastIndex) trace.mark('raft: entries replaced');
+      lastIndex = raft.lastIndex;
+      observer.stepped(raft, appliedIndex, changedFrom);
+    },
+  };
 }

@@ -169,6 +169,10 @@ export interface Trust {
   readonly undecidedRuns?: readonly ReportedRun[] | undefined;
   /** Different pairs of situations that a member was in, one soon after the other. */
   readonly pairCount?: number | undefined;
+  /** Situations such as an installed snapshot: how often the runs have reached each, and how many runs. */
+  readonly situationCounts?:
+    | readonly {readonly name: string; readonly count: number; readonly runCount: number}[]
+    | undefined;
   /** Marked places of the model; absent with real binaries, which have none. */
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Of binaries on the virtual clock. */

@@ -1,7 +1,7 @@
-// reports/campaign/coverage-rows.ts: the coverage of a binary, in words.
+// reports/campaign/coverage-rows.ts: what a campaign has reached, in words.
 
 import {counted, grouped} from '../format.ts';
-import type {ChangedLines, Coverage, CoveredFunctions, ReportedLine} from './campaign-report.ts';
+import type {CampaignReport, ChangedLines, Coverage, CoveredFunctions, ReportedLine} from './campaign-report.ts';
 import type {TrustRow} from './trust-row.ts';
 
 const NAMES_SHOWN = 5;
@@ -78,4 +78,15 @@ export function packageLines({packages}: Coverage): {readonly text: string; read
     return `${one.name}: ${executed(one)}${isListed ? `; never ran: ${names.join(', ')}` : ''}`;
   };
   return {text: executed({count, neverRan: packages.flatMap(({neverRan}) => neverRan)}), items: packages.map(lineOf)};
+}
+
+export function situationRow(counts: NonNullable<CampaignReport['trust']['situationCounts']>): TrustRow {
+  const missed = counts.filter(({count}) => count === 0).map(({name}) => name);
+  const reached = `${counts.length - missed.length} of ${counts.length}`;
+  return {
+    label: 'situations reached',
+    text: missed.length === 0 ? reached : `${reached}; none of: ${someOf(missed)}`,
+    tone: missed.length === 0 ? 'good' : 'warn',
+    items: counts.map(({name, count, runCount}) => `${name}: ${grouped(count)}, in ${counted(runCount, 'run')}`),
+  };
 }

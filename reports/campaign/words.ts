@@ -5,7 +5,7 @@ import {nameOfBuild} from '../../history/overrides.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import {acceptLine, comparisonText} from './baseline-words.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {changedLineRows, changedText, packageLines} from './coverage-rows.ts';
+import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import type {TrustRow} from './trust-row.ts';
 
@@ -257,6 +257,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
+    report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     changed !== undefined && {
       label: 'changed functions that were executed',

@@ -38,6 +38,8 @@ export interface ResultLine {
   readonly reached?: readonly string[];
   /** Pairs of situations, omitted in the same way. */
   readonly pairs?: readonly string[];
+  /** Of a run of a campaign: how often it has reached the situations that the report counts. */
+  readonly counts?: Readonly<Record<string, number>>;
   /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */
   readonly functions?: readonly string[];
   /** How often those that differ from the baseline were called, and changed lines (`file:line`) ran, up to a limit. */

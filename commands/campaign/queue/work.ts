@@ -54,7 +54,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 
 /** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
 export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
-  const {verdict, record, logs, findings, calls = {}} = result;
+  const {verdict, record, logs, findings, calls = {}, counts = {}} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
@@ -65,6 +65,7 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...rest,
     ...(reached.length === 0 ? {} : {reached}),
     ...(pairs.length === 0 ? {} : {pairs}),
+    ...(Object.keys(counts).length === 0 ? {} : {counts}),
     ...(functions.length === 0 ? {} : {functions}),
     ...(Object.keys(calls).length === 0 ? {} : {calls}),
     ...(result.executesChange === true ? {executesChange: true} : {}),

@@ -3,7 +3,7 @@
 // run is accepted or of a cause that --fail-on lets pass.
 
 import {groupBy} from '../../../base/group-by.ts';
-import {engineOf} from '../../../history/engine.ts';
+import {engineOf, offers} from '../../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {
@@ -27,12 +27,14 @@ import {findingNamesOf} from '../causes/groups.ts';
 import {partsOf} from '../causes/names.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
+import {countedSituations} from '../runs/situation-counts.ts';
 import {isOwnBaseline} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
 import {changedLinesOf, coverageOf} from './coverage.ts';
+import type {CampaignSpec} from '../spec.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import type {Tally} from './tally.ts';
 
@@ -112,6 +114,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       isInterrupted: !isFinished(file),
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
+      situationCounts: situationCountsIn(spec, tally),
       coverage: coverageOf(spec, tally),
       changedLines: changedLinesOf(spec, tally),
       situations:
@@ -229,4 +232,16 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
   return warnings;
+}
+
+/** Undefined: members in real time show too few of them, and the lines of earlier releases have none. */
+function situationCountsIn(spec: CampaignSpec, {situations}: Tally): CampaignReport['trust']['situationCounts'] {
+  const engine = engineOf(spec);
+  if (situations.size === 0 || !offers(engine, 'raft')) return undefined;
+  return countedSituations(offers(engine, 'inside')).map((name) => ({
+    name,
+    count: 0,
+    runCount: 0,
+    ...situations.get(name),
+  }));
 }

@@ -62,6 +62,8 @@ export class Tally {
   /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
   readonly marks = new Map<string, number>();
   readonly pairs = new Set<string>();
+  /** By situation: how often it was reached, and in how many runs. */
+  readonly situations = new Map<string, {readonly count: number; readonly runCount: number}>();
   /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
   readonly functions = new Set<string>();
   readonly plans: StoredPlan[] = [];
@@ -102,6 +104,7 @@ export class Tally {
       row.releases = inOrder([...row.releases, ...releases]);
     for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
     for (const pair of line.pairs ?? []) this.pairs.add(pair);
+    this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     this.change.add(line);
     if (details !== undefined) this.addStatistics(row, details.result);
@@ -146,6 +149,13 @@ export class Tally {
   get leftOut(): CountedLeftOut[] {
     const counts = this.leftOutCounts;
     return leftOutOf(counts.keys()).map((part) => ({...part, runCount: counts.get(part.name) ?? 0}));
+  }
+
+  private addSituations(counts: Readonly<Record<string, number>>): void {
+    for (const [name, more] of Object.entries(counts)) {
+      const {count = 0, runCount = 0} = this.situations.get(name) ?? {};
+      this.situations.set(name, {count: count + more, runCount: runCount + 1});
+    }
   }
 
   private addCoverage(scenario: string, {functions: given = [], calls = {}, plan, verdict}: ResultLine): void {

@@ -37,6 +37,7 @@ import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
 import {causeToAccept} from '../causes/attribute.ts';
 import {pairsOf} from './pairs.ts';
+import {situationCountsOf} from './situation-counts.ts';
 import {type TwinChoice, type TwinResult, twinOf} from './twin-run.ts';
 
 /** The run to make. Plain data, because it is sent to another thread. */
@@ -112,6 +113,8 @@ export interface JobResult extends Covered {
   readonly situations?: readonly string[] | undefined;
   /** Pairs of situations; absent if the run did not finish. */
   readonly pairs?: readonly string[] | undefined;
+  /** How often it has reached some situations; absent if the run did not finish. */
+  readonly counts?: Readonly<Record<string, number>> | undefined;
   /** The Go functions at which a fault has acted. */
   readonly faulted?: readonly string[] | undefined;
   /** What the verdict does not cover; absent if the run did not finish. */
@@ -185,6 +188,7 @@ export async function runJob(job: Job): Promise<JobResult> {
       availability,
       situations,
       pairs: pairsOf(run),
+      counts: situationCountsOf(run),
       faulted: counted && faultedFunctions(run),
       leftOut: run.leftOut,
       differences: run.differences,
