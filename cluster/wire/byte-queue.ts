@@ -2,6 +2,7 @@
 // several chunks is copied.
 import {assert} from '../../base/assert.ts';
 import {pooledBytes} from '../../base/byte-pool.ts';
+import {type ByteString, fromBytes} from '../../base/byte-string.ts';
 import {Fifo} from '../../base/fifo.ts';
 
 /** The other side has sent something that its protocol does not allow. */
@@ -24,8 +25,24 @@ export class ByteQueue {
   }
 
   /** The bytes that can be taken without a copy. They stay in the queue. */
-  get front(): Uint8Array {
+  private get front(): Uint8Array {
     return this.chunks.first?.subarray(this.offset) ?? NO_BYTES;
+  }
+
+  /** Takes text up to and including the next such byte. The text lacks that byte if the first chunk does. */
+  takeUntil(byte: number): ByteString {
+    const {offset} = this;
+    const first = this.chunks.first ?? NO_BYTES;
+    let end = offset;
+    while (end < first.length && first[end++] !== byte);
+    this.advance(first, end);
+    return fromBytes(first, offset, end);
+  }
+
+  private advance(first: Uint8Array, end: number): void {
+    this.length -= end - this.offset;
+    this.offset = end === first.length ? 0 : end;
+    if (end === first.length) this.chunks.shift();
   }
 
   take(size: number): Uint8Array {
@@ -34,10 +51,8 @@ export class ByteQueue {
     if (first === undefined) return NO_BYTES;
     const end = this.offset + size;
     if (end <= first.length) {
-      const taken = first.subarray(this.offset, end);
-      this.length -= size;
-      this.offset = end === first.length ? 0 : end;
-      if (end === first.length) this.chunks.shift();
+      const taken = size === first.length ? first : first.subarray(this.offset, end);
+      this.advance(first, end);
       return taken;
     }
     const joined = pooledBytes(size);

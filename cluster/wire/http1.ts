@@ -1,5 +1,5 @@
 // cluster/wire/http1.ts: a request of HTTP/1.1 as bytes, and requests and responses from bytes (RFC 9112).
-import {type ByteString, fromBytes, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {type ByteString, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {ByteQueue, ProtocolError} from './byte-queue.ts';
 
@@ -76,13 +76,10 @@ export class MessageReader {
   }
 
   private readLine(): void {
-    const {unread} = this;
-    const end = unread.front.indexOf(LINE_FEED);
-    this.line += fromBytes(unread.take(end < 0 ? unread.length : end + 1));
-    if (end < 0) return;
-    const line = this.line.replace(/\r?\n$/, '');
-    this.line = '';
-    this.expected = this.afterLine(line);
+    const text = this.line + this.unread.takeUntil(LINE_FEED);
+    const isWhole = text.endsWith('\n');
+    this.line = isWhole ? '' : text;
+    if (isWhole) this.expected = this.afterLine(text.slice(0, text.endsWith('\r\n') ? -2 : -1));
   }
 
   private afterLine(line: ByteString): Expected {

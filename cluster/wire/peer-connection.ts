@@ -16,7 +16,9 @@ const [KEEP_ALIVE, NEXT_ENTRIES, WHOLE_MESSAGE] = [0, 1, 2];
 
 function* number(): Format<number> {
   const bytes = yield 8;
-  return bytes.reduce((value, byte) => value * 256 + byte, 0);
+  let value = 0;
+  for (let at = 0; at < bytes.length; at++) value = value * 256 + (bytes[at] as number);
+  return value;
 }
 
 function* sized(): Format<Uint8Array> {

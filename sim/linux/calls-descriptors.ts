@@ -1,6 +1,5 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
 
-import {pooledCopy} from '../../base/byte-pool.ts';
 import {type Fiber, sleepUs} from '../../env/fiber.ts';
 import {give, type Handlers, on, onDisk, take, unsupported} from './call-support.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';
@@ -39,7 +38,7 @@ function read(from: Descriptor, thread: Thread, into: number, wanted: number): n
 /** Output goes into the digest as text, without the random addresses that it may contain. */
 const bytesFor = (to: Descriptor, thread: Thread, address: number, length: number): Uint8Array =>
   to instanceof Output
-    ? pooledCopy(thread.process.tracee.peek(address, Math.min(length, TRANSFER_BYTES_MAX)))
+    ? Buffer.from(thread.process.tracee.peek(address, Math.min(length, TRANSFER_BYTES_MAX)))
     : take(thread, address, length);
 
 function write(to: Descriptor, thread: Thread, bytes: Uint8Array): number | Fiber<number> {

@@ -1,4 +1,5 @@
 // sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
+import {removeItem} from '../../base/remove-item.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {answer, give, type Handlers, unsupported} from './call-support.ts';
 import {ANOTHER_PROCESS, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
@@ -47,7 +48,7 @@ function* waitOnFutex(thread: Thread, address: number, timeoutUs: number): Fiber
   futexes.set(address, waiters);
   waiters.push(thread);
   const result = yield* thread.block(timeoutUs);
-  if (waiters.includes(thread)) waiters.splice(waiters.indexOf(thread), 1);
+  removeItem(waiters, thread);
   return result;
 }
 

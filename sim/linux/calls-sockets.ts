@@ -53,9 +53,9 @@ function timeoutUsOf({process}: Thread, ms: number): number {
 }
 
 function* waitForEvents(thread: Thread, epoll: Epoll, into: number, countMax: number, ms: number): Fiber<number> {
-  epoll.waiters.add(thread);
+  epoll.addWaiter(thread);
   const result = yield* thread.block(ms < 0 ? Number.POSITIVE_INFINITY : timeoutUsOf(thread, ms));
-  epoll.waiters.delete(thread);
+  epoll.removeWaiter(thread);
   return result === E.INTR ? result : giveEvents(thread, epoll, into, countMax);
 }
 

@@ -1,5 +1,6 @@
 // sim/linux/epoll.ts: an epoll instance. Go's sockets are edge-triggered, and the descriptor that wakes its poller is not.
 
+import {removeItem} from '../../base/remove-item.ts';
 import {Descriptor, POLL, type Poller} from './descriptor.ts';
 import {E} from './x86-64/abi.ts';
 
@@ -12,13 +13,25 @@ interface Interest extends Poller {
   readonly data: readonly [low: number, high: number];
 }
 
+interface Waiter {
+  wake(isEvent: boolean): void;
+}
+
 const readyEvents = ({target, events}: Interest): number => (target.readiness() ?? 0) & (events | POLL.ERR | POLL.HUP);
 
 export class Epoll extends Descriptor {
-  /** Threads that wait. */
-  readonly waiters = new Set<{wake(isEvent: boolean): void}>();
+  /** Threads that wait. This and `signalled` are short and change at each poll, which arrays do faster than sets. */
+  private readonly waiters: Waiter[] = [];
   private readonly interests = new Map<Descriptor, Interest>();
-  private readonly signalled = new Set<Interest>();
+  private readonly signalled: Interest[] = [];
+
+  addWaiter(waiter: Waiter): void {
+    this.waiters.push(waiter);
+  }
+
+  removeWaiter(waiter: Waiter): void {
+    removeItem(this.waiters, waiter);
+  }
 
   add(target: Descriptor, [events = 0, low = 0, high = 0]: Int32Array): number {
     // That is how Go learns that a descriptor is a file.
@@ -40,25 +53,26 @@ export class Epoll extends Descriptor {
     const interest = this.interests.get(target);
     if (interest === undefined) return;
     this.interests.delete(target);
-    this.signalled.delete(interest);
+    removeItem(this.signalled, interest);
     target.pollers.delete(interest);
   }
 
   private signal(interest: Interest, isEvent: boolean): void {
     if (readyEvents(interest) === 0) return;
-    this.signalled.add(interest);
+    if (!this.signalled.includes(interest)) this.signalled.push(interest);
     // A thread that is woken may run at once, and wait again.
-    const [first] = this.waiters;
-    first?.wake(isEvent);
+    this.waiters[0]?.wake(isEvent);
   }
 
   /** Takes the events that are ready, as the 32-bit words of their structures. */
   collect(countMax: number): number[] {
     const found: number[] = [];
-    for (const interest of this.signalled) {
-      if (found.length * 4 === countMax * EVENT_BYTES) break;
+    const {signalled} = this;
+    for (let index = 0; index < signalled.length && found.length * 4 !== countMax * EVENT_BYTES; ) {
+      const interest = signalled[index] as Interest;
       const events = readyEvents(interest);
-      if (events === 0 || (interest.events & POLL.EDGE) !== 0) this.signalled.delete(interest);
+      if (events === 0 || (interest.events & POLL.EDGE) !== 0) removeItem(signalled, interest);
+      else index++;
       if (events !== 0) found.push(events, interest.data[0], interest.data[1]);
     }
     return found;

@@ -1,6 +1,7 @@
 // sim/linux/go-monitor.ts: when Go's sysmon thread wakes up. It asks to run every 20 µs, which would be most of all stops.
 // It matters only while another thread is slow: then it gives that thread's goroutines to a new thread, or preempts the
 // goroutine. A sleep may last longer than asked, so sysmon oversleeps until then.
+import {removeItem} from '../../base/remove-item.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Kernel, KernelEvent} from '../kernel.ts';
 
@@ -24,7 +25,7 @@ export class GoMonitor implements KernelEvent {
   /** sysmon acts on a thread only if it finds it in the same call twice. */
   private quickPolls = 0;
   /** The calls that wait now, by their numbers. */
-  private readonly waiting = new Set<number>();
+  private readonly waiting: number[] = [];
   private callCount = 0;
 
   constructor(kernel: Kernel) {
@@ -46,7 +47,7 @@ export class GoMonitor implements KernelEvent {
       yield* thread.block(POLL_US);
     } else {
       this.isOversleeping = true;
-      yield* thread.block(this.waiting.size > 0 ? BUSY_SLEEP_US : IDLE_SLEEP_US);
+      yield* thread.block(this.waiting.length > 0 ? BUSY_SLEEP_US : IDLE_SLEEP_US);
       this.isOversleeping = false;
     }
     return 0;
@@ -55,17 +56,17 @@ export class GoMonitor implements KernelEvent {
   /** Runs a call that may turn out to be slow. */
   *during<T>(call: Fiber<T>): Fiber<T> {
     const number = ++this.callCount;
-    this.waiting.add(number);
+    this.waiting.push(number);
     this.kernel.at(this.kernel.nowUs + SLOW_CALL_US, this, number);
     try {
       return yield* call;
     } finally {
-      this.waiting.delete(number);
+      removeItem(this.waiting, number);
     }
   }
 
   fire(call: number): void {
-    if (this.waiting.has(call)) this.alert();
+    if (this.waiting.includes(call)) this.alert();
   }
 
   /** A thread is slow. */

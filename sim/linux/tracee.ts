@@ -1,7 +1,6 @@
 // sim/linux/tracee.ts: a real process under ptrace: stopping and continuing its threads, their registers, and its
 // memory. Everything is synchronous, and must happen on the thread of Node that started the process.
 import {readFileSync} from 'node:fs';
-import {pooledCopy} from '../../base/byte-pool.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
 import {get64, NR, PAGE_BYTES, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
 
@@ -192,7 +191,9 @@ export class Tracee {
 
   /** A copy of the bytes that were read last. */
   copyOfPeeked(length: number): Uint8Array {
-    return pooledCopy(this.peeked.bytes, 0, length);
+    const copy = Buffer.allocUnsafe(length);
+    this.peeked.bytes.copy(copy, 0, 0, length);
+    return new Uint8Array(copy.buffer, copy.byteOffset, length);
   }
 
   peekString(address: number): string {

@@ -81,4 +81,8 @@ export function words(...values: readonly number[]): Buffer {
 }
 
 /** The values as 32-bit words. */
-export const int32s = (...values: readonly number[]): Buffer => Buffer.from(Int32Array.from(values).buffer);
+export function int32s(...values: readonly number[]): Buffer {
+  const bytes = Buffer.alloc(values.length * 4);
+  for (const [index, value] of values.entries()) bytes.writeInt32LE(value | 0, index * 4);
+  return bytes;
+}
