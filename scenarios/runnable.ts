@@ -5,7 +5,7 @@ import {obstacleTo} from '../cluster/faults/fault-needs.ts';
 import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {checkRelease} from '../server-core/release/released.ts';
-import {BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
+import {ALL_SCENARIOS, BINARY_SCENARIOS, PROGRAM_SCENARIOS} from './catalog.ts';
 import {type Plan, releasesOf} from './plan/plan.ts';
 import {setupProblemOf} from './plan/setup-problem.ts';
 import {planOf} from './run-scenario.ts';
@@ -48,7 +48,9 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
   if (!isOwnPlan && !offers(engine, 'functions') && BINARY_SCENARIOS.some(({name}) => name === scenario))
     throw new InputError(`${scenario} needs a real etcd on the virtual clock: add --binary PATH`);
   // The model has every fault and release, so one plan shows whether the options fit.
-  const seeds = engine === MODEL || isOwnPlan ? [seed] : Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
+  const fitsEngine = ALL_SCENARIOS.some((one) => one.name === scenario && one.fitsEngine === true);
+  const seeds =
+    engine === MODEL || isOwnPlan || fitsEngine ? [seed] : Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
   const plans = seeds.map((one) => planOf(scenario, {seed: one, overrides}));
   for (const plan of plans) requireBinaries(plan, engine);
   const lacking = plans.flatMap((plan) => setupProblemOf(plan, engine) ?? []);

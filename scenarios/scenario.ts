@@ -28,6 +28,8 @@ export interface Scenario {
   readonly hasPlainTraffic?: boolean;
   /** Faults, traffic and flags belong together: no situations and flags are drawn in addition. */
   readonly isComplete?: boolean;
+  /** It draws only what the engine of the run can do. */
+  readonly fitsEngine?: boolean;
   /** Its part of a guided campaign, in parts of other scenarios. Absent: 1. */
   readonly share?: number | undefined;
   /** Members get another binary. `--release` names the newer one, and the other is the newest patch of the minor before it. */

@@ -5,8 +5,10 @@ import {writesInHistory} from '../../checkers/check-run.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {Promised, resolved} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isNoteAbout} from '../../history/notes.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {StoreState} from '../../history/run-record.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
 import type {FinalState} from '../evidence/final-state.ts';
@@ -96,6 +98,10 @@ export class OutsideView implements MembersView {
     if (release === undefined || !isPanicOfRemovedMember(release, end) || !this.wasRemoved(member)) return end;
     this.cluster.recorder.leftOut.add('panic-after-removal');
     return {how: 'stop', message: end.message, hadStarted: true};
+  }
+
+  recorded(event: TimelineEvent): void {
+    if (isNoteAbout(event, 'snapshot-installed')) this.status.installed(event.member, event.about.index);
   }
 
   private wasRemoved(member: string): boolean {

@@ -37,6 +37,8 @@ export class StatusWatch {
   private readonly seen = new Map<string, Seen>();
   private readonly databaseBytes = new Map<string, number>();
   /** The id that each member reported last. */
+  /** The newest snapshot that each running process has installed. */
+  private readonly snapshotIndexes = new Map<string, number>();
   private readonly ids = new Map<string, MemberId>();
 
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
@@ -46,6 +48,12 @@ export class StatusWatch {
   /** The process of a member has ended, so its status no longer holds. */
   forget(member: string): void {
     this.seen.delete(member);
+    this.snapshotIndexes.delete(member);
+  }
+
+  /** The status does not show it: the applied index changes only with the next entry. etcd: EtcdServer.applySnapshot. */
+  installed(member: string, index: number): void {
+    this.snapshotIndexes.set(member, index);
   }
 
   idOf(member: string): MemberId | undefined {
@@ -93,7 +101,7 @@ export class StatusWatch {
     if (header !== undefined) this.ids.set(member, header.memberId);
     const isLeader = header !== undefined && leader === header.memberId;
     // Releases before 3.4 report one index.
-    const applied = raftAppliedIndex || raftIndex;
+    const applied = Math.max(raftAppliedIndex || raftIndex, this.snapshotIndexes.get(member) ?? 0);
     this.noteIndex(member, {atUs, term: raftTerm, isLeader, index: raftIndex, applied, isV2: false}, isLearner);
   }
 

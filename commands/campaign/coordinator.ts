@@ -17,6 +17,7 @@ import type {LocalFiles} from './queue/local-files.ts';
 import type {PlannedQueue} from './queue/queue.ts';
 import {work} from './queue/work.ts';
 import type {CampaignResults} from './results/campaign-results.ts';
+import {type BlocksOptions, jobPool} from './runs/run-jobs.ts';
 import {mayRunAfter, selfCheck} from './self-check.ts';
 import type {RunKey} from './spec.ts';
 import type {Stopper} from './stopper.ts';
@@ -149,11 +150,27 @@ export class Coordinator {
   }
 
   private async search(folder: FolderQueue): Promise<Manifest['ended']> {
-    const {stopper, log, program, openQueue, local, guided, threadCount, results} = this.options;
+    const {stopper, program, threadCount} = this.options;
     const stop = (): boolean => stopper.reason !== undefined || this.failure !== undefined;
-    const {abandon} = stopper;
+    const pool = jobPool({threadCount, stop, program});
+    try {
+      return await this.searchWith(folder, {stop, abandon: stopper.abandon, program, pool});
+    } finally {
+      await pool.close();
+    }
+  }
+
+  private async searchWith(
+    folder: FolderQueue,
+    threads: {readonly stop: () => boolean; readonly pool: ReturnType<typeof jobPool>} & Pick<
+      BlocksOptions,
+      'abandon' | 'program'
+    >,
+  ): Promise<Manifest['ended']> {
+    const {stopper, log, openQueue, local, guided, threadCount, results} = this.options;
+    const {stop, pool} = threads;
     if (this.file.selfCheck === undefined) {
-      const result = await selfCheck({stop, abandon, program}, this.file.spec.overrides);
+      const result = await selfCheck(threads, this.file.spec.overrides);
       if (result === undefined) return stopper.isInterrupted ? 'interrupted' : 'time';
       this.file = {...this.file, selfCheck: result};
       log.selfCheck(result);
@@ -162,8 +179,10 @@ export class Coordinator {
     await this.threads.drain(() => results.causes.isReplaying);
     this.checkLimits();
     if (openQueue === undefined)
-      await work(folder, {threadCount, local, guided, stop, abandon, program, lentCount: () => this.threads.busyCount});
-    else {
+      await work(folder, {...threads, threadCount, local, guided, lentCount: () => this.threads.busyCount});
+    // The search for causes has threads of its own.
+    await pool.close();
+    if (openQueue !== undefined) {
       // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.
       this.queue = await openQueue(folder);
       await this.queue.plan();

@@ -26,20 +26,22 @@ const PLAN = {
 /** A binary has no defects to switch on, but the supervisor can make its syncs do nothing. Then a power cut loses writes. */
 const PLANT_OF_BINARY = 'ack-before-fsync';
 
-const POWER_OFF_US = 2_500_000;
+const POWER_OFF_US = 1_500_000;
+/** The seed decides what a power cut leaves. With earlier ones, the member mostly cannot start, or loses nothing. */
+const FIRST_SEED_OF_BINARY = 6;
 
 const planOfBinary = (release: string): object => ({
   planVersion: PLAN_VERSION,
   scenario: PLAN.scenario,
   cluster: {memberCount: 1, release},
-  traffic: {clientCount: 3, keyCount: 2, operationsPerSecond: 50},
+  traffic: {clientCount: 3, keyCount: 2, operationsPerSecond: 4},
   faults: [{kind: 'power-off', atUs: POWER_OFF_US, durationUs: 200_000, target: {who: 'all'}}],
-  safetyUs: 4_000_000,
+  safetyUs: POWER_OFF_US + 300_000,
 });
 
 /** `overrides`: of the campaign. Undefined: it was stopped before it had a result. */
 export async function selfCheck(
-  options: Pick<BlocksOptions, 'stop' | 'abandon' | 'program'>,
+  options: Pick<BlocksOptions, 'stop' | 'abandon' | 'program' | 'pool'>,
   overrides: readonly PlanOverride[] = [],
 ): Promise<Manifest['selfCheck']> {
   const release = Object.keys(buildsIn(overrides) ?? {}).at(-1);
@@ -52,9 +54,10 @@ export async function selfCheck(
   // Any other finding would only show that something is wrong.
   const showsDefect = ({check}: Finding): boolean =>
     release === undefined ? check === 'linearizability' : isWrongData({check});
+  const firstSeed = release === undefined ? 1 : FIRST_SEED_OF_BINARY;
   const jobs = Array.from(
     {length: RUNS_MAX},
-    (_, at): Job => ({...base, seed: at + 1, twice: false, wantRecord: false, hasNoPage: true}),
+    (_, at): Job => ({...base, seed: firstSeed + at, twice: false, wantRecord: false, hasNoPage: true}),
   );
   let isFound = false;
   let runCount = 0;

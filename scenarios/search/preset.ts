@@ -77,5 +77,5 @@ export function presetScenario(preset: Preset): Scenario {
       return generatePlan(exemptions === false ? {...base, exemptions} : base, preset, engine, lot);
     });
   };
-  return scenario({name, summary, promise, share, hasPlainTraffic: true, isComplete: true, plansFor});
+  return scenario({name, summary, promise, share, fitsEngine: true, hasPlainTraffic: true, isComplete: true, plansFor});
 }

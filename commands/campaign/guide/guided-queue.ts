@@ -1,6 +1,6 @@
 // commands/campaign/guide/guided-queue.ts: the runs of a campaign on binaries, chosen by what earlier runs have reached.
 // Guarantee: the same id and state give the same runs, with any number of threads, and also if the campaign is
-// continued. A run is chosen with exactly the results up to GUIDE_AHEAD places before it, and only their lines count.
+// continued. A run is chosen with exactly the results up to a fixed number of places before it, and only their lines count.
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
@@ -47,6 +47,9 @@ interface Chosen {
 const CASES_LANE = '';
 const CASE_WORK = 15_000;
 
+/** A short campaign has only a few dozen runs, so it must learn from the first ones. A long one can use more threads. */
+const aheadAfter = (learnedCount: number): number => Math.min(GUIDE_AHEAD, 4 + Math.floor(learnedCount / 3));
+
 export class GuidedQueue {
   private readonly options: GuidedOptions;
   private readonly order: RunOrder;
@@ -61,6 +64,7 @@ export class GuidedQueue {
   private readonly lines = new Map<number, ResultLine>();
   private readonly faulted = new Set<string>();
   private readonly signatures = new Set<string>();
+  private learnedCount = 0;
 
   constructor(options: GuidedOptions) {
     const {spec, stored} = options;
@@ -103,13 +107,14 @@ export class GuidedQueue {
 
   take(): Block | 'later' | 'never' {
     for (;;) {
-      while (this.open.length < GUIDE_AHEAD && this.choose());
+      while (this.open.length < aheadAfter(this.learnedCount) && this.choose());
       const [first] = this.open;
       const line = first && this.lines.get(first.number);
       if (first === undefined || line === undefined) break;
       this.open.shift();
       this.lines.delete(first.number);
       this.learn(first, line);
+      this.learnedCount++;
     }
     const next = this.open.find(({number, isTaken}) => !isTaken && !this.lines.has(number));
     if (next === undefined) return this.open.length === 0 ? 'never' : 'later';

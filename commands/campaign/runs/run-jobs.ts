@@ -18,6 +18,13 @@ export interface BlocksOptions
   readonly lentCount?: (() => number) | undefined;
   /** The program of the threads, if not worker.ts. */
   readonly program?: URL | undefined;
+  /** Threads that stay for later work, which then need not load and compile the code again. Its owner closes it. */
+  readonly pool?: Pool<Job, JobResult> | undefined;
+}
+
+export function jobPool(options: BlocksOptions): Pool<Job, JobResult> {
+  const {program = workerNamed('worker', import.meta.url)} = options;
+  return new Pool({...options, program, needsProcess: (job) => engineOf(job).clock === 'real'});
 }
 
 /** Jobs for one thread. */
@@ -39,12 +46,7 @@ export async function runBlocks(
   take: () => Promise<JobBlock | 'later' | 'never'>,
   options: BlocksOptions,
 ): Promise<number> {
-  const {threadCount, abandon, program = workerNamed('worker', import.meta.url)} = options;
-  const pool = new Pool<Job, JobResult>({
-    ...options,
-    program,
-    needsProcess: (job) => engineOf(job).clock === 'real',
-  });
+  const {threadCount, abandon, pool = jobPool(options)} = options;
   const close = (): void => void pool.close();
   if (abandon?.aborted === true) close();
   abandon?.addEventListener('abort', close, {once: true});
@@ -106,7 +108,7 @@ export async function runBlocks(
   };
   await Promise.all(Array.from({length: threadCount}, () => lane().catch(fail).finally(wakeAll)));
   abandon?.removeEventListener('abort', close);
-  await pool.close();
+  if (options.pool === undefined) await pool.close();
   if (errors.length > 0) throw errors[0];
   return abandonedCount;
 }
@@ -167,7 +169,7 @@ export async function runJobs(options: JobsOptions): Promise<JobsOutcome> {
     const abandonedCount = await runBlocks(
       async () => {
         const entry = open.find(({isTaken}) => isTaken !== true);
-        if (entry === undefined) return hasMore ? 'later' : 'never';
+        if (entry === undefined) return hasMore && !ending.signal.aborted ? 'later' : 'never';
         entry.isTaken = true;
         return {
           jobs: [entry.job],
@@ -180,7 +182,8 @@ export async function runJobs(options: JobsOptions): Promise<JobsOutcome> {
           },
         };
       },
-      {...options, abandon: ending.signal},
+      // With one job at a time, none is running when there are enough results, so threads that must stay can.
+      options.pool !== undefined && ahead === 1 ? options : {...options, abandon: ending.signal},
     );
     const isComplete = !hasGap && open.length === 0 && jobs.next().done === true;
     return {abandonedCount: isEnough ? 0 : abandonedCount, isComplete};

@@ -9,7 +9,8 @@ import {ALL, anyScale, oneIn, SAME, type Scene} from './scene.ts';
 const STANDING_STREAM = 8;
 const HISTORY_STREAM = 9;
 
-function probe({random}: Scene, hasUsers: boolean): PlannedCall[] {
+/** The first request also gets a new token, which a stream would not. */
+function probe({random}: Scene, hasUsers: boolean, watches: readonly PlannedCall[]): PlannedCall[] {
   const oldest = revisionAt('compacted');
   const leases = random.shuffle([...Array(LEASE_SLOT_COUNT).keys()]).slice(0, 2);
   const ofUsers = (['alice', 'bob'] as const).flatMap((as) =>
@@ -26,6 +27,7 @@ function probe({random}: Scene, hasUsers: boolean): PlannedCall[] {
   ];
   return [
     call('KV/Range', {...USUAL_KEYS, serializable: true}),
+    ...watches,
     endWatches(HISTORY_STREAM),
     watch(HISTORY_STREAM, {start_revision: oldest}),
     read(),
@@ -38,12 +40,12 @@ function probe({random}: Scene, hasUsers: boolean): PlannedCall[] {
 export function probes(scene: Scene, atUs: number, hasUsers: boolean): RequestGroup[] {
   const {random, names} = scene;
   const standing = oneIn(random, 4) ? [] : [watch(STANDING_STREAM, {prev_kv: oneIn(random, 3)})];
-  const after = (state: 'started' | 'snapshot-received', first: readonly PlannedCall[]): RequestGroup => ({
+  const after = (state: 'started' | 'snapshot-received', watches: readonly PlannedCall[]): RequestGroup => ({
     atUs,
     when: {state},
     repeats: true,
     target: SAME,
-    calls: [sleep(anyScale(random, 4_000, 256_000)), ...first, ...probe(scene, hasUsers)],
+    calls: [sleep(anyScale(random, 4_000, 256_000)), ...probe(scene, hasUsers, watches)],
   });
   return [
     ...(standing.length === 0 ? [] : [{atUs, target: ALL, calls: standing}]),

@@ -15,7 +15,7 @@ import {kvOp} from '../../../cluster/generator/kv.ts';
 import {LEASE_SLOT_COUNT, leaseOp} from '../../../cluster/generator/lease.ts';
 import {maintenanceOp} from '../../../cluster/generator/maintenance.ts';
 import {largeResponseOp, watchOp} from '../../../cluster/generator/watch.ts';
-import {isApiCall, type PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import {type ApiCall, isApiCall, type PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {call, write} from './calls.ts';
 import {anyScale, type Drawn, oneIn} from './scene.ts';
 
@@ -91,7 +91,7 @@ export const TOPICS = {
     odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)]),
   ),
   schema: ofSchema(45, false),
-  'unnamed values': ofSchema(4, true),
+  'unnamed values': ofSchema(2, true),
 } as const satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;
@@ -112,9 +112,25 @@ const USERS: readonly Caller[] = ['alice', 'alice', 'bob'];
 const LEADER_REQUIRED_ONE_IN = 15;
 const CANCELLED_ONE_IN = 60;
 
+const IN_TXN: Readonly<Record<string, string>> = {
+  'KV/Put': 'request_put',
+  'KV/Range': 'request_range',
+  'KV/DeleteRange': 'request_delete_range',
+  'KV/Txn': 'request_txn',
+};
+const IN_TXN_ONE_IN = 6;
+
+/** Random transactions have several operations, so one of them mostly decides before the options of another matter. */
+function sometimesInTxn(one: ApiCall, random: Random): ApiCall {
+  const field = IN_TXN[one.rpc];
+  if (field === undefined || !oneIn(random, IN_TXN_ONE_IN)) return one;
+  return sometimesInTxn({...one, rpc: 'KV/Txn', request: {success: [{[field]: one.request ?? {}}]}}, random);
+}
+
 /** What any client can do with any request. */
-function varied(one: PlannedCall, hasUsers: boolean, random: Random): PlannedCall {
-  if (!isApiCall(one)) return one;
+function varied(drawn: PlannedCall, hasUsers: boolean, random: Random): PlannedCall {
+  if (!isApiCall(drawn)) return drawn;
+  const one = sometimesInTxn(drawn, random);
   const isOfUser = hasUsers && FOR_USERS.test(one.rpc) && oneIn(random, 2);
   const isCancelled = one.op === 'call' && oneIn(random, CANCELLED_ONE_IN);
   return {
