@@ -10,7 +10,7 @@ import {noteIdleFault} from './idle-faults.ts';
 export type FunctionFault = Extract<Fault, {kind: 'function'}>;
 
 /** The choice depends only on the name, so a plan means the same places in another build. */
-export const isPicked = (name: string, {oneIn, pick}: Pick<FunctionFault, 'oneIn' | 'pick'>): boolean =>
+const isPicked = (name: string, {oneIn, pick}: Pick<FunctionFault, 'oneIn' | 'pick'>): boolean =>
   oneIn === 1 || hashText(`${pick} ${name}`) % oneIn === 0;
 
 /** Does the name of a fault mean moments of the disk or the log, in place of functions? */

@@ -1,6 +1,7 @@
 // cluster/faults/stalls-fault.ts: the fault that stalls goroutines of a binary again and again, inside its functions.
 // The length of a stall depends on its moment and not on its place, so two builds stay in step if a place has moved.
 import {hashText} from '../../base/digest.ts';
+import {Random} from '../../base/random.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {Stall, StalledPlace} from '../../history/timeline.ts';
 import type {GoFrame, StallTrap} from '../../sim/function-traps.ts';
@@ -8,7 +9,6 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ClusterPort} from '../port.ts';
 import type {Fault} from './fault-schema.ts';
 import {STALL_US_MIN} from './fault-settings.ts';
-import {isPicked} from './function-fault.ts';
 import {noteIdleFault} from './idle-faults.ts';
 
 export type StallsFault = Extract<Fault, {kind: 'stalls'}>;
@@ -24,6 +24,17 @@ const FRAMES_KEPT = 6;
 
 export const detailOfStalls = ({at, delayUs}: StallsFault): string => `up to ${delayUs / 1_000} ms at ${at}`;
 
+/** A number that depends only on a name, so a plan means the same places in another build. */
+function lotsOf(pick: number, purpose: string): (name: string) => number {
+  const random = Random.fromSeed(pick);
+  return (name) => random.at(hashText(name), hashText(purpose)) >>> 0;
+}
+
+export function pickerOf({oneIn, pick}: Pick<StallsFault, 'oneIn' | 'pick'>): (name: string) => boolean {
+  const lotOf = lotsOf(pick, 'place');
+  return (name) => lotOf(name) % oneIn === 0;
+}
+
 function longestRestUs({at, lines, delayUs}: StallsFault): number {
   const stalls = Math.min(REST_STALLS.max, Math.max(REST_STALLS.min, lines?.length ?? REST_STALLS.max));
   return Math.max(REST_US_MIN[at], stalls * delayUs);
@@ -31,6 +42,8 @@ function longestRestUs({at, lines, delayUs}: StallsFault): number {
 
 class Stalls implements StallTrap {
   readonly at: StallTrap['at'];
+  readonly matches: StallTrap['matches'];
+  private readonly firstRestOf: (name: string) => number;
   private readonly fault: StallsFault;
   private readonly machine: Machine;
   private readonly port: ClusterPort;
@@ -47,15 +60,13 @@ class Stalls implements StallTrap {
 
   constructor(fault: StallsFault, machine: Machine, port: ClusterPort) {
     this.at = fault.at === 'locks' ? 'locks' : (fault.lines ?? []);
+    this.matches = pickerOf(fault);
+    this.firstRestOf = lotsOf(fault.pick, 'rest');
     this.fault = fault;
     this.machine = machine;
     this.port = port;
     this.beginUs = port.nowUs();
     this.restUsMax = longestRestUs(fault);
-  }
-
-  matches(name: string): boolean {
-    return isPicked(name, this.fault);
   }
 
   placed(count: number | undefined): void {
@@ -65,7 +76,7 @@ class Stalls implements StallTrap {
 
   /** Locks begin with a rest. Otherwise the first request would stall at all of them. */
   restsUntilUs(name: string): number {
-    const firstRestUs = this.at === 'locks' ? hashText(`rest ${this.fault.pick} ${name}`) % this.restUsMax : 0;
+    const firstRestUs = this.at === 'locks' ? this.firstRestOf(name) % this.restUsMax : 0;
     return this.hit.get(name)?.restsUntilUs ?? this.beginUs + firstRestUs;
   }
 

@@ -93,6 +93,8 @@ test('another response to another request is no difference', () => {
 });
 
 const stall = [{kind: 'note', atUs: 500_000, member: 'm1', about: {kind: 'function-hit', name: 'f'}}];
+const about = {kind: 'stalls', places: [{name: 'f#1'}], stalls: [[500_000, 600, 0]]};
+const innerStall = [{...stall[0], about}];
 
 test.each([
   ['new', 'in step, and only this build is wrong', run(view(wrong), [STALE]), run(view(right))],
@@ -105,6 +107,8 @@ test.each([
   ],
   [undefined, 'they have parted before', run(view(wrong, [1_500_000]), [STALE]), run(view(right))],
   [undefined, 'only one had a stall', run(view(wrong), [STALE], stall), run(view(right))],
+  [undefined, 'only one had a stall at a lock', run(view(wrong), [STALE], innerStall), run(view(right))],
+  ['new', 'both had that stall', run(view(wrong), [STALE], innerStall), run(view(right), [], innerStall)],
 ])('a finding is %s: %s', (verdict, _why, own, baseline) => {
   expect(verdictOfTwins(STALE, [own, baseline])).toBe(verdict);
 });

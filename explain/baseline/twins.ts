@@ -1,12 +1,13 @@
 // explain/baseline/twins.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../base/input-error.ts';
+import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {withView} from '../../cluster/binary/current-view.ts';
-import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
-import {namesMoments} from '../../cluster/faults/function-fault.ts';
+import {functionSpecOf, functionsOf} from '../../cluster/binary/etcd-functions.ts';
+import {matcherOf, namesMoments} from '../../cluster/faults/function-fault.ts';
 import {RunView, type ViewOptions} from '../../cluster/specification/run-view.ts';
 import {overridesFor, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {notesAbout} from '../../history/notes.ts';
-import type {Build} from '../../history/overrides.ts';
+import {type Build, buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
@@ -15,6 +16,7 @@ import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {movedPlan} from '../cause/other-release.ts';
 import {costOf, spend} from '../repeat/budget.ts';
 import {withPinnedFunctions} from '../shrink/pin-functions.ts';
+import {withCorrespondingStalls} from './corresponding-stalls.ts';
 
 export interface Baseline {
   readonly build: Build;
@@ -63,7 +65,8 @@ export class Twins {
       const changes = {release: typeof named !== 'string' ? undefined : named === replaces ? release : named};
       return viewed(options, () => runCaseAgain({...unplanted, overrides: overridesFor(engine)}, changes));
     }
-    const own = atCorrespondingFunctions(this.plan, record, baseline.build);
+    const atFunctions = atCorrespondingFunctions(this.plan, record, baseline.build);
+    const own = atCorrespondingPlaces(atFunctions, record, baseline);
     const plan = release === replaces ? own : movedPlan(own, {from: replaces, to: release});
     if (plan === undefined) throw new InputError(`etcd ${release} cannot run its plan`);
     return viewed(options, async () => runPlan(plan, {engine, seed: record.seed}).record);
@@ -85,18 +88,35 @@ function engineWith(engine: VirtualEngine, {build, release, replaces}: Baseline)
 
 /**
  * A fault at a function that the change has added or renamed would spare the baseline, and so make an old failure look
- * new. There it acts at the nearest caller that the baseline has, from shortly before the recorded moment on.
+ * new. There it acts at the nearest caller that the baseline has, from shortly before the recorded moment on. If the
+ * baseline lacks the function of `within`, only that moment is left to aim at.
  */
 function atCorrespondingFunctions(plan: Plan, {timeline}: RunRecord, build: Build): Plan {
   const hits = notesAbout(timeline, 'function-hit');
   const names = new Set(hits.length === 0 ? [] : functionsOf(build).names);
   const faults = plan.faults.map((fault) => {
-    const isLacked = fault.kind === 'function' && !namesMoments(fault.name) && !names.has(fault.name);
-    const hit = isLacked ? hits.find(({about}) => about.name === fault.name) : undefined;
-    const caller = hit?.stack?.find(({name}) => names.has(name));
-    if (hit === undefined || caller === undefined || fault.kind !== 'function') return fault;
+    if (fault.kind !== 'function') return fault;
+    const within = fault.within?.toLowerCase() ?? '';
+    const isWithin = (name: string): boolean => name.toLowerCase().includes(within);
+    const hasName = namesMoments(fault.name) || names.has(fault.name);
+    const hasWithin = within === '' || [...names].some(isWithin);
+    const matches = matcherOf(fault);
+    const isOwn = ({about, stack = []}: (typeof hits)[number]): boolean =>
+      hasName ? matches(about.name) && stack.some(({name}) => isWithin(name)) : about.name === fault.name;
+    const hit = hasName && hasWithin ? undefined : hits.find(isOwn);
+    const name = hasName ? fault.name : hit?.stack?.find((frame) => names.has(frame.name))?.name;
+    if (hit === undefined || name === undefined) return fault;
     const atUs = fault.when === undefined ? Math.max(fault.atUs, hit.atUs - 1) : fault.atUs;
-    return {...fault, name: caller.name, afterHits: 1, atUs};
+    return {...fault, name, afterHits: 1, atUs, ...(hasWithin ? {} : {within: undefined, oneIn: 1})};
   });
   return {...plan, faults};
+}
+
+/** A binary without a table of functions has no stalls. */
+function atCorrespondingPlaces(plan: Plan, {overrides = [], timeline}: RunRecord, {build, replaces}: Baseline): Plan {
+  if (!plan.faults.some(({kind}) => kind === 'stalls')) return plan;
+  const [own, baseline] = [buildsIn(overrides)?.[replaces], build].map(
+    (one) => one && functionSpecOf(locateBuild(one)),
+  );
+  return own === undefined || baseline === undefined ? plan : withCorrespondingStalls(plan, timeline, {own, baseline});
 }

@@ -8,7 +8,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {Picture, StoryEvent} from '../../reports/story/story.ts';
 import {actsOf, withActsMerged} from './causality/acts.ts';
 import {appliedTwice, secondApplication} from './causality/applied-twice.ts';
-import {functionHappenings, writtenHappenings} from './causality/binaries.ts';
+import {functionHappenings, stallHappenings, writtenHappenings} from './causality/binaries.ts';
 import {type Blamed, blamedChanges} from './causality/differences.ts';
 import {failureNeeds, findingHappening} from './causality/failure.ts';
 import {followBack, Thing, withoutEchoes} from './causality/happening.ts';
@@ -71,6 +71,7 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...steps,
     ...faultHappenings(seen, subject),
     ...functionHappenings(seen),
+    ...stallHappenings(seen),
     ...writtenHappenings(seen),
     ...electionHappenings(seen, subject),
     ...appendHappenings(seen, subject),

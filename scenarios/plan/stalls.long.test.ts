@@ -46,7 +46,7 @@ describe.runIf(hasAll)('stalls', () => {
     const {timeline, digest} = run('3.7.5', [LOCKS, kill]);
     const stalls = innerStallsIn(timeline);
     expect(timeline.find(({kind}) => kind === 'stop').atUs).toBe(stalls[0].atUs);
-    expect(stalls.some(({place}) => place.stack.some(({name}) => name.includes('bootstrap')))).toBe(true);
+    expect(stalls.at(-1).atUs).toBeGreaterThan(timeline.findLast(({kind}) => kind === 'start').atUs);
     expect(run('3.7.5', [LOCKS, kill]).digest).toBe(digest);
   });
 

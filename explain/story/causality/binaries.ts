@@ -1,6 +1,7 @@
 // explain/story/causality/binaries.ts: the events that only binaries have: entries as their WALs show them, what a
 // start finds in the files, and faults at Go functions.
 import {notesAbout} from '../../../history/notes.ts';
+import {innerStallsIn, type MemberStall} from '../../../history/stalls.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';
 import {type Happening, happening, Thing} from './happening.ts';
@@ -43,3 +44,24 @@ export const functionHappenings = ({record}: Seen): Happening[] =>
       stack,
     }),
   );
+
+/** Of thousands of stalls inside functions, those matter during which their member crashed, or stored a wrong state. */
+export function stallHappenings({record: {timeline, differences = []}}: Seen): Happening[] {
+  const moments = [...timeline.filter((event) => event.kind === 'stop'), ...differences];
+  const meets = (stall: MemberStall): boolean =>
+    moments.some(
+      ({member, atUs = -1}) => member === stall.member && stall.atUs <= atUs && atUs <= stall.atUs + stall.delayUs,
+    );
+  return innerStallsIn(timeline)
+    .filter(meets)
+    .map(({atUs, member, delayUs, place: {name, stack}}) =>
+      happening({
+        atUs,
+        lane: member,
+        text: [`${member} stalls for ${delayUs / 1_000} ms at ${name}`],
+        isBad: true,
+        touches: ['fault', Thing.fault(member)],
+        stack,
+      }),
+    );
+}
