@@ -7,6 +7,8 @@ import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {locateBuild, sha256Of} from './build-file.ts';
 import {type Change, nameOfLine} from './change.ts';
+import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
+import {isOutsideMembers} from './outside-members.ts';
 
 /** Old releases have other import paths, and some builds have their libraries in a vendor folder. */
 const OWN = /^(?:[^[(]*\/vendor\/)?(?:go\.etcd\.io\/|github\.com\/coreos\/(?:etcd|bbolt))/;
@@ -79,6 +81,8 @@ export const coverageOf: Observers = (path) => observers?.(path);
 export interface Covered {
   /** The Go functions of etcd, raft and bbolt that members have executed, in the order of their first calls. */
   readonly functions?: readonly string[] | undefined;
+  /** If known blocks were given: the others that they have executed (etcd-blocks.ts). */
+  readonly newBlocks?: readonly string[] | undefined;
   /** How often they have called the counted functions and reached the changed lines (`file:line`), up to a limit. */
   readonly calls?: Readonly<Record<string, number>> | undefined;
   /** Has a changed line run? If no diff gives lines with code: a counted function? Absent: nothing was counted. */
@@ -90,6 +94,7 @@ export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
   diff?: Change['diff'],
+  knownBlocks?: BlockHashes,
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};
   const lines: CountedPlace[] = (diff?.lines ?? []).map((one) => ({name: nameOfLine(one), addresses: one.addresses}));
@@ -100,7 +105,9 @@ export async function withCoverage<T>(
     const entries = measurableFunctions(table, counted).map(({name, address}) => ({name, addresses: [address]}));
     // An upgrade also runs other binaries, in which these addresses mean nothing.
     const hasLines = diff !== undefined && sha256Of(path) === diff.sha256;
-    coverages.set(table, new Coverage(table, ownFunctionsOf(table), hasLines ? [...entries, ...lines] : entries));
+    const own = ownFunctionsOf(table);
+    const blocks = knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
+    coverages.set(table, new Coverage(table, own, hasLines ? [...entries, ...lines] : entries, blocks));
     return coverages.get(table);
   }, run);
   const all = [...coverages.values()];
@@ -108,12 +115,15 @@ export async function withCoverage<T>(
   const calls = Object.fromEntries(all.flatMap((one) => [...one.calls]));
   const deciding = lines.length > 0 ? lines.map(({name}) => name) : counted;
   const executesChange = deciding.some((name) => Object.hasOwn(calls, name));
-  return {result, functions, calls, ...(deciding.length === 0 ? {} : {executesChange})};
+  const blocks = knownBlocks && {newBlocks: [...new Set(all.flatMap(({ranBlocks}) => [...ranBlocks]))]};
+  return {result, functions, calls, ...blocks, ...(deciding.length === 0 ? {} : {executesChange})};
 }
 
 /** What coverage can say about a binary. */
 export interface KnownFunctions {
   readonly names: readonly string[];
+  /** Those of them that no member can reach. */
+  readonly outsideMembers: ReadonlySet<string>;
   /** Those of the changed functions whose calls can be counted. */
   readonly measurable: readonly string[];
   /** For a function that was inlined, those that contain its code. Its own copy may never be called. */
@@ -136,7 +146,10 @@ export function functionsOf(build: Build, changed: readonly string[] = []): Know
   // A function that is always inlined has no code of its own.
   const withCode = new Set(counted.map(({name}) => name));
   const measurable = changed.filter((name) => withCode.has(name) || inlinedInto.has(name));
-  return {names: [...new Set(own.map(({name}) => name))], measurable, inlinedInto};
+  const isOutside = ({name, address}: GoFunction): boolean =>
+    isOutsideMembers(table?.framesAt(address).at(-1)?.file ?? '', name);
+  const outsideMembers = new Set(own.filter(isOutside).map(({name}) => name));
+  return {names: [...new Set(own.map(({name}) => name))], outsideMembers, measurable, inlinedInto};
 }
 
 /** Where those of the changed functions begin that have run, themselves or inlined. Throws InputError if the file is missing. */

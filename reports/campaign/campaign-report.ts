@@ -115,6 +115,8 @@ export interface Night {
 export interface CoveredFunctions {
   readonly count: number;
   readonly neverRan: readonly string[];
+  /** Those of `neverRan` that no member can reach, such as the gRPC proxy. Absent: none. */
+  readonly unreachable?: readonly string[] | undefined;
 }
 
 /** Of the Go functions of etcd, raft and bbolt, without generated code. */
@@ -135,6 +137,8 @@ export interface ReportedLine {
   readonly line: number;
   readonly function: string;
   readonly hasRun: boolean;
+  /** It has not run, and no member can reach it. */
+  readonly isUnreachable?: boolean | undefined;
 }
 
 export interface ChangedLines {

@@ -9,6 +9,13 @@ const NAMES_SHOWN = 5;
 const executed = ({count, neverRan}: CoveredFunctions): string =>
   `${grouped(count - neverRan.length)} of ${grouped(count)}`;
 
+/** Those that a longer or a better search could have reached. */
+const missedOf = ({neverRan, unreachable = []}: CoveredFunctions): string[] =>
+  neverRan.filter((name) => !unreachable.includes(name));
+
+const unreachableText = ({unreachable = []}: CoveredFunctions): string =>
+  unreachable.length === 0 ? '' : `; no member can reach ${grouped(unreachable.length)} of the others`;
+
 function someOf(names: readonly string[]): string {
   const more = names.length > NAMES_SHOWN ? ` and ${grouped(names.length - NAMES_SHOWN)} more` : '';
   return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
@@ -17,17 +24,19 @@ function someOf(names: readonly string[]): string {
 /** A pass says nothing about a changed function that never ran, so the terminal and the job summary have this line. */
 export function changedText({changed}: Coverage): string | undefined {
   if (changed === undefined) return undefined;
-  const {neverRan, notMeasured, movedCount = 0} = changed;
+  const {unreachable = [], notMeasured, movedCount = 0} = changed;
+  const missed = missedOf(changed);
   return [
     executed(changed),
-    ...(neverRan.length === 0 ? [] : [`not executed: ${someOf(neverRan)}`]),
+    ...(missed.length === 0 ? [] : [`not executed: ${someOf(missed)}`]),
+    ...(unreachable.length === 0 ? [] : [`no member can reach: ${someOf(unreachable)}`]),
     ...(notMeasured.length === 0 ? [] : [`not measured, in Go's own library or in assembly: ${someOf(notMeasured)}`]),
     ...(movedCount === 0 ? [] : [`in ${counted(movedCount, 'other function')}, only offsets have moved`]),
   ].join('; ');
 }
 
 /** Changed lines of one function that never ran, with no changed line between them that did. */
-export interface MissedRange extends Pick<ReportedLine, 'file' | 'function'> {
+export interface MissedRange extends Pick<ReportedLine, 'file' | 'function' | 'isUnreachable'> {
   readonly first: number;
   last: number;
 }
@@ -38,11 +47,11 @@ const GAP_LINES_MAX = 2;
 export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
   const ranges: MissedRange[] = [];
   let open: MissedRange | undefined;
-  for (const {file, line, function: name, hasRun} of lines) {
+  for (const {file, line, function: name, hasRun, isUnreachable} of lines) {
     if (hasRun) open = undefined;
     else if (open?.file === file && open.function === name && line - open.last <= GAP_LINES_MAX + 1) open.last = line;
     else {
-      open = {file, function: name, first: line, last: line};
+      open = {file, function: name, first: line, last: line, ...(isUnreachable === true && {isUnreachable})};
       ranges.push(open);
     }
   }
@@ -51,7 +60,8 @@ export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
 
 const placeOf = ({file, first, last}: MissedRange): string => `${file}:${first}${last === first ? '' : `-${last}`}`;
 
-export const missedText = (range: MissedRange): string => `${placeOf(range)} in ${range.function}`;
+export const missedText = (range: MissedRange): string =>
+  `${placeOf(range)} in ${range.function}${range.isUnreachable === true ? ', which no member can reach' : ''}`;
 
 export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
   const missed = missedRanges(lines);
@@ -73,11 +83,13 @@ export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
 export function packageLines({packages}: Coverage): {readonly text: string; readonly items: string[]} {
   const count = packages.reduce((sum, one) => sum + one.count, 0);
   const lineOf = (one: Coverage['packages'][number]): string => {
-    const names = one.neverRan.map((name) => name.slice(one.name.length + 1));
-    const isListed = names.length > 0 && names.length < one.count;
-    return `${one.name}: ${executed(one)}${isListed ? `; never ran: ${names.join(', ')}` : ''}`;
+    const names = missedOf(one).map((name) => name.slice(one.name.length + 1));
+    const isListed = names.length > 0 && one.neverRan.length < one.count;
+    return `${one.name}: ${executed(one)}${unreachableText(one)}${isListed ? `; never ran: ${names.join(', ')}` : ''}`;
   };
-  return {text: executed({count, neverRan: packages.flatMap(({neverRan}) => neverRan)}), items: packages.map(lineOf)};
+  const neverRan = packages.flatMap((one) => one.neverRan);
+  const all = {count, neverRan, unreachable: packages.flatMap(({unreachable = []}) => unreachable)};
+  return {text: executed(all) + unreachableText(all), items: packages.map(lineOf)};
 }
 
 export function situationRow(counts: NonNullable<CampaignReport['trust']['situationCounts']>): TrustRow {

@@ -39,23 +39,33 @@ export interface CountedPlace {
 export class Coverage implements CodeObserver {
   /** In the order of their first calls. */
   readonly ran = new Set<GoFunction>();
+  /** The names of the blocks that have run, in the same order. */
+  readonly ranBlocks = new Set<string>();
   /** How often each counted place was reached, by its name, up to a limit. */
   readonly calls = new Map<string, number>();
   private readonly table: GoTable;
   private readonly functions: ReadonlyMap<number, GoFunction>;
+  private readonly blocks: ReadonlyMap<number, string>;
   private readonly counted = new Map<number, string[]>();
   private readonly callsMax: number;
   /** In ascending order. */
   private readonly missing: Set<number>;
   private readonly processes = new Set<CoveredCode>();
 
-  constructor(table: GoTable, functions: readonly GoFunction[], counted: readonly CountedPlace[] = []) {
+  /** `blocks`: more places at which only the first hit matters, with their names. */
+  constructor(
+    table: GoTable,
+    functions: readonly GoFunction[],
+    counted: readonly CountedPlace[] = [],
+    blocks: ReadonlyMap<number, string> = new Map(),
+  ) {
+    this.blocks = blocks;
     this.table = table;
     this.functions = new Map(functions.map((one) => [one.address, one]));
     for (const {name, addresses} of counted)
       for (const address of addresses) this.counted.set(address, [...(this.counted.get(address) ?? []), name]);
     this.callsMax = Math.min(CALLS_MAX, ALL_CALLS_MAX / counted.length);
-    this.missing = new Set([...this.functions.keys(), ...this.counted.keys()].sort((a, b) => a - b));
+    this.missing = new Set([...this.functions.keys(), ...this.counted.keys(), ...blocks.keys()].sort((a, b) => a - b));
   }
 
   /** The process must have no other breakpoints yet. */
@@ -87,6 +97,8 @@ export class Coverage implements CodeObserver {
     if (!this.missing.has(address)) return;
     const one = this.functions.get(address);
     if (one !== undefined) this.ran.add(one);
+    const block = this.blocks.get(address);
+    if (block !== undefined) this.ranBlocks.add(block);
     const names = this.counted.get(address) ?? [];
     for (const name of names) this.calls.set(name, (this.calls.get(name) ?? 0) + 1);
     if (names.some((name) => (this.calls.get(name) ?? 0) < this.callsMax)) return;

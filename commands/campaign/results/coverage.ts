@@ -4,8 +4,9 @@ import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {nameOfLine} from '../../../cluster/binary/change.ts';
 import {functionsOf, type KnownFunctions} from '../../../cluster/binary/etcd-functions.ts';
+import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
 import {buildsIn} from '../../../history/overrides.ts';
-import type {ChangedLines, Coverage} from '../../../reports/campaign/campaign-report.ts';
+import type {ChangedLines, Coverage, CoveredFunctions} from '../../../reports/campaign/campaign-report.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Tally} from './tally.ts';
 
@@ -29,10 +30,14 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
 export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 'called'>): Coverage | undefined {
   const functions = tally.functions.size === 0 ? undefined : functionsIn(spec);
   if (functions === undefined) return undefined;
-  const {names, measurable, inlinedInto} = functions;
+  const {names, outsideMembers, measurable, inlinedInto} = functions;
   const hasRun = (name: string): boolean =>
     [name, ...(inlinedInto.get(name) ?? [])].some((one) => tally.functions.has(one) || tally.called.has(one));
-  const partOf = (all: readonly string[]) => ({count: all.length, neverRan: all.filter((name) => !hasRun(name))});
+  const partOf = (all: readonly string[]): CoveredFunctions => {
+    const neverRan = all.filter((name) => !hasRun(name));
+    const unreachable = neverRan.filter((name) => outsideMembers.has(name));
+    return {count: all.length, neverRan, ...(unreachable.length > 0 && {unreachable})};
+  };
   const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
   const measured = new Set(measurable);
   const {changed = [], movedCount} = spec.baseline ?? {};
@@ -48,7 +53,10 @@ export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, '
   if (baseline?.diff === undefined) return undefined;
   const {lines, warnings} = baseline.diff;
   return {
-    lines: lines.map(({addresses: _, text: _text, ...line}) => ({...line, hasRun: called.has(nameOfLine(line))})),
+    lines: lines.map(({addresses: _, text: _text, ...line}) => {
+      const hasRun = called.has(nameOfLine(line));
+      return {...line, hasRun, ...(!hasRun && isOutsideMembers(line.file, line.function) && {isUnreachable: true})};
+    }),
     warnings,
   };
 }
