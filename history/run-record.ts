@@ -134,6 +134,7 @@ const finding = z.strictObject({
   lease: optional(z.string()),
   revision: optional(z.int()),
   appliedIndex: optional(count),
+  untilUs: optional(count),
   user: optional(z.string()),
   brief: optional(z.string()),
   step: optional(z.string()),

@@ -102,6 +102,7 @@ export interface RunArguments extends PathGiven, ProgramGiven {
   readonly explain?: boolean;
   /** No option: the run repeats a record, and differs from it. */
   readonly repeated?: Repeated | undefined;
+  readonly isOfRecord?: boolean;
 }
 
 const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --binary, --etcd or --black-box';
@@ -178,7 +179,7 @@ async function runRecord(recorded: RunRecord, file: string, typed: RunArguments)
   if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
   const {record, repeated} = await repeatAndTell(recorded, file);
   const {seeds: _, ...rest} = given;
-  return runNamed([], {...rest, seed: String(record.seed), plan: file, repeated});
+  return runNamed([], {...rest, seed: String(record.seed), plan: file, repeated, isOfRecord: true});
 }
 
 /** Runs scenarios or cases. */

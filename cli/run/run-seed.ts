@@ -39,6 +39,7 @@ export interface SeedOutput {
   /** False: the findings are printed, not explained. */
   readonly explain?: boolean;
   readonly repeated?: Job['repeated'];
+  readonly isOfRecord?: Job['isOfRecord'];
 }
 
 type FinishedRun = RunDetails & {readonly line: ResultLine};
@@ -47,7 +48,14 @@ type FinishedRun = RunDetails & {readonly line: ResultLine};
 export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: SeedOutput): Promise<number> {
   const isKept = given.out !== undefined;
   const wantRecord = given.json === true || given.trace === true || given.robustnessReport !== undefined || isKept;
-  const job: Job = {...run, wantRecord, wantPage: isKept, wantMessages: true, repeated: given.repeated};
+  const job: Job = {
+    ...run,
+    wantRecord,
+    wantPage: isKept,
+    wantMessages: true,
+    repeated: given.repeated,
+    isOfRecord: given.isOfRecord,
+  };
   const reproduce = (failure: {scenario: string; seed: number}) => reproduceLine(failure, job);
   const warn = (line: string) => console.error(line);
   const out = given.out ?? DEFAULT_OUT;

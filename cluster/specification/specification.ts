@@ -31,6 +31,8 @@ const NO_PROGRESS: Progress = {index: 0, revision: 0};
 interface SeenDatabase {
   readonly process: SeenProcess;
   readonly atUs: number;
+  /** The time of the next commit, if commits are read. */
+  untilUs?: number;
   readonly moment: DatabaseMoment;
   readonly stored: StoredState;
 }
@@ -108,6 +110,8 @@ export class Specification {
 
   /** The process has committed a transaction. Of the revisions, only those that are new since its last one are kept. */
   committed(process: SeenProcess, database: () => FileData | undefined, atUs: number): void {
+    const replaced = this.databases.findLast((one) => one.process === process);
+    if (replaced !== undefined) replaced.untilUs ??= atUs;
     const last = this.lastCommits.get(process);
     if (last !== undefined && last.skips-- > 0) return;
     const file = database();
@@ -170,7 +174,10 @@ export class Specification {
     return [...found, ...responses.differences, ...ofEvents];
   }
 
-  private compareDatabase({process: {member}, atUs, moment, stored}: SeenDatabase, state: ModelState): Finding[] {
+  private compareDatabase(
+    {process: {member}, atUs, untilUs, moment, stored}: SeenDatabase,
+    state: ModelState,
+  ): Finding[] {
     const {release} = state.config;
     const isExact = this.processes.every(({settings}) => hasExactIndex(settings.release));
     const counts = (part: StoredPart): boolean => isExact && (this.comparesMembers || part !== 'members');
@@ -188,6 +195,7 @@ export class Specification {
         appliedIndex,
         moment,
         atUs,
+        untilUs,
       });
     });
   }

@@ -20,6 +20,7 @@ export interface Finding extends Subject, Evidence {
 
 const KEPT = [
   'atUs',
+  'untilUs',
   'atEvent',
   'operations',
   'member',

@@ -31,6 +31,8 @@ export type Names<Keys extends string> = Readonly<Record<Keys, string>>;
 export interface Evidence {
   /** When it shows first, in microseconds of virtual time. */
   readonly atUs?: number | undefined;
+  /** Of a wrong stored state: when the next commit replaced it, if that was seen. */
+  readonly untilUs?: number | undefined;
   /** The kernel event after which it shows, for `replay --until-event`. */
   readonly atEvent?: number | undefined;
   /** Ids of the operations that show it, the one that cannot be placed first. */

@@ -1,5 +1,6 @@
 // commands/campaign/guide/vary-script.ts: variations of a plan whose scenario has its own faults and steps. On binaries,
 // a variation also gets faults at functions that its parent has reached.
+
 import type {Random} from '../../../base/random.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {planFileIn} from '../../../history/overrides.ts';
@@ -10,13 +11,11 @@ import {changedPlan} from '../../../scenarios/search/change-plan.ts';
 import {withBusyWorkloads} from '../../../scenarios/search/draw-workloads.ts';
 import {drawFunctionFault, withFaults} from '../../../scenarios/search/function-faults.ts';
 import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
+import {needsEveryAnswer} from '../runs/crash-at-difference.ts';
 import type {Job} from '../runs/job.ts';
 
 const STALL_COUNT = 10;
 const CRASH_COUNT = 2;
-
-/** These steps fail if one request gets no answer, so a fault that was added to them would be a false alarm. */
-const NEED_EVERY_ANSWER: readonly string[] = ['audit', 'damage-value', 'spend-revisions'];
 
 export interface KnownFunctions {
   /** Those that differ from the baseline. */
@@ -60,7 +59,7 @@ export function variedScript(
   random: Random,
 ): Plan | undefined {
   if (!offers(engineOf(job), 'functions')) return changedPlan(parent, other, random);
-  if (parent.steps.some(({kind}) => NEED_EVERY_ANSWER.includes(kind))) return undefined;
+  if (needsEveryAnswer(parent)) return undefined;
   const plain = {...parent, faults: parent.faults.filter(({kind}) => kind !== 'function')};
   const changed = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
   const plan = changed.steps.length === 0 && takesAnyWorkloads(job) ? withBusyWorkloads(changed, random) : changed;

@@ -8,6 +8,7 @@ import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {Change} from '../../../cluster/binary/change.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
+import type {BlockHashes} from '../../../cluster/binary/etcd-blocks.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../../cluster/plants.ts';
@@ -36,6 +37,7 @@ import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
 import {causeToAccept} from '../causes/attribute.ts';
+import {planWithCrash} from './crash-at-difference.ts';
 import {pairsOf} from './pairs.ts';
 import {situationCountsOf} from './situation-counts.ts';
 import {type TwinChoice, type TwinResult, twinOf} from './twin-run.ts';
@@ -62,6 +64,10 @@ export interface Job {
   readonly counted?: readonly string[] | undefined;
   /** With it, the executions of these lines are counted too. */
   readonly diff?: Change['diff'];
+  /** With it, the result has the blocks that ran and are not among these. The run is the same whatever they are. */
+  readonly knownBlocks?: BlockHashes | undefined;
+  /** The run is that of a record, so no crash is added to it. */
+  readonly isOfRecord?: boolean | undefined;
   /** Run it a second time and compare the digests. */
   readonly twice: boolean;
   /** Return the record even if there is no finding. */
@@ -156,11 +162,9 @@ export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
-    const view = job.baseline && new RunView();
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
-    const watched = () => withView(view, () => runOnceOrTwice(job));
-    const {result: made, ...covered} = await withCoverage(counted, watched, job.diff);
-    const {run, otherDigest, failureLines} = must(made, 'its view has no end');
+    const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job.knownBlocks);
+    const {run, view, otherDigest, failureLines} = made;
     if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
       throw mistakeIn(run, job, failureLines);
     // If no changed code is known, as with another Go, any run may show the change.
@@ -282,6 +286,24 @@ async function runOnce(
 
 interface MadeRun extends Pick<JobResult, 'otherDigest' | 'failureLines'> {
   readonly run: RunRecord;
+}
+
+interface ViewedRun extends MadeRun {
+  /** Only with a baseline. */
+  readonly view: RunView | undefined;
+}
+
+async function viewedRun(job: Job): Promise<ViewedRun> {
+  const view = job.baseline && new RunView();
+  return {...must(await withView(view, () => runOnceOrTwice(job)), 'its view has no end'), view};
+}
+
+/** The run of the job; if that has stored a wrong state and fails with a crash at that moment, the run with the crash. */
+async function runOrCrash(job: Job): Promise<ViewedRun> {
+  const first = await viewedRun(job);
+  const plan = job.isOfRecord === true || isCasePath(job.scenario) ? undefined : planWithCrash(first.run);
+  const crashed = plan && (await viewedRun({...job, plan}));
+  return crashed?.run.verdict === 'violation' ? crashed : first;
 }
 
 /** The run; if a second one was requested and differs, with a finding that says so. */
