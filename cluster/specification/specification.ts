@@ -5,6 +5,7 @@
 import type {ByteString} from '../../base/byte-string.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
+import {SECOND_US} from '../../base/time-units.ts';
 import type {FileData} from '../../env/file-image.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
@@ -24,8 +25,11 @@ import {type StoredPart, type StoredState, storedDifferences, storedState} from 
 
 /** A state that has gone wrong shows in many later responses. */
 const DIFFERENCES_MAX = 10;
-/** Reading takes time in proportion to the size. Of a database n times as large, each nth commit is read. */
-const BYTES_PER_COMMIT = 1024 * 1024;
+/**
+ * Reading takes time in proportion to the size, and a compaction can commit thousands of times. So commits of a process
+ * are left out while it is over this allowance, of which it can save up one second.
+ */
+const READ_BYTES_PER_SECOND = 2 * 1024 * 1024;
 const NO_PROGRESS: Progress = {index: 0, revision: 0};
 
 interface SeenDatabase {
@@ -61,8 +65,8 @@ export class Specification {
   private readonly processes: SeenProcess[] = [];
   private readonly running = new Map<string, SeenProcess>();
   private readonly databases: SeenDatabase[] = [];
-  /** What was read at the last commit of each process, and how many of the next ones are left out. */
-  private readonly lastCommits = new Map<SeenProcess, {readonly stored: StoredState; skips: number}>();
+  /** What was read at the last commit of each process, and when its allowance permits the next read. */
+  private readonly lastCommits = new Map<SeenProcess, {readonly stored: StoredState; readonly nextUs: number}>();
   /** The data with which the first member began, such as a restored snapshot. */
   private initial: {readonly file: FileData; readonly index: number | undefined} | undefined;
 
@@ -113,11 +117,12 @@ export class Specification {
     const replaced = this.databases.findLast((one) => one.process === process);
     if (replaced !== undefined) replaced.untilUs ??= atUs;
     const last = this.lastCommits.get(process);
-    if (last !== undefined && last.skips-- > 0) return;
+    if (last !== undefined && atUs < last.nextUs) return;
     const file = database();
     const stored = file && storedState(file, last?.stored);
     if (stored === undefined || stored.consistentIndex === 0) return;
-    this.lastCommits.set(process, {stored, skips: Math.floor(stored.sizeBytes / BYTES_PER_COMMIT)});
+    const costUs = (stored.sizeBytes / READ_BYTES_PER_SECOND) * SECOND_US;
+    this.lastCommits.set(process, {stored, nextUs: Math.max(last?.nextUs ?? -SECOND_US, atUs - SECOND_US) + costUs});
     this.databases.push({process, atUs, moment: 'commit', stored});
   }
 
