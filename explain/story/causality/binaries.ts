@@ -45,13 +45,11 @@ export const functionHappenings = ({record}: Seen): Happening[] =>
     }),
   );
 
-/** Of thousands of stalls inside functions, those matter during which their member crashed, or stored a wrong state. */
-export function stallHappenings({record: {timeline, differences = []}}: Seen): Happening[] {
-  const moments = [...timeline.filter((event) => event.kind === 'stop'), ...differences];
+/** A run has thousands of stalls inside functions. Those that a crash has cut short show what was left half done. */
+export function stallHappenings({record: {timeline}}: Pick<Seen, 'record'>): Happening[] {
+  const stops = timeline.filter((event) => event.kind === 'stop');
   const meets = (stall: MemberStall): boolean =>
-    moments.some(
-      ({member, atUs = -1}) => member === stall.member && stall.atUs <= atUs && atUs <= stall.atUs + stall.delayUs,
-    );
+    stops.some(({member, atUs}) => member === stall.member && stall.atUs <= atUs && atUs <= stall.atUs + stall.delayUs);
   return innerStallsIn(timeline)
     .filter(meets)
     .map(({atUs, member, delayUs, place: {name, stack}}) =>
