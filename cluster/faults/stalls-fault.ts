@@ -83,7 +83,7 @@ class Stalls implements StallTrap {
   reached(name: string, stack: () => GoFrame[]): number {
     const {fault, machine, places, port, stalls} = this;
     const atUs = port.nowUs();
-    const scales = Math.floor(Math.log2(fault.delayUs / STALL_US_MIN)) + 1;
+    const scales = Math.floor(fault.delayUs / STALL_US_MIN).toString(2).length;
     const delayUs = Math.floor(fault.delayUs / 2 ** this.draw(scales));
     const index = this.hit.get(name)?.index ?? places.push({name, stack: stack().slice(0, FRAMES_KEPT)}) - 1;
     this.hit.set(name, {index, restsUntilUs: atUs + delayUs + STALL_US_MIN + this.draw(this.restUsMax)});
