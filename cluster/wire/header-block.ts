@@ -30,7 +30,7 @@ function stringOf(text: ByteString): ByteString {
 export const encodeHeader = (name: ByteString, value: ByteString): ByteString =>
   `\0${stringOf(name)}${stringOf(value)}`;
 
-function decodeHuffman(bytes: Uint8Array): ByteString {
+export function decodeHuffman(bytes: Uint8Array): ByteString {
   let text = '';
   let code = 1;
   for (const byte of bytes) {

@@ -1,34 +1,20 @@
 // commands/serve/front/authority.ts: replaces an :authority that Node's HTTP/2 rejects and etcd accepts, in the bytes of a connection. clientv3 3.4 sends a
 // whole URL there in maintenance calls, and 3.5.0 sends `#initially=[…]` (etcd #13192). Node has no option for that. RFC 9113, RFC 7541.
 
-const PREFACE_BYTES = 24;
-const FRAME_HEAD_BYTES = 9;
-/** Node rejects larger frames. */
-const FRAME_BYTES_MAX = 16_384;
-const HEADERS = 1;
-const [PADDED, PRIORITY] = [0x08, 0x20];
+import {ProtocolError} from '../../../cluster/wire/byte-queue.ts';
+import {decodeHuffman} from '../../../cluster/wire/header-block.ts';
+import {FLAG, FRAME, FRAME_SIZE_MAX, HEAD_SIZE, PREFACE} from '../../../cluster/wire/http2-frames.ts';
+
 /** In HPACK's static table. */
 const AUTHORITY = 1;
 const HUFFMAN = 0x80;
 /** nghttp2_check_authority. */
 const VALID = /^[\w!$%&'()*+,.:;=@[\]~-]*$/;
-/** The symbols of HPACK's canonical Huffman code, by the number of their bits. No valid character has more. */
-const SYMBOLS: Readonly<Record<number, string>> = {
-  5: '012aceiost',
-  6: ' %-./3456789=A_bdfghlmnpru',
-  7: ':BCDEFGHIJKLMNOPQRSTUVWYjkqvwxyz',
-  8: '&*,;XZ',
-  10: '!"()?',
-  11: "'+|",
-  12: '#>',
-  13: '\0$@[]~',
-};
-const SYMBOL_BITS_MAX = 13;
 
 /** For the bytes that one client sends, from its preface on. */
 export class AuthorityFilter {
   /** Bytes that pass unread. */
-  private skipCount = PREFACE_BYTES;
+  private skipCount = PREFACE.length;
   /** The beginning of a frame that must be read as a whole. */
   private held: Buffer | undefined;
 
@@ -36,14 +22,15 @@ export class AuthorityFilter {
   readonly pass = (chunk: Buffer): Buffer => {
     const bytes = this.held === undefined ? chunk : Buffer.concat([this.held, chunk]);
     let at = this.skipCount;
-    while (at + FRAME_HEAD_BYTES <= bytes.length) {
+    while (at + HEAD_SIZE <= bytes.length) {
       const length = bytes.readUIntBE(at, 3);
-      const end = at + FRAME_HEAD_BYTES + length;
-      if (bytes[at + 3] === HEADERS && length <= FRAME_BYTES_MAX) {
+      const end = at + HEAD_SIZE + length;
+      // Node rejects larger frames.
+      if (bytes[at + 3] === FRAME.headers && length <= FRAME_SIZE_MAX) {
         if (end > bytes.length) break;
         const flags = bytes[at + 4] ?? 0;
-        const paddingBytes = flags & PADDED ? (bytes[at + FRAME_HEAD_BYTES] ?? 0) : 0;
-        const start = at + FRAME_HEAD_BYTES + (flags & PADDED ? 1 : 0) + (flags & PRIORITY ? 5 : 0);
+        const paddingBytes = flags & FLAG.padded ? (bytes[at + HEAD_SIZE] ?? 0) : 0;
+        const start = at + HEAD_SIZE + (flags & FLAG.padded ? 1 : 0) + (flags & FLAG.priority ? 5 : 0);
         replaceIn(bytes.subarray(start, Math.max(start, end - paddingBytes)));
       }
       at = end;
@@ -85,28 +72,18 @@ function replaceIn(block: Buffer): void {
     const value = string();
     if (name !== AUTHORITY || at > block.length) continue;
     const head = block[valueAt] ?? 0;
-    if (VALID.test(head & HUFFMAN ? decoded(value) : value.toString('latin1'))) return;
+    if (isValid(value, (head & HUFFMAN) !== 0)) return;
     block[valueAt] = head & ~HUFFMAN;
     value.fill('x');
     return;
   }
 }
 
-/** Ends with a zero character at a symbol that is not in the table. */
-function decoded(bytes: Buffer): string {
-  let text = '';
-  // `rank`: the code, less the first one of its length.
-  let [rank, bitCount] = [0, 0];
-  for (const byte of bytes) {
-    for (let bit = 7; bit >= 0; bit--) {
-      rank = rank * 2 + ((byte >> bit) & 1);
-      const symbols = SYMBOLS[++bitCount] ?? '';
-      if (rank < symbols.length) {
-        text += symbols[rank];
-        [rank, bitCount] = [0, 0];
-      } else if (bitCount === SYMBOL_BITS_MAX) return `${text}\0`;
-      else rank -= symbols.length;
-    }
+function isValid(value: Buffer, isHuffman: boolean): boolean {
+  try {
+    return VALID.test(isHuffman ? decodeHuffman(value) : value.toString('latin1'));
+  } catch (error) {
+    if (error instanceof ProtocolError) return false;
+    throw error;
   }
-  return text;
 }
