@@ -1,6 +1,7 @@
 // cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
 // run the campaign.
 
+import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
@@ -8,22 +9,24 @@ import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {readFound} from '../../commands/campaign/causes/found.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
+import {jobWithPlan} from '../../commands/campaign/guide/guide.ts';
 import {GuidedQueue} from '../../commands/campaign/guide/guided-queue.ts';
 import {
   type ClaimedFolder,
   claimCampaignFolder,
   removeUnfinishedExplanations,
 } from '../../commands/campaign/output/claim-folder.ts';
+import {folderOfRun} from '../../commands/campaign/output/result-store.ts';
 import {printReport} from '../../commands/campaign/output/write-reports.ts';
 import {jobOf} from '../../commands/campaign/queue/local-files.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../commands/campaign/results/campaign-results.ts';
 import type {RunKey} from '../../commands/campaign/spec.ts';
+import {isGuided} from '../../commands/campaign/spec.ts';
 import {readState} from '../../commands/campaign/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../commands/campaign/state/stored-plans.ts';
 import {Stopper} from '../../commands/campaign/stopper.ts';
-import {engineOf, offers} from '../../history/engine.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
@@ -128,9 +131,12 @@ async function runIn(
   const print = json ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
   const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
-  const isGuided = offers(engineOf(spec), 'functions') && queue === undefined;
-  const guided = isGuided ? new GuidedQueue({spec, local, out, stored}) : undefined;
-  const reproduce = (run: RunKey): string => reproduceLine(run, guided?.jobOf(run) ?? jobOf(spec, run, local));
+  const guided = isGuided(spec) && queue === undefined ? new GuidedQueue({spec, local, out, stored}) : undefined;
+  const reproduce = (run: RunKey, isVaried = false): string => {
+    const job = guided?.jobOf(run) ?? jobOf(spec, run, local);
+    // The command names only the file.
+    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, join(out, folderOfRun(run), 'run.json')) : job);
+  };
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
   const saved = readFound(out);

@@ -26,6 +26,7 @@ export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
   readonly plant?: string;
+  readonly guided?: boolean;
   readonly time?: string;
   readonly seeds?: string;
   readonly id?: string;
@@ -70,6 +71,8 @@ export async function wantedCampaign(
       '--same-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
     );
   const namedId = idOf(given, shard, env);
+  if (given.guided === true && given.etcd.length > 0)
+    throw new InputError('--guided needs the virtual clock; use --binary in place of --etcd');
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
@@ -102,6 +105,7 @@ export async function wantedCampaign(
     binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
     ...(given.plant === undefined ? {} : {plant: given.plant}),
+    ...(given.guided === true ? {guided: true as const} : {}),
     ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
   };
   return {

@@ -28,10 +28,10 @@ export class KnownBlocks {
     return this.copy;
   }
 
-  /** Returns those that are new. */
-  add(names: readonly string[]): string[] {
-    const added = names.filter((name) => !this.all.has(hashText(name)));
-    for (const name of added) this.all.add(hashText(name));
+  /** Takes the hashes of names, and returns those that are new. */
+  add(hashes: readonly number[]): number[] {
+    const added = hashes.filter((hash) => !this.all.has(hash));
+    for (const hash of added) this.all.add(hash);
     if (added.length > 0) this.copy = undefined;
     return added;
   }

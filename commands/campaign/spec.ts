@@ -7,6 +7,7 @@ import {z} from 'zod';
 import {must} from '../../base/assert.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {CHANGE_FIELDS} from '../../cluster/binary/change.ts';
+import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 
 const whole = z.number().int().min(0);
@@ -33,6 +34,8 @@ export const SPEC_SCHEMA = z.object({
   /** Settings for the scenarios; cases have their own. */
   overrides: z.array(z.object({path: z.string(), value: z.unknown()})),
   plant: z.string().optional(),
+  /** Only for the model; see isGuided(). */
+  guided: z.literal(true).optional(),
   /** The build before the change. */
   baseline: z
     .object({
@@ -72,6 +75,9 @@ export interface RunKey {
 
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
 export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
+
+/** Does the guide choose its plans? Runs of binaries are too expensive to leave that to the seeds alone. */
+export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true || offers(engineOf(spec), 'functions');
 
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: CampaignSpec): boolean =>

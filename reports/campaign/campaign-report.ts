@@ -181,6 +181,8 @@ export interface Trust {
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Of binaries on the virtual clock. */
   readonly coverage?: Coverage | undefined;
+  /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
+  readonly untestedApi?: readonly string[] | undefined;
   /** With --diff or --git-range. */
   readonly changedLines?: ChangedLines | undefined;
   /** Anything else that a reader must know, in sentences. */

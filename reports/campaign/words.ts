@@ -257,6 +257,12 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
+    report.trust.untestedApi && {
+      label: 'not tested, because only the binary has it',
+      text: report.trust.untestedApi.join(', '),
+      tone: 'warn',
+      isAlwaysShown: true,
+    },
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     changed !== undefined && {

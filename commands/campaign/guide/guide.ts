@@ -1,8 +1,10 @@
 // commands/campaign/guide/guide.ts: learns what runs reach, keeps the plans that reached something new, and varies them.
 // It is the same for the model and for binaries; only what a run can show differs.
+import {hashText} from '../../../base/digest.ts';
 import {Random} from '../../../base/random.ts';
 import {type Change, nameOfLine} from '../../../cluster/binary/change.ts';
-import {engineOf} from '../../../history/engine.ts';
+import {KnownBlocks} from '../../../cluster/binary/etcd-blocks.ts';
+import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
@@ -38,21 +40,30 @@ export interface Reached extends Pick<JobResult, 'verdict' | 'eventCount'> {
   readonly functions: readonly string[];
   /** See situationsOf(). */
   readonly situations: readonly string[];
-  /** How many blocks of code no earlier run has executed. */
-  readonly newBlockCount: number;
+  /** The hashes of the blocks of code that it has executed. */
+  readonly blocks: readonly number[];
   /** How often it has reached each changed function or line that counts. */
   readonly calls: Readonly<Record<string, number>>;
 }
 
 /** Marked places, what faults have met, and pairs of events. Functions alone would prefer a broad search to a deep one. */
-export const situationsOf = ({marks, situations = [], pairs = []}: JobResult): string[] => [
+const situationsOf = ({marks, situations = [], pairs = []}: JobResult): string[] => [
   ...Object.keys(marks),
   ...situations,
   ...pairs,
 ];
 
+export const reachedBy = (result: JobResult): Reached => ({
+  verdict: result.verdict,
+  eventCount: result.eventCount,
+  functions: result.functions ?? [],
+  situations: situationsOf(result),
+  blocks: (result.newBlocks ?? []).map(hashText),
+  calls: result.calls ?? {},
+});
+
 /** The job with this plan. `record`: where its record will be, which names the plan in printed commands. */
-export function jobWithPlan(job: Job, plan: Plan, record: string): Job {
+export function jobWithPlan(job: Job, plan: object, record: string): Job {
   // The plan has the user's settings already.
   const others = job.overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
   return {...job, overrides: [planFileOverride(record, plan), ...others]};
@@ -74,6 +85,7 @@ export class Guide {
   /** Each with its place in the order in which they were learned. */
   readonly functions = new Map<string, number>();
   readonly situations = new Map<string, number>();
+  private readonly blocks = new KnownBlocks();
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
   private readonly changed: ReadonlySet<string>;
   private readonly lines: readonly string[];
@@ -84,14 +96,15 @@ export class Guide {
     this.lines = [...new Set(change?.diff?.lines.map(nameOfLine))];
   }
 
-  /** Returns how much of it is new. */
-  learn(job: Job, reached: Reached): {readonly functionCount: number; readonly situationCount: number} {
-    const {functions, calls, verdict, eventCount, newBlockCount} = reached;
+  /** Returns how many of its functions, blocks and situations are new. */
+  learn(job: Job, reached: Reached): number {
+    const {functions, calls, verdict, eventCount} = reached;
+    const blockCount = this.blocks.add(reached.blocks).length;
     const added = addNew(this.functions, functions);
     const situationCount = addNew(this.situations, reached.situations).length;
     const changed = functions.filter((name) => this.changed.has(name));
     const callCount = Object.values(calls).reduce((sum, count) => sum + count, 0);
-    const isWorthKeeping = added.length + situationCount + newBlockCount + changed.length + callCount > 0;
+    const isWorthKeeping = added.length + situationCount + blockCount + changed.length + callCount > 0;
     // Variations of a failed run would mostly fail in the same way.
     if (isWorthKeeping && verdict === 'ok' && !isCasePath(job.scenario)) {
       const kept = {
@@ -101,7 +114,16 @@ export class Guide {
       };
       this.byScenario.set(job.scenario, [...(this.byScenario.get(job.scenario) ?? []), kept].slice(-KEPT_MAX));
     }
-    return {functionCount: added.length, situationCount};
+    return added.length + situationCount + blockCount;
+  }
+
+  /** The job as it should run: with `given` or a variation as its plan, and with what the guide wants measured. */
+  choose(job: Job, record: string, given?: Plan): Job {
+    const plan = given ?? this.vary(job);
+    const measured = offers(engineOf(job), 'functions')
+      ? {...job, measuresCoverage: true, knownBlocks: this.blocks.hashes}
+      : job;
+    return plan === undefined ? measured : jobWithPlan(measured, plan, record);
   }
 
   /** Undefined, for about half of the jobs: it runs the plan of its own seed. */

@@ -3,16 +3,19 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {buildOverride} from '../../../history/overrides.ts';
+import {buildOverride, planFileOverride} from '../../../history/overrides.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {Tally} from '../results/tally.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
 import {guessedWork} from './guessed-work.ts';
+import {Guide} from './guide.ts';
 import {GuidedQueue} from './guided-queue.ts';
-import {KeptPlans} from './kept-plans.ts';
+import {callersOf} from './rare-functions.ts';
 
 const WORK = {'audit-leases': 300_000, healthy: 20_000, 'crash-restart': 20_000, 'power-loss': 20_000};
-const CHANGED = 'wal.Repair';
+const CHANGED = 'wal.changed';
+/** Few scenarios and cases execute it. */
+const RARE = 'membership.(*RaftCluster).PromoteMember';
 
 const specOf = (changed = [], last = undefined) => ({
   targets: Object.keys(WORK).map((scenario) => ({scenario})),
@@ -48,6 +51,8 @@ function campaign(spec, count, options = {}) {
       const called = counted.length > 0 && scenario in callCounts ? {[CHANGED]: callCounts[scenario]} : {};
       const functions = [...functionsOf(one.run), ...(more[scenario] ?? [])];
       const fields = queue.fieldsOf(one.run, {
+        verdict: 'ok',
+        marks: {},
         functions,
         calls: {...called, ...options.lineCalls?.[scenario]},
         faulted: options.faultedIn?.(one.run),
@@ -59,6 +64,21 @@ function campaign(spec, count, options = {}) {
     runs.push(...ended);
   }
   return runs.slice(0, count);
+}
+
+/** What a guide makes of the plan after its run has reached something new. */
+function variationsOf(scenario, plan, overrides, count, news = {situations: ['a situation']}) {
+  const guide = new Guide();
+  const reached = {verdict: 'ok', eventCount: 1, functions: [], situations: [], blocks: [], calls: {}, ...news};
+  guide.learn(
+    {
+      scenario,
+      seed: 1,
+      overrides: [planFileOverride('plan.json', plan), ...overrides.filter(({path}) => !path.startsWith('traffic'))],
+    },
+    reached,
+  );
+  return Array.from({length: count}, (_, seed) => guide.vary({scenario, seed, overrides})).filter(Boolean);
 }
 
 const countOf = (runs, name) => runs.filter(({run}) => run.scenario === name).length;
@@ -102,9 +122,7 @@ test.each([
 ])('variations of %s with the settings %j get more workloads: %s', (scenario, settings, getsMore) => {
   const overrides = [...specOf().overrides, ...settings];
   const drawn = planOf(scenario, {seed: 1, overrides});
-  const kept = new KeptPlans();
-  kept.keep(scenario, {plan: {...drawn, traffic: {...drawn.traffic, workloads: {}}}, functions: []});
-  const varied = Array.from({length: 20}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean);
+  const varied = variationsOf(scenario, {...drawn, traffic: {...drawn.traffic, workloads: {}}}, overrides, 20);
   expect(varied.length).toBeGreaterThan(0);
   expect(varied.some(({traffic}) => traffic.workloads.maintainers > 0)).toBe(getsMore);
 });
@@ -117,25 +135,36 @@ test('a scenario begins with the cheapest of its first plans', () => {
   expect(guessedWork(first.plan)).toBe(Math.min(...works));
 });
 
-test('variations of a plan mostly send other random requests about the same topic', () => {
-  const {overrides} = specOf();
-  const drawn = planOf('random-requests', {seed: 1, overrides});
-  const kept = new KeptPlans();
-  const plan = {...drawn, traffic: {...drawn.traffic, randomCallTopic: 'leases'}};
-  kept.keep('random-requests', {plan, functions: []});
-  const jobs = Array.from({length: 40}, (_, seed) => ({scenario: 'random-requests', seed, overrides}));
-  const traffics = jobs.flatMap((job) => kept.vary(job)?.traffic ?? []);
-  expect(new Set(traffics.map(({randomCallSeed}) => randomCallSeed)).size).toBeGreaterThan(traffics.length / 2);
-  expect(new Set(traffics.map(({randomCallTopic}) => randomCallTopic))).toEqual(new Set(['leases']));
+test.each([
+  [{functions: ['wal.Repair']}, true],
+  [{blocks: [7]}, true],
+  [{situations: ['restarted, then received a snapshot']}, true],
+  [{}, false],
+])('a plan that has reached %j is varied: %s', (news, isVaried) => {
+  const plan = planOf('search', {seed: 1});
+  expect(variationsOf('search', plan, [], 10, news).length > 0).toBe(isVaried);
+});
+
+test('the shipped cases that execute a changed function run first, and only once with that seed', () => {
+  const [cheapest] = [...callersOf([RARE])]
+    .filter(([name]) => name.includes('.case.'))
+    .sort(([, a], [, b]) => a.eventCount - b.eventCount);
+  const cases = ['other.case.ts', `cases/${cheapest[0]}`].map((scenario) => ({scenario, takesTurns: true}));
+  const spec = {...specOf([RARE], 1), targets: [...specOf().targets, ...cases]};
+  const queue = new GuidedQueue({spec, local: {}, out: 'out', stored: []});
+  const names = [];
+  for (let block = queue.take(); block !== 'never'; block = queue.take()) {
+    names.push(block.runs[0].scenario);
+    queue.add({run: `${names.at(-1)}/1`, verdict: 'ok', seconds: 1});
+  }
+  expect([names[0], names.length, new Set(names).size]).toEqual([cases[1].scenario, 6, 6]);
 });
 
 test.each(['audit-keys', 'damaged-database'])(
   '%s gets no more faults, because its steps need every answer',
   (scenario) => {
     const {overrides} = specOf();
-    const kept = new KeptPlans();
-    kept.keep(scenario, {plan: planOf(scenario, {seed: 1, overrides}), functions: []});
-    expect(Array.from({length: 10}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean)).toEqual([]);
+    expect(variationsOf(scenario, planOf(scenario, {seed: 1, overrides}), overrides, 10)).toEqual([]);
   },
 );
 
@@ -144,9 +173,7 @@ test('a plan that must have no faults gets none', () => {
   const scenario = 'rare-setups';
   const plans = Array.from({length: 30}, (_, seed) => planOf(scenario, {seed, overrides}));
   const plan = plans.find(({cluster}) => cluster.bootstrap.includes('prox'));
-  const kept = new KeptPlans();
-  kept.keep(scenario, {plan, functions: []});
-  expect(Array.from({length: 10}, (_, seed) => kept.vary({scenario, seed, overrides})).filter(Boolean)).toEqual([]);
+  expect(variationsOf(scenario, plan, overrides, 10)).toEqual([]);
 });
 
 test('the runs are the same with any number of threads, and if the campaign is continued', () => {

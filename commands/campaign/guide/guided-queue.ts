@@ -1,4 +1,4 @@
-// commands/campaign/guide/guided-queue.ts: the runs of a campaign on binaries, chosen by what earlier runs have reached.
+// commands/campaign/guide/guided-queue.ts: the runs of a guided campaign on one machine, chosen by what earlier runs have reached.
 // Guarantee: the same id and state give the same runs, with any number of threads, and also if the campaign is
 // continued. A run is chosen with exactly the results up to a fixed number of places before it, and only their lines count.
 import {join} from 'node:path';
@@ -8,7 +8,7 @@ import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
-import {type Plan, releasesOf} from '../../../scenarios/plan/plan.ts';
+import {releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {folderOfRun} from '../output/result-store.ts';
@@ -19,8 +19,9 @@ import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
-import {GUIDE_AHEAD, Guide, jobWithPlan, situationsOf} from './guide.ts';
+import {GUIDE_AHEAD, Guide, reachedBy} from './guide.ts';
 import {Lane, type Target} from './lane.ts';
+import {callersOf, type KnownCaller, tableName} from './rare-functions.ts';
 import {Shares} from './shares.ts';
 
 export interface GuidedOptions {
@@ -46,6 +47,9 @@ interface Chosen {
 /** The many shipped cases together get the share of one scenario. */
 const CASES_LANE = '';
 const CASE_WORK = 15_000;
+/** About twenty CPU seconds. A case that ends at once has still cost a start. */
+const FIRST_CASES_WORK = 150_000;
+const CASE_WORK_MIN = 4_000;
 
 /** A short campaign has only a few dozen runs, so it must learn from the first ones. A long one can use more threads. */
 const aheadAfter = (learnedCount: number): number => Math.min(GUIDE_AHEAD, 4 + Math.floor(learnedCount / 3));
@@ -60,6 +64,9 @@ export class GuidedQueue {
   private readonly lanes = new Map<string, Lane>();
   /** The plans of the state that have not run yet, by lane. */
   private readonly stored = new Map<string, StoredPlan[]>();
+  /** What the shipped table says about the changed functions. */
+  private readonly callers: ReadonlyMap<string, KnownCaller>;
+  private readonly firstCases: RunKey[];
   private readonly open: Chosen[] = [];
   private readonly lines = new Map<number, ResultLine>();
   private readonly faulted = new Set<string>();
@@ -75,11 +82,29 @@ export class GuidedQueue {
     this.guide = new Guide(spec.baseline);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
+    this.callers = callersOf([...this.changed]);
+    this.firstCases = this.casesForChange();
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
     for (const [name, targets] of byLane) {
       const plain = targets.map(({takesTurns: _, ...target}) => target);
       this.addLane(name, plain, usable);
     }
+  }
+
+  /** The first runs of the shipped cases that execute a changed function, the cheapest first, as far as they are cheap together. */
+  private casesForChange(): RunKey[] {
+    const known = this.options.spec.targets.flatMap(({takesTurns, ...target}) => {
+      const caller = takesTurns === true ? this.callers.get(tableName(target.scenario)) : undefined;
+      const run = caller && this.order.after(target, undefined);
+      return caller === undefined || run === undefined ? [] : [{run, work: Math.max(CASE_WORK_MIN, caller.eventCount)}];
+    });
+    let work = 0;
+    return known
+      .sort((a, b) => a.work - b.work)
+      .flatMap((one) => {
+        work += one.work;
+        return work <= FIRST_CASES_WORK ? [one.run] : [];
+      });
   }
 
   private addLane(name: string, targets: readonly Target[], usable: readonly StoredPlan[]): void {
@@ -88,15 +113,16 @@ export class GuidedQueue {
     const own = usable.filter(
       ({scenario}, index) => scenario === name && index % spec.shard.count === spec.shard.index - 1,
     );
-    const lane = new Lane(this.order, targets, (run) =>
-      isCasePath(run.scenario) ? CASE_WORK : guessedWork(planOf(run.scenario, jobOf(spec, run, local))),
-    );
+    const workOf = (run: RunKey): number =>
+      isCasePath(run.scenario) ? CASE_WORK : guessedWork(planOf(run.scenario, jobOf(spec, run, local)));
+    const lane = new Lane(this.order, targets, workOf, name === CASES_LANE ? this.firstCases : []);
     this.lanes.set(name, lane);
     this.stored.set(
       name,
       own.toSorted((a, b) => changedIn(b).length - changedIn(a).length),
     );
-    this.shares.add(name, lane.nextWork, own.flatMap(changedIn), ALL_SCENARIOS.find((one) => one.name === name)?.share);
+    const called = [...own.flatMap(changedIn), ...(this.callers.get(name)?.functions ?? [])];
+    this.shares.add(name, lane.nextWork, called, ALL_SCENARIOS.find((one) => one.name === name)?.share);
   }
 
   /** Each result of the campaign, also those of earlier attempts. */
@@ -129,15 +155,14 @@ export class GuidedQueue {
 
   /** What the line of a run in progress needs in addition. */
   fieldsOf(run: RunKey, result: JobResult): Partial<ResultLine> {
-    const {functions = [], calls = {}, faulted = [], eventCount} = result;
+    const {functions, calls, blocks, eventCount, situations: all} = reachedBy(result);
+    const {faulted = []} = result;
     const {job, lane, knownCount, laneKnownCount, situationCount} = must(
       this.chosenAs(run),
       'only runs in progress have a result',
     );
     const isNew = (name: string): boolean => (this.guide.functions.get(name) ?? knownCount) >= knownCount;
-    const situations = situationsOf(result).filter(
-      (name) => (this.guide.situations.get(name) ?? situationCount) >= situationCount,
-    );
+    const situations = all.filter((name) => (this.guide.situations.get(name) ?? situationCount) >= situationCount);
     const {known} = this.laneOf(lane);
     const isNewInLane = (name: string): boolean => (known.get(name) ?? laneKnownCount) >= laneKnownCount;
     const keepsPlan = functions.some(isNew) && !isCasePath(run.scenario);
@@ -145,6 +170,7 @@ export class GuidedQueue {
       eventCount,
       functions: functions.filter((name) => isNewInLane(name) || this.changed.has(name)),
       ...(Object.keys(calls).length > 0 ? {calls} : {}),
+      ...(blocks.length > 0 ? {blocks} : {}),
       ...(situations.length > 0 ? {situations} : {}),
       ...(faulted.length > 0 ? {faulted} : {}),
       ...(keepsPlan ? {plan: planOf(run.scenario, job)} : {}),
@@ -162,37 +188,38 @@ export class GuidedQueue {
 
   /** False: the campaign has no more runs. */
   private choose(): boolean {
+    const first = this.firstCases.shift();
+    if (first !== undefined) return this.openRun(first, CASES_LANE);
     for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {
-      const lane = this.laneOf(name);
-      const run = lane.take();
-      if (run === undefined) {
-        this.shares.remove(name);
-        continue;
-      }
-      const {spec, local, out} = this.options;
-      const drawn = {
-        ...jobOf(spec, run, local),
-        wantLogs: true,
-        measuresCoverage: true,
-        counted: spec.baseline?.changed,
-        diff: spec.baseline?.diff,
-      };
-      const plan: Plan | undefined = this.stored.get(name)?.shift()?.plan ?? this.guide.vary(drawn);
-      const job = plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), 'run.json'));
-      const number = must(this.order.numberOf(run), 'it is a run of this shard');
-      const counts = {
-        knownCount: this.guide.functions.size,
-        situationCount: this.guide.situations.size,
-        laneKnownCount: lane.known.size,
-      };
-      this.open.push({number, run, job, lane: name, ...counts, isTaken: false});
-      return true;
+      const run = this.laneOf(name).take();
+      if (run !== undefined) return this.openRun(run, name);
+      this.shares.remove(name);
     }
     return false;
   }
 
+  private openRun(run: RunKey, lane: string): true {
+    const {spec, local, out} = this.options;
+    const {guide} = this;
+    const drawn = {
+      ...jobOf(spec, run, local),
+      wantLogs: true,
+      counted: spec.baseline?.changed,
+      diff: spec.baseline?.diff,
+    };
+    const job = guide.choose(drawn, join(out, folderOfRun(run), 'run.json'), this.stored.get(lane)?.shift()?.plan);
+    const number = must(this.order.numberOf(run), 'it is a run of this shard');
+    const counts = {
+      knownCount: guide.functions.size,
+      situationCount: guide.situations.size,
+      laneKnownCount: this.laneOf(lane).known.size,
+    };
+    this.open.push({number, run, job, lane, ...counts, isTaken: false});
+    return true;
+  }
+
   private learn({job, lane}: Chosen, line: ResultLine): void {
-    const {functions = [], eventCount = 0, findings = [], situations = [], verdict} = line;
+    const {functions = [], eventCount = 0, findings = [], situations = [], blocks = [], verdict} = line;
     const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
     for (const name of replaced) this.shares.forget(name);
     const own = this.laneOf(lane);
@@ -201,14 +228,14 @@ export class GuidedQueue {
     if (lane !== CASES_LANE && own.cannotRun) this.shares.remove(lane);
     const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
-    const added = this.guide.learn(job, {verdict, eventCount, functions, situations, newBlockCount: 0, calls});
+    const added = this.guide.learn(job, {verdict, eventCount, functions, situations, blocks, calls});
     const signatureCount = this.signatures.size;
     if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
     const hasNewFailure = this.signatures.size > signatureCount;
     const firstFaulted = (line.faulted ?? []).filter((name) => !this.faulted.has(name));
     for (const name of firstFaulted) this.faulted.add(name);
     const news = {
-      newFunctionCount: added.functionCount + added.situationCount + Number(hasNewLine),
+      newCount: added + Number(hasNewLine),
       newFaultCount: firstFaulted.length,
     };
     this.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});

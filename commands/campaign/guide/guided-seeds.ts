@@ -2,9 +2,8 @@
 // replaces the plans of about half of them.
 import {join} from 'node:path';
 import {runFolder, withOwnPlanFile} from '../../../explain/repeat/run-folder.ts';
-import {engineOf, offers} from '../../../history/engine.ts';
 import type {Job, JobResult} from '../runs/job.ts';
-import {Guide, jobWithPlan, situationsOf} from './guide.ts';
+import {Guide, reachedBy} from './guide.ts';
 
 /** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
 const QUIET_PARTS = 4;
@@ -47,17 +46,14 @@ export class GuidedSeeds {
 
   /** The job as it is, or with a changed plan. */
   choose(job: Job): Job {
-    const plan = this.guide.vary(job);
-    const measured = offers(engineOf(job), 'functions') ? {...job, measuresCoverage: true} : job;
-    const chosen =
-      plan === undefined ? measured : jobWithPlan(measured, plan, join(runFolder(this.out, job), 'run.json'));
+    const chosen = this.guide.choose(job, join(runFolder(this.out, job), 'run.json'));
     this.chosen.set(nameOf(job), chosen);
     return chosen;
   }
 
   /** Remembers what the run has reached. */
   learn(result: JobResult): void {
-    const {marks, situations = [], pairs = [], functions = [], verdict} = result;
+    const {marks, situations = [], pairs = [], verdict} = result;
     const job = this.chosen.get(nameOf(result));
     if (job === undefined) return;
     if (verdict === 'ok') this.chosen.delete(nameOf(result));
@@ -66,14 +62,7 @@ export class GuidedSeeds {
     for (const mark of Object.keys(marks)) this.marks.add(mark);
     for (const situation of situations) this.situations.add(situation);
     for (const pair of pairs) this.pairs.add(pair);
-    const news = this.guide.learn(job, {
-      ...result,
-      functions,
-      situations: situationsOf(result),
-      newBlockCount: 0,
-      calls: {},
-    });
-    if (news.functionCount + news.situationCount > 0) this.lastNewRun = this.runs;
+    if (this.guide.learn(job, reachedBy(result)) > 0) this.lastNewRun = this.runs;
   }
 
   /** With these overrides, the seed of a run that failed repeats it. */

@@ -20,10 +20,14 @@ export class Lane {
   private failedStartCount = 0;
   private hasRun = false;
 
-  constructor(order: RunOrder, targets: readonly Target[], workOf: (run: RunKey) => number) {
+  /** `taken`: first runs of targets, which the campaign makes without this lane. */
+  constructor(order: RunOrder, targets: readonly Target[], workOf: (run: RunKey) => number, taken: readonly RunKey[]) {
     this.order = order;
     this.workOf = workOf;
-    this.targets = targets.map((target) => ({target, seed: undefined}));
+    this.targets = targets.map((target) => ({
+      target,
+      seed: taken.find(({scenario, release}) => scenario === target.scenario && release === target.release)?.seed,
+    }));
     this.fill();
   }
 

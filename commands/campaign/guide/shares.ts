@@ -1,4 +1,4 @@
-// commands/campaign/guide/shares.ts: which scenario runs next on a binary. Each gets a share of the work, counted in
+// commands/campaign/guide/shares.ts: which scenario runs next in a guided campaign. Each gets a share of the work, counted in
 // events, so a cheap one runs early and often. The share grows with the functions that few others reach, with what its
 // latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing.
 
@@ -18,9 +18,9 @@ export interface RunYield {
   readonly work: number;
   /** Those that it has reached. It may omit what earlier runs of its scenario have. */
   readonly functions: readonly string[];
-  /** How many of them no earlier run has reached. */
-  readonly newFunctionCount: number;
-  /** At how many of them a fault has acted for the first time. */
+  /** How many functions, blocks and situations no earlier run has reached. */
+  readonly newCount: number;
+  /** At how many functions a fault has acted for the first time. */
   readonly newFaultCount: number;
   /** It failed in a way in which no earlier run has. */
   readonly hasNewFailure: boolean;
@@ -51,6 +51,7 @@ export class Shares {
   private readonly accounts = new Map<string, Account>();
   /** For each function, the number of scenarios that reach it. */
   private readonly reachCounts = new Map<string, number>();
+  private hasLearned = false;
 
   /** `changed`: those that it has reached in an earlier campaign. */
   add(name: string, guess: number, changed: readonly string[] = [], share = 1): void {
@@ -84,11 +85,12 @@ export class Shares {
     return best?.name;
   }
 
-  learn(name: string, {work, functions, newFunctionCount, newFaultCount, hasNewFailure, calls}: RunYield): void {
+  learn(name: string, {work, functions, newCount, newFaultCount, hasNewFailure, calls}: RunYield): void {
     const account = this.accounts.get(name);
     if (account === undefined) return;
     // To the first run, everything is new.
-    const reached = this.reachCounts.size > 0 ? Math.log2(1 + newFunctionCount) : 0;
+    const reached = this.hasLearned ? Math.log2(1 + newCount) : 0;
+    this.hasLearned = true;
     account.endedCount++;
     account.work += Math.max(WORK_MIN, work);
     // One request can reach dozens of new functions, but each new place of a fault is an experiment of its own.

@@ -48,6 +48,10 @@ export interface ResultLine {
   readonly faulted?: readonly string[];
   /** Of such a run: the situations that the guide did not know when it chose the run. */
   readonly situations?: readonly string[];
+  /** The same for blocks of a binary's code, as hashes. */
+  readonly blocks?: readonly number[];
+  /** A worker of a queue has replaced the plan of the seed, so only the record has the plan. */
+  readonly isVaried?: boolean;
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
   /** Of a run of a campaign: one difference from the model for each signature. */

@@ -37,7 +37,7 @@ export interface ResultStoreOptions {
   /** The name of the program, for the commands on the pages. */
   readonly program: string;
   /** The command that repeats a run. */
-  readonly reproduce: (run: RunKey) => string;
+  readonly reproduce: (run: RunKey, isVaried?: boolean) => string;
   /** Shows a line to the user immediately. */
   readonly warn: (line: string) => void;
   /** Ignore runs that are ok. */
@@ -115,7 +115,7 @@ export class ResultStore {
   saveRun({line: given, record, stack, logs = {}}: RunResult): ResultLine {
     if (isPlainPass(given)) return this.append(given);
     const run = keyOfLine(given);
-    const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run)};
+    const {folder: _, ...line} = {...given, reproduce: this.options.reproduce(run, given.isVaried)};
     if (record === undefined && stack === undefined) return this.append(line);
     const isRare = (this.savedCounts.get(signatureIn(line)) ?? 0) < RECORDS_MIN;
     if (this.length >= (this.options.lengthMax ?? LENGTH_MAX) && !isRare) {

@@ -1,14 +1,18 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
 // `worker`.
 
+import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import {engineOf, offers} from '../../../history/engine.ts';
+import {planFileIn} from '../../../history/overrides.ts';
+import {Guide, reachedBy} from '../guide/guide.ts';
 import type {GuidedQueue} from '../guide/guided-queue.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../output/result-line.ts';
-import type {JobResult} from '../runs/job.ts';
+import {folderOfRun} from '../output/result-store.ts';
+import type {Job, JobResult} from '../runs/job.ts';
 import type {BlocksOptions} from '../runs/run-jobs.ts';
 import {runBlocks} from '../runs/run-jobs.ts';
 import type {RunKey} from '../spec.ts';
+import {isGuided} from '../spec.ts';
 import type {LocalFiles} from './local-files.ts';
 import {jobOf} from './local-files.ts';
 import type {Queue, RunResult} from './queue.ts';
@@ -27,20 +31,35 @@ export interface WorkOptions extends BlocksOptions {
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
   const {guided, local} = options;
-  const measuresCoverage = offers(engineOf(queue.spec), 'functions');
-  const measured = {measuresCoverage, counted: queue.spec.baseline?.changed, diff: queue.spec.baseline?.diff};
+  const {spec} = queue;
+  // A worker of a queue learns only from its own runs.
+  const guide = guided === undefined && isGuided(spec) ? new Guide(spec.baseline) : undefined;
   const stored = new Set<string>();
-  const resultOf = (run: RunKey, made: JobResult): RunResult => {
+  const choose = (run: RunKey): Job => {
+    const job = guided?.jobOf(run) ?? {
+      ...jobOf(spec, run, local),
+      counted: spec.baseline?.changed,
+      diff: spec.baseline?.diff,
+    };
+    return guide?.choose(job, join(folderOfRun(run), 'run.json')) ?? job;
+  };
+  const resultOf = (run: RunKey, job: Job, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, stored);
-    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made)}};
+    guide?.learn(job, reachedBy(made));
+    const isVaried = guide !== undefined && planFileIn(job.overrides)?.plan !== planFileIn(spec.overrides)?.plan;
+    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made), ...(isVaried ? {isVaried} : {})}};
   };
   await runBlocks(async () => {
     const block = guided?.take() ?? (await queue.take());
     if (typeof block === 'string') return block;
+    const chosen = block.runs.map((run) => ({run, job: choose(run)}));
     return {
-      jobs: block.runs.map((run) => guided?.jobOf(run) ?? {...jobOf(queue.spec, run, local), ...measured}),
+      jobs: chosen.map(({job}) => job),
       finish: async (made) => {
-        const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
+        const results = made.map((result, at) => {
+          const {run, job} = must(chosen[at], 'each job has a run');
+          return resultOf(run, job, result);
+        });
         await queue.finish(block, results);
         for (const result of results) {
           const {reached = [], pairs = [], functions = []} = result.line;

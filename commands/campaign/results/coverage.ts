@@ -2,6 +2,8 @@
 // the changed lines.
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {unknownApiOf} from '../../../cluster/binary/api-schema.ts';
+import {locateBuild} from '../../../cluster/binary/build-file.ts';
 import {nameOfLine} from '../../../cluster/binary/change.ts';
 import {functionsOf, type KnownFunctions} from '../../../cluster/binary/etcd-functions.ts';
 import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
@@ -59,4 +61,19 @@ export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, '
     }),
     warnings,
   };
+}
+
+const untested = new WeakMap<CampaignSpec, readonly string[]>();
+
+/** Of all its binaries. Undefined: there is none, or a merge lacks their files. */
+export function untestedApiOf(spec: CampaignSpec): readonly string[] | undefined {
+  try {
+    const builds = Object.values(buildsIn(spec.overrides) ?? {});
+    const names = untested.get(spec) ?? [...new Set(builds.flatMap((build) => unknownApiOf(locateBuild(build)) ?? []))];
+    untested.set(spec, names);
+    return names.length === 0 ? undefined : names;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
 }

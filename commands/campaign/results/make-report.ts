@@ -28,13 +28,13 @@ import {partsOf} from '../causes/names.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
 import {countedSituations} from '../runs/situation-counts.ts';
+import type {CampaignSpec} from '../spec.ts';
 import {isOwnBaseline} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {AcceptedFailures} from './accepted-failures.ts';
-import {changedLinesOf, coverageOf} from './coverage.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import type {Tally} from './tally.ts';
 
@@ -116,6 +116,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       pairCount: tally.pairs.size,
       situationCounts: situationCountsIn(spec, tally),
       coverage: coverageOf(spec, tally),
+      untestedApi: untestedApiOf(spec),
       changedLines: changedLinesOf(spec, tally),
       situations:
         engineOf(spec).program === 'model' && isSimulated

@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../../base/testing/outside.ts';
+import {hashText} from '../../../base/digest.ts';
 import {KnownBlocks} from '../../../cluster/binary/etcd-blocks.ts';
 import {functionsOf} from '../../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../../cluster/binary/find-builds.ts';
@@ -91,7 +92,7 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     const first = await measured();
     expect(first.newBlocks).toContain('etcdserver.(*EtcdServer).Put@1');
     expect(first.newBlocks.length).toBeGreaterThan(3 * first.functions.length);
-    known.add(first.newBlocks.slice(0, -100));
+    known.add(first.newBlocks.slice(0, -100).map(hashText));
     const second = await measured();
     expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
     const {digest} = await run(current, plan);

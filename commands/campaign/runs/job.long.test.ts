@@ -26,6 +26,7 @@ function record(findings: readonly Finding[], digest = '0000000000000001'): RunR
     digest,
     statistics,
     timeline: [],
+    plan: {},
     members: [],
     operations: [],
   } as unknown as RunRecord;

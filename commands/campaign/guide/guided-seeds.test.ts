@@ -4,7 +4,7 @@ import {Random} from '../../../base/random.ts';
 import {planOf, runScenario} from '../../../scenarios/run-scenario.ts';
 import {changedPlan} from '../../../scenarios/search/change-plan.ts';
 import type {Job, JobResult} from '../runs/job.ts';
-import {Guide} from './guide.ts';
+import {GuidedSeeds} from './guided-seeds.ts';
 
 const jobOf = (seed: number): Job => ({scenario: 'swarm', seed, overrides: [], twice: false, wantRecord: false});
 
@@ -26,7 +26,7 @@ const PARENTS = [11, 12, 13];
 const isChanged = ({overrides}: Job): boolean => overrides.length > 0;
 
 test('only plans of runs that reached something new are changed', () => {
-  const guide = new Guide({out: 'out'});
+  const guide = new GuidedSeeds({out: 'out'});
   for (let seed = 1; seed <= 10; seed++) {
     const job = guide.choose(jobOf(seed));
     expect(isChanged(job)).toBe(false);
@@ -44,7 +44,7 @@ test('only plans of runs that reached something new are changed', () => {
 
 test('a new pair of situations is enough to keep a plan', () => {
   const changesAfter = (pairs: readonly string[]) => {
-    const guide = new Guide({out: 'out'});
+    const guide = new GuidedSeeds({out: 'out'});
     guide.learn({...resultOf(guide.choose(jobOf(1)), []), pairs});
     return Array.from({length: 10}, (_, i) => guide.choose(jobOf(2 + i))).some(isChanged);
   };
@@ -52,7 +52,7 @@ test('a new pair of situations is enough to keep a plan', () => {
 });
 
 test('growth stops when a quarter of the runs reached nothing new, but not in the first 50', () => {
-  const guide = new Guide({out: 'out'});
+  const guide = new GuidedSeeds({out: 'out'});
   const run = (count: number, mark: (index: number) => string) => {
     for (let i = 0; i < count; i++) guide.learn(resultOf(guide.choose(jobOf(guide.growth.runs)), [mark(i)]));
     return guide.growth;
@@ -71,7 +71,7 @@ test('growth stops when a quarter of the runs reached nothing new, but not in th
 });
 
 test('a changed run that failed is repeated by its plan, and gives the same digest', () => {
-  const guide = new Guide({out: 'out'});
+  const guide = new GuidedSeeds({out: 'out'});
   guide.learn(resultOf(guide.choose(jobOf(1)), ['new']));
   const jobs = Array.from({length: 20}, (_, i) => guide.choose(jobOf(2 + i)));
   const [job] = jobs.filter(isChanged);
