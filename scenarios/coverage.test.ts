@@ -1,5 +1,6 @@
 // What the simulator can do to a cluster, campaigns do: some scenario draws every kind of fault, every failpoint with every action, and every
 // workload; clients and operators call every RPC, and members start with every flag. Only plans are drawn here, nothing runs.
+
 import {readdirSync, readFileSync} from 'node:fs';
 import {join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
@@ -9,6 +10,7 @@ import {FAILPOINT_ACTIONS} from '../cluster/faults/fault-settings.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {STEP_KINDS} from '../cluster/steps/steps.ts';
 import {WORKLOAD_NAMES} from '../cluster/traffic/traffic-schema.ts';
+import {buildOverride} from '../history/overrides.ts';
 import {RPCS} from '../server-core/etcdserverpb/rpc.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../server-core/release/failpoints.ts';
 import {type FlagKind, flagNamed, flagsOf} from '../server-core/release/flags.ts';
@@ -24,15 +26,19 @@ const SEEDS = Array.from({length: 600}, (_, index) => index + 1);
 /** What no scenario draws, with the reason. */
 const EXCEPTIONS: Readonly<Record<string, string>> = {
   'fault unknown-host': 'it is for cases and for plans that users write',
+  randomCallers: 'it is for stored plans; drawn ones list their requests',
   'failpoint beforeRangeStreamChunk': 'only audits call RangeStream, and they have no faults',
 };
 
 /** etcd sorts ranges with Go's sort.Sort: server-core/mvcc/pdq-sort.ts. */
 const SORTED_BY_INSERTION_MAX = 12;
 
-const plans = [...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS].flatMap(({name}) =>
-  SEEDS.slice(0, name === 'failpoints' ? SEEDS.length : 40).map((seed) => planOf(name, {seed})),
-);
+const onBinary = [buildOverride('3.7.5', {file: 'etcd', sha256: '0', version: '3.7.5'})];
+const plans = [...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS].flatMap((scenario) => {
+  const {name} = scenario;
+  const overrides = BINARY_SCENARIOS.includes(scenario) ? onBinary : [];
+  return SEEDS.slice(0, name === 'failpoints' ? SEEDS.length : 40).map((seed) => planOf(name, {seed, overrides}));
+});
 const faults: readonly Fault[] = plans.flatMap((plan) => plan.faults);
 
 /** Those that are not in `drawn` and have no exception, and exceptions without need. */
@@ -135,7 +141,6 @@ const FLAGS_NOT_SET: Readonly<Record<string, string>> = {
   'enable-grpc-gateway': 'audit-http needs the gateway, which members have by default',
   metrics: 'only what /metrics has',
   'max-snapshots': 'only which old files stay',
-  'compaction-sleep-interval': 'failpoints slow a compaction down',
   'experimental-compaction-sleep-interval': 'failpoints slow a compaction down',
   'bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',
   'experimental-bootstrap-defrag-threshold-megabytes': 'few databases of runs have a megabyte of free space',

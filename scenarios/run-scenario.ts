@@ -21,6 +21,7 @@ import {runPlan} from './plan/run-plan.ts';
 import {missingTool} from './plan/setup-problem.ts';
 import type {DrawChoice, Scenario} from './scenario.ts';
 import {findScenario} from './scenario.ts';
+import {constrained} from './search/constraints.ts';
 import {drawPlan, withinMemory} from './search/draw.ts';
 import {withFlags} from './search/draw-flags.ts';
 import {withSituations} from './search/draw-situations.ts';
@@ -60,8 +61,10 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
       return applyOverrides(besideProgram(withOwnClients(drawn)), rest, undefined, prepare);
     const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
     const used = hasUsers(drawn.traffic) ? busy : withoutSlowLogins(busy, engine);
-    const fitting = hasAudit(used) ? withoutLackedFlags(used, {}, builds) : used;
+    const fitting = hasAudit(used) || scenario.fitsEngine === true ? withoutLackedFlags(used, {}, builds) : used;
     const changed = applyOverrides(fitting, rest, isRateFixed ? undefined : withinMemory, prepare);
+    // The user's settings can forbid some of the drawn moves, but the user's own moves stay.
+    if (changed.subset !== undefined && !rest.some(({path}) => /^(faults|requests)\b/.test(path))) return constrained(changed);
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;
     const fixed = new Set(rest.map(({path}) => path));

@@ -36,6 +36,7 @@ describe('plans', () => {
     const ofFiles = known.filter((kind) => !all.has(kind as never) && !isClientFaultKind(kind));
     expect(ofFiles).toEqual([
       'power-off-before-fsync',
+      'hold-message',
       'unknown-host',
       'bad-sectors',
       'disk-error',

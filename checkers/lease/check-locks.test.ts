@@ -57,6 +57,8 @@ test('Election/Proclaim: only with the key of the election', () => {
   const proclaim = (key: string, created: number, value: string, revision: number) =>
     judge('Election/Proclaim', {leader: {name: 'n', key, revision: created}, value}, {header: {revision}});
   expect(proclaim('n/c', 6, 'z', 6)).toEqual([]);
+  // Revision 0 stands for a key that does not exist, so the call creates it.
+  expect(proclaim('n/c', 0, 'z', 6)).toEqual([]);
   expect(proclaim('n/b', 3, 'y', 5)).toEqual([expect.stringContaining('did not exist')]);
   expect(proclaim('n/c', 6, 'other', 6)).toEqual([expect.stringContaining('has another value or owner')]);
 });

@@ -16,11 +16,13 @@ test('a plan has the requested number of operations, except for a group at the e
   for (const count of [1, 10, 500]) expect(countOps(planOf(3, count)) - count).toBeLessThan(15);
 });
 
-test('every RPC of every service occurs within a few seeds', () => {
+test('nearly every RPC occurs within a few seeds', () => {
   const asked = new Set(
     [1, 2, 3, 4].flatMap((seed) => flatten(planOf(seed, 2_000)).map((op) => ('rpc' in op ? op.rpc : op.op))),
   );
-  expect(loadCodec().names.filter((name) => !asked.has(name))).toEqual([]);
+  // Only plans of scenarios have these; a comparison in lockstep reads one response for each request.
+  const others = ['KV/RangeStream', 'Health/List', 'Health/Watch'];
+  expect(loadCodec().names.filter((name) => !asked.has(name))).toEqual(others);
 });
 
 /** Operations of many plans, of all releases and sizes. */

@@ -24,7 +24,7 @@ const bind = z.strictObject({
   slot: z.union([slot, z.string()]),
 });
 
-export const callSchema = z.discriminatedUnion('op', [
+const callSchema = z.discriminatedUnion('op', [
   z
     .strictObject({
       op: z.literal('call'),

@@ -42,14 +42,14 @@ const WORKLOADS = {
   futureWatchers: 'watch from revisions that do not exist yet',
   leaseReaders: 'request the remaining time of a lease from one member each, several times a second',
   randomCallers:
-    'send random requests with every RPC and option; only the comparison of a binary with the model judges them',
+    'send random requests with every RPC and option; only the comparison of a binary with the model judges them, so prefer `requests`',
 } as const;
 
 export type WorkloadName = keyof typeof WORKLOADS;
 export const WORKLOAD_NAMES = Object.keys(WORKLOADS) as WorkloadName[];
 
-export const RANDOM_CALL_SEED_MAX = 1_000_000_000;
-export const RANDOM_CALL_TOPICS = ['keys', 'watches', 'leases', 'users', 'members', 'maintenance'] as const;
+const RANDOM_CALL_SEED_MAX = 1_000_000_000;
+const RANDOM_CALL_TOPICS = ['keys', 'watches', 'leases', 'users', 'members', 'maintenance'] as const;
 export type RandomCallTopic = (typeof RANDOM_CALL_TOPICS)[number];
 
 const ofTraffic = DEFAULTS.traffic;

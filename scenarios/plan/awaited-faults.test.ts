@@ -24,6 +24,10 @@ function run(faults: readonly unknown[], more: object = {}): RunRecord {
 /** A follower that was down for two seconds needs a snapshot. */
 const lag = {kind: 'power-off', atUs: 2 * SECOND_US, durationUs: 2 * SECOND_US, target: {who: 'followers', count: 1}};
 const grow = [{kind: 'wait-healthy'}, {kind: 'add', member: 'm4', release: '3.6.14', learner: true}];
+const STEPS = {
+  compacting: [{kind: 'wait-healthy'}, {kind: 'compact', physical: false}],
+  stopping: [{kind: 'wait-healthy'}, {kind: 'restart', member: 'm1'}],
+};
 
 const isNote = (text: string) => (event: TimelineEvent) => event.kind === 'note' && event.text.startsWith(text);
 
@@ -45,7 +49,8 @@ function runWithElections(fault: Fault): RunRecord {
 // Only binaries stall.
 test.each(AWAITED_STATE_NAMES.filter((state) => state !== 'stalled'))('a member is killed when: %s', (state) => {
   const kill: Fault = {kind: 'kill', atUs: 0, durationUs: SECOND_US, target: same, when: {state}};
-  const {findings, timeline} = state === 'voted-late' ? runWithElections(kill) : run([lag, kill], {steps: grow});
+  const {findings, timeline} =
+    state === 'voted-late' ? runWithElections(kill) : run([lag, kill], {steps: STEPS[state] ?? grow});
   expect([findings, idleFaults(timeline)]).toEqual([[], []]);
   const killed = timeline.find((event) => event.kind === 'fault' && event.fault === 'kill');
   if (killed?.kind !== 'fault') throw new Error('no member was killed');

@@ -27,6 +27,7 @@ test('every scenario has between 0 and 3 watchers, drawn from the seed, and more
     'rare-elections',
     'rare-faults',
     'rare-setups',
+    'search',
     'chain-drawn',
     'upgrade-from-0.4',
     'upgrade-from-2',

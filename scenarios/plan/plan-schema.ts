@@ -122,6 +122,11 @@ export const planSchema = z.strictObject({
     .boolean()
     .optional()
     .describe('true: the run does not end at the first finding, so that its effect on clients shows'),
+  eventsMax: whole(1_000, 1_000_000_000)
+    .optional()
+    .describe(
+      'a run in the simulation that has had so many events ends its phase with faults early, and ends at a finding',
+    ),
   safetyUs: whole(1, TIME_US_MAX)
     .default(DEFAULTS.safetyUs)
     .describe('length of the phase with faults and traffic; it lasts until all steps are done'),

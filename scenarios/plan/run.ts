@@ -235,9 +235,24 @@ export class Run implements EndingRun {
     this.requests?.start();
     const operating = plan.steps.length === 0 ? undefined : this.startOperator();
     const {program} = this;
-    if (!(program === undefined ? yield {untilUs: plan.safetyUs} : yield* program.underFaults(plan.safetyUs))) return;
+    if (!(program === undefined ? yield* this.underFaults() : yield* program.underFaults(plan.safetyUs))) return;
     while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
     yield* this.end.phases();
+  }
+
+  /** False: the run has ended. */
+  private *underFaults(): Phases<boolean> {
+    const {port} = this;
+    const {safetyUs, eventsMax} = this.plan;
+    if (eventsMax === undefined) return yield {untilUs: safetyUs};
+    while (port.nowUs() < safetyUs && !this.isOverBudget())
+      if (!(yield {untilUs: Math.min(safetyUs, port.nowUs() + LOOK_EVERY_US)})) return false;
+    return true;
+  }
+
+  private isOverBudget(): boolean {
+    const {eventsMax} = this.plan;
+    return eventsMax !== undefined && (this.port.place().atEvent ?? 0) > eventsMax;
   }
 
   /** The clients of the plan show the progress. */
@@ -275,7 +290,9 @@ export class Run implements EndingRun {
     const {members, operator, port, testers} = this;
     // Called after every event.
     if (members.findings.length > 0 || operator.findings.length > 0 || testers.findings.length > 0) return true;
-    return port.inside?.lineages.hasFinding === true;
+    if (port.inside !== undefined) return port.inside.lineages.hasFinding;
+    // Binaries continue, so that the history shows the harm. But a broken cluster can stay busy without an end.
+    return this.isOverBudget() && port.observed.length > 0;
   }
 }
 

@@ -178,6 +178,18 @@ export const CONSTRAINTS: readonly Constraint[] = [
     call: without(/^Lease\/LeaseGrant$/, ({ID}) => Number(ID) < 0),
   },
   {
+    what: 'nested transactions with a small quota',
+    why: 'their puts are not counted against it',
+    bug: 'nested-puts-at-quota',
+    holds: ({plan}) => plan.traffic.workloads.quotaFillers !== undefined,
+    call: without(/^KV\/Txn$/, (request) =>
+      contains(
+        request,
+        (op) => op['request_txn'] !== undefined && contains(op, (inner) => inner['request_put'] !== undefined),
+      ),
+    ),
+  },
+  {
     what: 'watches for deletions, with compactions',
     why: 'a compaction removes the deletion at its own revision',
     bug: 'compacted-deletions',

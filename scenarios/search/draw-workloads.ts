@@ -41,7 +41,7 @@ const CONDITIONS: Partial<Record<WorkloadName, (plan: Plan, releases: readonly s
   futureWatchers: () => false,
   // The scenario chain-races has them, with faults that keep their requests in the leader.
   leaseReaders: () => false,
-  // The scenario random-requests has them, because the history of a run with them cannot be checked.
+  // Only for stored plans. The generator lists its requests in the plan instead.
   randomCallers: () => false,
   // An operator's change fails while another one is in progress, and members of other releases may come later.
   memberUpdaters: ({steps, cluster}) => steps.length === 0 && cluster.memberCount > 1,
@@ -72,7 +72,7 @@ export const alarmEndsPermissions = (releases: readonly string[]): boolean =>
   releases.some((release) => switchesOf(MAINTENANCE_CHANGES, release).bypassesAuthDuringAlarm);
 
 /** Small enough for a run of seconds. */
-const QUOTA = {'quota-backend-bytes': '1000000'};
+export const QUOTA = {'quota-backend-bytes': '1000000'};
 
 /**
  * An operator's steps wait until all members are healthy, which they are not without space. And up to 3.5, a NOSPACE alarm ends the check of

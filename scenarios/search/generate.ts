@@ -8,6 +8,7 @@ import {commonFeatures} from '../../cluster/generator/features.ts';
 import type {RequestGroup} from '../../cluster/requests/request-schema.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import type {Engine} from '../../history/engine.ts';
+import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {initialNames, type Plan, releasesOf} from '../plan/plan-schema.ts';
 import {constrained} from './constraints.ts';
@@ -16,9 +17,9 @@ import {configured} from './space/configuration.ts';
 import {EPISODES, type EpisodeEntry, type EpisodeName} from './space/episodes.ts';
 import {type DrawnFaultKind, drawFault, FAULTS} from './space/faults.ts';
 import {probes} from './space/probes.ts';
-import {isFault, later, type Move, NO_AIM, named, oneIn, type Scene, sent, subsetOf} from './space/scene.ts';
+import {isFault, later, type Move, NO_AIM, named, oneIn, SAME, type Scene, sent, subsetOf} from './space/scene.ts';
 import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
-import {withAftermath} from './space/volleys.ts';
+import {onState, volley, withAftermath} from './space/volleys.ts';
 
 type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', number>>>;
 
@@ -42,7 +43,7 @@ const SET_UP_US = 200_000;
 /** One episode in so many begins before the one before it has ended. */
 const OVERLAP_ONE_IN = 4;
 
-export function drawSwarm(plan: Plan, mix: Mix, engine: Engine, random: Random): Swarm {
+function drawSwarm(plan: Plan, mix: Mix, engine: Engine, random: Random): Swarm {
   const fits = ({needsPeers}: {readonly percent: number; readonly needsPeers?: true}): boolean =>
     needsPeers !== true || plan.cluster.memberCount > 1;
   const topics = subsetOf(TOPICS, random.stream('topics'), mix.topics);
@@ -79,6 +80,7 @@ export function sceneOf(
   const hasUsers = enablesAuth(plan);
   const features = {...commonFeatures(releasesOf(plan), memberCount, random.below(2)), largeValues: false};
   const topics = hasUsers ? [...swarm.topics, 'permissions' as const] : swarm.topics;
+  const streamsRanges = releasesOf(plan).every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const scene: Scene = {
     plan,
     engine,
@@ -86,7 +88,7 @@ export function sceneOf(
     random,
     names: initialNames(plan),
     electionUs: tickMs * electionTicks * 1_000,
-    calls: callDrawer({topics, features, hasUsers, random: random.stream('calls')}),
+    calls: callDrawer({topics, features, hasUsers, streamsRanges, random: random.stream('calls')}),
     fault: (target, wanted) => {
       const used = swarm.faults.filter((kind) => wanted?.includes(kind) !== false);
       const possible = (wanted ?? []).filter((kind) => obstacleTo({kind}, engine) === undefined) as DrawnFaultKind[];
@@ -97,7 +99,7 @@ export function sceneOf(
   return scene;
 }
 
-export function drawEpisode(scene: Scene, {draw}: EpisodeEntry): ReturnType<EpisodeEntry['draw']> {
+function drawEpisode(scene: Scene, {draw}: EpisodeEntry): ReturnType<EpisodeEntry['draw']> {
   const {moves, lengthUs} = draw(scene);
   return {moves: withAftermath(scene, moves), lengthUs};
 }
@@ -127,7 +129,7 @@ export const firstMoveUs = ({cluster: {memberCount, tickMs, electionTicks}}: Pla
   (memberCount === 1 ? 2 : 3) * tickMs * electionTicks * 1_000;
 
 /** The episode begins with the step of this label. */
-export const withStep = (label: string, moves: readonly Move[]): Move[] =>
+const withStep = (label: string, moves: readonly Move[]): Move[] =>
   moves.map(({atUs, when, ...move}) => ({
     ...move,
     atUs: 0,
@@ -147,6 +149,7 @@ export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number):
   const wishes = {
     hasUsers,
     hasSnapshots: swarm.episodes.includes('absence') || base.steps.length > 0,
+    hasLargeWrites: swarm.topics.includes('large values') || swarm.episodes.some((name) => 'isFirst' in EPISODES[name]),
     changesMembers: swarm.topics.includes('members') || base.steps.length > 0,
   };
   const bare = withFlags(configured(base, wishes, engine, random.stream('configuration')), lot, new Set());
@@ -175,5 +178,7 @@ export function drawMoves(scene: Scene, swarm: Swarm): Move[] {
   while (atUs < untilUs) add(next());
   for (const {label} of plan.steps)
     if (label !== undefined && oneIn(random, 2)) moves.push(...withStep(label, next().moves));
+  if (plan.steps.some(({kind}) => kind === 'stop' || kind === 'restart'))
+    moves.push(...onState('stopping', volley(scene, SAME)));
   return moves.filter(({atUs: ownUs}) => plan.steps.length > 0 || ownUs < plan.safetyUs);
 }

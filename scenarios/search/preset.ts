@@ -21,6 +21,8 @@ export interface Preset extends Pick<Scenario, 'name' | 'summary' | 'promise' | 
 }
 
 const SAFETY_US = 7 * SECOND_US;
+/** Several times what a usual run has. */
+const EVENTS_PER_SECOND_MAX = 12_000;
 /** Older members lack many of the RPCs, or end at requests that they do not know. */
 const FIRST_RELEASE = '3.3.0';
 /** Older members have no learners. */
@@ -60,7 +62,11 @@ function withSteps(plan: Plan, {steps: odds}: Preset, path: readonly string[], r
       steps: labelled([...first, ...rollingSteps(newer, rolling)]),
     };
   }
-  if (plan.cluster.memberCount !== 3 || random.below(100) >= odds.percent) return plan;
+  if (random.below(100) >= odds.percent) return plan;
+  if (plan.cluster.memberCount !== 3 || random.below(3) === 0) {
+    const restart: Step = {kind: 'restart', member: random.pick(initialNames(plan))};
+    return {...plan, steps: labelled([...first, restart, {kind: 'wait-healthy'}])};
+  }
   const {steps, faults} = drawScript(plan, random, {partsMin: 1, partsMax: 2});
   return {...plan, steps: labelled([...first, ...steps]), faults};
 }
@@ -73,7 +79,8 @@ export function presetScenario(preset: Preset): Scenario {
     const path = pathOf(preset, choice);
     const bases = planArbitrary(parts, {...choice, release: path.at(-1), path: undefined});
     return fc.tuple(fc.noBias(bases), between(0, 1_000_000_000)).map(([drawn, lot]) => {
-      const base = withSteps(drawn, preset, path, Random.fromSeed(lot).stream('steps'));
+      const eventsMax = Math.ceil((EVENTS_PER_SECOND_MAX * Math.max(SAFETY_US, drawn.safetyUs)) / SECOND_US);
+      const base = withSteps({...drawn, eventsMax}, preset, path, Random.fromSeed(lot).stream('steps'));
       return generatePlan(exemptions === false ? {...base, exemptions} : base, preset, engine, lot);
     });
   };

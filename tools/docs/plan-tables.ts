@@ -5,6 +5,7 @@ import type {SchemaNode} from '../../cluster/setup/problems.ts';
 import {allowedBy, inputSchemaOf} from '../../cluster/setup/problems.ts';
 import {describeReleases} from '../../library/file/release-range.ts';
 import {planSchema} from '../../scenarios/plan/plan.ts';
+import {CONSTRAINTS} from '../../scenarios/search/constraints.ts';
 import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
 import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import {PLAYABLE_MINORS, releasesOf} from '../../server-core/release/released.ts';
@@ -17,6 +18,11 @@ export function planSections(): Sections {
     settings: settingsTable(schema),
     faults: kindsTable(schema.properties?.['faults']),
     steps: kindsTable(schema.properties?.['steps']),
+    calls: kindsTable(schema.properties?.['requests']?.items?.properties?.['calls'], 'op'),
+    constraints: tableOf(
+      ['what', 'why', 'a known bug'],
+      CONSTRAINTS.map(({what, why, bug}) => [what, why, bug === undefined ? '' : `\`${bug}\``]),
+    ),
     states: tableOf(
       ['state', 'meaning'],
       Object.entries(AWAITED_STATES).map(([name, meaning]) => [`\`${name}\``, meaning]),
@@ -52,15 +58,15 @@ function valuesOf(node: SchemaNode): string {
     .replace('an object {…}', 'numbers or texts by name');
 }
 
-/** A row for each kind of fault or step, with its fields. */
-function kindsTable(list: SchemaNode | undefined): string[] {
+/** A row for each kind of fault, step or call, with its fields. */
+function kindsTable(list: SchemaNode | undefined, kind = 'kind'): string[] {
   const rows = (list?.items?.oneOf ?? []).map(({properties = {}, required = [], description = ''}) => {
     const fields = Object.entries(properties)
-      .filter(([name]) => !['kind', 'atUs', 'label', 'durationUs', 'target', 'when'].includes(name))
+      .filter(([name]) => ![kind, 'atUs', 'label', 'durationUs', 'target', 'when'].includes(name))
       .map(([name]) => `\`${name}\`${required.includes(name) ? '' : '?'}`);
-    return [`\`${String(properties['kind']?.const)}\``, fields.join(', '), description];
+    return [`\`${String(properties[kind]?.const)}\``, fields.join(', '), description];
   });
-  return tableOf(['kind', 'fields', 'what happens'], rows);
+  return tableOf([kind, 'fields', 'what happens'], rows);
 }
 
 const failpointsTable = (): string[] =>

@@ -1,5 +1,6 @@
 // cluster/traffic/workloads/random-caller.ts: sends the random requests of `compare`, which have every RPC and option,
 // several at a time and to all members. They are not part of the history: the comparison with the model judges them.
+// No scenario draws it. It stays for stored plans, which must send the same requests; cluster/requests/ replaces it.
 import {Random} from '../../../base/random.ts';
 import type {Env} from '../../../env/env.ts';
 import {after, type Fiber, Signal, select, sleepUs} from '../../../env/fiber.ts';

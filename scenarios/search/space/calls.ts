@@ -27,6 +27,15 @@ export const write = (random: Random): CallOf<'call'> =>
 
 export const read = (): CallOf<'call'> => call('KV/Range', USUAL_KEYS);
 
+/** A request that makes a member work for a while, or in the background. */
+export const longWork = (random: Random): CallOf<'call'> =>
+  random.pick([
+    call('KV/Compact', {revision: revisionAt('head'), physical: random.below(4) === 0}),
+    call('KV/Compact', {revision: revisionAt('head', random.between(-3, 0))}),
+    call('Maintenance/Defragment'),
+    call(random.pick(['Maintenance/Defragment', 'Maintenance/Snapshot', 'Maintenance/HashKV'])),
+  ]);
+
 /** A revision at one of the edges of the store, or beyond it. */
 export const edgeRevision = (random: Random): Plain =>
   random.pick([

@@ -11,6 +11,7 @@ import {TOKEN_CHANGES} from '../../../server-core/release/ledger/tokens.ts';
 import type {Flags} from '../../../server-core/server/qualify-flags.ts';
 import {type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {forReleases} from '../draw-flags.ts';
+import {QUOTA} from '../draw-workloads.ts';
 import {type Drawn, oneIn, subsetOf} from './scene.ts';
 
 /** What the requests and episodes of the run need. */
@@ -18,6 +19,7 @@ export interface Wishes {
   readonly hasSnapshots: boolean;
   readonly hasUsers: boolean;
   readonly changesMembers: boolean;
+  readonly hasLargeWrites: boolean;
 }
 
 /** Sizes on which no guarantee depends. Undefined is etcd's default. */
@@ -42,6 +44,7 @@ const WORKLOADS: Readonly<Partial<Record<WorkloadName, Drawn>>> = {
   leaseHolders: {percent: 30},
   watchCrowds: {percent: 8},
   informers: {percent: 8},
+  quotaFillers: {percent: 6},
 };
 
 function flagsOf(plan: Plan, {hasUsers, changesMembers}: Wishes, random: Random): Flags {
@@ -54,6 +57,7 @@ function flagsOf(plan: Plan, {hasUsers, changesMembers}: Wishes, random: Random)
   const drawn = [
     ...small,
     ...(hasUsers && canSign && oneIn(random, 2) ? [{'auth-token': JWT_FLAG}] : []),
+    ...(hasUsers && oneIn(random, 4) ? [{'auth-token-ttl': '1'}] : []),
     // Otherwise etcd rejects each change until all members have been connected for five seconds.
     ...(changesMembers && !oneIn(random, 4) ? [{'strict-reconfig-check': 'false'}] : []),
   ];
@@ -72,7 +76,11 @@ function ofBinaries(random: Random): Partial<Plan['cluster']> {
 }
 
 export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: Random): Plan {
-  const workloads = subsetOf(WORKLOADS as Record<WorkloadName, Drawn>, random.stream('workloads'));
+  // These clients have no user.
+  const drawn = wishes.hasUsers ? [] : subsetOf(WORKLOADS as Record<WorkloadName, Drawn>, random.stream('workloads'));
+  // The client frees only its own keys, and the operator waits for members without an alarm.
+  const canFill = !wishes.hasLargeWrites && plan.steps.length === 0;
+  const workloads = drawn.filter((name) => name !== 'quotaFillers' || canFill);
   const isVirtual = engine.clock === 'virtual';
   return {
     ...plan,
@@ -83,7 +91,7 @@ export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: R
       snapshotCount: random.pick(wishes.hasSnapshots ? [5, 15, 40] : [15, 10_000, 10_000]),
       snapshotCatchUpEntries: random.pick([1, 5]),
       backendBatchLimit: random.pick([2, 20, 10_000, 10_000, 10_000]),
-      flags: flagsOf(plan, wishes, random),
+      flags: {...flagsOf(plan, wishes, random), ...(workloads.includes('quotaFillers') ? QUOTA : {})},
       ...(offers(engine, 'functions') ? ofBinaries(random.stream('binaries')) : {}),
     },
     world: {
@@ -98,8 +106,7 @@ export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: R
       valueSizeBytes: 8,
       requestTimeoutUs: 2 * SECOND_US,
       watcherCount: 0,
-      // These clients have no user.
-      workloads: wishes.hasUsers ? {} : Object.fromEntries(workloads.map((name) => [name, 1])),
+      workloads: Object.fromEntries(workloads.map((name) => [name, 1])),
     },
   };
 }

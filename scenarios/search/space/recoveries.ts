@@ -2,8 +2,7 @@
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
-import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import {burst, call, read, revisionAt, sleep, write} from './calls.ts';
+import {burst, call, longWork, read, sleep, write} from './calls.ts';
 import {drawFault} from './faults.ts';
 import {ALL, anyMember, anyScale, LEADER, later, type Move, named, oneIn, SAME, type Scene, sent} from './scene.ts';
 import {ambush, onState, volley} from './volleys.ts';
@@ -97,15 +96,7 @@ export function lateMessage(scene: Scene): Episode {
   return {moves, lengthUs: durationUs + 50_000};
 }
 
-/** Requests that make a member work for a while, or in the background. */
-const LONG_WORK: readonly ((scene: Scene) => PlannedCall)[] = [
-  ({random}) => call('KV/Compact', {revision: revisionAt('head'), physical: oneIn(random, 4)}),
-  ({random}) => call('KV/Compact', {revision: revisionAt('head', -random.below(4))}),
-  () => call('Maintenance/Defragment'),
-  ({random}) => call(random.pick(['Maintenance/Defragment', 'Maintenance/Snapshot', 'Maintenance/HashKV'])),
-];
-
-/** A fault hits a member while it does such work, or soon afterwards. */
+/** A fault hits a member while it compacts or defragments, or soon afterwards. */
 export function interruption(scene: Scene): Episode {
   const {random} = scene;
   const target = named(random.pick(scene.names));
@@ -115,7 +106,7 @@ export function interruption(scene: Scene): Episode {
   const waits = fault !== undefined && fault.kind !== 'kill' && fault.kind !== 'power-off';
   const moves = [
     sent(0, target, before),
-    sent(workUs, target, [random.pick(LONG_WORK)(scene), sleep(anyScale(random, 1_000, 256_000)), ...scene.calls(2)]),
+    sent(workUs, target, [longWork(random), sleep(anyScale(random, 1_000, 256_000)), ...scene.calls(2)]),
     ...orNone(oneIn(random, 5) ? undefined : fault, {atUs: workUs + (waits ? 0 : anyScale(random, 500, 128_000))}),
     ...(oneIn(random, 3) ? later(workUs, ambush(scene, 'compacting')) : []),
   ];

@@ -110,6 +110,7 @@ function drawerOf(name: TopicName, features: Features): ReturnType<Topic['make']
 const FOR_USERS = /^(KV|Watch|Lease)\//;
 const USERS: readonly Caller[] = ['alice', 'alice', 'bob'];
 const LEADER_REQUIRED_ONE_IN = 15;
+const STREAMED_ONE_IN = 6;
 const CANCELLED_ONE_IN = 60;
 
 const IN_TXN: Readonly<Record<string, string>> = {
@@ -128,13 +129,14 @@ function sometimesInTxn(one: ApiCall, random: Random): ApiCall {
 }
 
 /** What any client can do with any request. */
-function varied(drawn: PlannedCall, hasUsers: boolean, random: Random): PlannedCall {
+function varied(drawn: PlannedCall, {hasUsers, streamsRanges, random}: CallSource): PlannedCall {
   if (!isApiCall(drawn)) return drawn;
   const one = sometimesInTxn(drawn, random);
   const isOfUser = hasUsers && FOR_USERS.test(one.rpc) && oneIn(random, 2);
   const isCancelled = one.op === 'call' && oneIn(random, CANCELLED_ONE_IN);
   return {
     ...one,
+    ...(streamsRanges && one.rpc === 'KV/Range' && oneIn(random, STREAMED_ONE_IN) ? {rpc: 'KV/RangeStream'} : {}),
     ...(isOfUser ? {as: random.pick(USERS)} : {}),
     ...(oneIn(random, LEADER_REQUIRED_ONE_IN) ? {requireLeader: true} : {}),
     ...(isCancelled ? {timeoutUs: anyScale(random, 200, 12_800)} : {}),
@@ -145,11 +147,14 @@ export interface CallSource {
   readonly topics: readonly TopicName[];
   readonly features: Features;
   readonly hasUsers: boolean;
+  /** All releases of the run have RangeStream. */
+  readonly streamsRanges: boolean;
   readonly random: Random;
 }
 
 /** Returns what draws about that many requests. Neighbours mostly have one topic, so that they concern each other. */
-export function callDrawer({topics, features, hasUsers, random}: CallSource): (count: number) => PlannedCall[] {
+export function callDrawer(source: CallSource): (count: number) => PlannedCall[] {
+  const {topics, features, random} = source;
   const sample = samplerOf(random);
   let topic = random.pick(topics);
   return (count) => {
@@ -157,7 +162,7 @@ export function callDrawer({topics, features, hasUsers, random}: CallSource): (c
     while (calls.length < count) {
       if (calls.length === 0 || oneIn(random, 8)) topic = random.pick(topics);
       const drawn = drawerOf(topic, features)(sample, random);
-      calls.push(...(drawn.length === 1 ? drawn.map((one) => varied(one, hasUsers, random)) : drawn));
+      calls.push(...(drawn.length === 1 ? drawn.map((one) => varied(one, source)) : drawn));
     }
     return calls;
   };

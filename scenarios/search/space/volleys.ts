@@ -2,7 +2,7 @@
 // at a given time or when it reaches a state. Every episode uses them, so any request can meet any fault in any state.
 import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
 import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import {burst, read, write} from './calls.ts';
+import {burst, longWork, read, write} from './calls.ts';
 import {anyScale, later, type Move, oneIn, SAME, type Scene, sent} from './scene.ts';
 
 const MOVES_MAX = 4;
@@ -18,6 +18,7 @@ function oneMove(scene: Scene, target: Target): Move {
     () => scene.calls(random.between(2, 8)),
     () => [burst(random, anyScale(random, 2, 16))],
     () => [write(random), read()],
+    () => [longWork(random)],
   ]);
   return sent(0, target, draw());
 }

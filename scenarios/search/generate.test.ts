@@ -1,0 +1,161 @@
+// What the generator draws. Nothing runs here.
+import {describe, expect, test} from 'vitest';
+import {Random} from '../../base/random.ts';
+import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
+import {sharedCodec} from '../../cluster/generator/codec.ts';
+import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
+import {onBuilds, overridesFor} from '../../history/engine.ts';
+import {NO_EXEMPTIONS_OVERRIDE} from '../../history/overrides.ts';
+import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {parsePlan} from '../plan/plan.ts';
+import {planOf} from '../run-scenario.ts';
+import {avoidedTraffic, constrained} from './constraints.ts';
+import {aimedPlan, variedPlan} from './mutate.ts';
+import {EPISODES} from './space/episodes.ts';
+import {FAULTS} from './space/faults.ts';
+import {NO_AIM} from './space/scene.ts';
+import {TOPICS} from './space/topics.ts';
+
+const BINARY = onBuilds({'3.7.5': {file: 'etcd', sha256: '0', version: '3.7.5', hasFailpoints: true}});
+const plansOf = (count, overrides = []) =>
+  Array.from({length: count}, (_, seed) => planOf('search', {seed, overrides}));
+const plans = plansOf(200, overridesFor(BINARY));
+const calls = plans.flatMap(({requests}) => apiCallsOf(requests));
+const codec = sharedCodec();
+
+/** `Message.field`, and `Message.field=VALUE` for enums. */
+function fieldsIn(type, value, found) {
+  for (const [name, given] of Object.entries(value)) {
+    const {kind, message} = codec.fieldsOf(type).get(name);
+    found.add(`${type}.${name}`);
+    for (const item of [given].flat()) {
+      if (kind === 'enum') found.add(`${type}.${name}=${item}`);
+      if (kind === 'message' && item.$ === undefined) fieldsIn(message, item, found);
+    }
+  }
+}
+
+function declaredIn(type, all) {
+  for (const [name, {message, values}] of codec.fieldsOf(type)) {
+    if (all.has(`${type}.${name}`)) continue;
+    for (const suffix of ['', ...values.map((value) => `=${value}`)]) all.add(`${type}.${name}${suffix}`);
+    if (message !== undefined) declaredIn(message, all);
+  }
+}
+
+describe('over many seeds', () => {
+  test('every RPC of the model is in the schema, and is sent', () => {
+    const sent = new Set(calls.map(({rpc}) => codec.rpc(rpc).path));
+    expect(Object.keys(RPCS).filter((path) => !sent.has(path))).toEqual([]);
+  });
+
+  test('every field and every value of an enum is sent, but for what the constraints forbid', () => {
+    const [found, declared] = [new Set(), new Set()];
+    for (const {rpc, request = {}} of calls) fieldsIn(codec.rpc(rpc).requestType, request, found);
+    for (const name of codec.names) declaredIn(codec.rpc(name).requestType, declared);
+    expect([...declared].filter((name) => !found.has(name))).toEqual(['DowngradeRequest.action=ENABLE']);
+  });
+
+  test('every user sends requests', () => {
+    expect([...new Set(calls.map(({as = 'auto'}) => as))].sort()).toEqual([
+      'alice',
+      'auto',
+      'bob',
+      'forged',
+      'nobody',
+      'stale',
+    ]);
+  });
+
+  test('every entry of the tables is used, and most are left out of a run', () => {
+    const used = new Set(plans.flatMap(({subset}) => subset));
+    const entries = [TOPICS, FAULTS, EPISODES].flatMap(Object.keys);
+    expect(entries.filter((name) => !used.has(name))).toEqual(['permissions']);
+    expect(new Set(plans.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(Object.keys(FAULTS)));
+    expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThan(0.7 * entries.length);
+  });
+
+  test('requests and faults wait for each rare state', () => {
+    const statesOf = (moves) => new Set(moves.flatMap(({when}) => when?.state ?? []));
+    const frequent = ['appended', 'applied', 'conf-change-appended'];
+    const rare = new Set(AWAITED_STATE_NAMES.filter((state) => !frequent.includes(state)));
+    expect(statesOf(plans.flatMap(({requests}) => requests))).toEqual(rare);
+    expect(statesOf(plans.flatMap(({faults}) => faults))).toEqual(rare);
+  });
+
+  test('users meet snapshots, and random requests meet an upgrade', () => {
+    const onModel = plansOf(40);
+    const has = ({requests}, wanted) => apiCallsOf(requests).some(({rpc}) => rpc === wanted);
+    expect(onModel.some((plan) => has(plan, 'Auth/AuthEnable') && plan.subset.includes('absence'))).toBe(true);
+    expect(onModel.some((plan) => has(plan, 'KV/Txn') && plan.steps.some(({kind}) => kind === 'replace-binary'))).toBe(
+      true,
+    );
+    expect(onModel.flatMap(({faults}) => faults).filter(({kind}) => kind === 'function' || kind === 'stalls')).toEqual(
+      [],
+    );
+  });
+});
+
+describe('constraints', () => {
+  const withCall = (call, others = {}) =>
+    parsePlan(
+      {
+        planVersion: 1,
+        cluster: {release: '3.7.5'},
+        requests: [{atUs: 0, target: {who: 'all'}, calls: [call]}],
+        ...others,
+      },
+      'x',
+    );
+  const allowed = (call, others) => constrained(withCall(call, others)).requests[0]?.calls[0];
+  const progress = {op: 'send', rpc: 'Watch/Watch', stream: 0, request: {progress_request: {}}};
+
+  test('a running member is not removed by a request, but an unknown one may be', () => {
+    const remove = (ID) => ({op: 'call', rpc: 'Cluster/MemberRemove', request: {ID}});
+    expect(allowed(remove({$: 'member', index: 1}))).toBeUndefined();
+    expect(allowed(remove(5))).toEqual(remove(5));
+  });
+
+  test('a known bug is avoided only in its releases, and not without exemptions', () => {
+    const old = {cluster: {release: '3.5.5'}};
+    expect([allowed(progress), allowed(progress, old), allowed(progress, {...old, exemptions: false})]).toEqual([
+      progress,
+      undefined,
+      progress,
+    ]);
+    expect(avoidedTraffic(withCall(progress, old))).toContain('progress-requests');
+    expect(avoidedTraffic(withCall(progress))).toEqual([]);
+  });
+
+  test('the options of the user count', () => {
+    const release = {path: 'cluster.release', value: '3.5.5'};
+    const asksForProgress = (overrides) => JSON.stringify(plansOf(8, overrides)).includes('progress_request');
+    expect([asksForProgress([release]), asksForProgress([release, NO_EXEMPTIONS_OVERRIDE])]).toEqual([false, true]);
+    const unsynced = plansOf(8, [{path: 'cluster.flags', value: {'unsafe-no-fsync': 'true'}}]);
+    expect(JSON.stringify(unsynced.map(({faults}) => faults))).not.toContain('power-off');
+  });
+});
+
+describe('variations', () => {
+  const variation = (seed, aim = NO_AIM) => ({engine: BINARY, aim, random: Random.fromSeed(seed)});
+
+  test('are valid, keep the configuration and the users, and change the moves', () => {
+    const hasUsers = ({requests}) => apiCallsOf(requests).some(({bind}) => bind?.slot === 'root');
+    const varied = plans.slice(0, 20).map((plan, seed) => [plan, variedPlan(plan, plans[seed + 1], variation(seed))]);
+    for (const [plan, {cluster, requests}] of varied) {
+      expect(cluster).toEqual(plan.cluster);
+      if (hasUsers(plan)) expect(hasUsers({requests})).toBe(true);
+    }
+    const movesOf = ({faults, requests}) => JSON.stringify([faults, requests]);
+    expect(varied.filter(([plan, other]) => movesOf(plan) !== movesOf(other)).length).toBeGreaterThan(16);
+  });
+
+  test('stall changed lines and functions, with requests during the stall', () => {
+    const aim = {functions: ['mvcc.changed'], lines: ['mvcc/store.go:7']};
+    const text = JSON.stringify(
+      [1, 2, 3, 4, 5, 6].map((seed) => aimedPlan({...plans[0], faults: [], requests: []}, variation(seed, aim))),
+    );
+    for (const part of ['"name":"mvcc.changed"', '"lines":["mvcc/store.go:7"]', '"state":"stalled"'])
+      expect(text).toContain(part);
+  });
+});
