@@ -4,8 +4,9 @@
 // plans are JSON.
 // Guarantee: encode(decode(x)) is the same message; unknown enum numbers stay numbers.
 import {createHash} from 'node:crypto';
-import {existsSync} from 'node:fs';
+import {existsSync, readFileSync} from 'node:fs';
 import {createRequire} from 'node:module';
+import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import type {loadSync as LoadSync, MethodDefinition} from '@grpc/proto-loader';
 import {assert, must} from '../../base/assert.ts';
@@ -76,14 +77,26 @@ interface MessageDescriptor {
     readonly type: string;
     readonly typeName: string;
     readonly label: string;
-    readonly oneofIndex?: number;
   }[];
   readonly enumType: readonly EnumDescriptor[];
   readonly oneofDecl: readonly {readonly name: string}[];
 }
 
+/** Each as the name of its oneof and its own. The descriptors give every field of such a message the index of its first oneof. */
+function fieldsInOneofs(): Set<string> {
+  const text = FILES.map((file) => readFileSync(join(protoFolder(), file), 'utf8')).join('\n');
+  const fields = [...text.matchAll(/\boneof (\w+) \{([^}]*)\}/g)].flatMap(([, oneof, body = '']) =>
+    [...body.matchAll(/(\w+) = \d+;/g)].map(([, name]) => `${oneof} ${name}`),
+  );
+  return new Set(fields);
+}
+
 /** `enums`: those that are declared outside of messages. */
-function shapeOf({field, enumType, oneofDecl}: MessageDescriptor, enums: readonly EnumDescriptor[]): MessageShape {
+function shapeOf(
+  {field, enumType, oneofDecl}: MessageDescriptor,
+  enums: readonly EnumDescriptor[],
+  inOneofs: ReadonlySet<string>,
+): MessageShape {
   return new Map(
     field.map((one) => {
       const kind = one.type.replace('TYPE_', '').toLowerCase() as FieldShape['kind'];
@@ -94,7 +107,7 @@ function shapeOf({field, enumType, oneofDecl}: MessageDescriptor, enums: readonl
         message: kind === 'message' ? typeName : undefined,
         values: declared?.value.map(({name}) => name) ?? [],
         isRepeated: one.label === 'LABEL_REPEATED',
-        oneof: Object.hasOwn(one, 'oneofIndex') ? oneofDecl[one.oneofIndex ?? 0]?.name : undefined,
+        oneof: oneofDecl.find(({name}) => inOneofs.has(`${name} ${one.name}`))?.name,
       };
       return [one.name, shape];
     }),
@@ -121,6 +134,7 @@ export function loadCodec(): Codec {
   });
   const shapes = new Map<string, MessageShape>();
   const rpcs = new Map<string, Rpc>();
+  const inOneofs = fieldsInOneofs();
   const enums = Object.values(definition).flatMap((entry) =>
     entry.format === 'Protocol Buffer 3 EnumDescriptorProto' ? [entry.type as EnumDescriptor] : [],
   );
@@ -128,7 +142,7 @@ export function loadCodec(): Codec {
     const shortName = fullName.split('.').at(-1) ?? fullName;
     if ('format' in entry) {
       const type = entry.type as MessageDescriptor | EnumDescriptor;
-      if ('field' in type) shapes.set(shortName, shapeOf(type, enums));
+      if ('field' in type) shapes.set(shortName, shapeOf(type, enums, inOneofs));
       continue;
     }
     for (const [method, given] of Object.entries(entry as Readonly<Record<string, MethodDefinition<object, object>>>)) {
