@@ -20,6 +20,7 @@ import {candidatesIn} from './cause/suspects.ts';
 import {planVariants, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
 import type {Budget} from './repeat/budget.ts';
 import {costOf, EVENTS_PER_SECOND} from './repeat/budget.ts';
+import {transcriptOf} from './script/transcript-of.ts';
 import type {ShrinkLimits} from './shrink/best-plan.ts';
 import type {Demands} from './shrink/failure-trials.ts';
 import {FailureTrials, isRegressionTest, sameFinding} from './shrink/failure-trials.ts';
@@ -92,6 +93,7 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
     isEnough,
     isBinary: run.engine.program === 'binary',
     hasCause: trials.hasCause,
+    transcribe: transcriptOf,
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
@@ -130,7 +132,9 @@ async function suspectFor(run: FailedRun, search: Search): Promise<Suspected | u
   const original = planRepeatable(run);
   const defect = await suspectedDefect(original);
   if (defect !== undefined) return {failure: defect, run, trials: 1};
-  if (isNew(run)) return {failure: {plant: run.plant, cure: undefined, certainty: 'unknown'}, run, trials: 1};
+  // A binary has no bug that could be switched off, so that run would only repeat the failed one.
+  if (original.bugs.length === 0 || isNew(run))
+    return {failure: {plant: run.plant, cure: undefined, certainty: 'unknown'}, run, trials: 1};
   const only = candidatesIn(original).length === 1 ? await findSuspect(original, budget) : undefined;
   if (only?.cure !== undefined) return {failure: only, run, trials: 1};
   const small = shrunk(run, undefined, search, {

@@ -6,7 +6,7 @@ import {reasonOf} from '../base/host/file-failure.ts';
 import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
-import {isRepeatable, overridesFor} from '../history/engine.ts';
+import {engineOf, isRepeatable, overridesFor} from '../history/engine.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -26,7 +26,7 @@ import {explainServedProgram} from './explain-served-program.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
-import {writeMemberLogs} from './repeat/member-logs.ts';
+import {loggingTo, type MemberLogs, writeMemberLogs} from './repeat/member-logs.ts';
 import type {FolderChoice} from './repeat/run-folder.ts';
 import {claimFolder, runFolder} from './repeat/run-folder.ts';
 import {recordedSteps} from './repeat/run-steps.ts';
@@ -116,15 +116,16 @@ async function writeRunPage(record: RunRecord, folder: string, program: string):
   const path = join(folder, 'run.html');
   const recordPath = join(folder, 'run.json');
   const isSaved = existsSync(recordPath);
+  if (isSaved && existsSync(path)) return writeText(path, linkExplanation(readText(path), 'index.html'));
+  // One replay gives the logs too. It costs as much as the whole run did.
+  const logs: MemberLogs = new Map();
+  const needsLogs = !isSaved && engineOf(record).program === 'binary';
+  const steps = recordedSteps(record, undefined, needsLogs ? {log: loggingTo(logs)} : {});
   if (!isSaved) {
     writeText(recordPath, encodeRunRecord(record));
-    writeMemberLogs(record, folder);
+    writeMemberLogs(record, folder, logs.size === 0 ? undefined : logs);
   }
-  const page =
-    isSaved && existsSync(path)
-      ? readText(path)
-      : await renderRunPage(record, {program, record: recordPath}, recordedSteps(record));
-  writeText(path, linkExplanation(page, 'index.html'));
+  writeText(path, linkExplanation(await renderRunPage(record, {program, record: recordPath}, steps), 'index.html'));
 }
 
 /** Why the run of a record cannot be explained; undefined: it can. */

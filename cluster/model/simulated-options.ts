@@ -7,6 +7,7 @@ import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
+import type {Transcript} from '../members/transcript.ts';
 import type {MemberAddresses} from '../port.ts';
 import type {Deployment} from '../setup/deployment.ts';
 import type {RunView} from '../specification/run-view.ts';
@@ -49,6 +50,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly keepsAllCores?: boolean;
   /** Records each step of the members. The run is the same with and without it. */
   readonly steps?: StepRecording | undefined;
+  /** Receives the starts of members and the calls of clients. Not together with `steps`. */
+  readonly transcript?: Transcript | undefined;
   /** For binaries: it keeps what a comparison with another build needs. */
   readonly runView?: RunView | undefined;
   /** For binaries. It ends the members, so the rest of the run means nothing. */

@@ -12,6 +12,8 @@ import {Promised} from '../../env/sync.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {MODEL, type VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {PROGRAM} from '../../history/program-log.ts';
+import {clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS, otherPortsOf} from '../../server-core/server/listeners.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
@@ -29,6 +31,7 @@ import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace}
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
 import {OutsideView} from '../members/outside-view.ts';
 import {testerFailure} from '../members/process-failure.ts';
+import type {Transcript} from '../members/transcript.ts';
 import type {InsideView} from '../model/inside-view.ts';
 import {ModelProgram} from '../model/model-program.ts';
 import type {SimulatedOptions} from '../model/simulated-options.ts';
@@ -88,6 +91,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.trace = this.sim.trace;
     this.network = this.sim.network;
     if (options.steps !== undefined && this.engine.program === 'model') this.tapClients(options.steps.calls);
+    if (options.transcript !== undefined && this.engine.program === 'model') this.transcribe(options.transcript);
     this.machines = {
       network: this.network,
       raftMessages: new RaftMessages(this.network),
@@ -129,6 +133,16 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     };
   }
 
+  private transcribe(transcript: Transcript): void {
+    const taps = new Map<string, PayloadTap>();
+    this.network.tap = (verb, {localAddress: client, peer: {localAddress: server}}, frame) => {
+      if (!server.endsWith(`:${CLIENT_PORT}`)) return;
+      const tap = taps.get(client) ?? transcript.tap(hostOf(client), hostOf(server), this.nowUs);
+      taps.set(client, tap);
+      tap[verb === 'send' ? 'sent' : 'received'](clientPayloadOf(frame));
+    };
+  }
+
   readonly nowUs = (): number => this.sim.nowUs;
   place = () => ({atUs: this.sim.nowUs, atEvent: this.sim.kernel.eventCount});
   random = (name: string): Random => this.sim.random.stream(name);
@@ -162,14 +176,16 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return withWireProtocols(
       env,
       (address) => !this.servesGrpc(address),
-      (address) => this.tapOf(network.hostAt(address)),
+      (address) => this.tapOf(network.hostAt(address), env.network.host),
       (address) => this.options.deployment?.tokenFor?.(databaseAt(address)),
     );
   }
 
   /** For a new connection of a client to a binary, whose responses are compared with the model. */
-  tapOf(member: string): PayloadTap | undefined {
-    return this.view instanceof BinaryView ? this.view.tapOf(member) : undefined;
+  tapOf(member: string, host = PROGRAM): PayloadTap | undefined {
+    if (!(this.view instanceof BinaryView)) return undefined;
+    const compared = this.view.tapOf(member);
+    return this.options.transcript?.tap(host, member, this.nowUs, compared) ?? compared;
   }
 
   /** The member that serves clients at this address, if any. */
@@ -253,6 +269,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     for (const [port, listener] of otherPortsOf(listenersOfStart(spec)))
       this.network.alias(`${name}:${port}`, `${name}:${LISTENER_PORTS[listener]}`);
     this.memberStarts(name, spec);
+    this.options.transcript?.starts.push({atUs: this.nowUs(), member: name, spec});
     this.etcd.start(name, spec);
   }
 

@@ -4,32 +4,37 @@ import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {engineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {playRecord} from './repeat-record.ts';
+import {type Observers, playRecord} from './repeat-record.ts';
+
+export type MemberLogs = Map<string, string[]>;
 
 /** The texts of m1.log and so on. None for the model, whose log `etcdsim logs` prints, or for a run in real time. */
-export function logFilesOf(record: RunRecord): Record<string, string> {
+export function logFilesOf(record: RunRecord, known?: MemberLogs): Record<string, string> {
   const {clock, program} = engineOf(record);
   if (clock !== 'virtual' || program !== 'binary') return {};
-  const files = [...memberLogsOf(record)].map(([member, lines]) => [
+  const files = [...(known ?? memberLogsOf(record))].map(([member, lines]) => [
     `${encodeURIComponent(member)}.log`,
     lines.map((line) => `${line}\n`).join(''),
   ]);
   return Object.fromEntries(files);
 }
 
-export function writeMemberLogs(record: RunRecord, folder: string): void {
-  for (const [name, text] of Object.entries(logFilesOf(record))) writeFileSync(join(folder, name), text);
+/** `known`: those of a replay that the caller has made for another reason. */
+export function writeMemberLogs(record: RunRecord, folder: string, known?: MemberLogs): void {
+  for (const [name, text] of Object.entries(logFilesOf(record, known))) writeFileSync(join(folder, name), text);
 }
 
 /** The lines of each member of a run of binaries. */
-export function memberLogsOf(record: RunRecord): Map<string, string[]> {
-  const logs = new Map<string, string[]>();
-  playRecord(record, 'the record', {
-    log: ({member, line}) => {
-      const lines = logs.get(member) ?? [];
-      logs.set(member, lines);
-      lines.push(String(line));
-    },
-  });
+export function memberLogsOf(record: RunRecord): MemberLogs {
+  const logs: MemberLogs = new Map();
+  playRecord(record, 'the record', {log: loggingTo(logs)});
   return logs;
 }
+
+export const loggingTo =
+  (logs: MemberLogs): NonNullable<Observers['log']> =>
+  ({member, line}) => {
+    const lines = logs.get(member) ?? [];
+    logs.set(member, lines);
+    lines.push(String(line));
+  };

@@ -27,7 +27,7 @@ const SEEDS_MAX = 200;
 const EVENT_COUNT_MAX = 1_000_000;
 
 /** What a command wants to see of a run. */
-export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'stacks' | 'steps'> &
+export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'stacks' | 'steps' | 'transcript'> &
   Pick<RunOptions, 'untilEvent' | 'inspect'>;
 
 export interface Played {

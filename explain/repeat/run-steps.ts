@@ -6,7 +6,7 @@ import {isRepeatable} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {LogState, MemberMessage, RecordedSteps} from '../../reports/run/page-steps.ts';
 import {messageText} from '../story/words.ts';
-import {playRecord} from './repeat-record.ts';
+import {type Observers, playRecord} from './repeat-record.ts';
 
 /** Longer runs are not replayed for a page: this takes about a minute. */
 const EVENT_COUNT_MAX = 1_000_000;
@@ -24,11 +24,12 @@ const SHARE_BEFORE = 0.8;
 export function recordedSteps(
   record: RunRecord,
   onDifference?: (lacked?: FileNotNamed) => void,
+  observers: Pick<Observers, 'log'> = {},
 ): RecordedSteps | undefined {
   const isLong = record.statistics.eventCount > EVENT_COUNT_MAX || record.excerpt !== undefined;
   if (isLong || !isRepeatable(record)) return undefined;
   const steps = new StepRecording();
-  const replayed = replayedDigest(record, steps);
+  const replayed = replayedDigest(record, {...observers, steps});
   if (replayed !== record.digest) {
     onDifference?.(replayed instanceof FileNotNamed ? replayed : undefined);
     return undefined;
@@ -55,9 +56,9 @@ export function recordedSteps(
   };
 }
 
-function replayedDigest(record: RunRecord, steps: StepRecording): string | FileNotNamed | undefined {
+function replayedDigest(record: RunRecord, observers: Observers): string | FileNotNamed | undefined {
   try {
-    return playRecord(record, 'the record', {steps}).digest;
+    return playRecord(record, 'the record', observers).digest;
   } catch (error) {
     if (error instanceof FileNotNamed) return error;
     // A record of another version can have a plan that this one does not run. Its page is then made from the record alone.

@@ -3,6 +3,7 @@
 // fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
 
 import {InputError} from '../../base/input-error.ts';
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import {requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -29,6 +30,8 @@ export interface ShrinkLimits {
   readonly hasCause?: ((plan: Plan, record: RunRecord) => boolean) | undefined;
   /** The members are binaries. Even their shortest runs have many events, and a comparison needs a frequent failure. */
   readonly isBinary?: boolean | undefined;
+  /** Repeats a run, to learn what exactly it has sent. */
+  readonly transcribe?: ((record: RunRecord) => Transcript) | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -103,6 +106,7 @@ export class BestPlan {
   isEarly = false;
   private frequency: Frequency = 'unknown';
   private newSeed = FIRST_NEW_SEED;
+  private hasOneSeed = false;
   private readonly tried = new Set<string>();
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
@@ -127,10 +131,10 @@ export class BestPlan {
     const candidate = this.candidateOf(change, effort);
     if (candidate === undefined || this.isOver()) return false;
     const {plan, text, difference} = candidate;
-    this.measureFrequency();
+    if (!this.hasOneSeed) this.measureFrequency();
     this.tried.add(text);
     this.rejected.set(difference, {cost: this.cost, parts: partsOf(this.best.plan)});
-    const found = this.search(plan, effort);
+    const found = this.hasOneSeed ? this.runOnce(plan) : this.search(plan, effort);
     const [best, ...others] = found?.witnesses ?? [];
     if (found === undefined || best === undefined || operationsOf(best) > this.operationsMax) return false;
     if (this.limits.hasCause?.(plan, best.record) === false) return false;
@@ -139,6 +143,30 @@ export class BestPlan {
     this.witnesses = [best, ...others];
     this.frequency = found.frequency;
     return true;
+  }
+
+  /** Each attempt of `work` takes a single run, with the seed of the best plan. Nothing is known of other seeds afterwards. */
+  withOneSeed(work: () => void): void {
+    const before = this.hasOneSeed;
+    this.hasOneSeed = true;
+    work();
+    this.hasOneSeed = before;
+  }
+
+  private runOnce(plan: Plan): Found | undefined {
+    const run = this.run(plan, this.best.seed, 'once');
+    return run && {witnesses: [run], frequency: 'unknown'};
+  }
+
+  /** Does the best plan fail with every seed that was tried? */
+  get isCertain(): boolean {
+    this.measureFrequency();
+    return this.frequency === 'certain';
+  }
+
+  /** Of the best run; undefined: there is no way or no budget to repeat it. */
+  transcript(): Transcript | undefined {
+    return this.isOver() ? undefined : this.limits.transcribe?.(this.best.record);
   }
 
   get isBinary(): boolean {
@@ -154,8 +182,9 @@ export class BestPlan {
     const changed = change(this.best.plan);
     if (changed === undefined) return undefined;
     const set = differenceOf(this.best.plan, changed);
-    const text = `${effort} ${JSON.stringify(changed)}`;
-    const difference = `${effort} ${set}`;
+    const how = this.hasOneSeed ? 'one seed' : effort;
+    const text = `${how} ${JSON.stringify(changed)}`;
+    const difference = `${how} ${set}`;
     const before = this.rejected.get(difference);
     const hasFewerParts = before !== undefined && partsOf(this.best.plan) < before.parts;
     const isHopeless = before !== undefined && this.cost > RETRY_SHARE * before.cost && !hasFewerParts;

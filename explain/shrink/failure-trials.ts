@@ -84,15 +84,20 @@ export class FailureTrials {
   failedRun(plan: Plan, record: RunRecord): FailedRun | undefined {
     const {original} = this;
     // No experiment can show the cause of a new failure, so its signature must stay the same.
-    const same = violationsIn(record).filter(
-      (one) => !this.isUnexplained || signatureOf(one) === signatureOf(original.finding),
-    );
+    const same = violationsIn(record).filter((one) => !this.isUnexplained || this.hasSameSignature(one));
     // Harm that was added can show in any check of wrong data. Only the first finding must stay the same.
     const isAdded = original.plan.continues === true && original.kept !== undefined && isHidden(original.kept);
     const finding = (isAdded ? findingLike : sameFinding)(original.finding, {findings: same});
     const kept = original.kept && sameFinding(original.kept, record);
     if (finding === undefined || (original.kept !== undefined && kept === undefined)) return undefined;
     return {engine: original.engine, plan, seed: record.seed, plant: original.plant, record, finding, kept};
+  }
+
+  /** Which rule of linearizability a wrong store breaks first depends on the requests around it, and those are to be removed. */
+  private hasSameSignature(one: Finding): boolean {
+    const {finding, plan} = this.original;
+    const isAnyRule = finding.check === 'linearizability' && (plan.requests ?? []).length > 0;
+    return isAnyRule ? one.check === finding.check : signatureOf(one) === signatureOf(finding);
   }
 
   private get isUnexplained(): boolean {

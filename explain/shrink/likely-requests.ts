@@ -11,14 +11,15 @@ import {isAboutUsers} from '../cause/failure.ts';
 
 type Guess = (call: PlannedCall) => boolean;
 
-const READS =
+/** The RPCs that change nothing. */
+export const READS =
   /\/(?:Range\w*|LeaseTimeToLive|LeaseLeases|MemberList|Status|Hash\w*|Snapshot|AuthStatus|\w+(?:Get|List)|Leader|Observe|Check)$/;
 
 const rpcOf = (call: PlannedCall): string => ('rpc' in call ? call.rpc : call.op);
-const serviceOf = (rpc: string): string => rpc.split('/')[0] ?? rpc;
+export const serviceOf = (rpc: string): string => rpc.split('/')[0] ?? rpc;
 
 /** Does the request, or an operation in it, name the key or a range that contains it? */
-function touches(request: Plain | undefined, key: string): boolean {
+export function touches(request: Plain | undefined, key: string): boolean {
   if (typeof request !== 'object' || request === null) return false;
   const fields = fieldsOf(request) ?? {};
   const [from, end] = [fields['key'], textOf(fields['range_end'])];
@@ -26,16 +27,34 @@ function touches(request: Plain | undefined, key: string): boolean {
   return Object.values(request).some((part) => touches(part, key));
 }
 
-/** The calls to keep. Each guess is tried on what those before it have left. */
-export function guessesFor({findings, operations, calls = []}: RunRecord): Guess[] {
+/** Each says which calls to keep. */
+export interface Guesses {
+  /** It changes no state, so it is nearly always right. */
+  readonly isNoRead: Guess;
+  /** Each is tried on what those before it have left. */
+  readonly all: readonly Guess[];
+}
+
+/** For a difference from the model, by the call or the part of the database that its `expectation` names. */
+const SERVICES_OF_DIFFERENCES: Readonly<Record<string, RegExp>> = {
+  Watch: /watch|events/i,
+  Lease: /lease/i,
+  Auth: /auth|user|role/i,
+  Cluster: /member/i,
+  Maintenance: /Maintenance|alarm/,
+};
+
+export function guessesFor({findings, operations, calls = []}: RunRecord): Guesses {
   const found = findings.filter(({kind}) => kind === 'violation');
   const ids = found.flatMap((one) => one.operations ?? []);
   const shown = operations.filter(({id}) => ids.includes(id)).map(({request}) => request);
   const answered = calls.filter(({returnUs}) => found.some(({atUs}) => atUs === returnUs)).map(({method}) => method);
+  const expectations = found.map(({expectation}) => expectation).join(' ');
   const services = new Set([
     'KV',
     'sleep',
     ...answered.map(serviceOf),
+    ...Object.keys(SERVICES_OF_DIFFERENCES).filter((name) => SERVICES_OF_DIFFERENCES[name]?.test(expectations)),
     ...found.flatMap(({check}) => checkNamed(check).service ?? []),
     ...(found.some(({watch}) => watch !== undefined) ? ['Watch'] : []),
     ...(found.some(({lease}) => lease !== undefined) ? ['Lease'] : []),
@@ -44,8 +63,9 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
   const [key] = [...found.flatMap((one) => one.key ?? []), ...shown.flatMap((one) => ('key' in one ? one.key : []))];
   const isOfService: Guess = (call) => services.has(serviceOf(rpcOf(call)));
   const isNeededRead = (rpc: string): boolean =>
-    answered.includes(rpc) || (rpc === 'KV/Range' && shown.some(isReadOnly));
-  const isNoRead: Guess = (call) => !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
+    answered.includes(rpc) || expectations.includes(rpc) || (rpc === 'KV/Range' && shown.some(isReadOnly));
+  const isNoRead: Guess = (call) =>
+    rpcOf(call) === 'Watch/Watch' ? services.has('Watch') : !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
   const isOfKey: Guess = (call) =>
     key === undefined ||
     !isApiCall(call) ||
@@ -54,5 +74,5 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
     touches(call.request, key);
   // Many failures that are not about leases need one, so the others go without them if the first guess fails.
   const isOfServiceOrLease: Guess = (call) => isOfService(call) || serviceOf(rpcOf(call)) === 'Lease';
-  return [isOfService, isOfServiceOrLease, isNoRead, isOfKey];
+  return {isNoRead, all: [isNoRead, isOfService, isOfServiceOrLease, isOfKey]};
 }

@@ -89,18 +89,34 @@ class Shrinker {
     return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
   }
 
-  /** For a plan that lists its requests. */
+  /**
+   * For a plan that lists its requests. They need no luck to be drawn, so most failures of binaries come with any seed,
+   * and one seed is enough to find what they need. Further seeds only help a failure that depends on timing.
+   */
   private shrinkListed(): void {
     const {search} = this;
     const requests = new RequestShrinker(search);
-    // Neither change touches the past of the failure.
-    const cut: Change = (plan) => withoutTheRest(plan, this.endUs + 1);
-    search.attempt(allOf([withPinnedFunctions(this.record), cut]), 'once');
-    requests.guess();
-    this.removeLastSteps();
+    // Otherwise chance decides whether a database is read while it is wrong.
+    const isStored = this.record.findings.some(({rule}) => rule === 'stored-state-differs');
+    const reading = isStored ? [set('cluster', {readsEverySync: true})] : [];
+    // None of these touches the past of the failure, so they need no trial of their own.
+    const safe = allOf([...reading, withPinnedFunctions(this.record), (plan) => this.untilFailure(plan)]);
+    search.withOneSeed(() => {
+      requests.guess(safe, () => this.endUs);
+      this.removeLastSteps();
+      if (search.isBinary) this.roundsOfListed(requests);
+    });
+    if (!search.isBinary || !search.isCertain) this.roundsOfListed(requests);
+  }
+
+  private untilFailure(plan: Plan): Plan | undefined {
+    return withoutTheRest(plan, this.endUs + 1);
+  }
+
+  private roundsOfListed(requests: RequestShrinker): void {
+    const {search} = this;
     for (let round = 0; round < ROUNDS_MAX && !search.isEarly; round++) {
       const before = this.plan;
-      search.attempt(cut, 'once');
       this.each([[(plan) => ({...plan, faults: []})], [withoutRestore]], 'once');
       this.removeMembers();
       this.removeFrom('steps');
@@ -109,11 +125,14 @@ class Shrinker {
       this.firstOf([1, 3].map((count) => (plan) => withMemberCount(plan, count)));
       this.removeGaps();
       requests.remove();
-      if (!search.attempt(withSilentClients) && this.plan.traffic.operationsPerSecond >= 1) this.removeTraffic();
+      search.attempt(withSilentClients);
+      if (this.plan.traffic.operationsPerSecond >= 1) this.removeTraffic();
       search.attempt(withKills);
       this.removeGaps();
       requests.simplify();
       this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
+      if (this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
+        search.attempt((plan) => this.untilFailure(plan), 'once');
       if (this.plan === before) break;
     }
   }

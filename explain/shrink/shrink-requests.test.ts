@@ -4,9 +4,12 @@ import {expect, test} from 'vitest';
 import {type Plan, parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
+import {transcriptOf} from '../script/transcript-of.ts';
 import {listedRequests} from '../story/listed-requests.ts';
 import {EARLIER, withoutTheRest} from './plan-changes.ts';
+import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
+import {withSilentClients} from './request-changes.ts';
 import {shrinkPlan} from './shrink-plan.ts';
 
 const call = (rpc: string, request: object, options: object = {}) => ({op: 'call', rpc, request, ...options});
@@ -75,6 +78,26 @@ test('three of many requests remain, on one member and without their options', (
   // The put, and the write and the read that show progress at the end.
   expect(small?.record.operations).toHaveLength(3);
   expect(small?.trials).toBeLessThan(120);
+});
+
+test('a run in sequence keeps what a fault and the timing have decided, and its compaction follows the write', () => {
+  const revision = {$: 'rev', from: 'head', plus: -1};
+  const [write, remove] = [call('KV/Put', {key: 'a', value: '1'}), call('KV/DeleteRange', {key: 'a'})];
+  const requests = [
+    {atUs: 3_000_000, target: to('m1'), calls: [write, remove, write, call('KV/Compact', {revision})]},
+    {atUs: 3_000_000, target: to('m3'), calls: [call('KV/Put', {key: 'never sent', value: '1'})]},
+  ];
+  const faults = [{kind: 'kill', atUs: 100_000, durationUs: 5_000_000, target: to('m3')}];
+  const plan = parsePlan({...withSilentClients(PLAN), faults, requests, safetyUs: 4_000_000}, 'test');
+  const {record} = runPlan(plan, {seed: 1});
+  const [early] = plansInSequence(record, transcriptOf(record), 3_900_000).map((change) => change(plan));
+  expect(early).toMatchObject({faults: [], cluster: {memberCount: 1}});
+  expect(listedRequests(early?.requests ?? []).filter((line) => line.includes('KV/'))).toEqual([
+    '  KV/Put {key: "a", value: "1"}',
+    '  KV/DeleteRange {key: "a"}',
+    '  KV/Compact {revision: <newest revision>}',
+    '  KV/Put {key: "a", value: "1"}',
+  ]);
 });
 
 const timesOf = (plan: Plan | undefined) => [plan?.faults, plan?.requests].map((moves) => moves?.map(({atUs}) => atUs));

@@ -6,6 +6,7 @@ import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {BestPlan} from './best-plan.ts';
 import {guessesFor} from './likely-requests.ts';
 import {allOf, type Change} from './plan-changes.ts';
+import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount} from './plan-moves.ts';
 import {
   callsOf,
@@ -37,14 +38,20 @@ export class RequestShrinker {
     return this.search.best.plan;
   }
 
-  /** Few trials that can remove much. One member costs a fraction of three, so it comes first. */
-  guess(): void {
+  /** Few trials that can remove much, each together with `safe`. One member costs a fraction of three, so it comes first. */
+  guess(safe: Change, endUs: () => number): void {
     const {search} = this;
+    const attempt = (...changes: readonly Change[]): boolean => search.attempt(allOf([safe, ...changes]));
     const calm = [withoutFaults, withoutSteps];
-    [[...calm, alone], [withoutSteps, alone], calm].some((changes) => search.attempt(allOf(changes), 'once'));
-    search.attempt(withSilentClients, 'once');
-    for (const isKept of guessesFor(search.best.record)) search.attempt(onlyCalls(isKept), 'once');
-    search.attempt(withoutOptions, 'once');
+    const {isNoRead, all} = guessesFor(search.best.record);
+    const guesses = [withSilentClients, ...all.map(onlyCalls), withoutOptions];
+    if (!attempt(...calm, alone, ...guesses)) attempt(...calm, alone, onlyCalls(isNoRead));
+    const transcript = search.transcript();
+    const sequences = transcript === undefined ? [] : plansInSequence(search.best.record, transcript, endUs());
+    const guessed = sequences.slice(0, 1).map((sequence) => allOf([sequence, onlyCalls(isNoRead)]));
+    if (![...guessed, ...sequences].some((change) => search.attempt(allOf([safe, change]))))
+      [[withoutSteps, alone], calm].some((changes) => attempt(...changes));
+    if (!attempt(...guesses)) for (const guess of guesses) attempt(guess);
   }
 
   /** Whole groups, and then their calls. */

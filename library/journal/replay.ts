@@ -2,6 +2,7 @@
 import {assert} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/model/simulated-options.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -92,12 +93,13 @@ export interface ReplayOptions {
   readonly log?: (line: LoggedLine) => void;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
+  readonly transcript?: Transcript;
 }
 
 /** Replays the record of a case. Throws InputError if it is not one. */
 export function replayCase(record: RunRecord, place: string, options: ReplayOptions): SimulatedCluster {
   const plan = readCasePlan(record.plan, place);
-  const {traced = false, lastEvent = plan.eventCount, log, stacks, steps} = options;
+  const {traced = false, lastEvent = plan.eventCount, log, stacks, steps, transcript} = options;
   if (traced && record.excerpt !== undefined && lastEvent > TRACED_EVENTS_MAX)
     throw new InputError(
       `--trace: this run is too long for it; add --until-event ${TRACED_EVENTS_MAX}, or use the command logs`,
@@ -105,7 +107,7 @@ export function replayCase(record: RunRecord, place: string, options: ReplayOpti
   // Observers change no event, and the history that they collect would fill the memory.
   const observed = record.excerpt === undefined ? {} : {isObserved: false};
   return replayInputs(
-    {...worldOf(record, plan), ...observed, traced, log, stacks, steps},
+    {...worldOf(record, plan), ...observed, traced, log, stacks, steps, transcript},
     inputsOf(record, place),
     lastEvent,
   );

@@ -8,6 +8,7 @@ import {judgeRun, lostWritesNow} from '../../cluster/end/judge.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {Member} from '../../cluster/members/members.ts';
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {LoggedLine, StacksRequest} from '../../cluster/model/simulated-options.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import type {Operator} from '../../cluster/operator/operator.ts';
@@ -56,6 +57,7 @@ export interface RunOptions extends RunOrigin {
   readonly untilEvent?: number | undefined;
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
+  readonly transcript?: Transcript;
   /** Receives the world at the end of the run, and may keep it. Without it, the next run uses the pages of the disks. */
   readonly inspect?: (world: World) => void;
   readonly stacks?: StacksRequest;
@@ -161,7 +163,7 @@ function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () 
 /** The simulated world of a plan. */
 function simulatedClusterOf(
   {cluster, world, faults}: Plan,
-  {seed, traced = false, plant, fixes = [], log, stacks, steps, engine, overrides}: RunOptions,
+  {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, engine, overrides}: RunOptions,
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
   const chosen = engine ?? virtualEngineOf({overrides});
@@ -190,6 +192,7 @@ function simulatedClusterOf(
     log,
     stacks,
     steps,
+    transcript,
     ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
   });
 }

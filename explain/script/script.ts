@@ -1,0 +1,89 @@
+// explain/script/script.ts: a run as actions that follow each other, which people can repeat without etcdsim.
+// What a cluster chooses, such as the id of a lease, is a variable.
+
+import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
+import type {Plain} from '../../cluster/generator/codec.ts';
+import type {StartSpec} from '../../cluster/port.ts';
+
+/**
+ * It stands in a request in place of a value. `url` is the peer URL of a member, or of a machine without one. All others
+ * get their values from an action.
+ */
+export type Variable = {readonly $: 'lease' | 'member' | 'token' | 'key' | 'url'; readonly name: string};
+
+/** `path`: where the response has the value. */
+export interface Binding {
+  readonly variable: Variable;
+  readonly path: readonly string[];
+}
+
+export interface Request {
+  readonly member: string;
+  /** Such as `KV/Put`. */
+  readonly rpc: string;
+  /** With the names of etcd's .proto files, and without fields that have their default. */
+  readonly request: Fields;
+  readonly token?: Variable | string | undefined;
+  readonly requiresLeader?: boolean | undefined;
+}
+
+export interface Start {
+  readonly member: string;
+  readonly spec: StartSpec;
+}
+
+export type Action = {
+  /** It was not in the run, and only looks for a wrong state. */
+  readonly isProbe?: true;
+} & (
+  | {readonly do: 'start'; readonly starts: readonly Start[]}
+  | {readonly do: 'stop'; readonly member: string; readonly signal: 'SIGKILL' | 'SIGTERM'}
+  | {readonly do: 'identify'; readonly member: string; readonly variable: Variable}
+  /** The member becomes the leader, as it was in the run. */
+  | {readonly do: 'lead'; readonly member: string; readonly among: readonly string[]}
+  | {readonly do: 'sleep'; readonly us: number}
+  /** Waits until the member has a leader and has caught up. */
+  | {readonly do: 'await'; readonly member: string}
+  /** `revision`: in the header of its response in the run; absent: it has not succeeded there. */
+  | ({readonly do: 'call'; readonly binds?: Binding | undefined; readonly revision?: number | undefined} & Request)
+  /** A message on a stream of watches, which is opened if necessary. */
+  | ({readonly do: 'watch'; readonly stream: number} & Request)
+  /** Waits for EVENTS_US, and looks at all that the stream has delivered. */
+  | {readonly do: 'events'; readonly stream: number}
+  | {readonly do: 'close'; readonly stream: number}
+  | {readonly do: 'is-running'; readonly member: string}
+);
+
+export type ActionOf<Kind extends Action['do']> = Extract<Action, {readonly do: Kind}>;
+
+/** The limit for a call, and that for a start or for what is repeated. */
+export const CALL_US = 5_000_000;
+export const PATIENCE_US = 15_000_000;
+export const EVENTS_US = 1_000_000;
+
+export const variableOf = (value: Plain | undefined): Variable | undefined =>
+  fieldsOf(value)?.['$'] === undefined ? undefined : (value as Variable);
+
+export function variablesIn(value: Plain | undefined): Variable[] {
+  if (typeof value !== 'object' || value === null) return [];
+  const variable = variableOf(value);
+  return variable === undefined ? Object.values(value).flatMap(variablesIn) : [variable];
+}
+
+/** It is sent until it succeeds, because etcd rejects a change of members for a while after each start. */
+export const isRepeated = ({rpc, revision}: ActionOf<'call'>): boolean =>
+  revision !== undefined && /^Cluster\/Member(?:Add|Remove|Promote|Update)$/.test(rpc);
+
+export const idOf = (member: string): Variable => ({$: 'member', name: `${member}ID`});
+
+export function variablesUsedBy(action: Action): Variable[] {
+  if (action.do === 'lead') return [idOf(action.member)];
+  return 'rpc' in action ? variablesIn([action.request, action.token ?? null]) : [];
+}
+
+/** `m1.moved` is another address of m1. */
+export const MOVED = '.moved';
+const PEER_URL = /^http:\/\/([\w.]+):2380$/;
+
+export const peerUrlNamed = (name: string): string => `http://${name}:2380`;
+export const nameInPeerUrl = (url: string): string | undefined => PEER_URL.exec(url)?.[1];

@@ -1,0 +1,181 @@
+// explain/script/write-script.ts: makes a script from the transcript of a run. Calls that overlapped follow each
+// other in the order of their responses, and of all faults only the ends of processes remain.
+
+import {groupBy} from '../../base/group-by.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import type {Fields} from '../../cluster/generator/bindings.ts';
+import {sharedCodec} from '../../cluster/generator/codec.ts';
+import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/members/transcript.ts';
+import type {StartSpec} from '../../cluster/port.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {ChosenValues} from '../script/chosen-values.ts';
+import {plainRequest, plainResponse, rpcNameOf, valueAt} from '../script/messages.ts';
+import {type Action, idOf, type Request} from '../script/script.ts';
+
+/** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
+const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run'];
+const OPERATORS: readonly string[] = ['operator', 'tools', 'faults'];
+const READS = /\/(?:Range|MemberList|Status|Hash|HashKV|Watch)$/;
+/** A shorter time between two actions is that of the network. */
+const PAUSE_US_MIN = 50_000;
+/** They name files or addresses of the simulated machines. */
+const FLAGS_OF_MACHINES = /-file$|-urls$|tls|cert|^discovery|^auth-token$/;
+
+/** Actions are written in the order of `endUs`, because they use the variables of earlier ones. */
+interface Timed {
+  readonly beginUs: number;
+  readonly endUs: number;
+  readonly write: () => readonly Action[];
+}
+
+/** What the run has done until that time. */
+export function writeScript(record: RunRecord, transcript: Transcript, untilUs: number): Action[] {
+  return new ScriptWriter(record, transcript).write(untilUs);
+}
+
+class ScriptWriter {
+  private readonly record: RunRecord;
+  private readonly transcript: Transcript;
+  private readonly values: ChosenValues;
+  /** The members that must find a leader again before they can be relied on. */
+  private unsettled = new Set<string>();
+  private streamCount = 0;
+
+  constructor(record: RunRecord, transcript: Transcript) {
+    this.record = record;
+    this.transcript = transcript;
+    this.values = new ChosenValues(record.members);
+  }
+
+  write(untilUs: number): Action[] {
+    const {starts, calls} = this.transcript;
+    const founders = starts.filter(
+      ({member, spec}, at) =>
+        spec.initialClusterState === 'new' && starts.findIndex((one) => one.member === member) === at,
+    );
+    const initial = founders.map(({member}) => member);
+    this.values.learnIds(initial, calls);
+    const later = starts.filter((one) => !founders.includes(one));
+    const timed = [
+      ...later.map((start) => this.start(start)),
+      ...this.stops(),
+      ...calls.flatMap((one) => this.call(one)),
+    ]
+      .filter(({beginUs}) => beginUs <= untilUs)
+      .toSorted((a, b) => a.endUs - b.endUs);
+    const actions: Action[] = [
+      {do: 'start', starts: founders.map(({member, spec}) => ({member, spec: portable(spec)}))},
+      ...initial.map((member) => ({do: 'identify', member, variable: idOf(member)}) as const),
+      ...this.leadership(initial, timed[0]?.endUs ?? 0),
+    ];
+    let lastUs = timed[0]?.beginUs ?? 0;
+    for (const {beginUs, endUs, write} of timed) {
+      actions.push(...pauseOf(beginUs - lastUs), ...write());
+      lastUs = endUs;
+    }
+    return withJoinedStarts([...actions, ...pauseOf(Math.min(untilUs, this.record.statistics.simulatedUs) - lastUs)]);
+  }
+
+  private leadership(among: readonly string[], atUs: number): Action[] {
+    const elected = this.record.timeline.flatMap((one) => (one.kind === 'role' && one.role === 'leader' ? [one] : []));
+    const leader = elected.findLast((one) => one.atUs <= atUs) ?? elected[0];
+    return among.length > 1 && leader !== undefined && among.includes(leader.member)
+      ? [{do: 'lead', member: leader.member, among}]
+      : [];
+  }
+
+  private disturbing(atUs: number, action: Action): Timed {
+    const write = (): Action[] => {
+      this.unsettled = new Set(this.record.members);
+      return [action];
+    };
+    return {beginUs: atUs, endUs: atUs, write};
+  }
+
+  private start({atUs, member, spec}: TranscribedStart): Timed {
+    return this.disturbing(atUs, {do: 'start', starts: [{member, spec: portable(spec)}]});
+  }
+
+  private stops(): Timed[] {
+    return this.record.timeline.flatMap((event) => {
+      if (event.kind !== 'stop' || event.how === 'panic') return [];
+      const signal = event.how === 'stop' ? 'SIGTERM' : 'SIGKILL';
+      return [this.disturbing(event.atUs, {do: 'stop', member: event.member, signal})];
+    });
+  }
+
+  private call(call: TranscribedCall): Timed[] {
+    const {host, method, requests, responses} = call;
+    const rpc = rpcNameOf(method);
+    const codec = sharedCodec();
+    if (OBSERVERS.includes(host) || !codec.names.includes(rpc) || rpc.startsWith('Health/')) return [];
+    // An operator asks and repeats until a step is done. Only its successes have changed something.
+    if (OPERATORS.includes(host) && (READS.test(rpc) || responses.length === 0)) return [];
+    if (rpc === 'Watch/Watch') return this.watchStream(call);
+    // The other streams of responses only read.
+    if (codec.rpc(rpc).streaming && rpc !== 'Lease/LeaseKeepAlive') return [];
+    return requests.map(({atUs, message}, at) => {
+      const response = responses[at];
+      const plain = response && plainResponse(method, response.message);
+      return {beginUs: atUs, endUs: response?.atUs ?? atUs, write: () => this.unary(call, message, plain)};
+    });
+  }
+
+  private unary(call: TranscribedCall, message: object, response: Fields | undefined): Action[] {
+    const request = this.requestOf(call, message);
+    if (response === undefined) return [{do: 'call', ...request}];
+    const {rpc, member} = request;
+    const binds = this.values.bind(rpc, response);
+    // A write that reaches a member without a leader can be lost. A read at that moment may be what fails.
+    const waits = !READS.test(rpc) && this.unsettled.delete(member);
+    return [
+      ...(waits ? [{do: 'await', member} as const] : []),
+      {do: 'call', ...request, binds, revision: Number(valueAt(response, ['header', 'revision']) ?? 0)},
+    ];
+  }
+
+  private watchStream(call: TranscribedCall): Timed[] {
+    const stream = ++this.streamCount;
+    const at = (atUs: number, write: Timed['write']): Timed => ({beginUs: atUs, endUs: atUs, write});
+    const sent = call.requests.map(({atUs, message}) =>
+      at(atUs, () => [{do: 'watch', stream, ...this.requestOf(call, message)}]),
+    );
+    const {cancelledUs} = call;
+    return cancelledUs === undefined || sent.length === 0
+      ? sent
+      : [...sent, at(cancelledUs, () => [{do: 'close', stream}])];
+  }
+
+  private requestOf({member, method, token, requiresLeader}: TranscribedCall, message: object): Request {
+    const rpc = rpcNameOf(method);
+    const request = this.values.withVariables(rpc, plainRequest(method, message));
+    return {member, rpc, request, token: this.values.tokenFor(token), requiresLeader};
+  }
+}
+
+/** Long pauses mostly wait for a lease to end, which takes up to a second more on a busy computer. */
+function pauseOf(us: number): Action[] {
+  if (us < PAUSE_US_MIN) return [];
+  const unitUs = us < SECOND_US ? PAUSE_US_MIN : SECOND_US;
+  return [{do: 'sleep', us: Math.ceil(us / unitUs) * unitUs + (us < SECOND_US ? 0 : SECOND_US)}];
+}
+
+function portable({flags, discovery: _discovery, clientUrls: _clientUrls, ...spec}: StartSpec): StartSpec {
+  const own = Object.entries(flags).filter(([name]) => !FLAGS_OF_MACHINES.test(name.replace(/^.*:/, '')));
+  return {...spec, flags: Object.fromEntries(own)};
+}
+
+/** A start waits until its members serve, which they cannot do alone if they need each other for a quorum. */
+function withJoinedStarts(actions: readonly Action[]): Action[] {
+  const joined: Action[] = [];
+  for (const action of actions) {
+    const at = joined.findLastIndex((one) => one.do !== 'sleep');
+    const last = joined[at];
+    if (action.do !== 'start' || last?.do !== 'start') joined.push(action);
+    else {
+      const byMember = groupBy([...last.starts, ...action.starts], ({member}) => member);
+      joined[at] = {do: 'start', starts: [...byMember.values()].flatMap((starts) => starts.slice(-1))};
+    }
+  }
+  return joined;
+}
