@@ -208,6 +208,8 @@ function tableRows(comparisons: readonly Comparison[]): string[][] {
   });
 }
 
+const SEQUENCE_LINES_MAX = 50;
+
 function differenceLines(
   {seed, setting, simulated, memberCount, opCount, differences, minimal}: Comparison,
   given: CompareGiven,
@@ -218,7 +220,9 @@ function differenceLines(
   if (minimal !== undefined) {
     const early = minimal.stoppedEarly ? ', stopped by its budget' : '';
     lines.push(`smallest sequence found (${minimal.tries} tries${early}):`);
-    lines.push(...minimal.lines.map((line, index) => `  ${index + 1}. ${line}`));
+    const omitted = minimal.lines.length - SEQUENCE_LINES_MAX;
+    if (omitted > 0) lines.push(`  the first ${omitted} are only in the output of --json`);
+    lines.push(...minimal.lines.map((line, index) => `  ${index + 1}. ${line}`).slice(-SEQUENCE_LINES_MAX));
     lines.push(...oneDifference(minimal.difference).slice(1));
     lines.push(...caseLines(minimal.asCase, given));
   }

@@ -1,4 +1,5 @@
 import {expect, test} from 'vitest';
+import type {Fields} from '../../../cluster/generator/bindings.ts';
 import {flatten, type Op} from '../../../cluster/generator/call-sequence.ts';
 import {type DrawnOp, drawPlan} from '../../../cluster/generator/draw-plan.ts';
 import {featuresOf} from '../../../cluster/generator/features.ts';
@@ -26,6 +27,24 @@ test('a difference that the last operations show alone takes few tries', async (
   const {plan: small, tries} = await shrinkPlan(plan, fails, never);
   expect(names(small.map(({op}) => op))).toEqual(['op1997', 'op1999']);
   expect(tries).toBeLessThan(10);
+});
+
+test('what a difference needs far before it is found by its key, and loses the fields that do not matter', async () => {
+  const call = (rpc: string, request: Fields) => ({op: 'call', rpc, member: 0, as: 'auto', request}) as const;
+  const noise = Array.from({length: 250}, (_, at) => call(at % 2 === 0 ? 'KV/Put' : 'KV/Range', {key: `k${at}`}));
+  const put = call('KV/Put', {key: 'a', value: 'v', lease: 5});
+  const read = call('KV/Range', {key: 'a', keys_only: true});
+  const inTxn = call('KV/Txn', {success: [{request_put: {key: 'b'}}, {request_put: {...put.request, prev_kv: true}}]});
+  const last: Op = {
+    op: 'group',
+    why: '',
+    ops: [call('KV/Range', {...read.request, limit: 3}), call('Maintenance/Status', {})],
+  };
+  const plan = [...noise, inTxn, ...noise, last].map((op) => ({op, smaller: () => []}));
+  const fails = async (ops: readonly Op[]) => /"key":"a","value":"v","lease":5.*"keys_only"/.test(JSON.stringify(ops));
+  const {plan: small, tries} = await shrinkPlan(plan, fails, never);
+  expect(small.map(({op}) => op)).toEqual([put, read]);
+  expect(tries).toBeLessThan(20);
 });
 
 test('stops at its budget with the best so far, and says so', async () => {
