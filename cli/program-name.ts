@@ -23,6 +23,7 @@ const COMMANDS = [
   'known-bugs',
   'errata',
   'explain',
+  'bug-report',
   'completion',
   'demo',
   'pull-request',

@@ -69,6 +69,7 @@ export function makeProgram(): Command {
   addScenarios(program);
   addReplay(program);
   addExplain(program);
+  addBugReport(program);
   addLogs(program);
   addCheck(program);
   addReport(program);
@@ -94,7 +95,7 @@ export function makeProgram(): Command {
 function addFilesOfRecords(program: Command): void {
   for (const command of program.commands.flatMap((one) => [one, ...one.commands])) {
     const name = command.name();
-    if (['explain', 'cause', 'accept'].includes(name)) {
+    if (['explain', 'bug-report', 'cause', 'accept'].includes(name)) {
       command
         .option('--case <file>', 'the case of the record, which may then be executed')
         .hook('preAction', async () => {
@@ -102,7 +103,7 @@ function addFilesOfRecords(program: Command): void {
           if (file !== undefined) await (await import('../library/file/load-case.ts')).loadCases(file);
         });
     }
-    if (!['replay', 'explain', 'logs', 'report', 'check', 'cause', 'accept'].includes(name)) continue;
+    if (!['replay', 'explain', 'bug-report', 'logs', 'report', 'check', 'cause', 'accept'].includes(name)) continue;
     const option = binaryOption('a binary or Go program of the record, which may then be executed');
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
@@ -119,7 +120,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Get started:': ['demo', 'init', 'new'],
   'Test etcd:': ['run', 'campaign', 'pull-request', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
   'Test your program:': ['serve'],
-  'Understand a run:': ['replay', 'explain', 'logs', 'report'],
+  'Understand a run:': ['replay', 'explain', 'bug-report', 'logs', 'report'],
   'Real etcd:': ['check', 'data-dir'],
 };
 
@@ -207,6 +208,21 @@ function addExplain(program: Command): void {
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim explain etcdsim-out/swarm-7/run.json')
     .action(exits(async (path: string, given) => (await import('./records/explain.ts')).explainCommand(path, given)));
+}
+
+function addBugReport(program: Command): void {
+  program
+    .command('bug-report')
+    .description('write a failure as Markdown with etcdctl commands, and as a Go test for the e2e framework of etcd')
+    .argument('<run>', 'a run.json, which is shrunk first; a small.json; or the folder of a failed run or of a cause')
+    .option('--out <folder>', 'write the report and the test to this folder (default: that of the record)')
+    .option('--json', 'print one JSON document')
+    .addHelpText('after', '\nExample: etcdsim bug-report etcdsim-out/swarm-7')
+    .action(
+      exits(async (path: string, given) =>
+        (await import('./records/bug-report-command.ts')).bugReportCommand(path, given),
+      ),
+    );
 }
 
 function addLogs(program: Command): void {

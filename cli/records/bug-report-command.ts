@@ -1,0 +1,84 @@
+// cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as Markdown with commands, and as a Go test.
+
+import {existsSync} from 'node:fs';
+import {basename, dirname, join} from 'node:path';
+import {isFolder, readText, requireFolder, writeText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import {explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
+import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
+import {explainOutput} from './explain.ts';
+import {repeatAndTell} from './repeat.ts';
+
+const SMALL = 'small.json';
+const RUN = 'run.json';
+const REPORT = 'bug-report.md';
+
+/** Returns the exit code: 0 if a report was written, and 3 if the failure is not found again. Throws InputError. */
+export async function bugReportCommand(
+  given: string,
+  {out, json = false}: {readonly out?: string; readonly json?: boolean},
+): Promise<number> {
+  const path = recordPathOf(given);
+  const recorded = failedRecordIn(path);
+  const folder = out ?? dirname(path);
+  requireFolder(folder, '--out');
+  const smallPath = basename(path) === SMALL ? path : await shrunk(recorded, path, folder);
+  const small = smallPath && (await repeatAndTell(failedRecordIn(smallPath), smallPath, {runsCode: true})).record;
+  const finding = small ? mainFinding(small) : undefined;
+  if (!smallPath || !small || finding === undefined) {
+    const text = `${path}: the recorded failure was not found again, so there is no report`;
+    console.log(json ? JSON.stringify({verdict: 'unknown', message: text}) : text);
+    return exitCodeOf('unknown');
+  }
+  const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL);
+  const files = {report: join(folder, REPORT), test: test && join(folder, test.file), record: smallPath};
+  writeText(files.report, markdown);
+  if (test !== undefined) writeText(join(folder, test.file), test.text);
+  if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle}));
+  else {
+    const ofTest = test === undefined ? [] : [`  Go test  ${files.test}`];
+    const notes = [obstacle ?? [], small.plant === undefined ? REPORT_PRIVATELY : []].flat();
+    console.log([`${title}.`, `  report   ${files.report}`, ...ofTest, `  record   ${smallPath}`, ...notes].join('\n'));
+  }
+  return EXIT_OK;
+}
+
+/** The minimal reproduction of a run, if it was saved next to it. */
+function recordPathOf(given: string): string {
+  if (isFolder(given) !== true) {
+    const small = join(dirname(given), SMALL);
+    return basename(given) === RUN && existsSync(given) && existsSync(small) ? small : given;
+  }
+  const path = [SMALL, RUN].map((name) => join(given, name)).find((one) => existsSync(one));
+  if (path !== undefined) return path;
+  throw new InputError(
+    `${given}: this folder has no ${SMALL} or ${RUN}; name the folder of one failed run, or of one cause`,
+  );
+}
+
+function failedRecordIn(path: string): RunRecord {
+  const record = decodeRunRecord(readText(path), path);
+  if (record.verdict !== 'violation')
+    throw new InputError(`${path}: this run has the verdict ${record.verdict}; name the record of a violation`);
+  const obstacle = obstacleToExplain(record);
+  if (obstacle !== undefined) throw new InputError(`${path}: ${obstacle}`);
+  return record;
+}
+
+/** The path of its minimal reproduction; undefined: the run does not fail again. */
+async function shrunk(recorded: RunRecord, path: string, folder: string): Promise<string | undefined> {
+  const {record, repeated} = await repeatAndTell(recorded, path, {runsCode: true});
+  if (record.verdict !== 'violation') return undefined;
+  const explained = await explainRecord(repeated === undefined ? recorded : record, path, folder, explainOutput());
+  if (explained === undefined) return undefined;
+  if (explained.page === undefined)
+    throw new InputError(`${folder}: cannot write there; name another folder with --out`);
+  const small = join(dirname(explained.page), SMALL);
+  // The failure of a served program is explained without a smaller run.
+  return existsSync(small) ? small : path;
+}

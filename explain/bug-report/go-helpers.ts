@@ -1,0 +1,323 @@
+// explain/bug-report/go-helpers.ts: the Go code below an exported test, which operates its members and streams. It does
+// what play-script.ts does in the simulation. A test gets only the helpers that it uses.
+// `OwnCluster` and `OwnStream` get other names in each file, so that several tests fit into one package.
+
+import {SECOND_US} from '../../base/time-units.ts';
+import {CALL_US, EVENTS_US, MOVED, PATIENCE_US} from '../script/script.ts';
+
+const seconds = (us: number): string => `${us / SECOND_US}*time.Second`;
+
+export const GO_CLUSTER = `
+// OwnCluster has a process of the framework for each name. None of them runs at first.
+type OwnCluster struct {
+	t     *testing.T
+	names []string
+	procs map[string]e2e.EtcdProcess
+	conns map[string]*grpc.ClientConn
+	flags []string
+	env   map[string]string
+}
+
+func newOwnCluster(t *testing.T, names ...string) *OwnCluster {
+	epc, err := e2e.InitEtcdProcessCluster(t, e2e.NewConfig(e2e.WithClusterSize(len(names)), e2e.WithKeepDataDir(true)))
+	require.NoError(t, err)
+	c := &OwnCluster{t: t, names: names, procs: map[string]e2e.EtcdProcess{}, conns: map[string]*grpc.ClientConn{}}
+	for i, name := range names {
+		c.procs[name] = epc.Procs[i]
+	}
+	t.Cleanup(func() {
+		for _, name := range names {
+			c.stop(name, e2e.EtcdProcess.Kill)
+		}
+	})
+	return c
+}
+
+// peerURL is where peers reach that member. With the suffix ${MOVED}, it is another URL for the same port.
+func (c *OwnCluster) peerURL(name string) string {
+	member, isMoved := strings.CutSuffix(name, "${MOVED}")
+	url := c.procs[member].Config().PeerURL
+	if isMoved {
+		url.Host = "127.0.0.1:" + url.Port()
+	}
+	return url.String()
+}
+
+// configure sets the command line of the member's next start. Of two equal flags, etcd takes the last.
+func (c *OwnCluster) configure(name, state string, initialCluster ...string) {
+	cfg := c.procs[name].Config()
+	cfg.Args = append(cfg.Args, "--name="+name, "--initial-cluster-state="+state)
+	cfg.Args = append(cfg.Args, "--initial-cluster="+strings.Join(initialCluster, ","))
+	cfg.Args = append(cfg.Args, c.flags...)
+	cfg.EnvVars = c.env
+}
+
+// start waits until the members serve. One without a quorum does not, which is no error.
+func (c *OwnCluster) start(names ...string) error {
+	ctx, cancel := context.WithTimeout(context.Background(), ${seconds(PATIENCE_US)})
+	defer cancel()
+	results := make(chan error)
+	for _, name := range names {
+		go func(proc e2e.EtcdProcess) {
+			var err error
+			if !proc.IsRunning() {
+				err = proc.Start(ctx)
+			}
+			if proc.IsRunning() {
+				err = nil
+			}
+			results <- err
+		}(c.procs[name])
+	}
+	var all error
+	for range names {
+		all = errors.Join(all, <-results)
+	}
+	return all
+}
+
+func (c *OwnCluster) stop(name string, signal func(e2e.EtcdProcess) error) {
+	if conn := c.conns[name]; conn != nil {
+		conn.Close()
+		delete(c.conns, name)
+	}
+	if proc := c.procs[name]; proc.IsRunning() {
+		require.NoError(c.t, signal(proc))
+		require.NoError(c.t, proc.Wait(context.Background()))
+	}
+}
+`;
+
+const CONNECTION = `
+// conn leads to one member. Unlike clientv3, it neither chooses another one nor repeats a call.
+func (c *OwnCluster) conn(name string) *grpc.ClientConn {
+	if c.conns[name] == nil {
+		address := strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://")
+		options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
+		conn, err := grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()), options)
+		require.NoError(c.t, err)
+		c.conns[name] = conn
+	}
+	return c.conns[name]
+}
+`;
+
+const CONTEXT = `
+// ctx is for one call, with these pairs of metadata.
+func (c *OwnCluster) ctx(pairs ...string) context.Context {
+	ctx, cancel := context.WithTimeout(context.Background(), ${seconds(CALL_US)})
+	c.t.Cleanup(cancel)
+	return metadata.AppendToOutgoingContext(ctx, pairs...)
+}
+`;
+
+const REPEAT = `
+// repeat tries until there is no error, or until the time is over.
+func (c *OwnCluster) repeat(try func() error) error {
+	deadline := time.Now().Add(${seconds(PATIENCE_US).replace('*', ' * ')})
+	for {
+		if err := try(); err == nil || time.Now().After(deadline) {
+			return err
+		}
+		time.Sleep(500 * time.Millisecond)
+	}
+}
+`;
+
+const AWAIT = `
+// await waits until the member has a leader and has caught up. A denied read shows that too.
+func (c *OwnCluster) await(name string) error {
+	return c.repeat(func() error {
+		_, err := pb.NewKVClient(c.conn(name)).Range(c.ctx(), &pb.RangeRequest{Key: []byte("any")})
+		if code := status.Code(err); code == codes.Unavailable || code == codes.DeadlineExceeded {
+			return err
+		}
+		return nil
+	})
+}
+`;
+
+const MEMBER_ID = `
+func (c *OwnCluster) memberID(name string) uint64 {
+	resp, err := pb.NewMaintenanceClient(c.conn(name)).Status(c.ctx(), &pb.StatusRequest{})
+	require.NoError(c.t, err)
+	return resp.Header.MemberId
+}
+`;
+
+const LEAD = `
+// lead makes that member the leader. Only the present leader accepts the request.
+func (c *OwnCluster) lead(id uint64, among ...string) {
+	var err error
+	for _, name := range among {
+		if _, err = pb.NewMaintenanceClient(c.conn(name)).MoveLeader(c.ctx(), &pb.MoveLeaderRequest{TargetID: id}); err == nil {
+			break
+		}
+	}
+	require.NoError(c.t, err)
+}
+`;
+
+const KEEP_ALIVE = `
+func (c *OwnCluster) keepAlive(ctx context.Context, name string, req *pb.LeaseKeepAliveRequest) (*pb.LeaseKeepAliveResponse, error) {
+	stream, err := pb.NewLeaseClient(c.conn(name)).LeaseKeepAlive(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// If this fails, Recv has the reason.
+	_ = stream.Send(req)
+	return stream.Recv()
+}
+`;
+
+const MEMBERS = `
+// members describes each member without its id and its port, which differ between runs.
+func (c *OwnCluster) members(members []*pb.Member) (lines []string) {
+	names := map[string]string{}
+	for _, name := range c.names {
+		names[c.peerURL(name)], names[c.peerURL(name+"${MOVED}")] = name, name+"${MOVED}"
+	}
+	for _, member := range members {
+		role := "voter"
+		if member.IsLearner {
+			role = "learner"
+		}
+		var at []string
+		for _, url := range member.PeerURLs {
+			at = append(at, names[url])
+		}
+		lines = append(lines, role+" at "+strings.Join(at, " and "))
+	}
+	return lines
+}
+`;
+
+const LEASES = `
+func (c *OwnCluster) leases(leases []*pb.LeaseStatus) (ids []int64) {
+	for _, lease := range leases {
+		ids = append(ids, lease.ID)
+	}
+	return ids
+}
+`;
+
+const WATCH = `
+// OwnStream keeps all responses of one stream of watches.
+type OwnStream struct {
+	client    pb.Watch_WatchClient
+	cancel    context.CancelFunc
+	created   chan struct{}
+	mu        sync.Mutex
+	responses []*pb.WatchResponse
+}
+
+func (c *OwnCluster) watch(name string, pairs ...string) *OwnStream {
+	ctx, cancel := context.WithCancel(metadata.AppendToOutgoingContext(context.Background(), pairs...))
+	c.t.Cleanup(cancel)
+	client, err := pb.NewWatchClient(c.conn(name)).Watch(ctx, grpc.WaitForReady(false))
+	require.NoError(c.t, err)
+	s := &OwnStream{client: client, cancel: cancel, created: make(chan struct{}, 1)}
+	go func() {
+		defer close(s.created)
+		for resp, err := client.Recv(); err == nil; resp, err = client.Recv() {
+			s.mu.Lock()
+			s.responses = append(s.responses, resp)
+			s.mu.Unlock()
+			if resp.Created {
+				s.created <- struct{}{}
+			}
+		}
+	}()
+	return s
+}
+
+// send waits until a new watch exists, so that it is older than the next request.
+func (s *OwnStream) send(req *pb.WatchRequest) {
+	if s.client.Send(req) == nil && req.GetCreateRequest() != nil {
+		select {
+		case <-s.created:
+		case <-time.After(${seconds(CALL_US).replace('*', ' * ')}):
+		}
+	}
+}
+`;
+
+const EVENTS = `
+// events waits for what is on its way, and describes all that each watch has received.
+// Whether progress is reported depends on timing, so a notification only shows in an event that it has overtaken.
+func (s *OwnStream) events() []string {
+	time.Sleep(${seconds(EVENTS_US).replace('*', ' * ')})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	byWatch, notified := map[int64][]string{}, map[int64]int64{}
+	for _, resp := range s.responses {
+		id := resp.WatchId
+		add := func(text string) { byWatch[id] = append(byWatch[id], fmt.Sprintf("watch %d: %s", id, text)) }
+		switch {
+		case resp.CompactRevision != 0:
+			add(fmt.Sprintf("compacted at revision %d", resp.CompactRevision))
+		case resp.Canceled:
+			add("cancelled")
+		case resp.Created:
+			add("created")
+			notified[id] = 0
+		case len(resp.Events) == 0:
+			for one := range notified {
+				if id == -1 || id == one {
+					notified[one] = resp.Header.Revision
+				}
+			}
+		}
+		for _, event := range resp.Events {
+			text := fmt.Sprintf("%s %s=%s at revision %d", event.Type, event.Kv.Key, event.Kv.Value, event.Kv.ModRevision)
+			if event.PrevKv != nil {
+				text += ", was " + string(event.PrevKv.Value)
+			}
+			if event.Kv.ModRevision <= notified[id] {
+				text += ", after a notification of progress"
+			}
+			add(text)
+		}
+	}
+	lines := []string{}
+	for _, id := range slices.Sorted(maps.Keys(byWatch)) {
+		lines = append(lines, byWatch[id]...)
+	}
+	return lines
+}
+`;
+
+/** Each by the call that needs it. A helper uses only those after it. */
+export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ['c.memberID(', MEMBER_ID],
+  ['c.lead(', LEAD],
+  ['c.await(', AWAIT],
+  ['c.repeat(', REPEAT],
+  ['c.keepAlive(', KEEP_ALIVE],
+  ['c.members(', MEMBERS],
+  ['c.leases(', LEASES],
+  ['c.watch(', WATCH],
+  ['.events(', EVENTS],
+  ['c.conn(', CONNECTION],
+  ['c.ctx(', CONTEXT],
+];
+
+/** In the groups of etcd's style. Each is imported if the code uses its last part, or its name before the space. */
+export const GO_IMPORTS: readonly (readonly string[])[] = [
+  ['context', 'errors', 'fmt', 'maps', 'math', 'slices', 'strings', 'sync', 'testing', 'time'],
+  [
+    'github.com/stretchr/testify/require',
+    'google.golang.org/grpc',
+    'google.golang.org/grpc/codes',
+    'google.golang.org/grpc/credentials/insecure',
+    'google.golang.org/grpc/metadata',
+    'google.golang.org/grpc/status',
+  ],
+  [
+    'go.etcd.io/etcd/api/v3/authpb',
+    'pb go.etcd.io/etcd/api/v3/etcdserverpb',
+    'go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb',
+    'go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb',
+    'go.etcd.io/etcd/tests/v3/framework/e2e',
+  ],
+];

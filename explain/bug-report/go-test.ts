@@ -1,0 +1,223 @@
+// explain/bug-report/go-test.ts: a failing script as a test for tests/e2e of etcd 3.6 or newer. It asserts what correct
+// members do, so it fails as long as etcd has the defect.
+
+import {SECOND_US} from '../../base/time-units.ts';
+import type {Plain} from '../../cluster/generator/codec.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
+import {requestTypeOf} from '../script/messages.ts';
+import {type Action, type ActionOf, idOf, isRepeated, type Request, variableOf} from '../script/script.ts';
+import type {Fact} from './facts.ts';
+import type {FailingScript} from './failing-script.ts';
+import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
+import {goBytes, goMessage, goName, goText, goVariable, packageOf} from './go-literal.ts';
+import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
+import type {Result} from './play-script.ts';
+
+export interface GoTestOptions {
+  /** Of the test function. */
+  readonly name: string;
+  /** Letters and digits that no other exported test has. */
+  readonly suffix: string;
+  /** Lines of plain text above the test. */
+  readonly comment: readonly string[];
+  readonly engine: VirtualEngine;
+}
+
+export function goTest(script: FailingScript, {name, suffix, comment, engine}: GoTestOptions): string {
+  const body = new BodyWriter(script, engine).lines();
+  const machines = machinesOf(script.actions).map(goText).join(', ');
+  const own = (code: string): string =>
+    code.replaceAll('newOwnCluster', `newCluster${suffix}`).replaceAll(/Own(Cluster|Stream)/g, `etcdsim$1${suffix}`);
+  const statements = ['e2e.BeforeTest(t)', own(`c := newOwnCluster(t, ${machines})`), ...body];
+  const test = [
+    ...comment.map((line) => `// ${line.replaceAll(/[\p{Cc}\ufeff]/gu, ' ')}`.trimEnd()),
+    `func ${name}(t *testing.T) {`,
+    ...statements.map((line) => (line === '' ? '' : `\t${line}`)),
+    '}\n',
+  ].join('\n');
+  let code = `${test}${own(GO_CLUSTER)}`;
+  for (const [call, helper] of GO_HELPERS) if (withoutTexts(code).includes(call)) code += own(helper);
+  return `package e2e\n\nimport (\n${importsOf(withoutTexts(code))}\n)\n\n${code}`;
+}
+
+/** A key can look like code. */
+const withoutTexts = (code: string): string => code.replaceAll(/"(?:[^"\\\n]|\\.)*"|\/\/.*/g, '');
+
+function importsOf(code: string): string {
+  const lineOf = (entry: string): string[] => {
+    const [path = '', alias] = entry.split(' ').reverse();
+    const isUsed = new RegExp(`(?<![\\w.])${alias ?? path.split('/').at(-1)}\\.`).test(code);
+    return isUsed ? [`\t${alias === undefined ? '' : `${alias} `}"${path}"`] : [];
+  };
+  return GO_IMPORTS.map((group) => group.flatMap(lineOf).join('\n')).join('\n\n');
+}
+
+class BodyWriter {
+  private readonly script: FailingScript;
+  private readonly engine: VirtualEngine;
+  private readonly streams = new Set<number>();
+  /** What the lines so far have set, by what they set. */
+  private readonly settings = new Map<string, string>([['c.env', 'c.env = map[string]string{}']]);
+  private hasError = false;
+
+  constructor(script: FailingScript, engine: VirtualEngine) {
+    this.script = script;
+    this.engine = engine;
+  }
+
+  lines(): string[] {
+    const {actions, correct, expected} = this.script;
+    return actions.flatMap((action, at) =>
+      at < actions.length - 1
+        ? this.linesOf(action, correct[at]?.kind === 'ok' ? {kind: 'ok', facts: []} : undefined)
+        : ['', '// This is what fails.', ...this.linesOf(action, expected)],
+    );
+  }
+
+  /** `expected` undefined: any result will do. */
+  private linesOf(action: Action, expected: Result | undefined): string[] {
+    switch (action.do) {
+      case 'start': {
+        const names = action.starts.map(({member}) => goText(member)).join(', ');
+        return [...this.configuration(action), assertion(`c.start(${names})`, expected)];
+      }
+      case 'stop':
+        return [`c.stop(${goText(action.member)}, e2e.EtcdProcess.${action.signal === 'SIGKILL' ? 'Kill' : 'Stop'})`];
+      case 'identify':
+        return [`${action.variable.name} := c.memberID(${goText(action.member)})`];
+      case 'lead':
+        return [`c.lead(${idOf(action.member).name}, ${action.among.map(goText).join(', ')})`];
+      case 'sleep': {
+        const {us} = action;
+        return [
+          `time.Sleep(${us % SECOND_US === 0 ? `${us / SECOND_US} * time.Second` : `${us / 1_000} * time.Millisecond`})`,
+        ];
+      }
+      case 'await':
+        return [assertion(`c.await(${goText(action.member)})`, expected)];
+      case 'call':
+        return this.call(action, expected);
+      case 'watch':
+        return this.watch(action);
+      case 'events':
+        return factsIn(expected).map((fact) => factAssertion(fact, `stream${action.stream}`));
+      case 'close':
+        return [`stream${action.stream}.cancel()`];
+      case 'is-running': {
+        const member = goText(action.member);
+        return expected === undefined
+          ? []
+          : [`require.True(t, c.procs[${member}].IsRunning(), "the member has exited")`];
+      }
+    }
+  }
+
+  private configuration({starts}: ActionOf<'start'>): string[] {
+    return starts.flatMap(({member, spec}) => {
+      const {args, variables} = memberFlags(spec, this.engine);
+      const pairs = Object.entries(variables).map(([name, text]) => `${goText(name)}: ${goText(text)}`);
+      const peers = initialClusterOf(spec).map(({name, at}) => `${goText(`${name}=`)}+c.peerURL(${goText(at)})`);
+      const shared = [
+        ...this.once('c.flags', `c.flags = []string{${args.map(goText).join(', ')}}`),
+        ...this.once('c.env', `c.env = map[string]string{${pairs.join(', ')}}`),
+      ];
+      const own = `c.configure(${[goText(member), goText(spec.initialClusterState), ...peers].join(', ')})`;
+      return [...shared, ...this.once(member, own, JSON.stringify([own, args, variables]))];
+    });
+  }
+
+  private once(what: string, line: string, state = line): string[] {
+    const isNew = this.settings.get(what) !== state;
+    this.settings.set(what, state);
+    return isNew ? [line] : [];
+  }
+
+  private call(action: ActionOf<'call'>, expected: Result | undefined): string[] {
+    const {rpc, member, request, binds} = action;
+    const [service = '', method] = rpc.split('/');
+    const [context, message] = [`c.ctx(${metadataOf(action).join(', ')})`, goMessage(requestTypeOf(rpc), request)];
+    const call =
+      rpc === 'Lease/LeaseKeepAlive'
+        ? `c.keepAlive(${context}, ${goText(member)}, ${message})`
+        : `${packageOf(service)}.New${service}Client(c.conn(${goText(member)})).${method}(${context}, ${message})`;
+    const facts = factsIn(expected);
+    const response = binds === undefined ? (facts.length === 0 ? '_' : 'resp') : `${binds.variable.name}Resp`;
+    const isDeclared = isRepeated(action) ? this.hasError : this.hasError && response === '_';
+    const assign = isDeclared ? '=' : ':=';
+    this.hasError = true;
+    const sent = isRepeated(action)
+      ? [
+          ...(response === '_' ? [] : [`var ${response} *pb.${method}Response`]),
+          `err ${assign} c.repeat(func() (err error) {`,
+          `\t${response}, err = ${call}`,
+          '\treturn err',
+          '})',
+        ]
+      : [`${response}, err ${assign} ${call}`];
+    return [
+      ...sent,
+      binds === undefined ? assertion('err', expected) : 'require.NoError(t, err)',
+      ...(binds === undefined ? [] : [`${binds.variable.name} := ${response}.${binds.path.map(goName).join('.')}`]),
+      ...facts.map((fact) => factAssertion(fact, response)),
+    ];
+  }
+
+  private watch(action: ActionOf<'watch'>): string[] {
+    const stream = `stream${action.stream}`;
+    const opened = `${stream} := c.watch(${[goText(action.member), ...metadataOf(action)].join(', ')})`;
+    const isOpen = this.streams.has(action.stream);
+    this.streams.add(action.stream);
+    return [...(isOpen ? [] : [opened]), `${stream}.send(${goMessage('WatchRequest', action.request)})`];
+  }
+}
+
+const factsIn = (result: Result | undefined): readonly Fact[] => (result?.kind === 'ok' ? result.facts : []);
+
+function metadataOf({token, requiresLeader}: Request): string[] {
+  const ofToken = token === undefined ? [] : ['"token"', typeof token === 'string' ? goText(token) : token.name];
+  return [...ofToken, ...(requiresLeader === true ? ['"hasleader"', '"true"'] : [])];
+}
+
+/** `error`: a Go expression. */
+function assertion(error: string, expected: Result | undefined): string {
+  if (expected?.kind === 'ok') return `require.NoError(t, ${error})`;
+  if (expected?.kind === 'rejected') return `require.ErrorContains(t, ${error}, ${goText(expected.error)})`;
+  return `t.Log("this may fail:", ${error})`;
+}
+
+function factAssertion({path, kind, value}: Fact, response: string): string {
+  const field = path.reduce<string>((above, part) => {
+    if (typeof part === 'number') return `${above}[${part}]`;
+    // The members of a oneof have only getters.
+    return part.startsWith('response_') ? `${above}.Get${goName(part)}()` : `${above}.${goName(part)}`;
+  }, response);
+  const literal = (one: Plain, write: (text: string) => string = String): string => {
+    const variable = variableOf(one);
+    return variable === undefined ? write(`${one}`) : goVariable(variable);
+  };
+  const bytes = (one: Plain): string => literal(one, (text) => `[]byte(${goBytes(text)})`);
+  const list = (write: (one: Plain) => string): string => (value as readonly Plain[]).map(write).join(', ');
+  const lines = (): string => `[]string{${list((one) => literal(one, goBytes))}}`;
+  switch (kind) {
+    case 'count':
+      return `require.Len(t, ${field}, ${value})`;
+    case 'presence':
+      return `require.${value === true ? 'NotNil' : 'Nil'}(t, ${field})`;
+    case 'bool':
+      return `require.${value === true ? 'True' : 'False'}(t, ${field})`;
+    case 'number':
+      return `require.EqualValues(t, ${literal(value)}, ${field})`;
+    case 'string':
+      return `require.Equal(t, ${literal(value, goText)}, ${field})`;
+    case 'bytes':
+      return `require.Equal(t, ${variableOf(value) ? `string(${bytes(value)})` : goBytes(`${value}`)}, string(${field}))`;
+    case 'members':
+      return `require.ElementsMatch(t, ${lines()}, c.members(${field}))`;
+    case 'leases':
+      return `require.ElementsMatch(t, []int64{${list((one) => literal(one))}}, c.leases(${field}))`;
+    case 'keys':
+      return `require.ElementsMatch(t, [][]byte{${list(bytes)}}, ${field})`;
+    case 'events':
+      return `require.Equal(t, ${lines()}, ${response}.events())`;
+  }
+}

@@ -1,0 +1,104 @@
+// explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. All that comes from
+// the run stands in code spans and blocks, so none of it can become markup.
+
+import type {Plain} from '../../cluster/generator/codec.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
+import {escapedBytes} from '../script/messages.ts';
+import {type Action, variableOf} from '../script/script.ts';
+import {type Fact, pathText} from './facts.ts';
+import type {FailingScript} from './failing-script.ts';
+import type {Result} from './play-script.ts';
+import {factLike} from './wrong-result.ts';
+
+export interface ReportParts {
+  readonly finding: Finding;
+  /** Lines of plain text: the versions, and the flags of the members. */
+  readonly environment: readonly string[];
+  /** The command that replays the minimal reproduction, and the name of its record. */
+  readonly replay: string;
+  readonly recordName: string;
+  readonly reproduction:
+    | {readonly script: FailingScript; readonly shell: string; readonly testFile: string; readonly testCommand: string}
+    /** Why there are no commands, as a sentence of our own. */
+    | {readonly obstacle: string};
+}
+
+const VALUE_LENGTH_MAX = 200;
+
+const fenceFor = (text: string, least: number): string =>
+  '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
+
+function block(lines: readonly string[], language = 'text'): string {
+  const text = lines.join('\n').replaceAll(/[^\P{Cc}\n]/gu, ' ');
+  const fence = fenceFor(text, 3);
+  return `${fence}${language}\n${text}\n${fence}`;
+}
+
+function valueText(value: Plain): string {
+  const variable = variableOf(value);
+  if (variable !== undefined) return `$${variable.name}`;
+  const text = `${value}`;
+  const shown = `"${escapedBytes(text.slice(0, VALUE_LENGTH_MAX), /["\\]/g)}"`;
+  return text.length > VALUE_LENGTH_MAX ? `${shown}… (${text.length} bytes)` : shown;
+}
+
+function factLines(fact: Fact): string[] {
+  const {kind, value} = fact;
+  const path = pathText(fact);
+  if (Array.isArray(value))
+    return value.length === 0 ? [`${path}: none`] : [`${path}:`, ...value.map((one) => `  ${valueText(one)}`)];
+  if (kind === 'count') return [`number of ${path}: ${value}`];
+  if (kind === 'presence') return [`${path}: ${value === true ? 'present' : 'absent'}`];
+  const isPlain = (kind === 'number' || kind === 'bool') && variableOf(value) === undefined;
+  return [`${path}: ${isPlain ? value : valueText(value)}`];
+}
+
+/** `asserted`: the facts that matter. */
+function resultLines(result: Result, asserted: readonly Fact[]): string[] {
+  if (result.kind === 'skipped') return ['the request could not be sent'];
+  if (result.kind !== 'ok') return [result.kind === 'exited' ? result.error : `error: ${result.error}`];
+  const lines = asserted.flatMap((fact) => factLike(result, fact) ?? []).flatMap(factLines);
+  return lines.length === 0 ? ['no error'] : lines;
+}
+
+function subjectOf(action: Action | undefined): string {
+  if (action?.do === 'call') return `The last request, ${action.rpc} to ${action.member},`;
+  return action?.do === 'events' ? 'The watch' : 'The last step';
+}
+
+export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
+  const {title, rule, source} = guaranteeOf(finding);
+  const isPromised = finding.check !== 'model' && finding.check !== 'expectation';
+  const guarantee = isPromised ? [`etcd guarantees: ${rule} (${source}).`] : [];
+  const found = ['etcdsim has found it in this form:', block([finding.message])];
+  const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];
+  const sections = (happened: readonly string[], expected: readonly string[], steps: readonly string[]): string =>
+    `${[
+      `# ${title}`,
+      ...['## What happened', ...happened, ...found],
+      ...['## What was expected', ...expected],
+      ...['## How to reproduce it', ...steps, ...replayed],
+      ...['## Version and configuration', block(environment)],
+    ].join('\n\n')}\n`;
+  if ('obstacle' in reproduction)
+    return sections([], isPromised ? guarantee : [`Expected, although etcd does not promise it: ${rule}.`], [
+      reproduction.obstacle,
+    ]);
+  const {script, shell, testFile, testCommand} = reproduction;
+  const {actions, expected, got, failedCount, runCount, needsFixes} = script;
+  const asserted = expected.kind === 'ok' ? expected.facts : [];
+  const subject = subjectOf(actions.at(-1));
+  const model = `etcdsim's model of this release${needsFixes ? ', with its known bugs fixed' : ''}`;
+  const rate = failedCount === runCount ? '' : ' They depend on timing, so repeat them.';
+  return sections(
+    [`${subject} gives:`, block(resultLines(got, asserted))],
+    [`${subject} should give what it does on ${model}:`, block(resultLines(expected, asserted)), ...guarantee],
+    [
+      `Run this with bash, with \`etcd\` and \`etcdctl\` on the \`PATH\`. In the simulation, these steps fail in ${failedCount} of ${runCount} runs.${rate}`,
+      block([shell], 'bash'),
+      `The attached \`${testFile}\` has the same steps. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run there:`,
+      block([testCommand], 'sh'),
+    ],
+  );
+}

@@ -1,0 +1,45 @@
+// explain/bug-report/member-flags.ts: what a real member is started with, apart from its name and its addresses.
+
+import {flagsOfBinary} from '../../cluster/binary/binary-flags.ts';
+import {argumentsOf, flagsOfStart, TUNING_FLAGS} from '../../cluster/binary/real-flags.ts';
+import type {StartSpec} from '../../cluster/port.ts';
+import {splitEnvironment} from '../../cluster/setup/environment.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
+import {hasFlagNamed} from '../../server-core/release/flags.ts';
+import {type Action, MOVED, nameInPeerUrl, variablesUsedBy} from '../script/script.ts';
+
+export interface MemberFlags {
+  /** Such as `--snapshot-count=5`. */
+  readonly args: readonly string[];
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+const NOWHERE = {name: '', peerUrl: '', listenPeerUrl: '', clientUrl: '', dataDir: ''};
+
+export function memberFlags(spec: StartSpec, engine: VirtualEngine): MemberFlags {
+  const {release} = spec;
+  const usual = flagsOfStart({...NOWHERE, spec: {...spec, flags: {}}});
+  // The framework waits for a line of the level info.
+  const own = Object.entries(flagsOfStart({...NOWHERE, spec})).filter(
+    ([name, text]) => usual[name] !== text && name !== 'log-level',
+  );
+  const build = engine.program === 'binary' ? engine.binaries[release] : undefined;
+  const flags =
+    build === undefined
+      ? Object.fromEntries(own.filter(([name]) => hasFlagNamed(release, name)))
+      : flagsOfBinary(Object.fromEntries(own), release, build, TUNING_FLAGS);
+  return {args: argumentsOf(flags), variables: splitEnvironment(spec.flags).variables};
+}
+
+/** The members of --initial-cluster, each with the name of its peer URL. */
+export const initialClusterOf = ({initialCluster}: StartSpec): {readonly name: string; readonly at: string}[] =>
+  initialCluster.map(({name, peerUrl}) => ({name, at: nameInPeerUrl(peerUrl) ?? name}));
+
+/** Each needs its own ports, also if no member ever runs there. */
+export function machinesOf(actions: readonly Action[]): string[] {
+  const starts = actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
+  const started = starts.flatMap(({member, spec}) => [member, ...initialClusterOf(spec).map(({name}) => name)]);
+  const asked = actions.flatMap((action) => ('member' in action ? [action.member] : []));
+  const named = actions.flatMap(variablesUsedBy).flatMap(({$, name}) => ($ === 'url' ? [name.replace(MOVED, '')] : []));
+  return [...new Set([...started, ...asked, ...named])].sort();
+}

@@ -1,0 +1,275 @@
+// explain/bug-report/play-script.ts: executes a script in the simulation, as its Go test does with real members.
+
+import {SECOND_US} from '../../base/time-units.ts';
+import {clientAddress} from '../../cluster/etcdctl/commands.ts';
+import {type Fields, textOf} from '../../cluster/generator/bindings.ts';
+import {type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
+import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
+import type {StartSpec} from '../../cluster/port.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {Env} from '../../env/env.ts';
+import {after, condition, type Fiber, Signal, select, sleepUs} from '../../env/fiber.ts';
+import type {ClientStream} from '../../server-core/client/client-stream.ts';
+import {Endpoint} from '../../server-core/client/endpoint.ts';
+import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import type {RpcError} from '../../server-core/rpctypes/error.ts';
+import {costOfRun, spend} from '../repeat/budget.ts';
+import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
+import {
+  type Action,
+  type ActionOf,
+  CALL_US,
+  EVENTS_US,
+  idOf,
+  isRepeated,
+  PATIENCE_US,
+  peerUrlNamed,
+  type Request,
+  type Variable,
+  variableOf,
+  variablesUsedBy,
+} from '../script/script.ts';
+import {eventsFact, type Fact, factsOf} from './facts.ts';
+
+export type Result =
+  | {readonly kind: 'ok'; readonly facts: readonly Fact[]}
+  /** `rejected`: etcd has decided so. `unavailable`: it may have succeeded at another moment. `exited`: the member has. */
+  | {readonly kind: 'rejected' | 'unavailable' | 'exited'; readonly error: string}
+  /** It needs a variable that has no value, or a stream that is not open. */
+  | {readonly kind: 'skipped'};
+
+/** What executes the script. */
+export interface Stage extends Pick<SimulatedOptions, 'engine' | 'defects' | 'fixes'> {
+  readonly specOf?: ((spec: StartSpec) => StartSpec) | undefined;
+}
+
+type Answer = {readonly kind: 'answered'; readonly response: Fields} | Exclude<Result, {kind: 'ok'}>;
+
+interface WatchStream {
+  readonly stream: ClientStream;
+  readonly responses: Fields[];
+}
+
+const DONE: Result = {kind: 'ok', facts: []};
+const NO_ANSWER = {kind: 'unavailable', error: 'no response'} as const;
+const LOOK_US = 10_000;
+const REPEAT_US = 500_000;
+const WATCH: Method = '/etcdserverpb.Watch/Watch';
+
+const failureOf = ({code, message}: RpcError): Answer => ({
+  kind: ['Unavailable', 'DeadlineExceeded', 'Canceled'].includes(code) ? 'unavailable' : 'rejected',
+  error: message,
+});
+
+/** One result for each action. */
+export function playScript(actions: readonly Action[], {specOf, ...stage}: Stage, seed: number): Result[] {
+  // Ids of leases and members come from the clock. No test may count on them, so they must differ between seeds.
+  const port = new SimulatedCluster({...stage, seed, wallOffsetUs: seed * 1_000 * SECOND_US, isObserved: false});
+  const player = new Player(port, specOf);
+  try {
+    return actions.map((action) => player.play(action));
+  } finally {
+    spend(costOfRun(port.fingerprint.eventCount, 0));
+    port.close();
+  }
+}
+
+class Player {
+  private readonly port: SimulatedCluster;
+  private readonly specOf: (spec: StartSpec) => StartSpec;
+  private readonly host: ReturnType<SimulatedCluster['host']>;
+  private readonly endpoints = new Map<string, Endpoint>();
+  private readonly streams = new Map<number, WatchStream>();
+  private readonly values = new Map<string, {readonly variable: Variable; readonly value: string}>();
+
+  constructor(port: SimulatedCluster, specOf: Stage['specOf'] = (spec) => spec) {
+    this.port = port;
+    this.specOf = specOf;
+    this.host = port.host('test');
+  }
+
+  play(action: Action): Result {
+    const {port} = this;
+    if (variablesUsedBy(action).some(({$, name}) => $ !== 'url' && !this.values.has(name))) return {kind: 'skipped'};
+    switch (action.do) {
+      case 'start':
+        return this.start(action);
+      case 'stop':
+        if (this.isRunning(action.member)) port.signal(action.member, action.signal);
+        port.runUntil(() => !this.isRunning(action.member), PATIENCE_US);
+        return DONE;
+      case 'sleep':
+        port.passTime(action.us);
+        return DONE;
+      case 'is-running':
+        return this.exitOf(action.member) ?? DONE;
+      default:
+        return this.asClient((env) => this.ofClient(env, action));
+    }
+  }
+
+  private isRunning(member: string): boolean {
+    return ['starting', 'serving'].includes(this.port.stateOf(member).kind);
+  }
+
+  private exitOf(member: string): Result | undefined {
+    const state = this.port.stateOf(member);
+    if (this.isRunning(member)) return undefined;
+    return {kind: 'exited', error: `${member} has exited${state.kind === 'exited' ? `: ${state.message}` : ''}`};
+  }
+
+  private start({starts}: ActionOf<'start'>): Result {
+    const {port} = this;
+    for (const {member, spec} of starts) if (!this.isRunning(member)) port.start(member, this.specOf(spec));
+    port.runUntil(() => starts.every(({member}) => port.stateOf(member).kind !== 'starting'), PATIENCE_US);
+    return starts.flatMap(({member}) => this.exitOf(member) ?? [])[0] ?? DONE;
+  }
+
+  private asClient(program: (env: Env) => Fiber<Result>): Result {
+    let result: Result | undefined;
+    this.host.spawn('action', function* (env) {
+      result = yield* program(env);
+    });
+    this.port.runUntil(() => result !== undefined, 2 * PATIENCE_US);
+    return result ?? NO_ANSWER;
+  }
+
+  private *ofClient(env: Env, action: ActionOf<'identify' | 'lead' | 'await' | 'call' | 'watch' | 'events' | 'close'>) {
+    switch (action.do) {
+      case 'identify':
+        return yield* this.identify(env, action);
+      case 'lead':
+        return yield* this.lead(env, action);
+      case 'await': {
+        const read = {member: action.member, rpc: 'KV/Range', request: {key: 'any'}};
+        const answer = yield* this.repeat(env, read, ({kind}) => kind !== 'unavailable');
+        return answer.kind === 'unavailable' ? answer : DONE;
+      }
+      case 'call':
+        return yield* this.call(env, action);
+      case 'watch':
+        return yield* this.watch(env, action);
+      default:
+        return yield* this.endOfWatch(env, action);
+    }
+  }
+
+  private *identify(env: Env, {member, variable}: ActionOf<'identify'>): Fiber<Result> {
+    const answer = yield* this.ask(env, {member, rpc: 'Maintenance/Status', request: {}});
+    if (answer.kind !== 'answered') return answer;
+    this.values.set(variable.name, {variable, value: textOf(valueAt(answer.response, ['header', 'member_id']))});
+    return DONE;
+  }
+
+  private *lead(env: Env, {member, among}: ActionOf<'lead'>): Fiber<Result> {
+    // Only the leader accepts the request.
+    for (const other of among)
+      yield* this.ask(env, {member: other, rpc: 'Maintenance/MoveLeader', request: {targetID: idOf(member)}});
+    return DONE;
+  }
+
+  private *call(env: Env, action: ActionOf<'call'>): Fiber<Result> {
+    const {rpc, binds} = action;
+    const answer = yield* this.repeat(env, action, ({kind}) => !isRepeated(action) || kind === 'answered');
+    if (answer.kind !== 'answered') return answer;
+    if (binds !== undefined)
+      this.values.set(binds.variable.name, {...binds, value: textOf(valueAt(answer.response, binds.path))});
+    const named = (value: Plain): Plain =>
+      [...this.values.values()].find((one) => one.value === value)?.variable ?? value;
+    return {kind: 'ok', facts: factsOf(rpc, answer.response, named)};
+  }
+
+  private *watch(env: Env, action: ActionOf<'watch'>): Fiber<Result> {
+    const {request, metadata} = this.prepare(action);
+    const stream =
+      this.streams.get(action.stream)?.stream ?? (yield* this.connect(env, action.member))?.openStream(WATCH, metadata);
+    if (stream === undefined) return NO_ANSWER;
+    const open = this.streams.get(action.stream) ?? {stream, responses: []};
+    this.streams.set(action.stream, open);
+    const createdCount = (): number => received(open).filter(({created}) => created === true).length;
+    const wanted = createdCount() + (action.request['create_request'] === undefined ? 0 : 1);
+    const late = after(env.clock, CALL_US);
+    stream.send(request);
+    while (createdCount() < wanted && !late.ready()) yield* sleepUs(env.clock, LOOK_US / 10);
+    return DONE;
+  }
+
+  private *endOfWatch(env: Env, action: ActionOf<'events' | 'close'>): Fiber<Result> {
+    const open = this.streams.get(action.stream);
+    if (open === undefined) return {kind: 'skipped'};
+    if (action.do === 'close') {
+      open.stream.cancel();
+      return DONE;
+    }
+    yield* sleepUs(env.clock, EVENTS_US);
+    return {kind: 'ok', facts: [eventsFact(received(open))]};
+  }
+
+  private *repeat(env: Env, request: Request, isFinal: (answer: Answer) => boolean): Fiber<Answer> {
+    const late = after(env.clock, PATIENCE_US);
+    for (;;) {
+      const answer = yield* this.ask(env, request);
+      if (isFinal(answer) || late.ready()) return answer;
+      yield* sleepUs(env.clock, REPEAT_US);
+    }
+  }
+
+  private *ask(env: Env, given: Request): Fiber<Answer> {
+    const {method, request, metadata} = this.prepare(given);
+    const late = after(env.clock, CALL_US);
+    const endpoint = yield* this.connect(env, given.member);
+    if (RPCS[method].kind !== 'unary') {
+      const stream = endpoint?.openStream(method, metadata);
+      if (stream?.send(request) !== true) return NO_ANSWER;
+      const next = yield* select(env, {event: stream.receive, late});
+      stream.cancel();
+      if (next.kind === 'late' || next.value.kind === 'broken') return NO_ANSWER;
+      if (next.value.kind === 'end')
+        return next.value.failure === undefined ? NO_ANSWER : failureOf(next.value.failure);
+      return {kind: 'answered', response: plainResponse(method, next.value.message)};
+    }
+    const sent = endpoint?.send(method, request, metadata);
+    if (sent === undefined) return NO_ANSWER;
+    const next = yield* select(env, {end: sent.end, late});
+    if (next.kind === 'late') endpoint?.forget(sent.id);
+    else if (next.value.kind === 'failure') return failureOf(next.value.error);
+    else if (next.value.kind === 'reply')
+      return {kind: 'answered', response: plainResponse(method, next.value.response)};
+    return NO_ANSWER;
+  }
+
+  private *connect(env: Env, member: string): Fiber<Endpoint | undefined> {
+    const known = this.endpoints.get(member);
+    if (known?.state === 'ready') return known;
+    known?.close();
+    const changed = new Signal();
+    const endpoint = new Endpoint(env, clientAddress(member), changed);
+    this.endpoints.set(member, endpoint);
+    env.spawn('connection', endpoint.run());
+    const dialled = condition(changed, () => endpoint.state !== 'connecting');
+    yield* select(env, {dialled, late: after(env.clock, CALL_US)});
+    return endpoint.state === 'ready' ? endpoint : undefined;
+  }
+
+  private prepare({rpc: name, request, token, requiresLeader = false}: Request) {
+    const resolved = (value: Plain): Plain => {
+      const variable = variableOf(value);
+      if (variable === undefined) return value;
+      return variable.$ === 'url' ? peerUrlNamed(variable.name) : (this.values.get(variable.name)?.value ?? '');
+    };
+    const codec = sharedCodec();
+    const rpc = codec.rpc(name);
+    const method = rpc.path as Method;
+    const bytes = codec.encode(rpc, withEachValue(requestTypeOf(name), request, resolved));
+    const metadata = {requiresLeader, ...(token !== undefined && {token: textOf(resolved(token))})};
+    return {method, request: RPCS[method].request.decode(bytes), metadata};
+  }
+}
+
+function received({stream: {receive}, responses}: WatchStream): readonly Fields[] {
+  while (receive.ready()) {
+    const event = receive.take();
+    if (event.kind === 'message') responses.push(plainResponse(WATCH, event.message));
+  }
+  return responses;
+}

@@ -1,0 +1,74 @@
+// explain/bug-report/probes.ts: adds the actions that show a wrong state to a client. etcdsim's checks also look into
+// members and their files, which a test cannot do.
+
+import {textOf} from '../../cluster/generator/bindings.ts';
+import type {Action, ActionOf, Request, Start, Variable} from '../script/script.ts';
+
+const EVERY_KEY = {key: '\0', range_end: '\0'};
+const SET_PASSWORDS: readonly string[] = ['Auth/UserAdd', 'Auth/UserChangePassword'];
+
+const asProbe = (action: Action): Action => ({...action, isProbe: true});
+
+/** Each stream is read before it ends. At the end each member is asked, and again after all were killed and restarted. */
+export function withProbes(actions: readonly Action[]): Action[] {
+  const streams = new Map<number, string>();
+  const running = new Map<string, Start>();
+  const read = (isEnding: (stream: number, member: string) => boolean): Action[] =>
+    [...streams].flatMap(([stream, member]) =>
+      isEnding(stream, member) && streams.delete(stream) ? [asProbe({do: 'events', stream})] : [],
+    );
+  const own = actions.flatMap((action) => {
+    if (action.do === 'watch') streams.set(action.stream, action.member);
+    if (action.do === 'start') for (const start of action.starts) running.set(start.member, start);
+    if (action.do === 'close') return [...read((stream) => stream === action.stream), action];
+    if (action.do !== 'stop') return [action];
+    running.delete(action.member);
+    return [...read((_, member) => member === action.member), action];
+  });
+  const members = [...running.keys()];
+  const calls = actions.filter((action) => action.do === 'call');
+  const restart: Action[] = [
+    ...members.map((member) => ({do: 'stop', member, signal: 'SIGKILL'}) as const),
+    {do: 'start', starts: [...running.values()]},
+  ];
+  let stream = Math.max(0, ...actions.map((action) => (action.do === 'watch' ? action.stream : 0)));
+  const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream));
+  const probes = [...states(), ...restart, ...states()];
+  return [...own, ...read(() => true), ...probes.map(asProbe)];
+}
+
+/** `stream`: a number that no other probe has. */
+function stateOf(member: string, calls: readonly ActionOf<'call'>[], stream: number): Action[] {
+  const leases = calls.flatMap(({rpc, request, binds}) =>
+    rpc === 'Lease/LeaseGrant' ? (binds?.variable ?? request['ID'] ?? []) : [],
+  );
+  const compacted = calls.flatMap(({rpc, request, revision}) =>
+    rpc === 'KV/Compact' && revision !== undefined ? [Number(request['revision'] ?? 0)] : [],
+  );
+  const history = {...EVERY_KEY, start_revision: `${Math.max(1, ...compacted)}`};
+  const password = rootPasswordIn(calls);
+  const variable: Variable = {$: 'token', name: `rootToken${stream}`};
+  const token = password === undefined ? undefined : variable;
+  const ask = (rpc: string, request: Request['request']) => ({do: 'call', member, rpc, request, token}) as const;
+  const login = {...ask('Auth/Authenticate', {name: 'root', password: password ?? ''}), token: undefined};
+  return [
+    {do: 'is-running', member},
+    {do: 'await', member},
+    ...(password === undefined ? [] : [{...login, binds: {variable, path: ['token']}}]),
+    ask('KV/Range', EVERY_KEY),
+    ask('Cluster/MemberList', {}),
+    ask('Lease/LeaseLeases', {}),
+    ...leases.map((ID) => ask('Lease/LeaseTimeToLive', {ID, keys: true})),
+    ask('Maintenance/Alarm', {}),
+    {...ask('Watch/Watch', {create_request: history}), do: 'watch', stream},
+    {do: 'events', stream},
+  ];
+}
+
+/** Undefined: authentication is off at the end. */
+function rootPasswordIn(all: readonly ActionOf<'call'>[]): string | undefined {
+  const calls = all.filter(({revision}) => revision !== undefined);
+  const last = calls.findLast(({rpc}) => rpc === 'Auth/AuthEnable' || rpc === 'Auth/AuthDisable');
+  const set = calls.findLast(({rpc, request}) => SET_PASSWORDS.includes(rpc) && request['name'] === 'root');
+  return last?.rpc === 'Auth/AuthEnable' && set !== undefined ? textOf(set.request['password']) : undefined;
+}

@@ -1,0 +1,216 @@
+// explain/bug-report/shell-script.ts: a failing script for bash, with etcd and etcdctl on loopback.
+
+import {SECOND_US} from '../../base/time-units.ts';
+import {textOf} from '../../cluster/generator/bindings.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
+import {
+  type Action,
+  type ActionOf,
+  EVENTS_US,
+  idOf,
+  isRepeated,
+  MOVED,
+  PATIENCE_US,
+  type Request,
+} from '../script/script.ts';
+import {etcdctlCommand, interactiveLine} from './etcdctl.ts';
+import type {FailingScript} from './failing-script.ts';
+import {gatewayBody, gatewayPath} from './gateway.ts';
+import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
+import {textWord} from './shell-words.ts';
+
+/** Not etcd's own ports, on which the reader may have a cluster. */
+const FIRST_PORT = 23_790;
+const TRIES = PATIENCE_US / SECOND_US;
+
+const START = `start() { # member, state, initial cluster
+  etcd --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
+    --listen-client-urls "$(client "$1")" --advertise-client-urls "$(client "$1")" \\
+    --listen-peer-urls "$(peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
+  echo $! >"$1.pid"
+}`;
+
+/** Each is written if the script calls it. A function uses only those after it. */
+const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
+  ['start', START],
+  ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['serves', 'serves() { curl -s --max-time 1 -o /dev/null "$(client "$1")/version"; }'],
+  ['healthy', 'healthy() { curl -sf --max-time 5 -o /dev/null "$(client "$1")/health?exclude=NOSPACE"; }'],
+  ['retry', `retry() { for _ in $(seq ${TRIES}); do "$@" && return; sleep 1; done; false; }`],
+  ['ctl', `ctl() { etcdctl --endpoints "$(client "$1")" "\${@:2}"; }`],
+  [
+    'post',
+    '# For requests that etcdctl cannot send. Keys and values are in base64.\n' +
+      `post() { printf %s "$3" | curl -sN --fail-with-body "$(client "$1")/v3/$2" --data-binary @- -w '\\n' "\${@:4}"; }`,
+  ],
+  ['field', 'field() { grep -o "\\"$1\\":\\"[^\\"]*" | head -1 | cut -d\'"\' -f4; }'],
+  ['repeat', 'repeat() { head -c "$2" /dev/zero | tr \'\\0\' "$1"; }'],
+];
+
+export function shellScript(script: FailingScript, engine: VirtualEngine): string {
+  const {actions} = script;
+  const writer = new ShellWriter(script, engine);
+  const body = actions.flatMap((action, at) => [
+    ...(at === actions.length - 1 ? ['', '# This is what fails.'] : []),
+    ...writer.linesOf(action, at === actions.length - 1),
+  ]);
+  let used = body.join('\n');
+  const functions = FUNCTIONS.flatMap(([name, code]) => {
+    if (!new RegExp(`(?:^|[ (])${name} `, 'm').test(used)) return [];
+    used += `\n${code}`;
+    return [code];
+  });
+  const machines = machinesOf(actions);
+  const cases = (offset: number, hasMoved: boolean): string[] =>
+    machines.flatMap((name, at) => {
+      const port = FIRST_PORT + 2 * at + offset;
+      const isMoved = hasMoved && used.includes(`${name}${MOVED}`);
+      const moved = isMoved ? [`${name}${MOVED}) echo http://localhost:${port};;`] : [];
+      return [`${name}) echo http://127.0.0.1:${port};;`, ...moved];
+    });
+  return [
+    'cd "$(mktemp -d)" || exit',
+    "trap 'kill -KILL $(jobs -p) 2>/dev/null' EXIT",
+    `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
+    `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
+    ...functions,
+    '',
+    ...body,
+  ].join('\n');
+}
+
+class ShellWriter {
+  private readonly actions: readonly Action[];
+  private readonly engine: VirtualEngine;
+  private readonly streams = new Set<number>();
+  private flags = '';
+
+  constructor({actions}: FailingScript, engine: VirtualEngine) {
+    this.actions = actions;
+    this.engine = engine;
+  }
+
+  linesOf(action: Action, isLast: boolean): string[] {
+    switch (action.do) {
+      case 'start':
+        return this.start(action, isLast);
+      case 'stop':
+        return [`stop ${action.member} ${action.signal.slice('SIG'.length)}`];
+      case 'identify':
+        return [`${action.variable.name}=$(ctl ${action.member} endpoint status | cut -d, -f2 | tr -d ' ')`];
+      case 'lead': {
+        const endpoints = action.among.map((member) => `$(client ${member})`).join(',');
+        return [`etcdctl --endpoints "${endpoints}" move-leader "$${idOf(action.member).name}"`];
+      }
+      case 'sleep':
+        return [`sleep ${action.us / SECOND_US}`];
+      case 'await':
+        return [`retry healthy ${action.member}${isLast ? ` || echo '${action.member} does not serve'` : ''}`];
+      case 'call':
+        return this.call(action, isLast);
+      case 'watch':
+        return this.watch(action);
+      case 'events':
+        return [`sleep ${EVENTS_US / SECOND_US}; cat watch${action.stream}.out`];
+      case 'close':
+        return [`kill $(cat watch${action.stream}.pids)`];
+      case 'is-running':
+        return [exitLine(action.member)];
+    }
+  }
+
+  private start({starts}: ActionOf<'start'>, isLast: boolean): string[] {
+    const started = starts.flatMap(({member, spec}) => {
+      const {args, variables} = memberFlags(spec, this.engine);
+      const flags = `flags=(${args.map(textWord).join(' ')})`;
+      const isNew = flags !== this.flags;
+      this.flags = flags;
+      const peers = initialClusterOf(spec).map(({name, at}) => `${name}=$(peer ${at})`);
+      const environment = Object.entries(variables).flatMap(([name, text]) =>
+        /^\w+$/.test(name) ? [`${name}=${textWord(text)} `] : [],
+      );
+      const line = `${environment.join('')}start ${member} ${spec.initialClusterState} "${peers.join(',')}" "\${flags[@]}"`;
+      return isNew ? [flags, line] : [line];
+    });
+    const members = starts.map(({member}) => member);
+    return [...started, ...members.map((member) => `retry serves ${member}`), ...(isLast ? members.map(exitLine) : [])];
+  }
+
+  private call(action: ActionOf<'call'>, isLast: boolean): string[] {
+    const {member, binds} = action;
+    const command = this.commandOf(action);
+    const retry = isRepeated(action) ? 'retry ' : '';
+    if (command === undefined) {
+      const sent = `${retry}${this.post(action)}`;
+      if (binds === undefined) return [sent];
+      const {variable, path} = binds;
+      // etcdctl logs in by itself.
+      if (variable.$ === 'token' && !this.needsToken(variable.name)) return [];
+      const value = `${sent} | field ${path.at(-1)}`;
+      const isId = variable.$ === 'lease' || variable.$ === 'member';
+      return [`${variable.name}=$(${isId ? `printf %x "$(${value})"` : value})`];
+    }
+    const {words, lines} = command;
+    // The usual output has no revisions, leases or members.
+    const showsAll = isLast && /^(?:KV|Cluster)\//.test(action.rpc) && !words.includes('--write-out=fields');
+    const sent = [`${retry}ctl ${member}`, ...this.userOf(action), ...words, ...(showsAll ? ['--write-out=json'] : [])];
+    const line = `${lines === undefined ? '' : `printf '%s\\n' ${lines.join(' ')} | `}${sent.join(' ')}`;
+    return [binds === undefined ? line : `${binds.variable.name}=$(${line} | awk 'NR == 1 {print $2}')`];
+  }
+
+  private watch(action: ActionOf<'watch'>): string[] {
+    const {stream, member, request} = action;
+    const own = this.actions.filter((one): one is typeof action => one.do === 'watch' && one.stream === stream);
+    const isOpen = this.streams.has(stream);
+    this.streams.add(stream);
+    const etcdctl = [`etcdctl --endpoints "$(client ${member})"`, ...this.userOf(action)].join(' ');
+    const output = `>>watch${stream}.out 2>&1`;
+    const remember = `echo $! >>watch${stream}.pids`;
+    // Only a request for progress must be on the same stream as its watches.
+    if (
+      own.some((one) => one.request['progress_request'] !== undefined) &&
+      own.every((one) => interactiveLine(one.request))
+    ) {
+      const opened = `exec {watch${stream}}> >(exec ${etcdctl} watch --interactive ${output}); ${remember}; sleep 0.5`;
+      return [...(isOpen ? [] : [opened]), `echo ${interactiveLine(request)} >&"$watch${stream}"; sleep 0.02`];
+    }
+    if (request['create_request'] === undefined)
+      return [`# Only the Go test can send this on the stream of watch${stream}: ${gatewayBody(action.rpc, request)}`];
+    const command = this.commandOf(action);
+    const sent = command === undefined ? this.post(action, ' --max-time 30') : `${etcdctl} ${command.words.join(' ')}`;
+    return [`${sent} ${output} &`, `${remember}; sleep 0.5`];
+  }
+
+  /** Undefined: the request needs the gateway. */
+  private commandOf(action: Request): ReturnType<typeof etcdctlCommand> {
+    const hasOwnToken = action.token !== undefined && this.userOf(action).length === 0;
+    return hasOwnToken || action.requiresLeader === true ? undefined : etcdctlCommand(action.rpc, action.request);
+  }
+
+  private needsToken(name: string): boolean {
+    return this.actions.some(
+      (one) => 'rpc' in one && typeof one.token === 'object' && one.token.name === name && !this.commandOf(one),
+    );
+  }
+
+  private userOf({token}: Request): string[] {
+    const login = this.actions.find(
+      (one) => one.do === 'call' && typeof token === 'object' && one.binds?.variable.name === token.name,
+    );
+    if (login?.do !== 'call') return [];
+    const [name, password] = [textOf(login.request['name']), textOf(login.request['password'])];
+    return /^[^:\0]+$/.test(name) && /^[^\0]+$/.test(password) ? [`--user=${textWord(`${name}:${password}`)}`] : [];
+  }
+
+  private post({member, rpc, request, token, requiresLeader}: Request, limit = ' --max-time 5'): string {
+    const authorization =
+      typeof token === 'object' ? `"Authorization: $${token.name}"` : textWord(`Authorization: ${token}`);
+    const headers = [
+      ...(token === undefined ? [] : [` -H ${authorization}`]),
+      ...(requiresLeader === true ? [" -H 'Grpc-Metadata-Hasleader: true'"] : []),
+    ];
+    return `post ${member} ${gatewayPath(rpc)} ${gatewayBody(rpc, request)}${headers.join('')}${limit}`;
+  }
+}
+
+const exitLine = (member: string): string => `kill -0 "$(cat ${member}.pid)" || tail ${member}.log`;
