@@ -36,9 +36,9 @@ export class StatusWatch {
   private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
   private readonly seen = new Map<string, Seen>();
   private readonly databaseBytes = new Map<string, number>();
-  /** The id that each member reported last. */
   /** The newest snapshot that each running process has installed. */
   private readonly snapshotIndexes = new Map<string, number>();
+  /** The id that each member reported last. */
   private readonly ids = new Map<string, MemberId>();
 
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
