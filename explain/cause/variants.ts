@@ -16,8 +16,8 @@ import {planRepeatable} from './plan-runs.ts';
 import type {Comparison, Sample, Verdict} from './proof.ts';
 import {compare, explains, FAILING_WANTED} from './proof.ts';
 
-/** The most events that are spent on a row other than the proof. */
-const ROW_COST_MAX = 160_000;
+/** The most events that are spent on a row other than the proof. Those of a short run of binaries are mostly expensive starts. */
+const ROW_COST_MAX = {model: 160_000, binary: 20_000};
 /** Faults that are removed one at a time. */
 const FAULTS_MAX = 3;
 
@@ -42,7 +42,8 @@ export function variantsOf(
 
 /** The changes of the plan, such as one fault less, with which the sample of the run passes. */
 export async function planVariants(run: FailedRun, sample: Sample, budget: Budget): Promise<Variant[]> {
-  if (sample.failing.length < FAILING_WANTED || sample.runs * costOf(run.record) > ROW_COST_MAX) return [];
+  if (sample.failing.length < FAILING_WANTED || sample.runs * costOf(run.record) > ROW_COST_MAX[run.engine.program])
+    return [];
   const rows: Variant[] = [];
   for (const {change, plan} of otherPlans(run.plan)) {
     const changed = await compare(planRepeatable({...run, plan}), {}, sample, budget);

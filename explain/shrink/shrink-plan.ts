@@ -39,7 +39,7 @@ import {
   withSlowFsync,
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
-import {withSilentClients} from './request-changes.ts';
+import {callsOf, withSilentClients} from './request-changes.ts';
 import {RequestShrinker} from './shrink-requests.ts';
 
 export interface ShrunkPlan extends Witness {
@@ -106,7 +106,9 @@ class Shrinker {
       this.removeLastSteps();
       if (search.isBinary) this.roundsOfListed(requests);
     });
-    if (!search.isBinary || !search.isCertain) this.roundsOfListed(requests);
+    const {faults, steps} = this.plan;
+    const isLeast = faults.length + steps.length + callsOf(this.plan).length <= 1;
+    if (!search.isBinary || !(isLeast || search.isCertain)) this.roundsOfListed(requests);
   }
 
   private untilFailure(plan: Plan): Plan | undefined {
