@@ -11,6 +11,7 @@ import {guessedWork} from './guessed-work.ts';
 import {Guide} from './guide.ts';
 import {GuidedQueue} from './guided-queue.ts';
 import {callersOf} from './rare-functions.ts';
+import {Shares} from './shares.ts';
 
 const WORK = {'audit-leases': 300_000, healthy: 20_000, 'crash-restart': 20_000, 'power-loss': 20_000};
 const CHANGED = 'wal.changed';
@@ -88,6 +89,21 @@ test('cheap scenarios come first and run more often, and an expensive one still 
   expect(runs[0].run.scenario).not.toBe('audit-leases');
   expect(countOf(runs, 'audit-leases')).toBeGreaterThan(0);
   expect(countOf(runs, 'healthy')).toBeGreaterThan(4 * countOf(runs, 'audit-leases'));
+});
+
+test('a scenario with a large share leaves a third of the work to the first runs of the others', () => {
+  const shares = new Shares();
+  shares.add('large', {guess: 10_000, changed: [CHANGED], share: 30});
+  const others = Array.from({length: 10}, (_, index) => `other-${index}`);
+  for (const name of others) shares.add(name, {guess: 10_000, changed: name === 'other-7' ? [CHANGED] : []});
+  const names = Array.from({length: 34}, () => {
+    const name = shares.next();
+    const calls = name === 'large' ? {[CHANGED]: 1} : {};
+    shares.learn(name, {work: 10_000, functions: [], newCount: 5, newFaultCount: 0, hasNewFailure: false, calls});
+    return name;
+  });
+  const firstRuns = names.filter((name) => name !== 'large');
+  expect([firstRuns[0], firstRuns.toSorted()]).toEqual(['other-7', others]);
 });
 
 test('the scenario that reaches a changed function gets most runs, with faults at that function', () => {

@@ -21,7 +21,7 @@ import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
 import {GUIDE_AHEAD, Guide, reachedBy} from './guide.ts';
 import {Lane, type Target} from './lane.ts';
-import {callersOf, type KnownCaller, tableName} from './rare-functions.ts';
+import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
 import {Shares} from './shares.ts';
 
 export interface GuidedOptions {
@@ -122,7 +122,8 @@ export class GuidedQueue {
       own.toSorted((a, b) => changedIn(b).length - changedIn(a).length),
     );
     const called = [...own.flatMap(changedIn), ...(this.callers.get(name)?.functions ?? [])];
-    this.shares.add(name, lane.nextWork, called, ALL_SCENARIOS.find((one) => one.name === name)?.share);
+    const share = ALL_SCENARIOS.find((one) => one.name === name)?.share;
+    this.shares.add(name, {guess: lane.nextWork, measured: measuredWorkOf(name), changed: called, share});
   }
 
   /** Each result of the campaign, also those of earlier attempts. */

@@ -24,11 +24,21 @@ export interface KnownCaller {
   readonly functions: readonly string[];
 }
 
+let table: RareFunctions | undefined;
+
+function readTable(): RareFunctions {
+  table ??= JSON.parse(readFileSync(RARE_FUNCTIONS_FILE, 'utf8')) as RareFunctions;
+  return table;
+}
+
+/** The events of a run of this scenario. Undefined: it is not in the table. */
+export const measuredWorkOf = (scenario: string): number | undefined =>
+  readTable().runs.find(([name]) => name === scenario)?.[1];
+
 /** By tableName(). */
 export function callersOf(changed: readonly string[]): Map<string, KnownCaller> {
   const callers = new Map<string, KnownCaller>();
-  if (changed.length === 0) return callers;
-  const {runs, functions}: RareFunctions = JSON.parse(readFileSync(RARE_FUNCTIONS_FILE, 'utf8'));
+  const {runs, functions} = readTable();
   for (const one of changed.filter((name) => Object.hasOwn(functions, name))) {
     for (const [name, eventCount] of (functions[one] ?? []).flatMap((place) => runs.slice(place, place + 1)))
       callers.set(name, {eventCount, functions: [...(callers.get(name)?.functions ?? []), one]});

@@ -1,6 +1,7 @@
 // commands/campaign/guide/shares.ts: which scenario runs next in a guided campaign. Each gets a share of the work, counted in
 // events, so a cheap one runs early and often. The share grows with the functions that few others reach, with what its
 // latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing.
+// A scenario that has never run could not earn a share, so first runs have a part of the work for themselves.
 
 /** So even the longest scenario has its first run after a few runs of each other one. */
 const GUESS_MAX = 150_000;
@@ -12,6 +13,20 @@ const FAILURE_GAIN = 3;
 const AIMED_PART = 0.85;
 /** While few scenarios have run, they divide this many shares. */
 const AIMED_SHARES_MIN = 8;
+/** The least part of the work that goes to first runs, until every scenario has had one. */
+const FIRST_RUNS_PART = 1 / 3;
+
+/** What is known about a scenario before its first run. */
+export interface Prior {
+  /** The events of its next plan. */
+  readonly guess: number;
+  /** The events of a run that was measured. A script costs much more than its plan shows. */
+  readonly measured?: number | undefined;
+  /** The changed functions that it has reached in an earlier campaign. */
+  readonly changed: readonly string[];
+  /** See Scenario. */
+  readonly share?: number | undefined;
+}
 
 export interface RunYield {
   /** Events. */
@@ -30,8 +45,9 @@ export interface RunYield {
 
 interface Account {
   readonly guess: number;
-  /** See Scenario. */
   readonly share: number;
+  /** Of its first run; expected, until that has ended. */
+  firstWork: number;
   readonly functions: Set<string>;
   readonly calls: Map<string, number>;
   startedCount: number;
@@ -43,6 +59,11 @@ interface Account {
 
 const sumOf = (values: Iterable<number>): number => [...values].reduce((sum, value) => sum + value, 0);
 
+const leastOf = <T>(items: readonly T[], costOf: (item: T) => number): T | undefined =>
+  items.toSorted((a, b) => costOf(a) - costOf(b))[0];
+
+const workPerRun = ({guess, work, endedCount}: Account): number => (endedCount === 0 ? guess : work / endedCount);
+
 /** The root, because a few calls in the right situation can be worth more than many. */
 const callRateOf = ({calls, work, guess}: Account, name: string): number =>
   Math.sqrt((calls.get(name) ?? 0) / (work === 0 ? guess : work));
@@ -53,10 +74,9 @@ export class Shares {
   private readonly reachCounts = new Map<string, number>();
   private hasLearned = false;
 
-  /** `changed`: those that it has reached in an earlier campaign. */
-  add(name: string, guess: number, changed: readonly string[] = [], share = 1): void {
+  add(name: string, {guess, measured = guess, changed, share = 1}: Prior): void {
     const calls = new Map(changed.map((one) => [one, 1]));
-    const counts = {startedCount: 0, endedCount: 0, work: 0, gain: 0};
+    const counts = {startedCount: 0, endedCount: 0, work: 0, firstWork: measured, gain: 0};
     this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), share, functions: new Set(), calls, ...counts});
   }
 
@@ -74,15 +94,27 @@ export class Shares {
   next(): string | undefined {
     const informed = [...this.accounts.values()].filter(({endedCount, calls}) => endedCount + calls.size > 0);
     const [breadths, aims] = [this.breadthsOf(informed), aimsOf(informed)];
-    let best: {readonly name: string; readonly account: Account; readonly used: number} | undefined;
-    for (const [name, account] of this.accounts) {
-      const perRun = account.endedCount === 0 ? account.guess : account.work / account.endedCount;
+    const all = [...this.accounts].map(([name, account]) => {
       const shares = account.share * (1 + account.gain / 2) * (breadths.get(account) ?? 1) * (aims.get(account) ?? 1);
-      const used = ((account.startedCount + 1) * perRun) / shares;
-      if (best === undefined || used < best.used) best = {name, account, used};
-    }
+      return {name, account, shares};
+    });
+    const untried = leastOf(
+      all.filter(({account}) => account.startedCount === 0),
+      ({account, shares}) => account.firstWork / shares,
+    );
+    const best =
+      untried !== undefined && this.hasRoomFor(untried.account)
+        ? untried
+        : leastOf(all, ({account, shares}) => ((account.startedCount + 1) * workPerRun(account)) / shares);
     if (best !== undefined) best.account.startedCount++;
     return best?.name;
+  }
+
+  private hasRoomFor(untried: Account): boolean {
+    const started = [...this.accounts.values()].filter(({startedCount}) => startedCount > 0);
+    const first = sumOf(started.map(({firstWork}) => firstWork)) + untried.firstWork;
+    const later = sumOf(started.map((account) => (account.startedCount - 1) * workPerRun(account)));
+    return first <= FIRST_RUNS_PART * (first + later);
   }
 
   learn(name: string, {work, functions, newCount, newFaultCount, hasNewFailure, calls}: RunYield): void {
@@ -93,6 +125,7 @@ export class Shares {
     this.hasLearned = true;
     account.endedCount++;
     account.work += Math.max(WORK_MIN, work);
+    if (account.endedCount === 1) account.firstWork = account.work;
     // One request can reach dozens of new functions, but each new place of a fault is an experiment of its own.
     account.gain = (account.gain + reached + newFaultCount + (hasNewFailure ? FAILURE_GAIN : 0)) / 2;
     for (const one of functions.filter((other) => !account.functions.has(other))) {
