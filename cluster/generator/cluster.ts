@@ -102,7 +102,9 @@ const visitor = (features: Features): fc.Arbitrary<Op> =>
       };
     });
 
-export function clusterOp(features: Features): fc.Arbitrary<Op> {
+/** `visitorWeight`: of about 60. An accepted change takes seconds on real servers, so it is rare by default. */
+export function clusterOp(features: Features, visitorWeight = 1): fc.Arbitrary<Op> {
   const canHost = features.learners || features.memberCount > 1;
-  return odds<Op>([40, refused(features)], ...(canHost ? [[1, visitor(features)] as const] : []), [20, kvOp(features)]);
+  const accepted = canHost ? [[visitorWeight, visitor(features)] as const] : [];
+  return odds<Op>([40, refused(features)], ...accepted, [20, kvOp(features)]);
 }

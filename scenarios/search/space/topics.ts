@@ -82,7 +82,7 @@ export const TOPICS = {
   watches: ofOps(45, watchOp),
   leases: ofOps(45, leaseOp),
   maintenance: ofOps(30, maintenanceOp),
-  members: ofOps(25, clusterOp),
+  members: ofOps(25, (features) => clusterOp(features, 12)),
   locks: ofOps(15, concurrencyOp),
   users: ofOps(15, authAdminOp),
   /** Each run with authentication has it. */
