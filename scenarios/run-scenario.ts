@@ -64,7 +64,8 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const fitting = hasAudit(used) || scenario.fitsEngine === true ? withoutLackedFlags(used, {}, builds) : used;
     const changed = applyOverrides(fitting, rest, isRateFixed ? undefined : withinMemory, prepare);
     // The user's settings can forbid some of the drawn moves, but the user's own moves stay.
-    if (changed.subset !== undefined && !rest.some(({path}) => /^(faults|requests)\b/.test(path))) return constrained(changed);
+    if (changed.subset !== undefined && !rest.some(({path}) => /^(faults|requests)\b/.test(path)))
+      return constrained(changed);
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;
     const fixed = new Set(rest.map(({path}) => path));

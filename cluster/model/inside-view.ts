@@ -61,7 +61,9 @@ export class InsideView implements MembersView, MemberInsides {
   observer(member: ModelMember, spec: StartSpec): ServerObserver | undefined {
     const {recorder, nowUs, sim} = this.cluster;
     const {recording, states, steps} = this;
-    return this.isObserved ? member.observer(spec, {recorder, nowUs, recording, states, steps, trace: sim.trace}) : undefined;
+    return this.isObserved
+      ? member.observer(spec, {recorder, nowUs, recording, states, steps, trace: sim.trace})
+      : undefined;
   }
 
   ended(_member: string, end: MemberEnd): MemberEnd {

@@ -64,7 +64,10 @@ export class ModelMember {
   }
 
   /** Records what one process does, for the checks. */
-  observer({release, flags}: StartSpec, {recorder, nowUs, recording, states, steps, trace}: Recordings): ServerObserver {
+  observer(
+    {release, flags}: StartSpec,
+    {recorder, nowUs, recording, states, steps, trace}: Recordings,
+  ): ServerObserver {
     const {name, identity, etcd, lineage, store} = this;
     const {disk} = etcd.machine;
     const observer = raftWatch({
