@@ -13,10 +13,19 @@ import {
 } from '../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {pathOfBinary, pathOfRelease} from '../../commands/get-binaries/given-binary.ts';
-import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
-import {shellWord} from '../../reports/reproduce.ts';
+import {
+  type Build,
+  buildOverride,
+  buildsIn,
+  choiceOf,
+  nameOfBuild,
+  type PlanOverride,
+} from '../../history/overrides.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import {optionsFor, shellWord} from '../../reports/reproduce.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
+import {recordIn} from '../records/record-in.ts';
 
 /** Each build with the release that it is judged as, oldest first. Downloads releases that are named. Throws InputError. */
 export async function buildsAt(paths: readonly string[], option: string, baseline?: Build): Promise<[string, Build][]> {
@@ -49,10 +58,11 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
 }
 
 /**
- * For a command that repeats the record at `path`: names its binaries and Go programs. Throws InputError if the record
+ * For a command that repeats the record at `given`: names its binaries and Go programs. Throws InputError if the record
  * does not have one of them.
  */
-export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
+export async function useBinariesFor(given: string, paths: readonly string[]): Promise<void> {
+  const path = recordIn(given) ?? given;
   // The command itself says what is wrong with its argument.
   const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
   const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
@@ -62,9 +72,21 @@ export async function useBinariesFor(path: string, paths: readonly string[]): Pr
   announce(files);
   const others = Object.values(buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {});
   const other = others.find(({sha256}) => text !== undefined && !isRecorded(sha256));
-  if (other !== undefined)
-    throw new InputError(
-      `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
-        `To try its plan on this one: run --plan ${shellWord(path)} --binary ${shellWord(other.file)} --seeds 1..20`,
-    );
+  if (other === undefined) return;
+  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(text ?? '')];
+  throw new InputError(
+    `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
+      `To try its plan on this one: run ${options.join(' ')} --seeds 1..20`,
+  );
+}
+
+/** Without it, the plan of a record that has failed by a difference from the model passes on every build. */
+function differenceOption(text: string): string[] {
+  try {
+    const {overrides = []} = decodeRunRecord(text, '');
+    return optionsFor({overrides: overrides.filter((one) => choiceOf(one).kind === 'difference')});
+  } catch (error) {
+    if (error instanceof InputError) return [];
+    throw error;
+  }
 }

@@ -56,6 +56,8 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   parseJobs(given.jobs);
   readAccepted(given.accept);
   readState(given.state);
+  // One that exists may be a pipe, which can be read only once.
+  if (given.diff !== undefined && given.diff !== '-' && !existsSync(given.diff)) readText(given.diff);
   requireFolder(out, '--out');
 
   // Finished builds need not come from the checkout in which the command runs.

@@ -1,21 +1,20 @@
 // cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as Markdown with commands, and as a Go test.
 
-import {existsSync} from 'node:fs';
+import {existsSync, readdirSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {isFolder, readText, requireFolder, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
-import {explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
+import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {explainOutput} from './explain.ts';
+import {RUN, recordIn, SMALL} from './record-in.ts';
 import {repeatAndTell} from './repeat.ts';
 
-const SMALL = 'small.json';
-const RUN = 'run.json';
 const REPORT = 'bug-report.md';
 
 /** Returns the exit code: 0 if a report was written, and 3 if the failure is not found again. Throws InputError. */
@@ -27,7 +26,7 @@ export async function bugReportCommand(
   const recorded = failedRecordIn(path);
   const folder = out ?? dirname(path);
   requireFolder(folder, '--out');
-  const smallPath = basename(path) === SMALL ? path : await shrunk(recorded, path, folder);
+  const smallPath = basename(path) === SMALL ? attached(path, folder) : await shrunk(recorded, path, folder);
   const small = smallPath && (await repeatAndTell(failedRecordIn(smallPath), smallPath, {runsCode: true})).record;
   const finding = small ? mainFinding(small) : undefined;
   if (!smallPath || !small || finding === undefined) {
@@ -50,15 +49,28 @@ export async function bugReportCommand(
 
 /** The minimal reproduction of a run, if it was saved next to it. */
 function recordPathOf(given: string): string {
+  if (given.endsWith('.html')) throw new InputError(`${given}: this is a page; name its folder, ${dirname(given)}`);
   if (isFolder(given) !== true) {
     const small = join(dirname(given), SMALL);
     return basename(given) === RUN && existsSync(given) && existsSync(small) ? small : given;
   }
-  const path = [SMALL, RUN].map((name) => join(given, name)).find((one) => existsSync(one));
+  const path = recordIn(given);
   if (path !== undefined) return path;
+  const causes = join(given, CAUSES_FOLDER);
+  const [cause] = isFolder(causes) === true ? readdirSync(causes).sort() : [];
+  const example = cause === undefined ? '' : `, such as ${join(causes, cause)}`;
   throw new InputError(
-    `${given}: this folder has no ${SMALL} or ${RUN}; name the folder of one failed run, or of one cause`,
+    `${given}: this folder has no ${SMALL} or ${RUN}; name the folder of one failed run, or of one cause${example}`,
   );
+}
+
+/** The report names the record as an attachment, so it belongs into the same folder. */
+function attached(path: string, folder: string): string {
+  const copy = join(folder, SMALL);
+  if (!existsSync(copy)) writeText(copy, readText(path));
+  else if (readText(copy) !== readText(path))
+    throw new InputError(`${copy}: this is the record of another failure; name another folder with --out`);
+  return copy;
 }
 
 function failedRecordIn(path: string): RunRecord {

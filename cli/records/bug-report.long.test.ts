@@ -49,6 +49,8 @@ test('a run that was not shrunk becomes a report with the requests that matter',
   ]);
   expect(read(written.test).match(/\)\.Put\(/g)).toHaveLength(1);
   expect(read('o/mine-1/index.html')).toContain('KV/DeleteRange');
+  expect(etcdsim('bug-report', 'o/mine-1', '--out', 'issue').status).toBe(0);
+  expect(read('issue/small.json')).toBe(read('o/mine-1/small.json'));
 });
 
 test('the command that --as-case suggests has the defect of the run', () => {
@@ -61,11 +63,14 @@ test('the command that --as-case suggests has the defect of the run', () => {
 
 test('bad input', () => {
   mkdirSync(join(cwd, 'empty'));
+  mkdirSync(join(cwd, 'campaign/causes/stale-read'), {recursive: true});
   expect(etcdsim(...RUN, '--out', 'ok').status).toBe(0);
   const messages = {
     empty: 'empty: this folder has no small.json or run.json; name the folder of one failed run',
     'ok/mine-1': 'this run has the verdict ok; name the record of a violation',
     'missing.json': 'missing.json',
+    'ok/mine-1/run.html': 'this is a page; name its folder, ok/mine-1',
+    campaign: 'such as campaign/causes/stale-read',
   };
   for (const [given, message] of Object.entries(messages)) {
     const {status, stderr} = etcdsim('bug-report', given);

@@ -7,7 +7,6 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {counted, listed} from '../../reports/format.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
 import {replayLine} from '../../reports/reproduce.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {transcriptOf} from '../script/transcript-of.ts';
@@ -15,7 +14,7 @@ import {faultWords} from '../story/words.ts';
 import {failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {goTest} from './go-test.ts';
-import {markdownReport} from './markdown.ts';
+import {markdownReport, titleOf} from './markdown.ts';
 import {memberFlags} from './member-flags.ts';
 import {shellScript} from './shell-script.ts';
 
@@ -36,7 +35,7 @@ export interface BugReport {
 export function bugReportOf(record: RunRecord, finding: Finding, recordName: string): BugReport {
   const transcript = record.excerpt === undefined ? transcriptOf(record, recordName) : new Transcript();
   const engine = virtualEngineOf(record);
-  const {title} = guaranteeOf(finding);
+  const title = titleOf(finding);
   const environment = environmentOf(record, transcript, engine);
   const parts = {finding, environment, recordName, replay: replayLine({program: 'npx etcdsim', record: recordName})};
   const known = obstacleIn(record, transcript, finding);

@@ -67,15 +67,21 @@ function subjectOf(action: Action | undefined): string {
   return action?.do === 'events' ? 'The watch' : 'The last step';
 }
 
+/** etcd's maintainers do not know our model, so the title of a difference from it names what differs. */
+export const titleOf = (finding: Finding): string =>
+  finding.check === 'model' && finding.expectation !== undefined
+    ? `Unexpected result in ${finding.expectation.replaceAll(/[^\w/. ]/g, ' ')}`
+    : guaranteeOf(finding).title;
+
 export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
-  const {title, rule, source} = guaranteeOf(finding);
+  const {rule, source} = guaranteeOf(finding);
   const isPromised = finding.check !== 'model' && finding.check !== 'expectation';
   const guarantee = isPromised ? [`etcd guarantees: ${rule} (${source}).`] : [];
   const found = ['etcdsim has found it in this form:', block([finding.message])];
   const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];
   const sections = (happened: readonly string[], expected: readonly string[], steps: readonly string[]): string =>
     `${[
-      `# ${title}`,
+      `# ${titleOf(finding)}`,
       ...['## What happened', ...happened, ...found],
       ...['## What was expected', ...expected],
       ...['## How to reproduce it', ...steps, ...replayed],

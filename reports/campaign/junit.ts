@@ -94,7 +94,8 @@ function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Tes
   const shortage = outcome === 'not-enough' ? firstLine(report) : `only ${runs}`;
   const always = [
     {name: 'the campaign runs to its end', problem: errorIf(wasInterrupted(report), `interrupted after ${runs}`)},
-    {name: 'there are enough runs', problem: errorIf(isShort, shortage)},
+    // A campaign can stop at its first failure, which has a test of its own.
+    {name: 'there are enough runs', problem: isShort && outcome === 'failed' ? NOT_RUN : errorIf(isShort, shortage)},
   ];
   if (report.date === undefined) return always;
   const problemOf = (row: TrustRow) => errorIf(row.tone === 'bad', `${row.label}: ${row.text}`);

@@ -121,6 +121,13 @@ describe('JUnit', () => {
     expect(notPassed({...NIGHT, failOn: 'new'})).toEqual(of('skipped'));
   });
 
+  test('a campaign that has stopped at its first failure has no error for too few runs', () => {
+    const short = {trust: {...trust, runsMin: 1_000_000}};
+    const resultOf = (report) => testsOf(report).find(({name}) => name.endsWith('there are enough runs')).result;
+    expect(resultOf({...NIGHT, ...short})).toBe('skipped');
+    expect(resultOf({...PASSED, ...short, outcome: 'not-enough'})).toBe('error');
+  });
+
   test('CI systems keep the history of these names', () => {
     const names = testsOf({...PASSED, scenarios: [scenario('s', 1)]}).map(({name}) => name.split(': ')[1]);
     expect(names.join('; ')).toBe(

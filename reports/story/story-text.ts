@@ -66,6 +66,9 @@ export function eventLines({events, binary}: Story): string[] {
 
 export const REQUESTS_TITLE = 'The requests of the minimal reproduction';
 
+export const requestLines = ({requests}: Story): string[] =>
+  requests === undefined ? [] : ['', `${REQUESTS_TITLE}:`, ...requests.map((line) => `  ${line}`)];
+
 export const OUTPUT_TITLE = 'The last output of your program';
 const OUTPUT_SHOWN = 10;
 
@@ -99,7 +102,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
-  if (story.requests !== undefined) lines.push('', `${REQUESTS_TITLE}:`, ...story.requests.map((line) => `  ${line}`));
+  lines.push(...requestLines(story));
   // A run from which nothing was removed is the smallest one only if the search has tried everything.
   const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
   lines.push(

@@ -18,7 +18,7 @@ import {isCasePlan} from '../../../library/journal/record.ts';
 import {modelLines} from '../../../reports/story/cause-text.ts';
 import type {Story} from '../../../reports/story/story.ts';
 import {isReduced} from '../../../reports/story/story.ts';
-import {eventLines} from '../../../reports/story/story-text.ts';
+import {eventLines, requestLines} from '../../../reports/story/story-text.ts';
 import type {Job} from '../runs/job.ts';
 import {runJob} from '../runs/job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
@@ -150,7 +150,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   const story = {title: told.story.title, small: told.story.small};
   const binary = told.story.binary && {
     model: modelLines(told.story),
-    events: eventLines(told.story),
+    events: [...eventLines(told.story), ...requestLines(told.story)],
     bisect: told.bisect,
   };
   const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;
