@@ -58,7 +58,7 @@ export const reachedBy = (result: JobResult): Reached => ({
   eventCount: result.eventCount,
   functions: result.functions ?? [],
   situations: situationsOf(result),
-  blocks: (result.newBlocks ?? []).map(hashText),
+  blocks: (result.newBlocks ?? []).map((name) => hashText(name)),
   calls: result.calls ?? {},
 });
 
