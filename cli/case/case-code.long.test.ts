@@ -19,10 +19,10 @@ export default defineCase('a', {members: 1}, async () => {
 });`;
 
 test.each([
-  ['a.case.ts', "import {one} from '../one';", 'assert.equal(one, 2)', 1, 'a.case.ts:5:10: expected 2, received 1\n'],
+  ['a.case.ts', "import {one} from './one';", 'assert.equal(one, 2)', 1, 'a.case.ts:5:10: expected 2, received 1\n'],
   [
     'b.case.ts',
-    "import {one} from '../one.js';\nenum E {A, B}",
+    "import {one} from './one.js';\nenum E {A, B}",
     'assert.equal(E.A, one)',
     1,
     'b.case.ts:6:10: expected 1, received 0',
