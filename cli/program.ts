@@ -109,8 +109,12 @@ function addFilesOfRecords(program: Command): void {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
       if (binary === undefined) return;
       const {useBinaries, useBinariesFor} = await import('./options/binary-option.ts');
+      const {recordIn} = await import('./records/record-in.ts');
+      const [given = ''] = command.args;
+      // Only `bug-report` takes the minimal reproduction of a folder, which may need fewer binaries than its run.
+      const path = name === 'bug-report' ? (recordIn(given) ?? given) : given;
       // `check` takes many files, and journals that are too large to be read whole.
-      await (name === 'check' ? useBinaries(binary) : useBinariesFor(command.args[0] ?? '', binary));
+      await (name === 'check' ? useBinaries(binary) : useBinariesFor(path, binary));
     });
   }
 }

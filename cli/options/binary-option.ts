@@ -25,7 +25,6 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import {optionsFor, shellWord} from '../../reports/reproduce.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
-import {recordIn} from '../records/record-in.ts';
 
 /** Each build with the release that it is judged as, oldest first. Downloads releases that are named. Throws InputError. */
 export async function buildsAt(paths: readonly string[], option: string, baseline?: Build): Promise<[string, Build][]> {
@@ -58,11 +57,10 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
 }
 
 /**
- * For a command that repeats the record at `given`: names its binaries and Go programs. Throws InputError if the record
+ * For a command that repeats the record at `path`: names its binaries and Go programs. Throws InputError if the record
  * does not have one of them.
  */
-export async function useBinariesFor(given: string, paths: readonly string[]): Promise<void> {
-  const path = recordIn(given) ?? given;
+export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
   // The command itself says what is wrong with its argument.
   const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
   const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;

@@ -64,7 +64,7 @@ function recordPathOf(given: string): string {
   );
 }
 
-/** The report names the record as an attachment, so it belongs into the same folder. */
+/** The report names the record as an attachment, so it belongs in the same folder. */
 function attached(path: string, folder: string): string {
   const copy = join(folder, SMALL);
   if (!existsSync(copy)) writeText(copy, readText(path));
