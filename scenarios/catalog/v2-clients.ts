@@ -6,9 +6,11 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {scenario} from '../scenario.ts';
 import {planArbitrary} from '../search/draw.ts';
-import {mixedFaults} from './swarm.ts';
+import {steadyFaults} from '../search/steady-faults.ts';
+import {SWARM} from './steady-presets.ts';
 
 const name = 'v2-clients';
+const safetyUs = 10 * SECOND_US;
 const RELEASES = ['3.0.17', '3.2.32', '3.3.27', '3.4.45', '3.5.37'];
 
 /** The API is off by default from 3.4 on. With any other stage, a member of 3.5 exits when it reads keys of this API from a snapshot. */
@@ -27,7 +29,7 @@ export const v2Clients = scenario({
       throw new InputError(`--release ${choice.release}: has no v2 API; ${name} takes 3.0 to 3.5`);
     const releases = choice.release === undefined ? RELEASES : [choice.release];
     // A single member of most of these releases acknowledges writes before they are stored (#14370).
-    const parts = {scenario: name, memberCounts: [3, 3, 5], safetyUs: 10 * SECOND_US, faults: mixedFaults};
+    const parts = {scenario: name, memberCounts: [3, 3, 5], safetyUs, faults: steadyFaults(SWARM, safetyUs)};
     return fc
       .constantFrom(...releases.map((release) => planArbitrary(parts, {...choice, release})))
       .chain((plans) => plans)

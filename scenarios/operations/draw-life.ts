@@ -11,7 +11,8 @@ import {initialNames} from '../plan/plan-schema.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 import type {Named} from '../search/draw.ts';
-import {between, faultArbitraries, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
+import {between, planArbitrary, trafficArbitrary, watcherCount} from '../search/draw.ts';
+import {singleFault} from '../search/steady-faults.ts';
 import {checkPast, histories, pastOf} from './histories.ts';
 import type {RollingOptions} from './paths.ts';
 
@@ -59,15 +60,11 @@ const SNAPSHOT_COUNT_CALM = 10_000;
 const STEPS_US = 60 * SECOND_US;
 
 /** Faults that an upgrade survives: none costs a quorum for long. */
-const {
-  pause,
-  partition,
-  'bad-link': badLink,
-  'reset-connections': reset,
-  'slow-disk': slowDisk,
-  kill,
-} = faultArbitraries(STEPS_US, fc.constant({who: 'members', count: 1}));
-const anyFault: fc.Arbitrary<Fault> = fc.oneof<fc.Arbitrary<Fault>[]>(pause, partition, badLink, reset, slowDisk, kill);
+const anyFault = singleFault(
+  ['pause', 'partition', 'bad-link', 'reset-connections', 'slow-disk', 'kill'],
+  {who: 'members', count: 1},
+  STEPS_US,
+);
 const faults: fc.Arbitrary<Fault[]> = fc.oneof(
   {weight: 2, arbitrary: fc.constant<Fault[]>([])},
   {weight: 1, arbitrary: fc.array(anyFault, {maxLength: 5})},

@@ -7,13 +7,10 @@ import {hashText} from '../../base/digest.ts';
 import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
-import type {ClientFaultKind} from '../../cluster/faults/fault-settings.ts';
-import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {PLAN_VERSION} from '../plan/plan-schema.ts';
 import {operationsPerSecondMax} from '../plan/plan-size.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
-import {scenario} from '../scenario.ts';
 
 /** The release of scenarios without a path of releases. */
 const NEWEST_DRAWN = '3.6.0';
@@ -98,98 +95,6 @@ export const trafficArbitrary: fc.Arbitrary<Plan['traffic']> = fc.record({
 export const leader: Target = {who: 'leader'};
 export const allMembers: Target = {who: 'all'};
 
-const anyTarget: fc.Arbitrary<Target> = fc.oneof(
-  {weight: 3, arbitrary: fc.constant(leader)},
-  {weight: 2, arbitrary: between(1, 2).map((count): Target => ({who: 'followers', count}))},
-  {weight: 3, arbitrary: between(1, 2).map((count): Target => ({who: 'members', count}))},
-  {weight: 1, arbitrary: fc.constant(allMembers)},
-);
-
-/** How long a fault lasts: from a blink to several election timeouts. */
-const faultDuration = fc.oneof(
-  between(1_000, 300_000),
-  between(300_000, 3 * SECOND_US),
-  between(3 * SECOND_US, 8 * SECOND_US),
-);
-
-/** scenarios/search/file-faults.ts draws them, so that seeds of older scenarios keep their plans. */
-export type FileFaultKind = 'bad-sectors' | 'disk-error' | 'ignored-directory-fsync' | 'power-off-before-fsync';
-
-export type FaultKind = Exclude<Fault['kind'], FileFaultKind>;
-
-/**
- * Failpoints at which a crash leaves an incomplete operation, on paths that every run takes. Not drawn: those of compactions and
- * defragmentations, which only steps and flags cause, and those of requests that drawn traffic does not send. They would never be reached.
- */
-export const CRASH_POINTS: readonly FailpointName[] = [
-  'raftBeforeLeaderSend',
-  'raftBeforeSave',
-  'raftAfterSave',
-  'raftBeforeSaveSnap',
-  'raftAfterSaveSnap',
-  'raftBeforeApplySnap',
-  'raftAfterApplySnap',
-  'raftAfterWALRelease',
-  'raftBeforeFollowerSend',
-  'raftBeforeAdvance',
-  'raftBeforeWALSaveSnaphot',
-  'walBeforeSync',
-  'walAfterSync',
-  'beforeApplyOneEntryNormal',
-  'applyBeforeOpenSnapshot',
-  'applyAfterOpenSnapshot',
-  'beforeCommit',
-  'afterCommit',
-];
-
-/** `unknown-host` is for cases and for plans that users write. scenarios/search/function-faults.ts draws `function`, and the scenario `clients` those of the user's program. */
-export type DrawnKind = Exclude<FaultKind, 'unknown-host' | 'hold-message' | 'function' | 'stalls' | ClientFaultKind>;
-
-type FaultArbitraries = {readonly [Kind in DrawnKind]: fc.Arbitrary<Extract<Fault, {kind: Kind}>>};
-
-/** One fault of each kind, somewhere in a phase of that length except its first and its last second. */
-export function faultArbitraries(safetyUs: number, target: fc.Arbitrary<Target> = anyTarget): FaultArbitraries {
-  const atUs = between(SECOND_US, safetyUs - SECOND_US);
-  const lasting = {atUs, durationUs: faultDuration, target};
-  const kind = <K extends FaultKind>(name: K) => fc.constant(name);
-  return {
-    kill: fc.record({kind: kind('kill'), ...lasting}),
-    'power-off': fc.record({kind: kind('power-off'), ...lasting}),
-    pause: fc.record({kind: kind('pause'), ...lasting}),
-    partition: fc.record({
-      kind: kind('partition'),
-      ...lasting,
-      shape: fc.constantFrom('isolate', 'isolate', 'one-way-in', 'one-way-out', 'halves', 'bridge', 'ring'),
-      clientsToo: fc.boolean(),
-    }),
-    'bad-link': fc.record({
-      kind: kind('bad-link'),
-      ...lasting,
-      latencyUs: fc.constantFrom(5_000, 50_000, 500_000),
-      lossOneIn: fc.constantFrom(0, 5, 50),
-    }),
-    clog: fc.record({kind: kind('clog'), ...lasting}),
-    'reset-connections': fc.record({kind: kind('reset-connections'), ...lasting, durationUs: fc.constant(0)}),
-    'slow-disk': fc.record({kind: kind('slow-disk'), ...lasting, factor: fc.constantFrom(10, 30, 100)}),
-    'stall-disk': fc.record({kind: kind('stall-disk'), ...lasting}),
-    'fsync-error': fc.record({kind: kind('fsync-error'), ...lasting}),
-    'disk-full': fc.record({kind: kind('disk-full'), ...lasting}),
-    clock: fc.record({
-      kind: kind('clock'),
-      ...lasting,
-      stepUs: fc.constantFrom(0, 3_600 * SECOND_US, -3_600 * SECOND_US, 500_000, -500_000),
-      driftPpm: fc.constantFrom(0, 100_000, -100_000, 500, -500),
-    }),
-    failpoint: fc.record({
-      kind: kind('failpoint'),
-      ...lasting,
-      name: fc.constantFrom(...CRASH_POINTS),
-      how: fc.constantFrom('kill', 'power-off'),
-      afterHits: between(1, 20),
-    }),
-  };
-}
-
 /** What a scenario draws; the shape is that of a plan. */
 export interface PlanParts {
   readonly scenario: string;
@@ -206,22 +111,6 @@ export interface PlanParts {
 
 /** What a scenario says about itself. */
 export type Named = Pick<Scenario, 'name' | 'summary' | 'promise' | 'hasPlainTraffic'>;
-
-/** A scenario whose plans have faults and no steps. */
-export const faultScenario = ({
-  name,
-  summary,
-  promise,
-  hasPlainTraffic = false,
-  ...parts
-}: Named & Omit<PlanParts, 'scenario'>): Scenario =>
-  scenario({
-    name,
-    summary,
-    promise,
-    hasPlainTraffic,
-    plansFor: (choice) => planArbitrary({...parts, scenario: name}, choice),
-  });
 
 /** A whole plan without steps; faults in order of time. What the user fixed takes the place of what is drawn, and all else stays. */
 export function planArbitrary(parts: PlanParts, choice: DrawChoice): fc.Arbitrary<Plan> {
@@ -288,7 +177,7 @@ function inEachPart(faults: fc.Arbitrary<Fault[]>, partUs: number, lengthUs: num
 function forLoneMember(fault: Fault): Fault {
   const {kind, atUs, durationUs} = fault;
   const target: Target = fault.target.who === 'leader' ? fault.target : {who: 'members', count: 1};
-  if (kind !== 'partition' && kind !== 'bad-link' && kind !== 'clog') return {...fault, target};
+  if (!['partition', 'bad-link', 'clog', 'hold-message'].includes(kind)) return {...fault, target};
   return {kind: 'partition', atUs, durationUs, target, shape: 'isolate', clientsToo: true};
 }
 

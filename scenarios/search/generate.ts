@@ -15,15 +15,26 @@ import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
 import {configured} from './space/configuration.ts';
 import {EPISODES, type EpisodeEntry, type EpisodeName} from './space/episodes.ts';
-import {type DrawnFaultKind, drawFault, FAULTS} from './space/faults.ts';
+import {type DrawnFaultKind, FAULTS, faultDrawer} from './space/faults.ts';
 import {probes} from './space/probes.ts';
-import {isFault, later, type Move, NO_AIM, named, oneIn, SAME, type Scene, sent, subsetOf} from './space/scene.ts';
+import {
+  ANY_TARGETS,
+  isFault,
+  later,
+  type Move,
+  NO_AIM,
+  named,
+  oneIn,
+  type Percents,
+  SAME,
+  type Scene,
+  sent,
+  subsetOf,
+} from './space/scene.ts';
 import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
 import {onState, volley, withAftermath} from './space/volleys.ts';
 
-type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', number>>>;
-
-/** How a preset differs from the tables. `*` stands for the entries that are not named. */
+/** How a preset differs from the tables. */
 export interface Mix {
   readonly topics?: Percents<TopicName>;
   readonly faults?: Percents<DrawnFaultKind>;
@@ -81,22 +92,16 @@ export function sceneOf(
   const features = {...commonFeatures(releasesOf(plan), memberCount, random.below(2)), largeValues: false};
   const topics = hasUsers ? [...swarm.topics, 'permissions' as const] : swarm.topics;
   const streamsRanges = releasesOf(plan).every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
-  const scene: Scene = {
+  const setting = {aim, random, electionUs: tickMs * electionTicks * 1_000};
+  return {
+    ...setting,
     plan,
     engine,
-    aim,
-    random,
     names: initialNames(plan),
-    electionUs: tickMs * electionTicks * 1_000,
+    targets: memberCount === 1 ? [named('m1')] : ANY_TARGETS,
     calls: callDrawer({topics, features, hasUsers, streamsRanges, random: random.stream('calls')}),
-    fault: (target, wanted) => {
-      const used = swarm.faults.filter((kind) => wanted?.includes(kind) !== false);
-      const possible = (wanted ?? []).filter((kind) => obstacleTo({kind}, engine) === undefined) as DrawnFaultKind[];
-      const kinds = used.length > 0 ? used : possible;
-      return kinds.length === 0 ? undefined : drawFault(random.pick(kinds), target, scene);
-    },
+    fault: faultDrawer(swarm.faults, (kind) => obstacleTo({kind}, engine) === undefined, setting),
   };
-  return scene;
 }
 
 function drawEpisode(scene: Scene, {draw}: EpisodeEntry): ReturnType<EpisodeEntry['draw']> {

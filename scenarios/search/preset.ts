@@ -11,8 +11,9 @@ import {drawScript} from '../operations/drawn-script.ts';
 import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
 import {initialNames, type Plan} from '../plan/plan-schema.ts';
 import {type DrawChoice, type Scenario, scenario} from '../scenario.ts';
-import {between, planArbitrary} from './draw.ts';
+import {between, type Named, planArbitrary, withinMemory} from './draw.ts';
 import {generatePlan, type Mix} from './generate.ts';
+import {type SteadyMix, steadyFaults} from './steady-faults.ts';
 
 export interface Preset extends Pick<Scenario, 'name' | 'summary' | 'promise' | 'share'>, Mix {
   readonly memberCounts: readonly number[];
@@ -85,4 +86,27 @@ export function presetScenario(preset: Preset): Scenario {
     });
   };
   return scenario({name, summary, promise, share, fitsEngine: true, hasPlainTraffic: true, isComplete: true, plansFor});
+}
+
+export interface SteadyPreset extends Named, SteadyMix {
+  readonly memberCounts: readonly number[];
+  /** Of the phase with faults, unless the user gives another one. */
+  readonly seconds: number;
+  /** The settings that its faults need. */
+  readonly adjust?: (plan: Plan, random: Random) => Plan;
+}
+
+/** Its requests come from steady clients, which `--set traffic.…` controls. */
+export function steadyScenario(preset: SteadyPreset): Scenario {
+  const {name, summary, promise, hasPlainTraffic = false, memberCounts, adjust} = preset;
+  const safetyUs = preset.seconds * SECOND_US;
+  const parts = {scenario: name, memberCounts, safetyUs, faults: steadyFaults(preset, safetyUs)};
+  const plansFor = (choice: DrawChoice): fc.Arbitrary<Plan> => {
+    const plans = planArbitrary(parts, choice);
+    if (adjust === undefined) return plans;
+    return fc
+      .tuple(plans, between(0, 1_000_000_000))
+      .map(([plan, lot]) => withinMemory(adjust(plan, Random.fromSeed(lot))));
+  };
+  return scenario({name, summary, promise, hasPlainTraffic, plansFor});
 }

@@ -7,15 +7,10 @@ import {planFileIn} from '../../../history/overrides.ts';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {type Plan, parsePlan} from '../../../scenarios/plan/plan.ts';
 import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
-import {changedPlan} from '../../../scenarios/search/change-plan.ts';
+import {changedPlan, withFunctionFaults} from '../../../scenarios/search/change-plan.ts';
 import {withBusyWorkloads} from '../../../scenarios/search/draw-workloads.ts';
-import {drawFunctionFault, withFaults} from '../../../scenarios/search/function-faults.ts';
-import {DISK_MOMENTS} from '../../../sim/function-traps.ts';
 import {needsEveryAnswer} from '../runs/crash-at-difference.ts';
 import type {Job} from '../runs/job.ts';
-
-const STALL_COUNT = 10;
-const CRASH_COUNT = 2;
 
 export interface KnownFunctions {
   /** Those that differ from the baseline. */
@@ -36,17 +31,11 @@ function takesAnyWorkloads({scenario, overrides}: Job): boolean {
   return !isChosen && ALL_SCENARIOS.some(({name, hasPlainTraffic}) => name === scenario && hasPlainTraffic !== true);
 }
 
-/** Groups of functions that are equally likely to get a fault. Undefined stands for a function that the seed draws. */
-function placesOf({changed, reached, own}: KnownFunctions): (readonly (string | undefined)[])[] {
+/** Groups of functions that are equally likely to get a fault. */
+function placesOf({changed, reached, own}: KnownFunctions): (readonly string[])[] {
   const owners = new Set([...changed].map(ownerOf));
   const around = reached.filter((name) => owners.has(ownerOf(name)));
-  const groups = [
-    own.filter((name) => changed.has(name)),
-    around,
-    own,
-    [undefined],
-    Object.values(DISK_MOMENTS).flat(),
-  ];
+  const groups = [own.filter((name) => changed.has(name)), around, own];
   return groups.filter((group) => group.length > 0);
 }
 
@@ -63,11 +52,7 @@ export function variedScript(
   const plain = {...parent, faults: parent.faults.filter(({kind}) => kind !== 'function')};
   const changed = (random.below(2) === 0 ? changedPlan(plain, other, random) : undefined) ?? plain;
   const plan = changed.steps.length === 0 && takesAnyWorkloads(job) ? withBusyWorkloads(changed, random) : changed;
-  const places = placesOf(known);
-  const faults = Array.from({length: STALL_COUNT + CRASH_COUNT}, (_, index) =>
-    drawFunctionFault(plan, random, {crashes: index < CRASH_COUNT, name: random.pick(random.pick(places))}),
-  );
-  const varied = withFaults(plan, faults);
+  const varied = withFunctionFaults(plan, placesOf(known), random);
   // Some plans must have no faults, and an invalid one would end the campaign.
   return validPlan(varied, parsePlan) === undefined ? undefined : varied;
 }

@@ -3,9 +3,9 @@
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/faults/fault-settings.ts';
+import type {FailpointName} from '../../../server-core/release/failpoints.ts';
 import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
-import {CRASH_POINTS} from '../draw.ts';
-import {anyScale, type Drawn, oneIn, type Scene} from './scene.ts';
+import {anyScale, type Drawn, type FaultScene, type FaultSetting, oneIn} from './scene.ts';
 
 type Kind = Exclude<Fault['kind'], ClientFaultKind>;
 type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' | 'durationUs' | 'target'> & {
@@ -15,7 +15,7 @@ type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' 
 
 interface FaultEntry<K extends Kind> extends Drawn {
   readonly needsPeers?: true;
-  readonly draw: (scene: Scene) => Settings<K>;
+  readonly draw: (setting: FaultSetting) => Settings<K>;
 }
 
 const NOT_DRAWN = {
@@ -27,6 +27,31 @@ const NOT_DRAWN = {
 
 export type DrawnFaultKind = Exclude<Kind, keyof typeof NOT_DRAWN>;
 
+/**
+ * Failpoints at which a crash leaves an incomplete operation, on paths that every run takes. Not drawn: those of compactions and
+ * defragmentations, which only steps and flags cause, and those of requests that drawn traffic does not send. They would never be reached.
+ */
+const CRASH_POINTS: readonly FailpointName[] = [
+  'raftBeforeLeaderSend',
+  'raftBeforeSave',
+  'raftAfterSave',
+  'raftBeforeSaveSnap',
+  'raftAfterSaveSnap',
+  'raftBeforeApplySnap',
+  'raftAfterApplySnap',
+  'raftAfterWALRelease',
+  'raftBeforeFollowerSend',
+  'raftBeforeAdvance',
+  'raftBeforeWALSaveSnaphot',
+  'walBeforeSync',
+  'walAfterSync',
+  'beforeApplyOneEntryNormal',
+  'applyBeforeOpenSnapshot',
+  'applyAfterOpenSnapshot',
+  'beforeCommit',
+  'afterCommit',
+];
+
 const plain = (): object => ({});
 /** A fault that waits for a moment must end soon. Otherwise it would mostly act in the next start, which has very many. */
 const WINDOW_US = 300_000;
@@ -34,7 +59,7 @@ const CRASHES = ['kill', 'kill', 'power-off'] as const;
 const MOMENTS = [LOG_MOMENT, LOG_MOMENT, LOG_MOMENT, ...Object.values(DISK_MOMENTS).flat()];
 
 /** A function that the search aims at, a line of the log, a call of the disk, or the first call of any of a random set. */
-function drawFunction({random, aim}: Scene): Settings<'function'> {
+function drawFunction({random, aim}: FaultSetting): Settings<'function'> {
   const isAimed = aim.functions.length > 0 && oneIn(random, 2);
   const name = isAimed ? random.pick(aim.functions) : oneIn(random, 3) ? '*' : random.pick(MOMENTS);
   const crashes = oneIn(random, 3);
@@ -50,7 +75,7 @@ function drawFunction({random, aim}: Scene): Settings<'function'> {
   };
 }
 
-function drawStalls({random, aim}: Scene): Settings<'stalls'> {
+function drawStalls({random, aim}: FaultSetting): Settings<'stalls'> {
   const place =
     aim.lines.length > 0 && oneIn(random, 2) ? {at: 'lines' as const, lines: aim.lines} : {at: 'locks' as const};
   return {
@@ -74,7 +99,17 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     percent: 35,
     needsPeers: true,
     draw: ({random}) => ({
-      shape: random.pick(['isolate', 'isolate', 'isolate', 'one-way-in', 'one-way-out', 'bridge'] as const),
+      shape: random.pick([
+        'isolate',
+        'isolate',
+        'isolate',
+        'isolate',
+        'one-way-in',
+        'one-way-out',
+        'halves',
+        'bridge',
+        'ring',
+      ] as const),
       clientsToo: oneIn(random, 8),
       loses: !oneIn(random, 3),
     }),
@@ -91,7 +126,7 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     draw: ({random}) => ({type: random.pick(HELD_MESSAGES), afterHits: random.pick([1, 1, 2, 3])}),
   },
   'reset-connections': {percent: 10, draw: () => ({durationUs: 0})},
-  'slow-disk': {percent: 10, draw: ({random}) => ({factor: random.pick([10, 100])})},
+  'slow-disk': {percent: 10, draw: ({random}) => ({factor: random.pick([10, 30, 100])})},
   'stall-disk': {percent: 25, draw: plain},
   'fsync-error': {percent: 5, draw: plain},
   'disk-full': {percent: 5, draw: plain},
@@ -99,7 +134,7 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     percent: 8,
     draw: ({random}) => ({
       stepUs: random.pick([0, 3_600 * SECOND_US, -3_600 * SECOND_US, 500_000, -500_000]),
-      driftPpm: random.pick([0, 500, -500]),
+      driftPpm: random.pick([0, 500, -500, 100_000, -100_000]),
     }),
   },
   failpoint: {
@@ -115,7 +150,25 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
   stalls: {percent: 35, draw: drawStalls},
 };
 
-export function drawFault(kind: DrawnFaultKind, target: Fault['target'], scene: Scene): Fault {
-  const durationUs = anyScale(scene.random, scene.electionUs / 8, 4 * scene.electionUs);
-  return {kind, atUs: 0, durationUs, target, ...FAULTS[kind].draw(scene)} as Fault;
+/** `durationUs` is for the kinds that do not need a certain length. */
+export function drawFault(
+  kind: DrawnFaultKind,
+  target: Fault['target'],
+  setting: FaultSetting,
+  durationUs = anyScale(setting.random, setting.electionUs / 8, 4 * setting.electionUs),
+): Fault {
+  return {kind, atUs: 0, durationUs, target, ...FAULTS[kind].draw(setting)} as Fault;
+}
+
+/** For a run that uses these kinds. */
+export function faultDrawer(
+  kinds: readonly DrawnFaultKind[],
+  isPossible: (kind: Fault['kind']) => boolean,
+  setting: FaultSetting,
+): FaultScene['fault'] {
+  return (target, wanted, durationUs) => {
+    const used = kinds.filter((kind) => wanted?.includes(kind) !== false);
+    const choice = used.length > 0 ? used : ((wanted ?? []).filter(isPossible) as DrawnFaultKind[]);
+    return choice.length === 0 ? undefined : drawFault(setting.random.pick(choice), target, setting, durationUs);
+  };
 }

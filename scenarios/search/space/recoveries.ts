@@ -3,8 +3,22 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
 import {burst, call, longWork, read, sleep, write} from './calls.ts';
+import type {Disturbance} from './disturbances.ts';
 import {drawFault} from './faults.ts';
-import {ALL, anyMember, anyScale, LEADER, later, type Move, named, oneIn, SAME, type Scene, sent} from './scene.ts';
+import {
+  ALL,
+  anyMember,
+  anyScale,
+  type FaultScene,
+  LEADER,
+  later,
+  type Move,
+  named,
+  oneIn,
+  SAME,
+  type Scene,
+  sent,
+} from './scene.ts';
 import {ambush, onState, volley} from './volleys.ts';
 
 export interface Episode {
@@ -55,6 +69,14 @@ function meanwhile({random, names}: Scene, lengthUs: number): Move[] {
     sent(atUs + anyScale(random, 500, 64_000), ALL, [read()]),
   ]);
 }
+
+/** The faults of an episode that has no requests of its own, with reads and writes in between. */
+export const withRequests =
+  (draw: (scene: FaultScene) => Disturbance) =>
+  (scene: Scene): Episode => {
+    const {faults, lengthUs} = draw(scene);
+    return {moves: [...faults, ...meanwhile(scene, lengthUs)], lengthUs};
+  };
 
 /** The leader fails while a write is on its way, and sometimes its successor too. */
 export function election(scene: Scene): Episode {

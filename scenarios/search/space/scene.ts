@@ -20,20 +20,30 @@ export interface Aim {
 
 export const NO_AIM: Aim = {functions: [], lines: []};
 
+/** What the settings of one fault are drawn from. */
+export interface FaultSetting {
+  readonly aim: Aim;
+  readonly random: Random;
+  readonly electionUs: number;
+}
+
+/** The faults of one run while they are drawn. */
+export interface FaultScene extends FaultSetting {
+  /** For faults that are aimed at no member in particular. */
+  readonly targets: readonly Target[];
+  /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
+  fault(target: Target, kinds?: readonly Fault['kind'][], durationUs?: number): Fault | undefined;
+}
+
 /** One run while it is drawn. */
-export interface Scene {
+export interface Scene extends FaultScene {
   /** Its configuration, clients and steps. */
   readonly plan: Plan;
   readonly engine: Engine;
-  readonly aim: Aim;
-  readonly random: Random;
   /** The initial members. */
   readonly names: readonly string[];
-  readonly electionUs: number;
   /** So many requests of the kinds that this run uses. Some belong together, so there can be more. */
   calls(count: number): PlannedCall[];
-  /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
-  fault(target: Target, kinds?: readonly Fault['kind'][]): Fault | undefined;
 }
 
 export const LEADER: Target = {who: 'leader'};
@@ -41,6 +51,18 @@ export const ALL: Target = {who: 'all'};
 /** The member of the state that a move has waited for. */
 export const SAME: Target = {who: 'same'};
 export const named = (...names: string[]): Target => ({who: 'named', names});
+
+export const ANY_TARGETS: readonly Target[] = [
+  LEADER,
+  LEADER,
+  LEADER,
+  {who: 'followers', count: 1},
+  {who: 'followers', count: 2},
+  {who: 'members', count: 1},
+  {who: 'members', count: 1},
+  {who: 'members', count: 2},
+  ALL,
+];
 
 /** Each doubling from min to max is equally likely. */
 export function anyScale(random: Random, min: number, max: number): number {
@@ -63,6 +85,9 @@ export interface Drawn {
   /** The percentage of runs that can use it. Omitting most entries in each run finds more than always using all. */
   readonly percent: number;
 }
+
+/** In place of the percentages of a table. `*` stands for the entries that are not named. */
+export type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', number>>>;
 
 /** The names of the entries that one run uses. `percents` replaces those of the table. */
 export function subsetOf<Name extends string>(

@@ -1,9 +1,9 @@
-// Bursts only find something if they hit whom they mean: the old leader is still cut off when another member leads, and that one is killed.
+// Faults in quick succession only find something if they hit whom they mean: the old leader is still cut off when another member leads, and that one is killed.
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {planOf, runScenario} from '../run-scenario.ts';
-import {electionStorm} from './bursts.ts';
+import {steadyFaults} from './steady-faults.ts';
 
 test('a fault of the next leader waits for an election', () => {
   const faults: Fault[] = [
@@ -36,7 +36,7 @@ test('a fault of the next leader waits for an election', () => {
   expect(verdict).toBe('ok');
 });
 
-test('swarm and partition-leader draw bursts in some seeds', () => {
+test('swarm and partition-leader draw a lost successor in some seeds', () => {
   for (const scenario of ['swarm', 'partition-leader']) {
     const plans = Array.from({length: 20}, (_, seed) => planOf(scenario, {seed}));
     const count = plans.filter(({faults}) => faults.some(({target}) => target.who === 'next-leader')).length;
@@ -46,7 +46,7 @@ test('swarm and partition-leader draw bursts in some seeds', () => {
 });
 
 test('a storm of elections has a new leader about every second', () => {
-  const [faults] = fc.sample(electionStorm, {seed: 1, numRuns: 1});
+  const [faults] = fc.sample(steadyFaults({episodes: {'quick elections': 100}}, 13_000_000), {seed: 1, numRuns: 1});
   const overrides = [
     {path: 'cluster.memberCount', value: 3},
     {path: 'cluster.tickMs', value: 50},
