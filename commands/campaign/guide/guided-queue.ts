@@ -7,7 +7,6 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import {releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -20,9 +19,7 @@ import type {StoredPlan} from '../state/stored-plans.ts';
 import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
 import {GUIDE_AHEAD, Guide, reachedBy} from './guide.ts';
-import {Lane, type Target} from './lane.ts';
-import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
-import {Shares} from './shares.ts';
+import {CASES_LANE, Lanes} from './lanes.ts';
 
 export interface GuidedOptions {
   readonly spec: CampaignSpec;
@@ -44,13 +41,6 @@ interface Chosen {
   isTaken: boolean;
 }
 
-/** The many shipped cases together get the share of one scenario. */
-const CASES_LANE = '';
-const CASE_WORK = 15_000;
-/** About twenty CPU seconds. A case that ends at once has still cost a start. */
-const FIRST_CASES_WORK = 150_000;
-const CASE_WORK_MIN = 4_000;
-
 /** A short campaign has only a few dozen runs, so it must learn from the first ones. A long one can use more threads. */
 const aheadAfter = (learnedCount: number): number => Math.min(GUIDE_AHEAD, 4 + Math.floor(learnedCount / 3));
 
@@ -60,13 +50,9 @@ export class GuidedQueue {
   private readonly changed: ReadonlySet<string>;
   private readonly aim: Aim;
   private readonly guide: Guide;
-  private readonly shares = new Shares();
-  private readonly lanes = new Map<string, Lane>();
+  private readonly lanes: Lanes;
   /** The plans of the state that have not run yet, by lane. */
-  private readonly stored = new Map<string, StoredPlan[]>();
-  /** What the shipped table says about the changed functions. */
-  private readonly callers: ReadonlyMap<string, KnownCaller>;
-  private readonly firstCases: RunKey[];
+  private readonly stored: ReadonlyMap<string, StoredPlan[]>;
   private readonly open: Chosen[] = [];
   private readonly lines = new Map<number, ResultLine>();
   private readonly faulted = new Set<string>();
@@ -74,7 +60,7 @@ export class GuidedQueue {
   private learnedCount = 0;
 
   constructor(options: GuidedOptions) {
-    const {spec, stored} = options;
+    const {spec, stored, local} = options;
     this.options = options;
     this.order = new RunOrder(spec);
     this.changed = new Set(spec.baseline?.changed);
@@ -82,48 +68,14 @@ export class GuidedQueue {
     this.guide = new Guide(spec.baseline);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
-    this.callers = callersOf([...this.changed]);
-    this.firstCases = this.casesForChange();
-    const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
-    for (const [name, targets] of byLane) {
-      const plain = targets.map(({takesTurns: _, ...target}) => target);
-      this.addLane(name, plain, usable);
-    }
-  }
-
-  /** The first runs of the shipped cases that execute a changed function, the cheapest first, as far as they are cheap together. */
-  private casesForChange(): RunKey[] {
-    const known = this.options.spec.targets.flatMap(({takesTurns, ...target}) => {
-      const caller = takesTurns === true ? this.callers.get(tableName(target.scenario)) : undefined;
-      const run = caller && this.order.after(target, undefined);
-      return caller === undefined || run === undefined ? [] : [{run, work: Math.max(CASE_WORK_MIN, caller.eventCount)}];
-    });
-    let work = 0;
-    return known
-      .sort((a, b) => a.work - b.work)
-      .flatMap((one) => {
-        work += one.work;
-        return work <= FIRST_CASES_WORK ? [one.run] : [];
-      });
-  }
-
-  private addLane(name: string, targets: readonly Target[], usable: readonly StoredPlan[]): void {
-    const {spec, local} = this.options;
     const changedIn = ({functions}: StoredPlan): string[] => functions.filter((one) => this.changed.has(one));
-    const own = usable.filter(
-      ({scenario}, index) => scenario === name && index % spec.shard.count === spec.shard.index - 1,
-    );
-    const workOf = (run: RunKey): number =>
-      isCasePath(run.scenario) ? CASE_WORK : guessedWork(planOf(run.scenario, jobOf(spec, run, local)));
-    const lane = new Lane(this.order, targets, workOf, name === CASES_LANE ? this.firstCases : []);
-    this.lanes.set(name, lane);
-    this.stored.set(
-      name,
-      own.toSorted((a, b) => changedIn(b).length - changedIn(a).length),
-    );
-    const called = [...own.flatMap(changedIn), ...(this.callers.get(name)?.functions ?? [])];
-    const share = ALL_SCENARIOS.find((one) => one.name === name)?.share;
-    this.shares.add(name, {guess: lane.nextWork, measured: measuredWorkOf(name), changed: called, share});
+    const own = usable.filter((_, index) => index % spec.shard.count === spec.shard.index - 1);
+    const sorted = own.toSorted((a, b) => changedIn(b).length - changedIn(a).length);
+    this.stored = groupBy(sorted, ({scenario}) => scenario);
+    this.lanes = new Lanes(spec, {
+      workOf: (run) => guessedWork(planOf(run.scenario, jobOf(spec, run, local))),
+      changedBy: (lane) => this.stored.get(lane)?.flatMap(changedIn) ?? [],
+    });
   }
 
   /** Each result of the campaign, also those of earlier attempts. */
@@ -164,7 +116,7 @@ export class GuidedQueue {
     );
     const isNew = (name: string): boolean => (this.guide.functions.get(name) ?? knownCount) >= knownCount;
     const situations = all.filter((name) => (this.guide.situations.get(name) ?? situationCount) >= situationCount);
-    const {known} = this.laneOf(lane);
+    const {known} = this.lanes.named(lane);
     const isNewInLane = (name: string): boolean => (known.get(name) ?? laneKnownCount) >= laneKnownCount;
     const keepsPlan = functions.some(isNew) && !isCasePath(run.scenario);
     return {
@@ -178,10 +130,6 @@ export class GuidedQueue {
     };
   }
 
-  private laneOf(name: string): Lane {
-    return must(this.lanes.get(name), 'each account has a lane');
-  }
-
   private chosenAs(run: RunKey): Chosen | undefined {
     const number = this.order.numberOf(run);
     return this.open.find((one) => one.number === number);
@@ -189,17 +137,9 @@ export class GuidedQueue {
 
   /** False: the campaign has no more runs. */
   private choose(): boolean {
-    const first = this.firstCases.shift();
-    if (first !== undefined) return this.openRun(first, CASES_LANE);
-    for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {
-      const run = this.laneOf(name).take();
-      if (run !== undefined) return this.openRun(run, name);
-      this.shares.remove(name);
-    }
-    return false;
-  }
-
-  private openRun(run: RunKey, lane: string): true {
+    const run = this.lanes.take();
+    if (run === undefined) return false;
+    const lane = this.lanes.nameOf(run);
     const {spec, local, out} = this.options;
     const {guide} = this;
     const drawn = {
@@ -213,7 +153,7 @@ export class GuidedQueue {
     const counts = {
       knownCount: guide.functions.size,
       situationCount: guide.situations.size,
-      laneKnownCount: this.laneOf(lane).known.size,
+      laneKnownCount: this.lanes.named(lane).known.size,
     };
     this.open.push({number, run, job, lane, ...counts, isTaken: false});
     return true;
@@ -222,11 +162,11 @@ export class GuidedQueue {
   private learn({job, lane}: Chosen, line: ResultLine): void {
     const {functions = [], eventCount = 0, findings = [], situations = [], blocks = [], verdict} = line;
     const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
-    for (const name of replaced) this.shares.forget(name);
-    const own = this.laneOf(lane);
+    for (const name of replaced) this.lanes.shares.forget(name);
+    const own = this.lanes.named(lane);
     own.learn({couldRun: line.rule !== CANNOT_RUN});
     // Each shipped case has its own needs.
-    if (lane !== CASES_LANE && own.cannotRun) this.shares.remove(lane);
+    if (lane !== CASES_LANE && own.cannotRun) this.lanes.shares.remove(lane);
     const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
     const added = this.guide.learn(job, {verdict, eventCount, functions, situations, blocks, calls});
@@ -239,6 +179,6 @@ export class GuidedQueue {
       newCount: added + Number(hasNewLine),
       newFaultCount: firstFaulted.length,
     };
-    this.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
+    this.lanes.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
   }
 }

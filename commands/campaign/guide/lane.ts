@@ -7,7 +7,7 @@ const WINDOW = 6;
 /** After so many runs that could not start, and none that could, the others are not tried. */
 const FAILED_STARTS_MAX = 2;
 
-export type Target = Omit<RunKey, 'seed'>;
+type Target = Omit<RunKey, 'seed'>;
 
 export class Lane {
   private readonly order: RunOrder;

@@ -7,6 +7,7 @@ import {printable} from '../../../base/printable.ts';
 import {keyOfLine} from '../output/result-line.ts';
 import {type CampaignSpec, campaignKey, RunOrder} from '../spec.ts';
 import type {FolderQueue} from './folder-queue.ts';
+import {PlannedOrder} from './planned-order.ts';
 import {type Database, DatabaseProblem} from './postgres-database.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import {type CampaignState, JOBS_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';
@@ -41,8 +42,8 @@ export class PostgresPlanner implements PlannedQueue {
   private readonly shared: PostgresQueue;
   private readonly order: RunOrder;
   private readonly coordinator = randomUUID();
-  /** The first run that is not planned yet, and the last result that was copied. */
-  private next = 0;
+  private planned: PlannedOrder;
+  /** The last result that was copied. */
   private cursor = 0;
   private waitingCount = 0;
   private runSeconds: number | undefined;
@@ -71,6 +72,7 @@ export class PostgresPlanner implements PlannedQueue {
     this.folder = folder;
     this.shared = new PostgresQueue(database, this.key, spec);
     this.order = new RunOrder(spec);
+    this.planned = new PlannedOrder(spec);
   }
 
   /** Calls take turns: between planning and inserting, a second one would see no jobs, and plan all runs again. */
@@ -113,8 +115,8 @@ export class PostgresPlanner implements PlannedQueue {
     const [{waiting = 0, active = 0} = {}] = await database.rows<{waiting: number; active: number}>(JOB_COUNTS, [key]);
     await this.copy();
     // All runs are planned and no job is left, but results are missing: the database has lost them, as in a failover.
-    if (waiting + active === 0 && this.next >= this.order.count && !this.folder.isComplete) {
-      this.next = 0;
+    if (waiting + active === 0 && this.planned.leftCount === 0 && !this.folder.isComplete) {
+      this.planned = new PlannedOrder(this.spec);
       this.cursor = 0;
     }
     // An empty queue means that the workers could have taken more jobs than it had, so plan for twice as many.
@@ -170,6 +172,7 @@ export class PostgresPlanner implements PlannedQueue {
     const {folder, shared} = this;
     for await (const {line, cursor} of shared.results(this.cursor)) {
       this.runSeconds = 0.98 * (this.runSeconds ?? line.seconds) + 0.02 * line.seconds;
+      this.planned.learn(line);
       if (!folder.has(keyOfLine(line))) {
         const {omittedCount} = folder.store;
         folder.add({line, ...(line.verdict === 'ok' ? {} : await shared.failure(line))});
@@ -181,15 +184,17 @@ export class PostgresPlanner implements PlannedQueue {
   }
 
   private nextJobs(count: number): JobData[] {
-    const {order} = this;
+    const {order, planned} = this;
     const jobs: JobData[] = [];
     const fitting = Math.min(BLOCK_LENGTH_MAX, BLOCK_SECONDS / (this.runSeconds ?? BLOCK_SECONDS));
-    while (jobs.length < count && this.next < order.count) {
+    while (jobs.length < count && planned.leftCount > 0) {
       // The last jobs are shorter, so that all threads end at about the same time.
-      const length = Math.max(1, Math.floor(Math.min(fitting, (order.count - this.next) / WAITING_MIN)));
+      const length = Math.max(1, Math.floor(Math.min(fitting, planned.leftCount / WAITING_MIN)));
       const runs: number[] = [];
-      for (; runs.length < length && this.next < order.count; this.next++)
-        if (!this.folder.has(order.at(this.next))) runs.push(this.next);
+      while (runs.length < length && planned.leftCount > 0) {
+        const number = planned.take();
+        if (!this.folder.has(order.at(number))) runs.push(number);
+      }
       if (runs.length > 0) jobs.push({code: this.spec.code, runs});
     }
     return jobs;

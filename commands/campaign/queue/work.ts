@@ -47,7 +47,9 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const result = runResultOf(made, run.release, stored);
     guide?.learn(job, reachedBy(made));
     const isVaried = guide !== undefined && planFileIn(job.overrides)?.plan !== planFileIn(spec.overrides)?.plan;
-    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made), ...(isVaried ? {isVaried} : {})}};
+    // The coordinator divides the work by it.
+    const ofWorker = guide === undefined ? {} : {eventCount: made.eventCount, ...(isVaried ? {isVaried} : {})};
+    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made), ...ofWorker}};
   };
   await runBlocks(async () => {
     const block = guided?.take() ?? (await queue.take());

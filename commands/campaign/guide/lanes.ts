@@ -1,0 +1,83 @@
+// commands/campaign/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first the
+// cheap cases that execute the change, and then the scenarios by their shares.
+import {must} from '../../../base/assert.ts';
+import {groupBy} from '../../../base/group-by.ts';
+import {isCasePath} from '../../../library/file/run-file.ts';
+import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
+import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import {Lane} from './lane.ts';
+import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
+import {Shares} from './shares.ts';
+
+/** The many shipped cases together get the share of one scenario. */
+export const CASES_LANE = '';
+const CASE_WORK = 15_000;
+/** About twenty CPU seconds. A case that ends at once has still cost a start. */
+const FIRST_CASES_WORK = 150_000;
+const CASE_WORK_MIN = 4_000;
+
+export interface Priors {
+  /** The events that a run of a scenario will roughly have. */
+  readonly workOf: (run: RunKey) => number;
+  /** The changed functions that the lane has reached in an earlier campaign. */
+  readonly changedBy?: (lane: string) => readonly string[];
+}
+
+/** The first runs of the shipped cases that execute a changed function, the cheapest first, as far as they are cheap together. */
+function casesForChange(spec: CampaignSpec, order: RunOrder, callers: ReadonlyMap<string, KnownCaller>): RunKey[] {
+  const known = spec.targets.flatMap(({takesTurns, ...target}) => {
+    const caller = takesTurns === true ? callers.get(tableName(target.scenario)) : undefined;
+    const run = caller && order.after(target, undefined);
+    return caller === undefined || run === undefined ? [] : [{run, work: Math.max(CASE_WORK_MIN, caller.eventCount)}];
+  });
+  let work = 0;
+  return known
+    .sort((a, b) => a.work - b.work)
+    .flatMap((one) => {
+      work += one.work;
+      return work <= FIRST_CASES_WORK ? [one.run] : [];
+    });
+}
+
+export class Lanes {
+  readonly shares = new Shares();
+  private readonly lanes = new Map<string, Lane>();
+  private readonly firstCases: RunKey[];
+
+  constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
+    const order = new RunOrder(spec);
+    const callers = callersOf([...new Set(spec.baseline?.changed)]);
+    const anyWorkOf = (run: RunKey): number => (isCasePath(run.scenario) ? CASE_WORK : workOf(run));
+    this.firstCases = casesForChange(spec, order, callers);
+    const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
+    for (const [name, targets] of byLane) {
+      const plain = targets.map(({takesTurns: _, ...target}) => target);
+      const lane = new Lane(order, plain, anyWorkOf, name === CASES_LANE ? this.firstCases : []);
+      this.lanes.set(name, lane);
+      const changed = [...changedBy(name), ...(callers.get(name)?.functions ?? [])];
+      const share = ALL_SCENARIOS.find((one) => one.name === name)?.share;
+      this.shares.add(name, {guess: lane.nextWork, measured: measuredWorkOf(name), changed, share});
+    }
+  }
+
+  named(name: string): Lane {
+    return must(this.lanes.get(name), 'each account has a lane');
+  }
+
+  /** The name of the lane to which a run belongs. */
+  nameOf({scenario}: RunKey): string {
+    return this.lanes.has(scenario) ? scenario : CASES_LANE;
+  }
+
+  /** Undefined: the campaign has no more runs. */
+  take(): RunKey | undefined {
+    const first = this.firstCases.shift();
+    if (first !== undefined) return first;
+    for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {
+      const run = this.named(name).take();
+      if (run !== undefined) return run;
+      this.shares.remove(name);
+    }
+    return undefined;
+  }
+}
