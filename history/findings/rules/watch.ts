@@ -1,5 +1,6 @@
 // history/findings/rules/watch.ts: the rules for watches. The check of each is `watch-` and the guarantee that it belongs to.
 
+import {describeBytes} from '../../../base/byte-string.ts';
 import type {KeyValue, Operation} from '../../operation.ts';
 import type {WatchLog, WatchLogEvent} from '../../watch-log.ts';
 import type {CheckName} from '../checks.ts';
@@ -50,7 +51,7 @@ function describeReceived({part, kind, revision}: Received): string {
 }
 
 function describePair({key, value, createRevision, modRevision, version}: KeyValue): string {
-  return `${key}=${value.slice(0, 24)} (created at ${createRevision}, modified at ${modRevision}, version ${version})`;
+  return `${describeBytes(key)}=${describeBytes(value.slice(0, 24))} (created at ${createRevision}, modified at ${modRevision}, version ${version})`;
 }
 
 function describeDisagreement(event: WatchLogEvent, other: WatchLogEvent): string {
@@ -197,7 +198,7 @@ export const WATCH_RULES = {
   ),
   'event-without-write': ofEvent(
     'watch-content',
-    ({event}: One) => `but revision ${event.modRevision} did not change ${event.key}`,
+    ({event}: One) => `but revision ${event.modRevision} did not change ${describeBytes(event.key)}`,
   ),
   'event-of-other-type': ofEvent('watch-content', ({other}: Two) => `but it was ${describeEvent(other)}`),
   'event-differs': ofEvent('watch-content', ({event, other}: Two) => `but ${describePairDifference(event, other)}`),
