@@ -14,6 +14,7 @@ import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from 
 import {addVerbose} from './output/verbose.ts';
 import {withProgramName} from './program-name.ts';
 import {addPullRequest} from './pull-request/pull-request-program.ts';
+import {OF_BUG_REPORT, OF_RUN, recordIn} from './records/record-in.ts';
 import {addRun} from './run/run-program.ts';
 import {recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
@@ -109,10 +110,8 @@ function addFilesOfRecords(program: Command): void {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
       if (binary === undefined) return;
       const {useBinaries, useBinariesFor} = await import('./options/binary-option.ts');
-      const {recordIn} = await import('./records/record-in.ts');
       const [given = ''] = command.args;
-      // Only `bug-report` takes the minimal reproduction of a folder, which may need fewer binaries than its run.
-      const path = name === 'bug-report' ? (recordIn(given) ?? given) : given;
+      const path = recordIn(given, name === 'bug-report' ? OF_BUG_REPORT : OF_RUN) ?? given;
       // `check` takes many files, and journals that are too large to be read whole.
       await (name === 'check' ? useBinaries(binary) : useBinariesFor(path, binary));
     });

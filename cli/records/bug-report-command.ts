@@ -9,10 +9,11 @@ import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {RECORD_FILE} from '../../library/journal/journal-name.ts';
 import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {explainOutput} from './explain.ts';
-import {RUN, recordIn, SMALL} from './record-in.ts';
+import {OF_BUG_REPORT, recordIn, SMALL} from './record-in.ts';
 import {repeatAndTell} from './repeat.ts';
 
 const REPORT = 'bug-report.md';
@@ -52,15 +53,15 @@ function recordPathOf(given: string): string {
   if (given.endsWith('.html')) throw new InputError(`${given}: this is a page; name its folder, ${dirname(given)}`);
   if (isFolder(given) !== true) {
     const small = join(dirname(given), SMALL);
-    return basename(given) === RUN && existsSync(given) && existsSync(small) ? small : given;
+    return basename(given) === RECORD_FILE && existsSync(given) && existsSync(small) ? small : given;
   }
-  const path = recordIn(given);
+  const path = recordIn(given, OF_BUG_REPORT);
   if (path !== undefined) return path;
   const causes = join(given, CAUSES_FOLDER);
   const [cause] = isFolder(causes) === true ? readdirSync(causes).sort() : [];
   const example = cause === undefined ? '' : `, such as ${join(causes, cause)}`;
   throw new InputError(
-    `${given}: this folder has no ${SMALL} or ${RUN}; name the folder of one failed run, or of one cause${example}`,
+    `${given}: this folder has no ${SMALL} or ${RECORD_FILE}; name the folder of one failed run, or of one cause${example}`,
   );
 }
 

@@ -1,10 +1,14 @@
-// cli/records/record-in.ts: the record that a folder stands for.
+// cli/records/record-in.ts: the file that the folder of a run or of a cause stands for.
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
+import {JOURNAL_FILE, RECORD_FILE} from '../../library/journal/journal-name.ts';
 
 export const SMALL = 'small.json';
-export const RUN = 'run.json';
 
-/** The minimal reproduction, or else the whole run. Undefined: it is no folder of a run or a cause. */
-export const recordIn = (folder: string): string | undefined =>
-  [SMALL, RUN].map((name) => join(folder, name)).find((path) => existsSync(path));
+/** Each in the order of preference. After `kill -9`, a served run has only its journal. */
+export const OF_RUN: readonly string[] = [RECORD_FILE, JOURNAL_FILE];
+export const OF_BUG_REPORT: readonly string[] = [SMALL, RECORD_FILE];
+
+/** Undefined: the folder has none of these files, or is no folder. */
+export const recordIn = (folder: string, names: readonly string[]): string | undefined =>
+  names.map((name) => join(folder, name)).find((path) => existsSync(path));

@@ -53,8 +53,10 @@ describe.runIf(real.size > 0)('--binary', () => {
     expect([missing.status, missing.stderr]).toEqual([2, expect.stringContaining('Give that binary with --binary')]);
     const other = etcdsim('replay', record, '--binary', real.get('3.5.16'));
     expect([other.status, other.stderr]).toEqual([2, expect.stringContaining('was not recorded with this file')]);
-    const ofFolder = etcdsim('bug-report', join('lost', folder), '--binary', real.get('3.5.16'));
-    expect([ofFolder.status, ofFolder.stderr]).toEqual([2, expect.stringContaining('was not recorded with this file')]);
+    for (const command of ['replay', 'bug-report']) {
+      const {status, stderr} = etcdsim(command, join('lost', folder), '--binary', real.get('3.5.16'));
+      expect([status, stderr]).toEqual([2, expect.stringContaining('was not recorded with this file')]);
+    }
     const again = etcdsim('replay', record, '--binary', 'moved');
     expect([again.status, again.stdout]).toEqual([1, expect.stringContaining(`${digest}, as recorded`)]);
   });

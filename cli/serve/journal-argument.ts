@@ -1,8 +1,6 @@
-// cli/serve/journal-argument.ts: a command that takes a run record also takes the journal of a served run, as `kill -9` leaves it. Its record is made first.
-import {existsSync} from 'node:fs';
-import {join} from 'node:path';
 import type {Command} from 'commander';
-import {isJournal, JOURNAL_FILE, RECORD_FILE} from '../../library/journal/journal-name.ts';
+import {isJournal} from '../../library/journal/journal-name.ts';
+import {OF_RUN, recordIn} from '../records/record-in.ts';
 
 /** Their arguments are files of any kind. `serve` reads a journal itself. */
 const WITH_FILES: readonly string[] = ['run', 'check'];
@@ -15,16 +13,11 @@ export async function recordsForJournals(command: Command): Promise<void> {
     const given: string | string[] = command.processedArgs[index];
     const paths: string[] = [];
     for (const named of [given].flat()) {
-      const path = argument.name() === 'run.json' ? fileOfRun(named) : named;
+      const path = argument.name() === 'run.json' ? (recordIn(named, OF_RUN) ?? named) : named;
       paths.push(isJournal(path) ? await recordFor(path) : path);
     }
     command.processedArgs[index] = Array.isArray(given) ? paths : paths[0];
   }
-}
-
-/** The folder of a run stands for its record, or else its journal. */
-function fileOfRun(path: string): string {
-  return [RECORD_FILE, JOURNAL_FILE].map((name) => join(path, name)).find((file) => existsSync(file)) ?? path;
 }
 
 async function recordFor(journal: string): Promise<string> {
