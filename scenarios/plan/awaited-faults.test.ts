@@ -8,7 +8,7 @@ import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {idleFaults} from '../../cluster/faults/idle-faults.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
-import {planOf} from '../run-scenario.ts';
+import {passUntil} from '../testing/plans.ts';
 import {parsePlan} from './plan.ts';
 import {runPlan} from './run-plan.ts';
 
@@ -40,10 +40,28 @@ const SEEN: Readonly<Partial<Record<AwaitedState, (event: TimelineEvent) => bool
 
 /** Needs several candidates in one term. */
 function runWithElections(fault: Fault): RunRecord {
-  const settings = {'cluster.flags': {'pre-vote': 'false'}, 'cluster.memberCount': 5, 'traffic.valueSizeBytes': 8};
-  const overrides = Object.entries(settings).map(([path, value]) => ({path, value}));
-  const plan = planOf('leader-churn', {seed: 1, overrides});
-  return runPlan({...plan, faults: [fault, ...plan.faults.filter(({kind}) => kind !== 'kill')]}, {seed: 1}).record;
+  const all = {who: 'all'};
+  const faults = [2, 5, 8].flatMap((second) => [
+    {kind: 'power-off', atUs: second * SECOND_US, durationUs: 100_000, target: {who: 'followers', count: 2}},
+    {kind: 'pause', atUs: second * SECOND_US + 90_000, durationUs: 2 * SECOND_US, target: {who: 'leader'}},
+    {
+      kind: 'bad-link',
+      atUs: second * SECOND_US,
+      durationUs: 2 * SECOND_US,
+      target: all,
+      latencyUs: 200_000,
+      lossOneIn: 0,
+    },
+  ]);
+  const cluster = {release: '3.6.14', memberCount: 5, tickMs: 50, flags: {'pre-vote': 'false'}};
+  const plan = {
+    planVersion: 1,
+    cluster,
+    traffic: {operationsPerSecond: 60},
+    faults: [fault, ...faults],
+    safetyUs: 14 * SECOND_US,
+  };
+  return passUntil(plan, ({timeline}) => idleFaults(timeline).length === 0);
 }
 
 // Only binaries stall.

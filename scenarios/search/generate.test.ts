@@ -80,7 +80,7 @@ describe('over many seeds', () => {
     const frequent = ['appended', 'applied', 'conf-change-appended'];
     const rare = new Set(AWAITED_STATE_NAMES.filter((state) => !frequent.includes(state)));
     expect(statesOf(plans.flatMap(({requests}) => requests))).toEqual(rare);
-    expect(statesOf(plans.flatMap(({faults}) => faults))).toEqual(rare);
+    expect(statesOf(plans.flatMap(({faults}) => faults))).toEqual(rare.add('conf-change-appended'));
   });
 
   test('users meet snapshots, and random requests meet an upgrade', () => {

@@ -1,6 +1,6 @@
 // scenarios/search/steady-faults.ts: faults from the tables in space/ for plans whose requests come from steady clients.
 // Those run on every release and clock, beside a user's program and in a served cluster.
-import type * as fc from 'fast-check';
+import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
@@ -42,6 +42,7 @@ function someOf<Name extends string>(
 
 /** The faults of a phase of this length. */
 export function steadyFaults(mix: SteadyMix, lengthUs: number): fc.Arbitrary<Fault[]> {
+  if (Object.keys(mix.episodes).length === 0) return fc.constant([]);
   return lots.map((lot) => {
     const random = Random.fromSeed(lot);
     const kinds = someOf(FAULTS, random.stream('faults'), mix.faults ?? {});
@@ -51,7 +52,7 @@ export function steadyFaults(mix: SteadyMix, lengthUs: number): fc.Arbitrary<Fau
     const scene: FaultScene = {...setting, fault: faultDrawer(kinds, () => true, setting)};
     const episodes = names.map((name) => ({item: DISTURBANCES[name], weight: DISTURBANCES[name].weight}));
     const faults: Fault[] = [];
-    for (let atUs = MARGIN_US; episodes.length > 0 && atUs < lengthUs - MARGIN_US; ) {
+    for (let atUs = MARGIN_US; atUs < lengthUs - MARGIN_US; ) {
       const drawn = random.pickWeighted(episodes).draw(scene);
       faults.push(...drawn.faults.map((fault) => ({...fault, atUs: fault.atUs + atUs})));
       atUs += drawn.lengthUs;

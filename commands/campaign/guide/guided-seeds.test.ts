@@ -6,7 +6,13 @@ import {changedPlan} from '../../../scenarios/search/change-plan.ts';
 import type {Job, JobResult} from '../runs/job.ts';
 import {GuidedSeeds} from './guided-seeds.ts';
 
-const jobOf = (seed: number): Job => ({scenario: 'swarm', seed, overrides: [], twice: false, wantRecord: false});
+const jobOf = (seed: number): Job => ({
+  scenario: 'partition-leader',
+  seed,
+  overrides: [],
+  twice: false,
+  wantRecord: false,
+});
 
 const resultOf = (job: Job, marks: readonly string[], verdict: JobResult['verdict'] = 'ok'): JobResult => ({
   scenario: job.scenario,
@@ -38,8 +44,8 @@ test('only plans of runs that reached something new are changed', () => {
   const changedCount = later.filter(isChanged).length;
   expect(changedCount).toBeGreaterThan(5);
   expect(changedCount).toBeLessThan(35);
-  const parents = PARENTS.map((seed) => planOf('swarm', jobOf(seed)).cluster);
-  for (const job of later.filter(isChanged)) expect(parents).toContainEqual(planOf('swarm', job).cluster);
+  const parents = PARENTS.map((seed) => planOf('partition-leader', jobOf(seed)).cluster);
+  for (const job of later.filter(isChanged)) expect(parents).toContainEqual(planOf('partition-leader', job).cluster);
 });
 
 test('a new pair of situations is enough to keep a plan', () => {
@@ -78,9 +84,12 @@ test('a changed run that failed is repeated by its plan, and gives the same dige
   if (job === undefined) throw new Error('no plan was changed');
   guide.learn(resultOf(job, [], 'violation'));
   expect(guide.overridesOf(job)).toEqual(job.overrides);
-  expect(job.overrides[0]?.path).toBe(`plan:out/swarm-${job.seed}/run.json`);
-  const first = runScenario('swarm', job);
-  const again = runScenario('swarm', {seed: job.seed, overrides: [{path: 'plan:run.json', value: first.plan}]});
+  expect(job.overrides[0]?.path).toBe(`plan:out/partition-leader-${job.seed}/run.json`);
+  const first = runScenario('partition-leader', job);
+  const again = runScenario('partition-leader', {
+    seed: job.seed,
+    overrides: [{path: 'plan:run.json', value: first.plan}],
+  });
   expect([again.digest, again.verdict]).toEqual([first.digest, first.verdict]);
 });
 
@@ -88,7 +97,7 @@ test('every change gives a valid plan, and keeps the faults that its scenario li
   const random = Random.fromSeed(1);
   const isLimited = ({kind}: {readonly kind: string}): boolean => /power|disk|sector|clock|failpoint|fsync/.test(kind);
   let count = 0;
-  for (const scenario of ['swarm', 'lying-disks', 'rolling-upgrade', 'healthy']) {
+  for (const scenario of ['partition-leader', 'lying-disks', 'rolling-upgrade', 'healthy']) {
     for (let seed = 1; seed <= 30; seed++) {
       const [plan, other] = [planOf(scenario, {seed}), planOf(scenario, {seed: seed + 1})];
       const changed = changedPlan(plan, other, random);

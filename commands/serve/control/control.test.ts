@@ -163,7 +163,7 @@ test('a scenario begins with the faults of its seed, and continues after that pl
   const {faults} = planOf('power-loss', {seed: 7, overrides: [{path: 'cluster.memberCount', value: 3}]});
   expect(plan.round(0).faults).toEqual(faults);
   expect(plan.round(1).faults).not.toEqual(faults);
-  expect(lines[0]).toMatch(/^power-off m/);
+  expect(lines[0]).toMatch(new RegExp(`^${faults[0].kind} m`));
   expect(chaos.faultCount).toBeGreaterThan(faults.length);
 });
 
