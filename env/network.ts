@@ -49,6 +49,8 @@ export interface Connection {
   readonly ending: 'closed' | 'reset' | undefined;
   /** SO_KEEPALIVE: this side notices a peer that has lost its power even if it never sends. */
   keepAlive?(): void;
+  /** TCP_USER_TIMEOUT: this side ends the connection if what it has sent does not arrive for so long. 0: the default. */
+  limitUnacknowledged?(us: number): void;
   /** Orderly: frames sent before still arrive. */
   close(): void;
   /** Immediately: frames in transit may be lost. */

@@ -115,10 +115,11 @@ export class NameTree {
 
   /** rename(2): a file replaces a file, a directory replaces an empty one. */
   rename(fromPath: string, toPath: string, sequence: number): void {
-    const node = this.lookup(fromPath, 'rename');
-    if (node === undefined) throw new DiskFault('ENOENT', fromPath, 'rename');
+    // As in Linux, both directories are looked up first.
     const from = this.placeOf(fromPath, 'rename');
     const to = this.placeOf(toPath, 'rename');
+    const node = from.directory.entries.get(from.name);
+    if (node === undefined) throw new DiskFault('ENOENT', fromPath, 'rename');
     const target = to.directory.entries.get(to.name);
     if (target === node) return;
     for (let above: DirectoryNode | undefined = to.directory; above !== undefined; above = above.parent) {

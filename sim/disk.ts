@@ -9,13 +9,14 @@ import {assert} from '../base/assert.ts';
 import {isZero} from '../base/byte-string.ts';
 import type {Random} from '../base/random.ts';
 import type {Disk, DiskFile} from '../env/disk.ts';
+import {DiskFault} from '../env/disk.ts';
 import type {Trace} from '../env/env.ts';
 import type {FileData, FileImage} from '../env/file-image.ts';
 import type {FileMirror} from './disk-content.ts';
 import {DiskDevice} from './disk-device.ts';
 import {durableBytes} from './disk-durable.ts';
 import type {DiskFaultRule, DiskPlace, FaultHandle} from './disk-faults.ts';
-import type {FileNode, NameCounts} from './disk-names.ts';
+import type {DiskNode, FileNode, NameCounts} from './disk-names.ts';
 import type {DiskOptions} from './disk-options.ts';
 import {qualifyDisk} from './disk-options.ts';
 import {PAGE_SIZE} from './disk-page.ts';
@@ -97,6 +98,26 @@ export class SimDisk {
   mirror(file: DiskFile, mirror: FileMirror): () => void {
     assert(file instanceof OpenFile, 'a file of another disk');
     return file.mirror(mirror);
+  }
+
+  /** What has this name now. It takes no time. */
+  nodeAt(path: string): DiskNode | undefined {
+    try {
+      return this.device.names.lookup(path, 'stat');
+    } catch (error) {
+      if (error instanceof DiskFault) return undefined;
+      throw error;
+    }
+  }
+
+  nodeOf(file: DiskFile): DiskNode {
+    assert(file instanceof OpenFile, 'a file of another disk');
+    return file.file;
+  }
+
+  /** Undefined: it has no name any more. */
+  pathOf(node: DiskNode): string | undefined {
+    return this.device.names.pathOf(node);
   }
 
   /** A rule is active from now until it is lifted. */

@@ -6,7 +6,7 @@ const IPV4 = /^\d+\.\d+\.\d+\.\d+$/;
 
 export const NAME_SERVER = {ip: '10.0.0.53', port: 53} as const;
 
-const isOwnAddress = (ip: string): boolean => ip === '0.0.0.0' || ip.startsWith('127.');
+export const isOwnAddress = (ip: string): boolean => ip === '0.0.0.0' || ip.startsWith('127.');
 
 export class HostNames {
   /** The address that the connections of a host come from, if it is not that of its name. */

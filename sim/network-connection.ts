@@ -19,6 +19,7 @@ type Item = Frame | 'fin' | 'reset';
 /** Arguments of a pipe's kernel event. */
 const ARRIVE = 0;
 const HOLD_EXPIRES = 1;
+const NEVER_ACKNOWLEDGED = -1;
 /** And larger numbers, for the later probes. */
 const FIRST_PROBE = 2;
 
@@ -58,6 +59,7 @@ export class Side implements Connection, KernelEvent {
   /** The machine lost its power: this side no longer exists, and the other side was not notified. */
   isGhost = false;
   private keepsAlive = false;
+  private unacknowledgedUsMax = 0;
   private readonly network: ConnectionNetwork;
   /** The link over which this side receives. */
   private readonly inbound: Link;
@@ -161,6 +163,15 @@ export class Side implements Connection, KernelEvent {
     this.keepsAlive = true;
   }
 
+  limitUnacknowledged(us: number): void {
+    this.unacknowledgedUsMax = us;
+  }
+
+  /** For how long a partition may hold frames to this side before their sender gives up. */
+  private get holdUsMax(): number {
+    return Math.min(this.network.holdUsMax, this.other.unacknowledgedUsMax || Number.POSITIVE_INFINITY);
+  }
+
   /** Probes to a side that exists change nothing, so they are only sent from now on. */
   private vanish(): void {
     const {other, network} = this;
@@ -196,6 +207,7 @@ export class Side implements Connection, KernelEvent {
 
   fire(argument: number): void {
     if (argument >= FIRST_PROBE) return this.probe(argument);
+    if (argument === NEVER_ACKNOWLEDGED) return this.end('reset');
     if (argument === HOLD_EXPIRES) return this.expireHold();
     if (this.underWay.length === 0) return;
     if (this.network.isBlocked(this.inbound)) return this.hold();
@@ -205,21 +217,26 @@ export class Side implements Connection, KernelEvent {
 
   private hold(): void {
     if (this.heldSinceUs !== undefined) return;
-    const {kernel, trace, holdUsMax} = this.network;
+    const {kernel, trace} = this.network;
     trace.mark('network: frame delayed by a partition');
     this.heldSinceUs = kernel.nowUs;
     this.network.held.add(this);
-    kernel.at(kernel.nowUs + holdUsMax, this, HOLD_EXPIRES);
+    kernel.at(kernel.nowUs + this.holdUsMax, this, HOLD_EXPIRES);
   }
 
   /** The sender's TCP times out: the sender notices, this side does not. */
   private expireHold(): void {
-    const {kernel, holdUsMax, trace} = this.network;
-    if (this.heldSinceUs === undefined || kernel.nowUs - this.heldSinceUs < holdUsMax) return;
+    const {kernel, trace} = this.network;
+    if (this.heldSinceUs === undefined || kernel.nowUs - this.heldSinceUs < this.holdUsMax) return;
     trace.mark('network: connection closed by a partition');
     this.network.held.delete(this);
     this.underWay.clear();
     this.other.end('reset');
+    if (this.other.unacknowledgedUsMax === 0) return;
+    // With such a limit, the partition usually ends within the run. This side then learns that the other one is gone.
+    this.other.unacknowledgedUsMax = 0;
+    this.heldSinceUs = undefined;
+    this.expectReset();
   }
 
   /**
@@ -271,7 +288,12 @@ export class Side implements Connection, KernelEvent {
   }
 
   private accept(item: Item): void {
-    if (this.isGhost) return this.network.meetGhost(this);
+    if (this.isGhost) {
+      const {kernel} = this.network;
+      const limitUs = this.other.unacknowledgedUsMax;
+      if (limitUs > 0) kernel.at(kernel.nowUs + limitUs, this.other, NEVER_ACKNOWLEDGED);
+      return this.network.meetGhost(this);
+    }
     if (this.ending !== undefined) return;
     if (item === 'fin') this.end('closed');
     else if (item === 'reset') {

@@ -105,6 +105,7 @@ test('no package requires a newer Node than this one, so npm prints no warning f
   expect(own).toContainEqual([22, 12]);
   /** As npm reads the ranges that packages write: `^20.19.0 || >=22.12`, `> 18`, `>=v12.22.7`, `6.*`. */
   const allows = (range: string, [major = 0, minor = 0]: number[]) =>
+    range === '*' ||
     range.split('||').some((part) => {
       const [, operator, from = 0, above = 0] = /^(\^|>=?|) ?v?(\d+)(?:\.(\d+))?[.\d*x]*$/.exec(part.trim()) ?? [range];
       const isAbove = major > Number(from) || (major === Number(from) && minor >= Number(above));

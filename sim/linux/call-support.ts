@@ -73,3 +73,7 @@ export function unsupported({process}: Thread, what: string): number {
   process.spec.unsupported?.(what);
   return E.NOSYS;
 }
+
+/** The same for an option of a call. Members get the error that etcd and its libraries expect where the kernel lacks it. */
+export const unknownOption = (thread: Thread, what: string, error: number): number =>
+  thread.process.spec.isFullMachine === true ? unsupported(thread, what) : error;

@@ -1,23 +1,26 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
 
-import {type Fiber, sleepUs} from '../../env/fiber.ts';
-import {give, type Handlers, on, onDisk, take, unsupported} from './call-support.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import {give, type Handlers, on, onDisk, take, unknownOption, unsupported} from './call-support.ts';
+import {LOCK_COMMANDS, lockRange} from './calls-locks.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';
-import {OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {GivenFile, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {requireRoomToMap} from './host-limits.ts';
+import {setMode} from './inodes.ts';
 import {MAPPING_SLOT_BYTES, SHARED_FD} from './layout.ts';
 import {type Arguments, NATIVE, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
 import {E, getWord} from './x86-64/abi.ts';
 
-// biome-ignore format: a table
-const FCNTL = {GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4, SETLK: 6, SETLKW: 7, OFD_GETLK: 36, OFD_SETLK: 37, OFD_SETLKW: 38};
-const F_UNLCK = 2;
-const FLOCK = {NON_BLOCKING: 4, UNLOCK: 8} as const;
-const LOCK_RETRY_US = 10_000;
+const FCNTL = {GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4} as const;
+/** O_APPEND, O_NONBLOCK, and hints. F_SETFL ignores the other flags. */
+const CHANGEABLE_FLAGS = 0x400 | 0x800 | 0x2000 | 0x4000 | 0x40000;
+/** TCGETS and TIOCGWINSZ, with which programs ask whether they write to a terminal. */
+const TERMINAL_REQUESTS: readonly number[] = [0x5401, 0x5413];
+const SEEK_FOR_HOLES: readonly number[] = [3, 4];
 const PROT_WRITE = 2;
 const MAP = {SHARED: 1, FIXED: 0x10, POPULATE: 0x8000} as const;
-const FALLOC_KEEP_SIZE = 1;
+const FALLOC = {KEEP_SIZE: 1, PUNCH_HOLE: 2} as const;
 
 /** Runs a fiber of the disk, and has the result 0. */
 function* succeed(operation: Fiber<void>): Fiber<number> {
@@ -57,44 +60,48 @@ function gather(to: Descriptor, thread: Thread, vectorAddress: number, count: nu
   return new Uint8Array(Buffer.concat(parts));
 }
 
-/** Every lock is exclusive, covers the whole file, and lasts until the file is closed. etcd needs no more. */
-function* lock({file}: OpenFile, {process}: Thread, waits: boolean): Fiber<number> {
-  while (!file.tryLock()) {
-    if (!waits) return E.AGAIN;
-    yield* sleepUs(process.machine.clock, LOCK_RETRY_US);
-  }
-  return 0;
-}
-
 function fcntl(target: Descriptor, thread: Thread, [, given, argument]: Readonly<Arguments>): number | Fiber<number> {
   const command = given | 0;
   switch (command) {
     case FCNTL.GETFL:
       return target.flags;
     case FCNTL.SETFL:
-      target.flags = argument | 0;
+      target.flags = (target.flags & ~CHANGEABLE_FLAGS) | (argument & CHANGEABLE_FLAGS);
       return 0;
     case FCNTL.GETFD:
     case FCNTL.SETFD:
-    case FCNTL.OFD_GETLK:
       return 0;
-    case FCNTL.SETLK:
-    case FCNTL.SETLKW:
-    case FCNTL.OFD_SETLK:
-    case FCNTL.OFD_SETLKW: {
-      if (!(target instanceof OpenFile)) return E.INVAL;
-      if (thread.process.tracee.peek(argument, 2).readInt16LE() === F_UNLCK) return 0;
-      return onDisk(thread, lock(target, thread, command === FCNTL.SETLKW || command === FCNTL.OFD_SETLKW));
-    }
     default:
-      return unsupported(thread, `fcntl command ${command}`);
+      return Object.values<number>(LOCK_COMMANDS).includes(command)
+        ? lockRange(target, thread, command, argument)
+        : unsupported(thread, `fcntl command ${command}`);
   }
 }
 
 const sync = on(Seekable, (target, thread) => {
   const {env, spec} = thread.process;
-  if (target instanceof OpenDirectory) return onDisk(thread, succeed(env.disk.syncDirectory(target.path)));
+  const path = target instanceof OpenDirectory ? target.currentPath : undefined;
+  if (path !== undefined) return onDisk(thread, succeed(env.disk.syncDirectory(path)));
   return target instanceof OpenFile && spec.ignoresSyncs !== true ? onDisk(thread, succeed(target.file.sync())) : 0;
+});
+
+function* punchHole({file}: OpenFile, offset: number, length: number): Fiber<number> {
+  const end = Math.min(file.sizeBytes, offset + length);
+  for (let at = offset; at < end; at += TRANSFER_BYTES_MAX)
+    yield* file.write(at, new Uint8Array(Math.min(TRANSFER_BYTES_MAX, end - at)));
+  return 0;
+}
+
+const allocate = on(OpenFile, (target, thread, [, given, offset, length]) => {
+  const {file} = target;
+  const mode = given | 0;
+  if (length <= 0 || offset < 0) return E.INVAL;
+  if (!target.canWrite) return E.BADF;
+  target.modified();
+  if (mode === (FALLOC.PUNCH_HOLE | FALLOC.KEEP_SIZE)) return onDisk(thread, punchHole(target, offset, length));
+  if (mode > FALLOC.KEEP_SIZE) return unsupported(thread, `fallocate mode ${mode}`);
+  const end = mode === FALLOC.KEEP_SIZE ? Math.min(file.sizeBytes, offset + length) : offset + length;
+  return onDisk(thread, succeed(file.preallocate(end)));
 });
 
 /** The process maps a copy of the file, which follows every change of it. */
@@ -121,11 +128,13 @@ export const DESCRIPTOR_CALLS: Handlers = {
   read: on(Descriptor, (from, thread, [, into, wanted]) => read(from, thread, into, wanted)),
   write: on(Descriptor, (to, thread, [, from, length]) => write(to, thread, bytesFor(to, thread, from, length))),
   writev: on(Descriptor, (to, thread, [, vector, count]) => write(to, thread, gather(to, thread, vector, count | 0))),
-  pread64: on(OpenFile, ({file}, thread, [, into, wanted, offset]) =>
-    offset < 0
-      ? E.INVAL
-      : onDisk(thread, giveLater(thread, into, file.read(offset, Math.min(wanted, TRANSFER_BYTES_MAX)))),
-  ),
+  pread64: on(Seekable, (from, thread, [, into, wanted, offset]) => {
+    const length = Math.min(wanted, TRANSFER_BYTES_MAX);
+    if (offset < 0) return E.INVAL;
+    if (from instanceof GivenFile) return give(thread, into, from.readAt(offset, length));
+    if (!(from instanceof OpenFile)) return E.ISDIR;
+    return from.canRead ? onDisk(thread, giveLater(thread, into, from.file.read(offset, length))) : E.BADF;
+  }),
   pwrite64: on(OpenFile, (to, thread, [, from, length, offset]) =>
     offset < 0 ? E.INVAL : onDisk(thread, to.writeAt(offset, take(thread, from, length))),
   ),
@@ -134,24 +143,21 @@ export const DESCRIPTOR_CALLS: Handlers = {
     process.descriptors[fd | 0] = undefined;
     return 0;
   }),
-  lseek: on(Seekable, (target, _, [, offset, whence]) => {
+  lseek: on(Descriptor, (target, thread, [, offset, whence]) => {
+    if (!(target instanceof Seekable)) return thread.process.spec.isFullMachine === true ? E.SPIPE : E.INVAL;
+    if (SEEK_FOR_HOLES.includes(whence | 0)) return unsupported(thread, 'seeking holes');
     const position = offset + ([0, target.position, target.sizeBytes][whence | 0] ?? Number.NaN);
     if (!(position >= 0)) return E.INVAL;
     target.position = position;
     return position;
   }),
   fcntl: on(Descriptor, fcntl),
-  flock: on(OpenFile, (target, thread, [, operation]) =>
-    (operation & FLOCK.UNLOCK) !== 0 ? 0 : onDisk(thread, lock(target, thread, (operation & FLOCK.NON_BLOCKING) === 0)),
-  ),
-  ftruncate: on(OpenFile, ({file}, thread, [, size]) =>
-    size < 0 ? E.INVAL : onDisk(thread, succeed(file.truncate(size))),
-  ),
-  fallocate: on(OpenFile, ({file}, thread, [, mode, offset, length]) => {
-    if (length <= 0 || offset < 0) return E.INVAL;
-    const end = (mode | 0) === FALLOC_KEEP_SIZE ? Math.min(file.sizeBytes, offset + length) : offset + length;
-    return onDisk(thread, succeed(file.preallocate(end)));
+  ftruncate: on(OpenFile, (target, thread, [, size]) => {
+    if (size < 0 || !target.canWrite) return E.INVAL;
+    target.modified();
+    return onDisk(thread, succeed(target.file.truncate(size)));
   }),
+  fallocate: allocate,
   fsync: sync,
   fdatasync: sync,
   mmap: mapFile,
@@ -159,9 +165,14 @@ export const DESCRIPTOR_CALLS: Handlers = {
     process.memory.unmap(address);
     return NATIVE;
   },
-  ioctl: () => E.NOTTY,
-  // The virtual disk has no modes for files.
-  fchmod: () => 0,
+  ioctl: (thread, [, request]) =>
+    TERMINAL_REQUESTS.includes(request | 0)
+      ? E.NOTTY
+      : unknownOption(thread, `ioctl request 0x${(request >>> 0).toString(16)}`, E.NOTTY),
+  fchmod: on(Descriptor, (target, {process}, [, mode]) => {
+    if (target instanceof OnDisk) setMode(process.machine, target.node, mode);
+    return 0;
+  }),
   // After these errors, Go copies with read and write.
   sendfile: () => E.NOSYS,
   splice: () => E.INVAL,

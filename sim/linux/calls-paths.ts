@@ -1,35 +1,68 @@
 // sim/linux/calls-paths.ts: system calls that name a file or a directory. Every path is virtual: real files would leak
 // inode numbers, times and the order of names into a run.
+import {readFileSync} from 'node:fs';
 import {posix} from 'node:path';
 import {hashText} from '../../base/digest.ts';
 import {DiskFault, type FileStat} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {answer, give, type Handlers, on, onDisk, unsupported} from './call-support.ts';
+import type {DiskNode} from '../disk-names.ts';
+import {answer, give, type Handlers, on, onDisk, unknownOption, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';
-import {GivenFile, O, OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {GivenFile, O, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {inodeOf, modeOf, setMode} from './inodes.ts';
 import {RESOLVER_FILES} from './name-server.ts';
-import {PROGRAMS_FOLDER} from './supervision.ts';
+import {PROGRAMS_FOLDER, USER_ID} from './supervision.ts';
 import type {Thread} from './thread.ts';
-import {E, PAGE_BYTES, set64} from './x86-64/abi.ts';
+import {timeZoneFile} from './time-zones.ts';
+import {E, get64, PAGE_BYTES, set64, words} from './x86-64/abi.ts';
 
 const AT_FDCWD = -100;
 const AT_REMOVEDIR = 0x200;
-const MODE = {PIPE: 0o10600, FILE: 0o100600, DIRECTORY: 0o40000} as const;
-const STAT = {bytes: 144, inode: 8, links: 16, mode: 24, size: 48, blockSize: 56} as const;
+const KIND = {pipe: 0o10000, file: 0o100000, directory: 0o40000, socket: 0o140000} as const;
+const OWNER = {READS: 0o400, WRITES: 0o200} as const;
+const STAT = {
+  bytes: 144,
+  inode: 8,
+  links: 16,
+  mode: 24,
+  owner: 28,
+  group: 32,
+  size: 48,
+  blockSize: 56,
+  times: [72, 88, 104],
+} as const;
 const DIRENT = {length: 16, name: 19} as const;
+/** struct statfs of an ext4 with 64 GiB, half of which are free. */
+const FILE_SYSTEM = Buffer.concat(
+  [words(0xef53, PAGE_BYTES, 2 ** 24, 2 ** 23, 2 ** 23, 2 ** 22, 2 ** 21, 0, 255, PAGE_BYTES)],
+  120,
+);
+const UTIME = {NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2} as const;
 /** The operating system's own folders are not on the disk, so that its faults do not affect them. */
 export const SYSTEM_PATH = /^\/(?:proc|sys|dev|etc|usr|run)(?:\/|$)/;
 
 /** The working directory is the root. */
 function pathOf({process}: Thread, directoryFd: number, address: number): string {
   const base = process.descriptors[directoryFd | 0];
-  return posix.resolve(base instanceof Seekable ? base.path : '/', process.tracee.peekString(address));
+  return posix.resolve(
+    base instanceof OpenDirectory ? (base.currentPath ?? base.path) : '/',
+    process.tracee.peekString(address),
+  );
 }
 
-function givenFile({process}: Thread, path: string): Uint8Array | undefined {
+function givenFile(thread: Thread, path: string): Uint8Array | undefined {
+  const {process} = thread;
+  const {files, isFullMachine} = process.spec;
   const text = RESOLVER_FILES[path];
-  return process.spec.files?.get(path) ?? (text === undefined ? undefined : Buffer.from(text));
+  if (text !== undefined) return files?.get(path) ?? Buffer.from(text);
+  const given = files?.get(path);
+  if (given !== undefined || isFullMachine !== true) return given;
+  // Go's protobuf reads a few bytes of it, in every program.
+  return path === ownFile(thread) ? readFileSync(process.spec.path) : timeZoneFile(path);
 }
+
+/** What /proc/self/exe leads to. */
+const ownFile = ({process}: Thread): string => posix.join('/usr/local/bin', posix.basename(process.spec.argv[0] ?? ''));
 
 function* lookUp(thread: Thread, path: string): Fiber<FileStat | undefined> {
   const given = givenFile(thread, path);
@@ -48,55 +81,77 @@ function existing(thread: Thread, path: string, then: (found: FileStat) => numbe
   return onDisk(thread, call());
 }
 
-const inodeOf = (path: string): number => (hashText(path) >>> 0) + 1;
+/** Of what is on no disk. Those of the disk count from 1. */
+const numberOf = (path: string): number => 2 ** 32 + (hashText(path) >>> 0);
 
-function writeStat(thread: Thread, into: number, path: string, found: FileStat | undefined): number {
+/** `node`: undefined if it is on no disk. `found`: undefined for a pipe, a socket or a device. */
+function writeStat(thread: Thread, into: number, path: string, found: FileStat | undefined, node?: DiskNode): number {
+  const {machine, unixSockets} = thread.process;
   const bytes = Buffer.alloc(STAT.bytes);
-  const modes = {file: MODE.FILE, directory: MODE.DIRECTORY | (found?.permissions ?? 0o700)};
-  set64(bytes, STAT.inode, inodeOf(path));
-  set64(bytes, STAT.links, 1);
-  bytes.writeUInt32LE(found === undefined ? MODE.PIPE : modes[found.kind], STAT.mode);
+  const {number = numberOf(path), modifiedUs = 0} = node === undefined ? {} : inodeOf(machine, node);
+  const kind = node !== undefined && unixSockets.has(node) ? 'socket' : (found?.kind ?? 'pipe');
+  set64(bytes, STAT.inode, number);
+  set64(bytes, STAT.links, node === undefined || machine.disk.pathOf(node) !== undefined ? 1 : 0);
+  bytes.writeUInt32LE(KIND[kind] | (node === undefined ? 0o600 : modeOf(machine, node)), STAT.mode);
+  for (const at of [STAT.owner, STAT.group]) bytes.writeUInt32LE(USER_ID, at);
   set64(bytes, STAT.size, found?.sizeBytes ?? 0);
   set64(bytes, STAT.blockSize, PAGE_BYTES);
+  for (const at of STAT.times)
+    bytes.set(words(Math.floor(modifiedUs / 1_000_000), (modifiedUs % 1_000_000) * 1_000), at);
   return answer(thread, into, bytes);
 }
 
-const statPath = (thread: Thread, path: string, into: number): Fiber<number> =>
-  existing(thread, path, (found) => writeStat(thread, into, path, found));
+const nodeAt = ({process}: Thread, path: string): DiskNode | undefined => process.machine.disk.nodeAt(path);
 
-function open(thread: Thread, path: string, flags: number): number | Fiber<number> {
+const statPath = (thread: Thread, path: string, into: number): Fiber<number> =>
+  existing(thread, path, (found) => writeStat(thread, into, path, found, nodeAt(thread, path)));
+
+function open(thread: Thread, path: string, flags: number, mode: number): number | Fiber<number> {
   const {process} = thread;
+  if ((flags & (O.PATH | O.TMPFILE)) !== 0)
+    return unknownOption(thread, 'opening a file with O_PATH or O_TMPFILE', E.INVAL);
   if (path === '/dev/null') return process.install(new Descriptor());
   if (path === '/dev/urandom') return process.install(new RandomDevice((length) => process.randomBytes(length)));
   const given = givenFile(thread, path);
   if (given !== undefined) return process.install(new GivenFile(path, given));
   if (SYSTEM_PATH.test(path)) return (flags & O.CREAT) === 0 ? E.NOENT : E.ACCES;
-  return onDisk(thread, openOnDisk(thread, path, flags));
+  return onDisk(thread, openOnDisk(thread, path, flags, mode));
 }
 
-function* openOnDisk({process}: Thread, path: string, flags: number): Fiber<number> {
+function* openOnDisk(thread: Thread, path: string, flags: number, mode: number): Fiber<number> {
+  const {process} = thread;
   const has = (flag: number): boolean => (flags & flag) !== 0;
+  const before = nodeAt(thread, path);
+  const needed = ((flags & O.ACCESS) === O.WRONLY ? 0 : OWNER.READS) | (has(O.ACCESS | O.TRUNC) ? OWNER.WRITES : 0);
+  if (before?.kind === 'file' && !has(O.EXCL) && (modeOf(process.machine, before) & needed) !== needed) return E.ACCES;
   try {
     const options = {create: has(O.CREAT), exclusive: has(O.EXCL), truncate: has(O.TRUNC)};
-    const file = yield* process.disk.open(path, options);
-    if (!has(O.DIRECTORY)) return process.install(new OpenFile(file, flags));
+    const file = new OpenFile(process, yield* process.disk.open(path, options), flags);
+    if (before === undefined && has(O.CREAT)) setMode(process.machine, file.node, mode & ~process.umask);
+    if (has(O.TRUNC)) file.modified();
+    if (!has(O.DIRECTORY)) return process.install(file);
     file.close();
     return E.NOTDIR;
   } catch (error) {
-    if (!(error instanceof DiskFault && error.code === 'EISDIR') || has(O.ACCESS)) throw error;
-    return process.install(new OpenDirectory(path, flags));
+    const node = nodeAt(thread, path);
+    const isDirectory = error instanceof DiskFault && error.code === 'EISDIR';
+    if (!isDirectory || has(O.ACCESS | O.CREAT | O.TRUNC) || node === undefined) throw error;
+    return process.install(new OpenDirectory(process, node, path, flags));
   }
 }
 
 /** The type of each entry is "unknown", so Go asks for it when it needs it. */
 function* listDirectory(directory: OpenDirectory, thread: Thread, into: number, bytesMax: number): Fiber<number> {
-  if (directory.position === 0) directory.names = yield* thread.process.disk.list(directory.path);
+  const path = directory.currentPath;
+  if (path === undefined) return E.NOENT;
+  if (directory.position === 0) directory.names = yield* thread.process.disk.list(path);
   const records: Buffer[] = [];
   let room = bytesMax;
   for (const name of directory.names.slice(directory.position)) {
     const record = Buffer.alloc((DIRENT.name + Buffer.byteLength(name) + 8) & ~7);
     if (record.length > room) break;
-    set64(record, 0, inodeOf(posix.join(directory.path, name)));
+    const node = nodeAt(thread, posix.join(path, name));
+    set64(record, 0, node === undefined ? numberOf(name) : inodeOf(thread.process.machine, node).number);
     record.writeUInt16LE(record.length, DIRENT.length);
     record.write(name, DIRENT.name);
     records.push(record);
@@ -106,11 +161,14 @@ function* listDirectory(directory: OpenDirectory, thread: Thread, into: number, 
   return give(thread, into, Buffer.concat(records));
 }
 
-function* makeDirectory(thread: Thread, path: string): Fiber<number> {
+function* makeDirectory(thread: Thread, path: string, mode: number): Fiber<number> {
   if (SYSTEM_PATH.test(path)) return E.ACCES;
   if ((yield* lookUp(thread, path)) !== undefined) return E.EXIST;
   if ((yield* lookUp(thread, posix.dirname(path))) === undefined) return E.NOENT;
-  yield* thread.process.disk.makeDirectory(path);
+  const {disk, machine, umask} = thread.process;
+  yield* disk.makeDirectory(path);
+  const node = nodeAt(thread, path);
+  if (node !== undefined) setMode(machine, node, mode & ~umask);
   return 0;
 }
 
@@ -122,34 +180,79 @@ function* remove({process: {disk}}: Thread, path: string, {kind}: FileStat, flag
   return 0;
 }
 
-function* rename({process: {disk}}: Thread, from: string, to: string): Fiber<number> {
-  yield* disk.rename(from, to);
+function* rename(thread: Thread, from: string, to: string): Fiber<number> {
+  if (SYSTEM_PATH.test(from) || SYSTEM_PATH.test(to) || from === '/' || to === '/') return E.ACCES;
+  const isInside = (inner: string, outer: string): boolean => inner.startsWith(posix.join(outer, '/'));
+  if (isInside(to, from) && nodeAt(thread, posix.dirname(to))?.kind === 'directory') return E.INVAL;
+  if (isInside(from, to) && nodeAt(thread, from) !== undefined) return E.NOTEMPTY;
+  yield* thread.process.disk.rename(from, to);
   return 0;
 }
 
+function changeMode(thread: Thread, path: string, mode: number): number {
+  const node = nodeAt(thread, path);
+  if (node !== undefined) setMode(thread.process.machine, node, mode);
+  return 0;
+}
+
+/** Only the time of the last change is kept. */
+function setTimes(thread: Thread, node: DiskNode | undefined, address: number): number {
+  const {machine, tracee} = thread.process;
+  const times = address === 0 ? words(0, 0, 0, UTIME.NOW) : Buffer.from(tracee.peek(address, 32));
+  const [seconds, ns] = [get64(times, 16), get64(times, 24)];
+  if (node !== undefined && ns !== UTIME.OMIT)
+    inodeOf(machine, node).modifiedUs =
+      ns === UTIME.NOW ? machine.clock.wallUs() : Math.max(0, seconds * 1_000_000 + Math.floor(ns / 1_000));
+  return 0;
+}
+
+/** Nothing is a link, but programs find their own file through one. */
+function readLink(thread: Thread, path: string, into: number, bytesMax: number): number | Fiber<number> {
+  if (path !== '/proc/self/exe' || thread.process.spec.isFullMachine !== true)
+    return existing(thread, path, () => E.INVAL);
+  return give(thread, into, Buffer.from(ownFile(thread)).subarray(0, bytesMax));
+}
+
 export const PATH_CALLS: Handlers = {
-  open: (thread, [path, flags]) => open(thread, pathOf(thread, AT_FDCWD, path), flags | 0),
-  openat: (thread, [base, path, flags]) => open(thread, pathOf(thread, base, path), flags | 0),
+  open: (thread, [path, flags, mode]) => open(thread, pathOf(thread, AT_FDCWD, path), flags | 0, mode),
+  openat: (thread, [base, path, flags, mode]) => open(thread, pathOf(thread, base, path), flags | 0, mode),
   stat: (thread, [path, into]) => statPath(thread, pathOf(thread, AT_FDCWD, path), into),
   lstat: (thread, [path, into]) => statPath(thread, pathOf(thread, AT_FDCWD, path), into),
   newfstatat: (thread, [base, path, into]) => statPath(thread, pathOf(thread, base, path), into),
   fstat: on(Descriptor, (target, thread, [, into]) => {
     if (!(target instanceof Seekable)) return writeStat(thread, into, '', undefined);
     const kind = target instanceof OpenDirectory ? 'directory' : 'file';
-    return writeStat(thread, into, target.path, {kind, sizeBytes: target.sizeBytes});
+    return writeStat(
+      thread,
+      into,
+      target.path,
+      {kind, sizeBytes: target.sizeBytes},
+      target instanceof OnDisk ? target.node : undefined,
+    );
   }),
   faccessat: (thread, [base, path]) => existing(thread, pathOf(thread, base, path), () => 0),
   faccessat2: (thread, [base, path]) => existing(thread, pathOf(thread, base, path), () => 0),
-  fchmodat: (thread, [base, path]) => existing(thread, pathOf(thread, base, path), () => 0),
-  // Nothing is a link.
-  readlinkat: (thread, [base, path]) => existing(thread, pathOf(thread, base, path), () => E.INVAL),
-  // Only Prometheus asks, about /proc.
-  statfs: () => E.NOENT,
+  fchmodat: (thread, [base, address, mode]) => {
+    const path = pathOf(thread, base, address);
+    return existing(thread, path, () => changeMode(thread, path, mode));
+  },
+  utimensat: (thread, [base, address, times]) => {
+    const target = thread.process.descriptors[base | 0];
+    if (address === 0) return target instanceof OnDisk ? setTimes(thread, target.node, times) : E.BADF;
+    const path = pathOf(thread, base, address);
+    return existing(thread, path, () => setTimes(thread, nodeAt(thread, path), times));
+  },
+  readlinkat: (thread, [base, path, into, bytesMax]) =>
+    readLink(thread, pathOf(thread, base, path), into, bytesMax | 0),
+  statfs: (thread, [address, into]) => {
+    const path = pathOf(thread, AT_FDCWD, address);
+    return SYSTEM_PATH.test(path) || nodeAt(thread, path) === undefined ? E.NOENT : answer(thread, into, FILE_SYSTEM);
+  },
   getcwd: (thread, [into]) => give(thread, into, Buffer.from('/\0')),
   getdents64: on(Seekable, (target, thread, [, into, bytesMax]) =>
     target instanceof OpenDirectory ? onDisk(thread, listDirectory(target, thread, into, bytesMax >>> 0)) : E.NOTDIR,
   ),
-  mkdirat: (thread, [base, path]) => onDisk(thread, makeDirectory(thread, pathOf(thread, base, path))),
+  mkdirat: (thread, [base, path, mode]) => onDisk(thread, makeDirectory(thread, pathOf(thread, base, path), mode)),
   unlinkat: (thread, [base, address, flags]) => {
     const path = pathOf(thread, base, address);
     return existing(thread, path, (found) => remove(thread, path, found, flags | 0));

@@ -1,8 +1,8 @@
 // sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
 import {removeItem} from '../../base/remove-item.ts';
 import type {Fiber} from '../../env/fiber.ts';
-import {answer, give, type Handlers, unsupported} from './call-support.ts';
-import {ANOTHER_PROCESS, type OtherThread, type Supervision, VIRTUAL_PID} from './supervision.ts';
+import {answer, give, type Handlers, unknownOption, unsupported} from './call-support.ts';
+import {ANOTHER_PROCESS, type OtherThread, type Supervision, USER_ID, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
 import {E, getWord, SIG, words} from './x86-64/abi.ts';
@@ -10,8 +10,7 @@ import {E, getWord, SIG, words} from './x86-64/abi.ts';
 const FUTEX = {WAIT: 0, WAKE: 1, WAIT_BITSET: 9, WAKE_BITSET: 10, COMMAND: 0x7f, REALTIME: 256} as const;
 const RLIMIT = {STACK: 3, NOFILE: 7} as const;
 const CLOCK_REALTIME = 0;
-const USER_ID = 1_000;
-const USUAL_UMASK = 0o22;
+const PR_SET_VMA = 0x53564d41;
 const YIELD_US = 20;
 const UTS_FIELD_BYTES = 65;
 
@@ -113,12 +112,16 @@ export const PROCESS_CALLS: Handlers = {
   getrlimit: (thread, [resource, into]) => answer(thread, into, limitsOf(resource | 0)),
   prlimit64: (thread, [, resource, , into]) => answer(thread, into, limitsOf(resource | 0)),
   setrlimit: () => 0,
-  // The virtual disk has no modes for files.
-  umask: () => USUAL_UMASK,
+  umask: ({process}, [mask]) => {
+    const before = process.umask;
+    process.umask = mask & 0o777;
+    return before;
+  },
   mlock: () => 0,
   munlock: () => 0,
   // Go names its mappings with it, and stops trying after this error.
-  prctl: () => E.INVAL,
+  prctl: (thread, [option]) =>
+    (option | 0) === PR_SET_VMA ? E.INVAL : unknownOption(thread, `prctl option ${option | 0}`, E.INVAL),
   uname: (thread, [into]) => {
     const fields = ['Linux', thread.process.machine.name, '6.1.0', '#1', 'x86_64', ''];
     return answer(thread, into, Buffer.from(fields.map((field) => field.padEnd(UTS_FIELD_BYTES, '\0')).join('')));

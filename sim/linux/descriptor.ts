@@ -3,7 +3,7 @@ import {Fifo} from '../../base/fifo.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {E} from './x86-64/abi.ts';
 
-export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, EDGE: 1 << 31} as const;
+export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, ONESHOT: 1 << 30, EDGE: 1 << 31} as const;
 const O_RDWR = 2;
 
 /** Bytes that were read, or the result of a call that read none. */
@@ -53,9 +53,11 @@ export class PipeEnd extends Descriptor {
   /** What the other end has written. */
   private readonly queue = new Fifo<number>();
   private isClosed = false;
+  private isReading = false;
 
   static pair(): [reading: PipeEnd, writing: PipeEnd] {
     const [reading, writing] = [new PipeEnd(), new PipeEnd()];
+    reading.isReading = true;
     reading.other = writing;
     writing.other = reading;
     return [reading, writing];
@@ -75,7 +77,8 @@ export class PipeEnd extends Descriptor {
   }
 
   override readiness(): number {
-    return POLL.OUT | (this.queue.length > 0 ? POLL.IN : 0) | (this.other.isClosed ? POLL.HUP : 0);
+    if (!this.isReading) return POLL.OUT | (this.other.isClosed ? POLL.ERR : 0);
+    return (this.queue.length > 0 ? POLL.IN : 0) | (this.other.isClosed ? POLL.HUP : 0);
   }
 
   override close(): void {
@@ -86,7 +89,12 @@ export class PipeEnd extends Descriptor {
 }
 
 export class EventFd extends Descriptor {
-  private count = 0n;
+  private count: bigint;
+
+  constructor(count = 0) {
+    super();
+    this.count = BigInt(count);
+  }
 
   override read(): ReadResult {
     if (this.count === 0n) return E.AGAIN;

@@ -2,14 +2,13 @@
 
 import {removeItem} from '../../base/remove-item.ts';
 import {Descriptor, POLL, type Poller} from './descriptor.ts';
-import {E} from './x86-64/abi.ts';
 
 /** struct epoll_event is packed: the events, and 8 bytes of the program's own. */
 export const EVENT_BYTES = 12;
 
 interface Interest extends Poller {
   readonly target: Descriptor;
-  readonly events: number;
+  events: number;
   readonly data: readonly [low: number, high: number];
 }
 
@@ -17,7 +16,11 @@ interface Waiter {
   wake(isEvent: boolean): void;
 }
 
-const readyEvents = ({target, events}: Interest): number => (target.readiness() ?? 0) & (events | POLL.ERR | POLL.HUP);
+/** What is left of an interest with EPOLLONESHOT after its event. */
+const DISABLED = POLL.EDGE;
+
+const readyEvents = ({target, events}: Interest): number =>
+  events === DISABLED ? 0 : (target.readiness() ?? 0) & (events | POLL.ERR | POLL.HUP);
 
 export class Epoll extends Descriptor {
   /** Threads that wait. This and `signalled` are short and change at each poll, which arrays do faster than sets. */
@@ -33,9 +36,11 @@ export class Epoll extends Descriptor {
     removeItem(this.waiters, waiter);
   }
 
-  add(target: Descriptor, [events = 0, low = 0, high = 0]: Int32Array): number {
-    // That is how Go learns that a descriptor is a file.
-    if (target.readiness() === undefined) return E.PERM;
+  has(target: Descriptor): boolean {
+    return this.interests.has(target);
+  }
+
+  add(target: Descriptor, [events = 0, low = 0, high = 0]: Int32Array): void {
     const interest: Interest = {
       target,
       events,
@@ -46,7 +51,6 @@ export class Epoll extends Descriptor {
     this.interests.set(target, interest);
     target.pollers.add(interest);
     this.signal(interest, false);
-    return 0;
   }
 
   remove(target: Descriptor): void {
@@ -71,6 +75,7 @@ export class Epoll extends Descriptor {
     for (let index = 0; index < signalled.length && found.length * 4 !== countMax * EVENT_BYTES; ) {
       const interest = signalled[index] as Interest;
       const events = readyEvents(interest);
+      if (events !== 0 && (interest.events & POLL.ONESHOT) !== 0) interest.events = DISABLED;
       if (events === 0 || (interest.events & POLL.EDGE) !== 0) removeItem(signalled, interest);
       else index++;
       if (events !== 0) found.push(events, interest.data[0], interest.data[1]);

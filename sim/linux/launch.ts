@@ -19,6 +19,8 @@ export interface LaunchSpec {
   readonly random: Uint8Array;
   /** The memory that the process shares with the supervisor. It begins with the clock page. */
   readonly sharedFd: number;
+  /** See LinuxSpec. */
+  readonly isFullMachine?: boolean;
 }
 
 /** Keys of the auxiliary vector. */
@@ -97,7 +99,7 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   setWord(regs, REG.stackPointer, top);
   tracee.setRegs(pid, regs);
 
-  const filter = seccompFilter();
+  const filter = seccompFilter(spec.isFullMachine === true);
   tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
   // With this, a filter needs no privileges.
   inject(tracee, NR.prctl, PRCTL.SET_NO_NEW_PRIVS, 1);

@@ -16,10 +16,12 @@ import type {Process} from '../process.ts';
 import {Breakpoints} from './breakpoints.ts';
 import {unsupported} from './call-support.ts';
 import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
+import {LOCK_CALLS} from './calls-locks.ts';
 import {PATH_CALLS} from './calls-paths.ts';
 import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
+import {FileLocks} from './file-locks.ts';
 import {hasRaceDetector, needsClockJitter} from './go-build.ts';
 import {GoMonitor} from './go-monitor.ts';
 import {setIntegers} from './go-variables.ts';
@@ -34,6 +36,7 @@ import {isOutput} from './outputs.ts';
 import {PreparedCalls} from './prepared-calls.ts';
 import {ProcessClock} from './process-clock.ts';
 import {SharedMemory} from './shared-memory.ts';
+import {OPTION_CALLS} from './socket-options.ts';
 import {
   type ExitStatus,
   type LinuxSpec,
@@ -52,8 +55,8 @@ import {guardSelects} from './x86-64/select-guard.ts';
 import {steadyRuntime} from './x86-64/steady-runtime.ts';
 
 const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});
-for (const [name, handler] of Object.entries({...PROCESS_CALLS, ...DESCRIPTOR_CALLS, ...PATH_CALLS, ...SOCKET_CALLS}))
-  HANDLERS[NR[name as CallName]] = handler;
+for (const calls of [PROCESS_CALLS, DESCRIPTOR_CALLS, LOCK_CALLS, PATH_CALLS, SOCKET_CALLS, OPTION_CALLS])
+  for (const [name, handler] of Object.entries(calls)) HANDLERS[NR[name as CallName]] = handler;
 
 /** How far a process may be ahead of its machine when it makes a call. */
 const AHEAD_US_MAX = 50;
@@ -103,6 +106,7 @@ export function startLinuxProcess(
  * the heap draw random numbers.
  */
 const STEADY_SETTINGS = ['cpu.all=off', 'memprofilerate=0'];
+const USUAL_UMASK = 0o22;
 const TICK_US = 1_000;
 const INCARNATION_STRIDE = 0x3779_b9b1;
 
@@ -131,6 +135,9 @@ class SupervisedProcess implements Supervision {
   readonly threads: Thread[] = [];
   readonly futexes = new Map<number, OtherThread[]>();
   readonly bound = new Set<string>();
+  readonly locks = new FileLocks();
+  readonly unixSockets: Supervision['unixSockets'] = new Map();
+  umask = USUAL_UMASK;
   breakpoints: Breakpoints | undefined;
   readonly selectGuard: ThreadTraps | undefined;
   readonly prepared: PreparedCalls | undefined;

@@ -23,10 +23,13 @@ export class UdpSocket extends Descriptor {
   readonly local: SocketAddress;
   remote: SocketAddress | undefined;
   private readonly names: HostNames;
+  private readonly unknown: ((what: string) => void) | undefined;
   private readonly responses: Uint8Array[] = [];
 
-  constructor(names: HostNames, host: string) {
+  /** `unknown`: is told each name that does not exist. */
+  constructor(names: HostNames, host: string, unknown?: (what: string) => void) {
     super();
+    this.unknown = unknown;
     this.names = names;
     this.local = {ip: names.ipOf(host), port: 32_768};
   }
@@ -46,6 +49,7 @@ export class UdpSocket extends Descriptor {
     }
     const name = labels.join('.');
     const exists = this.names.resolves(name);
+    if (!exists) this.unknown?.(`host ${name}`);
     const isAnswered = exists && query[at + 1] === 0 && query[at + 2] === TYPE_A;
     const record = isAnswered ? [...RECORD_HEAD, ...this.names.ipOf(name).split('.').map(Number)] : [];
     const counts = [0, 1, 0, isAnswered ? 1 : 0, 0, 0, 0, 0];

@@ -44,19 +44,24 @@ const STOP_AT_MAPPED_FILES: readonly Instruction[] = [
   end(ACTION.ALLOW),
 ];
 
-export function seccompFilter(): Buffer {
+/** What etcd can do without, at no cost. */
+const SHORTCUTS: readonly Instruction[] = [
+  // A poll without a timeout finds nothing. Go polls with one as soon as it has no other work.
+  ...on(NR.epoll_pwait, ...when(3, OP.IF_EQUAL, 0, ACTION.RETURN_ZERO)),
+  ...on(NR.setsockopt, end(ACTION.RETURN_ZERO)),
+];
+
+export function seccompFilter(isFullMachine: boolean): Buffer {
   const program: readonly Instruction[] = [
     load(4),
     [OP.IF_EQUAL, 1, 0, ARCHITECTURE.audit],
     end(ACTION.KILL),
     load(0),
-    // A poll without a timeout finds nothing. Go polls with one as soon as it has no other work.
-    ...on(NR.epoll_pwait, ...when(3, OP.IF_EQUAL, 0, ACTION.RETURN_ZERO)),
+    ...(isFullMachine ? [] : SHORTCUTS),
     ...on(NR.mmap, ...when(3, OP.IF_SET, MAP_ANONYMOUS, ACTION.ALLOW)),
     ...on(NR.munmap, ...STOP_AT_MAPPED_FILES),
     // ptrace reports the new thread. A signal can restart the call, so a stop before it would not be repeatable.
     ...on(NR.clone, ...when(0, OP.IF_SET, CLONE_THREAD, ACTION.ALLOW)),
-    ...on(NR.setsockopt, end(ACTION.RETURN_ZERO)),
     // glibc then uses clone. Docker's filter gives this answer before ours is asked, so it must not cost a stop.
     ...on(NR.clone3, end(ACTION.RETURN_ZERO | -E.NOSYS)),
     ...[...HARMLESS, NR.rseq].flatMap((call) => on(call, end(ACTION.ALLOW))),

@@ -4,7 +4,7 @@ import {hostOf} from '../../base/address.ts';
 import type {Env} from '../../env/env.ts';
 import type {Fiber, Task} from '../../env/fiber.ts';
 import {type Connection, type Frame, type Listener, NetworkError} from '../../env/network.ts';
-import type {HostNames} from '../host-names.ts';
+import {type HostNames, isOwnAddress} from '../host-names.ts';
 import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
 import {E} from './x86-64/abi.ts';
 
@@ -17,6 +17,12 @@ export interface SocketAddress {
 export interface SocketPlace {
   readonly env: Env;
   readonly names: HostNames;
+  /** See LinuxSpec. */
+  readonly spec: {
+    readonly isFullMachine?: boolean;
+    forward?(port: number): string | undefined;
+    unreachable?(what: string): void;
+  };
   /** The addresses on which the process listens, as 'ip:port'. */
   readonly bound: Set<string>;
   /** The process asks for a connection to this port. */
@@ -30,12 +36,16 @@ const FRAME_BYTES_MAX = 256 << 10;
 const CONNECT_SECONDS = 127;
 const SECOND_US = 1_000_000;
 const FIRST_EPHEMERAL_PORT = 32_768;
+const ANY_IP = '0.0.0.0';
 const NO_BYTES = new Uint8Array(0);
 
 export class Socket extends Descriptor implements Task {
-  local: SocketAddress = {ip: '0.0.0.0', port: 0};
+  local: SocketAddress = {ip: ANY_IP, port: 0};
   /** Undefined until it is connected. */
   remote: SocketAddress | undefined;
+  /** SO_LINGER with no time. */
+  resetsAtClose = false;
+  private unacknowledgedUsMax = 0;
   private readonly place: SocketPlace;
   private listener: Listener | undefined;
   private isListening = false;
@@ -65,10 +75,11 @@ export class Socket extends Descriptor implements Task {
   wakeAt(): void {}
 
   listen(): number {
-    const {env, bound} = this.place;
-    if (this.local.port === 0) this.local = {ip: this.local.ip, port: FIRST_EPHEMERAL_PORT + bound.size};
+    const {env, bound, spec} = this.place;
+    if (this.local.port === 0) this.local = {ip: this.local.ip, port: this.freePort()};
     const {ip, port} = this.local;
-    if (bound.has(`${ip}:${port}`)) return E.ADDRINUSE;
+    const others = spec.isFullMachine === true ? this.boundAt(port) : [];
+    if (bound.has(`${ip}:${port}`) || others.some((other) => other === ANY_IP || ip === ANY_IP)) return E.ADDRINUSE;
     bound.add(`${ip}:${port}`);
     this.isListening = true;
     try {
@@ -81,12 +92,32 @@ export class Socket extends Descriptor implements Task {
     return 0;
   }
 
+  private freePort(): number {
+    let port = FIRST_EPHEMERAL_PORT + this.place.bound.size;
+    while (this.boundAt(port).length > 0) port++;
+    return port;
+  }
+
+  /** The IP addresses on which the process listens with this port. */
+  private boundAt(port: number): string[] {
+    return [...this.place.bound].filter((address) => address.endsWith(`:${port}`)).map(hostOf);
+  }
+
+  /** TCP_USER_TIMEOUT; 0: the default. */
+  limitUnacknowledged(us: number): void {
+    this.unacknowledgedUsMax = us;
+    this.connection?.limitUnacknowledged?.(us);
+  }
+
   accept(): Socket | undefined {
     this.place.accepts(this.local.port);
     const connection = this.listener?.accept.ready() === true ? this.listener.accept.take() : undefined;
     if (connection === undefined) return undefined;
     const socket = new Socket(this.place);
-    socket.open(connection, this.addressOf(connection.remoteAddress));
+    const remote = this.addressOf(connection.remoteAddress);
+    const isLoopback = hostOf(connection.remoteAddress) === this.place.env.name && isOwnAddress(this.local.ip);
+    socket.open(connection, isLoopback ? this.onLoopback(remote) : remote);
+    socket.limitUnacknowledged(this.unacknowledgedUsMax);
     return socket;
   }
 
@@ -97,8 +128,11 @@ export class Socket extends Descriptor implements Task {
   }
 
   private *dial(to: SocketAddress): Fiber<void> {
-    const {env, names} = this.place;
-    const address = names.addressAt(to.ip, to.port, env.name);
+    const {env, names, spec} = this.place;
+    const isLocal = isOwnAddress(to.ip) && this.boundAt(to.port).length === 0;
+    const forwarded = isLocal ? spec.forward?.(to.port) : undefined;
+    if (isLocal && forwarded === undefined) spec.unreachable?.(`localhost:${to.port}`);
+    const address = forwarded ?? names.addressAt(to.ip, to.port, env.name);
     this.error = E.INPROGRESS;
     for (let second = 1; this.error === E.INPROGRESS && !this.isClosed; second++) {
       try {
@@ -117,11 +151,18 @@ export class Socket extends Descriptor implements Task {
 
   private open(connection: Connection, remote: SocketAddress): void {
     this.connection = connection;
-    // Go turns it on for every TCP connection, and setsockopt never reaches the supervisor.
+    // Go turns it on for every TCP connection.
     connection.keepAlive?.();
-    this.local = this.addressOf(connection.localAddress);
+    connection.limitUnacknowledged?.(this.unacknowledgedUsMax);
+    const local = this.addressOf(connection.localAddress);
+    this.local = isOwnAddress(remote.ip) ? this.onLoopback(local) : local;
     this.remote = remote;
     connection.receive.park(this);
+  }
+
+  /** The virtual network has one address for each machine. */
+  private onLoopback(address: SocketAddress): SocketAddress {
+    return this.place.spec.isFullMachine === true ? {...address, ip: '127.0.0.1'} : address;
   }
 
   private addressOf(address: string): SocketAddress {
@@ -236,7 +277,8 @@ export class Socket extends Descriptor implements Task {
   override close(): void {
     super.close();
     this.isClosed = true;
-    if (this.unsent.length === 0) this.connection?.close();
+    if (this.resetsAtClose) this.connection?.reset();
+    else if (this.unsent.length === 0) this.connection?.close();
     if (this.isListening) this.place.bound.delete(`${this.local.ip}:${this.local.port}`);
     const {listener} = this;
     while (listener?.accept.ready() === true) listener.accept.take()?.reset();

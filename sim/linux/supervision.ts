@@ -3,9 +3,11 @@ import type {Digest} from '../../base/digest.ts';
 import type {Disk, DiskFaultCode} from '../../env/disk.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
+import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
 import type {CodeObserver} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
+import type {FileLocks} from './file-locks.ts';
 import type {GoMonitor} from './go-monitor.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 import type {Mailbox} from './mailbox.ts';
@@ -13,9 +15,13 @@ import type {ProcessClock} from './process-clock.ts';
 import type {SharedMemory} from './shared-memory.ts';
 import type {SocketPlace} from './socket.ts';
 import type {Tracee} from './tracee.ts';
+import type {UnixSocket} from './unix-socket.ts';
 
 /** The id of every process as it sees itself, and of its first thread. */
 export const VIRTUAL_PID = 100;
+
+/** Of the user and of the group. */
+export const USER_ID = 1_000;
 
 /** What `unsupported` is told when a program forks. */
 export const ANOTHER_PROCESS = 'starting another process';
@@ -55,6 +61,17 @@ export interface LinuxSpec {
   readonly coverage?: CodeObserver | undefined;
   /** A goroutine that loops around a `select` is preempted. That needs the table of functions, which takes time. */
   readonly guardsSelects?: boolean;
+  /**
+   * For programs of users: the machine also has Unix sockets, interfaces, time zones and options of sockets, and a busy
+   * process still polls its sockets. etcd needs none of that, and runs faster without.
+   */
+  readonly isFullMachine?: boolean;
+  /** The 'host:port' to which this port of the own machine leads, if the program does not listen there itself. */
+  forward?(port: number): string | undefined;
+  /** A name did not resolve, or nothing listens at an address of the own machine. */
+  unreachable?(what: string): void;
+  /** A goroutine keeps looping without ever blocking. It is called once. */
+  spins?(addresses: readonly number[]): void;
   /** Returns what the program uses in place of a connection that it has dialled. */
   dialled?(connection: Connection): Connection;
   /** The supervisor does not bind itself and the process to one core. That is slower, but the same run. */
@@ -115,6 +132,10 @@ export interface Supervision extends SocketPlace {
   readonly digest: Digest;
   readonly descriptors: (Descriptor | undefined)[];
   readonly threads: OtherThread[];
+  readonly locks: FileLocks;
+  /** By their file, or by their abstract name. */
+  readonly unixSockets: Map<DiskNode | string, UnixSocket>;
+  umask: number;
   /** The threads that wait, by address. */
   readonly futexes: Map<number, OtherThread[]>;
   /** Undefined: none has been needed yet, or the functions of the program are not known. */

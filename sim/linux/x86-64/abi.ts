@@ -33,10 +33,12 @@ export const nameOfCall = (number: number): string => CALL_NAMES.get(number) ?? 
 // biome-ignore format: a table
 export const E = {
   PERM: -1, NOENT: -2, SRCH: -3, INTR: -4, IO: -5, BADF: -9, AGAIN: -11, NOMEM: -12, ACCES: -13, EXIST: -17,
-  NOTDIR: -20, ISDIR: -21, INVAL: -22, NOTTY: -25, NOSPC: -28, PIPE: -32, NOSYS: -38, NOTEMPTY: -39,
-  PROTONOSUPPORT: -93, AFNOSUPPORT: -97, ADDRINUSE: -98, NETUNREACH: -101, CONNRESET: -104, NOTCONN: -107,
+  NOTDIR: -20, ISDIR: -21, INVAL: -22, NOTTY: -25, NOSPC: -28, SPIPE: -29, PIPE: -32, NOSYS: -38, NOTEMPTY: -39,
+  PROTOTYPE: -91, PROTONOSUPPORT: -93, AFNOSUPPORT: -97, ADDRINUSE: -98, NETUNREACH: -101, CONNRESET: -104, NOTCONN: -107,
   TIMEDOUT: -110, CONNREFUSED: -111, INPROGRESS: -115,
 } as const;
+
+export const AF = {UNIX: 1, INET: 2, INET6: 10, NETLINK: 16} as const;
 
 export const SIG = {QUIT: 3, TRAP: 5, KILL: 9, SEGV: 11, TERM: 15, XCPU: 24} as const;
 

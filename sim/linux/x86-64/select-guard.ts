@@ -16,6 +16,9 @@ const FIRST_INSTRUCTION = {start: '4c8da424', bytes: 8} as const;
 const JUMP_BYTES = 5;
 /** sysmon preempts a goroutine that has run for this long. */
 const PREEMPTION_US = 10_000;
+/** So many preemptions, with less than that time between them, are no wait for another goroutine. */
+const SPIN_STALLS = 20;
+const SPIN_US = 100_000;
 
 // biome-ignore format: one instruction per line
 const COUNT_DOWN = Buffer.from([
@@ -41,8 +44,15 @@ export function guardSelects({spec, tracee}: Pick<Supervision, 'spec' | 'tracee'
   const afterCount = detour + COUNT_DOWN.length;
   mapCode(tracee, detour, Buffer.concat([COUNT_DOWN, first, jump(afterCount + first.length, entry + first.length)]));
   tracee.patchCode(entry, jump(entry, detour));
+  let [stallCount, lastUs] = [0, 0];
   return {
-    trapped: (thread: Thread) =>
-      getWord(tracee.getRegs(thread.tid), REG.programCounter) === afterCount ? stall(thread) : 'foreign',
+    trapped: (thread: Thread) => {
+      if (getWord(tracee.getRegs(thread.tid), REG.programCounter) !== afterCount) return 'foreign';
+      const {nowUs} = thread.process.clock;
+      if (nowUs - lastUs > SPIN_US && stallCount < SPIN_STALLS) stallCount = 0;
+      lastUs = nowUs;
+      if (++stallCount === SPIN_STALLS) spec.spins?.(thread.stack('at entry'));
+      return stall(thread);
+    },
   };
 }
