@@ -1,3 +1,5 @@
+// cli/serve/journal-argument.ts: a command that takes a run record also takes the journal of a served run, as `kill -9` leaves it. Its record is made first.
+
 import type {Command} from 'commander';
 import {isJournal} from '../../library/journal/journal-name.ts';
 import {OF_RUN, recordIn} from '../records/record-in.ts';
