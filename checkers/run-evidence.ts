@@ -96,6 +96,7 @@ export type JudgedRecord = Pick<
   | 'settled'
   | 'program'
   | 'differences'
+  | 'warnings'
 >;
 
 /** The evidence in a run record. */

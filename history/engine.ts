@@ -2,6 +2,7 @@
 // they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
 // it offers.
 import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
+import type {GoProgram} from './go-program.ts';
 import {
   BLACK_BOX_OVERRIDE,
   type Build,
@@ -10,13 +11,15 @@ import {
   buildsIn,
   differenceIn,
   differenceOverride,
-  type GoProgram,
   isBlackBox,
   type PlanOverride,
   programIn,
   programOverride,
   scheduleIn,
   scheduleOverride,
+  type WarningChoice,
+  warningChoiceIn,
+  warningsOverride,
 } from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
@@ -27,6 +30,7 @@ export type Engine =
       readonly view: 'inside' | 'outside';
       /** Releases that a case may name although the model does not know them. Each behaves like the nearest known one. */
       readonly newer?: readonly string[];
+      readonly warnings?: WarningChoice;
       /** Absent: the newest. */
       readonly schedule?: ScheduleVersion;
     }
@@ -40,6 +44,7 @@ export type Engine =
       readonly difference?: string | undefined;
       /** The user's program, which is a client in the runs of plans. */
       readonly client?: GoProgram | undefined;
+      readonly warnings?: WarningChoice;
       readonly schedule?: ScheduleVersion;
     }
   | {
@@ -110,20 +115,25 @@ export function virtualEngineOf(run: WithOverrides): VirtualEngine {
   const {overrides = []} = run;
   const builds = buildsIn(overrides);
   const ofModel = isBlackBox(overrides) ? BLACK_BOX : MODEL;
-  const engine = builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides));
+  const plain = builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides));
+  const warnings = warningChoiceIn(overrides);
+  const engine = warnings === undefined ? plain : {...plain, warnings};
   const schedule = scheduleOf(run);
   return schedule === SCHEDULE_VERSION ? engine : {...engine, schedule};
 }
 
 /** The overrides that choose this engine. */
 export function overridesFor(engine: VirtualEngine): PlanOverride[] {
-  const schedule = engine.schedule === undefined ? [] : [scheduleOverride(engine.schedule)];
-  if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE, ...schedule] : schedule;
+  const ofAll = [
+    ...(engine.schedule === undefined ? [] : [scheduleOverride(engine.schedule)]),
+    ...(engine.warnings === undefined ? [] : [warningsOverride(engine.warnings)]),
+  ];
+  if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE, ...ofAll] : ofAll;
   const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
   const {difference, client} = engine;
   return [
     ...builds,
-    ...schedule,
+    ...ofAll,
     ...(difference === undefined ? [] : [differenceOverride(difference)]),
     ...(client === undefined ? [] : [programOverride(client)]),
   ];

@@ -23,7 +23,8 @@ const NOT_SEEN = 'not visible in these members';
 const NOT_IDLE = 'the cluster was not idle at the end';
 
 const CHECKS = {
-  history: check('the history', 'the members began with data, were a discovery service, or got random requests'),
+  history: check('the history', 'the members began with data, were a discovery service, or got unrecorded requests'),
+  'program-tls': check('the requests of your program', 'TLS hides them'),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),
   'raft-steps': check('the single steps and timers of raft', NOT_SEEN),

@@ -2,6 +2,7 @@
 // Records keep all of them in one list of paths and values. Only this file reads and writes the prefixes that
 // distinguish them there.
 import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
+import {type GoProgram, programOf} from './go-program.ts';
 
 /** As it is stored. For a setting: a place in the plan, dots between the names, and the JSON value to put there. */
 export interface PlanOverride {
@@ -43,19 +44,13 @@ export function namesOfReleases(releases: readonly string[], overrides: readonly
   });
 }
 
-/** A Go program of the user, which runs next to binaries. The hash identifies it, and the path is where it was. */
-export interface GoProgram {
-  readonly file: string;
-  readonly sha256: string;
-  readonly args: readonly string[];
-  /** Its environment, in addition to what etcdsim sets. */
-  readonly variables: Readonly<Record<string, string>>;
-  /** In base64, by the paths under which the user knows them. */
-  readonly files: Readonly<Record<string, string>>;
+/** What becomes of the warnings about the requests of the user's program. */
+export interface WarningChoice {
+  /** They are failures. */
+  readonly fails: boolean;
+  /** The names of the rules that are turned off. */
+  readonly off: readonly string[];
 }
-
-/** The name of its file, without the folder, which is another one on each computer. */
-export const nameOfProgram = ({file}: GoProgram): string => file.slice(file.lastIndexOf('/') + 1);
 
 /** What an override means. */
 export type Choice =
@@ -65,6 +60,7 @@ export type Choice =
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
   | {readonly kind: 'program'; readonly program: GoProgram}
   | {readonly kind: 'difference'; readonly about: string}
+  | ({readonly kind: 'warnings'} & WarningChoice)
   | {readonly kind: 'schedule'; readonly version: ScheduleVersion}
   | {readonly kind: 'black-box'};
 
@@ -73,6 +69,7 @@ const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
 const DIFFERENCE = 'engine:difference';
 const PROGRAM = 'engine:program';
+const WARNINGS = 'engine:warnings';
 const SCHEDULE = 'engine:schedule';
 
 /** Replaces the whole plan. */
@@ -116,12 +113,16 @@ export const programOverride = (program: GoProgram): PlanOverride => ({path: PRO
 export const programIn = (overrides: readonly PlanOverride[]): GoProgram | undefined =>
   overrides.map(choiceOf).find((choice) => choice.kind === 'program')?.program;
 
-function programOf(value: unknown): GoProgram {
-  const {file, sha256, args, variables, files} = Object(value) as Readonly<Record<string, unknown>>;
-  const texts = (given: unknown) =>
-    Object.fromEntries(Object.entries(Object(given) as object).map(([name, text]) => [name, String(text)]));
-  const words = Object.values(texts(args));
-  return {file: String(file), sha256: String(sha256), args: words, variables: texts(variables), files: texts(files)};
+export const warningsOverride = ({fails, off}: WarningChoice): PlanOverride => ({path: WARNINGS, value: {fails, off}});
+
+export function warningChoiceIn(overrides: readonly PlanOverride[]): WarningChoice | undefined {
+  const choice = overrides.map(choiceOf).find((one) => one.kind === 'warnings');
+  return choice && {fails: choice.fails, off: choice.off};
+}
+
+function warningChoiceOf(value: unknown): WarningChoice {
+  const {fails, off} = Object(value) as Readonly<Record<string, unknown>>;
+  return {fails: fails === true, off: Array.isArray(off) ? off.map(String) : []};
 }
 
 /** The model is observed only from outside. */
@@ -145,6 +146,7 @@ export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: 
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
   if (path === SCHEDULE) return {kind: 'schedule', version: value === 1 ? 1 : SCHEDULE_VERSION};
+  if (path === WARNINGS) return {kind: 'warnings', ...warningChoiceOf(value)};
   if (path === PROGRAM) return {kind: 'program', program: programOf(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};
@@ -160,9 +162,9 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
-/** The same as overrides, with the difference that counts in their runs, and their schedule. */
+/** The same as overrides, with the difference and the warnings that count in their runs, and their schedule. */
 export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
-  overrides.filter((override) => ['build', 'difference', 'schedule'].includes(choiceOf(override).kind));
+  overrides.filter((override) => ['build', 'difference', 'warnings', 'schedule'].includes(choiceOf(override).kind));
 
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {

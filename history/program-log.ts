@@ -24,8 +24,14 @@ export const programLogSchema = z.strictObject({
   /** It has at most one of these two. It has neither if it did not end by itself. */
   exitCode: z.int().optional(),
   signal: z.string().optional(),
+  /** The calls and options that it has used, and that are not emulated. Absent: none. */
+  unsupported: z.array(z.string()).optional(),
   /** The end of its standard output and standard error, in the order in which they came. */
   output: z.string(),
 });
 
 export type ProgramLog = Readonly<z.infer<typeof programLogSchema>>;
+
+/** The machines of the program of a plan. */
+export const replicaNames = (count = 1): string[] =>
+  count === 1 ? [PROGRAM] : Array.from({length: count}, (_, index) => `${PROGRAM}-${index + 1}`);

@@ -214,6 +214,8 @@ export const runRecordSchema = z.strictObject({
   findings: z.array(finding),
   /** Where a binary has behaved differently from the model of its release. They do not change the verdict. Absent: nowhere, or not compared. */
   differences: optional(z.array(finding)),
+  /** Mistakes that the requests of the user's program show. With `--fail-on-warning` they are among the findings instead. Absent: none. */
+  warnings: optional(z.array(finding)),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),
   /** What the verdict does not cover: checks that did not apply, traffic that avoids known bugs, known bugs that passed. Absent in older records. */
@@ -323,6 +325,7 @@ type Declared =
   | 'timeline'
   | 'findings'
   | 'differences'
+  | 'warnings'
   | 'watches'
   | 'calls'
   | 'leases'
@@ -356,4 +359,5 @@ export type RunRecord = Readonly<Omit<Parsed, Declared>> & {
   readonly timeline: readonly TimelineEvent[];
   readonly findings: readonly Finding[];
   readonly differences?: readonly Finding[] | undefined;
+  readonly warnings?: readonly Finding[] | undefined;
 };

@@ -34,6 +34,7 @@ const FAULT_FAMILIES = {
   'cut-connections': 'network',
   'delay-request': 'network',
   'lose-response': 'network',
+  'silence-member': 'network',
   compact: 'other',
   'expire-tokens': 'other',
   'fill-quota': 'other',

@@ -1,5 +1,6 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
-import {type Choice, choiceOf, type GoProgram, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
+import type {GoProgram} from '../history/go-program.ts';
+import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 
 /** What the commands on a page depend on, as the user's shell takes it. */
@@ -42,8 +43,12 @@ export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): stri
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
 
-function programOptions({file, args, variables, files}: GoProgram): string {
+function programOptions({file, args, variables, files, replicas, keys = {}, localPorts, tls}: GoProgram): string {
   const words = [
+    ...(replicas === undefined ? [] : ['--replicas', String(replicas)]),
+    ...Object.entries(keys).flatMap(([key, value]) => ['--key', `${key}=${value}`]),
+    ...(localPorts === undefined ? [] : ['--local-ports', localPorts.join()]),
+    ...(tls?.options ?? []),
     ...Object.entries(variables).flatMap(([name, text]) => ['--env', `${name}=${text}`]),
     ...Object.keys(files).flatMap((path) => ['--file', path]),
   ];
@@ -56,6 +61,11 @@ function optionFor(choice: Choice): string {
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
   if (choice.kind === 'program') return programOptions(choice.program);
   if (choice.kind === 'schedule') return `--schedule ${choice.version}`;
+  if (choice.kind === 'warnings')
+    return [
+      ...(choice.fails ? ['--fail-on-warning'] : []),
+      ...choice.off.map((rule) => `--ignore-warning ${shellWord(rule)}`),
+    ].join(' ');
   if (choice.kind === 'black-box') return '--black-box';
   if (choice.kind === 'difference') return `--fail-on-difference ${shellWord(choice.about)}`;
   const {path, value} = choice;

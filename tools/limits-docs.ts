@@ -15,7 +15,7 @@ export function limitsPage(): string {
 <!-- Written by \`node tools/limits-docs.ts\` from base/limits.ts. -->
 
 Input above a limit gets one message and exit code 2. Files and plans are rejected before anything runs. A case is stopped when it reaches a limit, and the
-message names its line or step. A served cluster continues at its limits; see [long sessions](serve.md#long-sessions).
+message names its line or step. A served cluster continues at its limits; see [long sessions](serve-reference.md#long-sessions).
 
 | name | limit | what it limits |
 |---|---|---|

@@ -4,7 +4,8 @@ import {Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {binaryOption, jobsOption, listedOption, queueOption} from '../options/options.ts';
+import {addProgramOptions, binaryOption, jobsOption, listedOption, queueOption} from '../options/options.ts';
+import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
 
 const AFTER = `
@@ -17,10 +18,23 @@ export function addCampaign(program: Command, exits: Exits): void {
   const campaign = program
     .command('campaign')
     .description('search with new seeds for a given time, as in a nightly job, and report the root causes of failures')
-    .argument('[scenario...]', 'names from `etcdsim scenarios`, case files, or `all` (default)')
+    .usage('[options] [scenario...] [-- program…]')
+    .argument(
+      '[scenario...]',
+      'names from `etcdsim scenarios`, case files, or `all` (default; with a program, `clients`)',
+    )
     .addHelpText('after', AFTER)
     .action(
-      exits(async (names: string[], given) => (await import('./campaign-command.ts')).campaignCommand(names, given)),
+      exits(async (words: string[], options) => {
+        const command = userCommand();
+        // Without a binary, `--` only ends the options.
+        const isProgram = options.binary !== undefined;
+        const names = isProgram ? words : [...words, ...(command ?? [])];
+        return (await import('./campaign-command.ts')).campaignCommand(
+          names,
+          isProgram ? {...options, command} : options,
+        );
+      }),
     );
   addCampaignOptions(campaign);
   addMerge(campaign, exits);
@@ -31,6 +45,7 @@ export function addCampaignOptions(campaign: Command): void {
   addCluster(campaign.optionsGroup('Cluster and plan:'));
   addNights(campaign.optionsGroup('Results:'));
   addChange(campaign.optionsGroup('The change, with --baseline:'));
+  addProgramOptions(campaign);
 }
 
 function addMerge(campaign: Command, exits: Exits): void {

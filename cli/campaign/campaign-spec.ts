@@ -9,18 +9,26 @@ import {withShippedCases} from '../../commands/campaign/shipped-cases.ts';
 import {type CampaignSpec, firstSeedOf} from '../../commands/campaign/spec.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
-import {binaryOverride} from '../../history/overrides.ts';
+import {binaryOverride, type PlanOverride} from '../../history/overrides.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
 import {overridesOf, type PlanGiven, viewOverride} from '../options/plan-options.ts';
+import {type ProgramGiven, programOverrides} from '../options/program-option.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from '../options/values.ts';
+import {type WarningsGiven, warningOverrides} from '../options/warning-options.ts';
+import {calmRun} from '../run/calm-run.ts';
+import {reproduceLine} from '../run/reproduce.ts';
 import {baselineOf} from './campaign-baseline.ts';
 import {fromHere, targetsOf} from './campaign-targets.ts';
 import {type DiffGiven, givenDiff} from './diff-option.ts';
 
 /** The options as commander returns them. */
-export interface SpecArguments extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'>, DiffGiven {
+export interface SpecArguments
+  extends Pick<PlanGiven, 'members' | 'for' | 'plan' | 'set'>,
+    DiffGiven,
+    ProgramGiven,
+    WarningsGiven {
   readonly exemptions?: boolean | undefined;
   readonly release: readonly string[];
   readonly etcd: readonly string[];
@@ -90,8 +98,12 @@ export async function wantedCampaign(
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
   if (missing !== undefined)
     throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
-  const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(typed), given);
-  const overrides = [...ofPlans, ...builds];
+  const program = programOverrides(given);
+  if (program.length > 0 && (typed.some(isCasePath) || given.queue !== undefined))
+    throw new InputError('a program after -- is for scenarios on this machine: give no case, plan or --queue with it');
+  const wanted = program.length > 0 && typed.length === 0 && given.plan === undefined ? ['clients'] : typed;
+  const {names, overrides: ofPlans} = namesAndOverrides(withShippedCases(wanted), given);
+  const overrides = await withProfile([...ofPlans, ...builds, ...warningOverrides(given), ...program]);
   const {targets, skipped, untested, cases, notes} = await targetsOf(names, {
     releases,
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
@@ -119,6 +131,16 @@ export async function wantedCampaign(
     },
     notes: [...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
   };
+}
+
+/** Throws InputError if the program does not pass without faults, because the campaign would then test nothing. */
+async function withProfile(overrides: readonly PlanOverride[]): Promise<PlanOverride[]> {
+  const calm = await calmRun(overrides);
+  if (!('failed' in calm)) return [...calm.overrides];
+  const {failed, result} = calm;
+  throw new InputError(
+    `without any fault, ${result.findings[0]?.message}. To see that run: ${reproduceLine(failed, failed)}`,
+  );
 }
 
 function namesAndOverrides(typed: readonly string[], given: SpecArguments) {

@@ -1,7 +1,7 @@
 // cli/options/options.ts: options that several commands have, and options whose values the help and the completion list.
 // Import only small modules here: `--help` loads all of them.
 
-import {Option} from 'commander';
+import {type Command, Option} from 'commander';
 import {parseAddress} from '../../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../../scenarios/operations/history-names.ts';
 import {collect} from './values.ts';
@@ -63,3 +63,26 @@ export const binaryOption = (purpose: string): Option =>
     '--binary <path>',
     `${purpose}: a release to download (3.7.4), the program, its folder, its archive or a saved image; may be repeated`,
   ).argParser(collect);
+
+export function addWarningOptions(command: Command): void {
+  command
+    .option('--fail-on-warning', 'a mistake that the requests of your program show is a failure')
+    .option('--ignore-warning <rule>', 'turn this rule for its requests off; may be repeated', collect);
+}
+
+export function addProgramOptions(command: Command): void {
+  command
+    .optionsGroup('With --binary, a Go program after -- is a client on the virtual clock:')
+    .option('--env <name=value>', 'an environment variable of the program; may be repeated', collect)
+    .option('--file <path>', 'a file or folder that the program can read; may be repeated', collect)
+    .option('--service', 'the program is a server: it is restarted if it exits, and ends with SIGTERM')
+    .option('--replicas <n>', 'run this number of servers; {replica} in arguments and variables is the number of each')
+    .option('--key <key=value>', 'put this key before the program starts; may be repeated', collect)
+    .option('--local-ports <a,b,…>', 'these ports of localhost lead to m1, m2 and so on, besides 2379');
+  addWarningOptions(command);
+  command
+    .optionsGroup('TLS for that program:')
+    .option('--cert-file <file>', 'the members serve the program with TLS and this certificate, for localhost')
+    .option('--key-file <file>', 'the key of that certificate')
+    .option('--trusted-ca-file <file>', 'the members demand a client certificate of this CA');
+}

@@ -8,10 +8,12 @@ import {InputError} from '../../base/input-error.ts';
 import {explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isCasePlan} from '../../library/journal/record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {showsProgress} from '../output/busy.ts';
 import {programName} from '../program-name.ts';
+import {announceProgram} from '../run/print-run.ts';
 import {progressLine, repeatAndTell} from './repeat.ts';
 
 export const explainOutput = (): UserOutput => ({
@@ -21,8 +23,10 @@ export const explainOutput = (): UserOutput => ({
 });
 
 /** Says at once what failed, because its explanation takes seconds. It is progress, so it goes to standard error. */
-export function announceFailure({scenario, seed, findings}: RunRecord): void {
+export function announceFailure({scenario, seed, findings, program, plan}: RunRecord): void {
   const first = findings.find(({kind}) => kind === 'violation');
+  if (first?.check === 'program' && !isCasePlan(plan))
+    announceProgram({scenario, seed, finding: first}, program?.output);
   if (first === undefined || first.check === 'program' || !showsProgress()) return;
   const title = first.check === 'expectation' ? 'The case failed' : guaranteeOf(first).title;
   // A record can come from anybody, and its texts must not control the terminal.

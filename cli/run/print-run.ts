@@ -1,6 +1,7 @@
 // cli/run/print-run.ts: the text output of a run and of a campaign.
 
 import pc from 'picocolors';
+import {printable} from '../../base/printable.ts';
 import {skippedLines} from '../../commands/campaign/all.ts';
 import {inOrder} from '../../commands/campaign/causes/describe.ts';
 import type {ResultStore, SavedRun} from '../../commands/campaign/output/result-store.ts';
@@ -33,6 +34,30 @@ const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
 
 const verdictText = (verdict: VerdictKind): string => COLOURS[verdict](verdict);
 
+const OUTPUT_LINES_SHOWN = 10;
+const LINE_LENGTH_MAX = 300;
+
+export const warningLine = ({rule, message}: {readonly rule?: string | undefined; readonly message: string}): string =>
+  `${pc.yellow('warning')} ${pc.bold(rule)}: ${message}.`;
+
+/** What the user's program has printed last. */
+function outputLines(output = ''): string[] {
+  const lines = output.split(/\r?\n/).filter(Boolean).slice(-OUTPUT_LINES_SHOWN);
+  const cut = (line: string): string => (line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line);
+  return lines.length === 0
+    ? []
+    : ['Its last output:', ...lines.map((line) => `  ${printable(cut(line.replaceAll('\t', '    ')))}`)];
+}
+
+/** Shrinking the run of a program takes a while, and its author can begin to read. */
+export function announceProgram(
+  {scenario, seed, finding}: Pick<FailedRun, 'scenario' | 'seed' | 'finding'>,
+  output: string | undefined,
+): void {
+  const head = `${scenario} seed ${seed}: ${printable(finding.message)}`;
+  console.error([head, ...outputLines(output), 'Looking for the faults that it needs…'].join('\n'));
+}
+
 /** One run. */
 export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined, isExplained = false): string[] {
   const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
@@ -62,6 +87,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
     lines.push(`… and ${result.findings.length - FAILURES_SHOWN} more findings`);
   for (const {message, atUs = 0} of (result.differences ?? []).slice(0, FAILURES_SHOWN))
     lines.push(`${pc.bold('difference')} at ${seconds(atUs)}: ${message}`);
+  lines.push(...(result.warnings ?? []).map(warningLine), ...(isExplained ? [] : outputLines(result.programOutput)));
   lines.push(...(result.notes ?? []));
   const idle = result.idleFaults ?? [];
   lines.push(...idle.slice(0, IDLE_FAULTS_SHOWN));
@@ -122,6 +148,10 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
   lines.push(
     ...(isVerbose() ? statisticsLines(tally) : []),
     ...coverageLines(tally.leftOut),
+    ...tally.warnings.flatMap(({rule, message, run, runCount}) => [
+      warningLine({rule, message}),
+      `  in ${counted(runCount, 'run')}, such as ${run}; --fail-on-warning shrinks it`,
+    ]),
     ...tally.scenarios.flatMap(acceptedLines),
     ...skippedCaseLines(tally),
   );

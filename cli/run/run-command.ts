@@ -25,7 +25,6 @@ import {
   differenceOverride,
   planFileIn,
   programIn,
-  programOverride,
   scheduleOverride,
 } from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
@@ -40,7 +39,7 @@ import type {Search} from '../compat/known-bug-fields.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {overridesOf, releaseOverride, viewOverride} from '../options/plan-options.ts';
-import {type ProgramGiven, programOverrides, requireBinaryFor} from '../options/program-option.ts';
+import {inPlaceOf, type ProgramGiven, programOverrides, requireBinaryFor} from '../options/program-option.ts';
 import type {PathGiven} from '../options/release-path.ts';
 import {withPath} from '../options/release-path.ts';
 import {namesAll, scenarioNames, shippedCasesIn} from '../options/scenario-names.ts';
@@ -54,16 +53,18 @@ import {
   parseSeeds,
   parseTimeLimitMs,
 } from '../options/values.ts';
+import {type WarningsGiven, warningOverrides} from '../options/warning-options.ts';
 import {explainCommand} from '../records/explain.ts';
 import {recordCommand} from '../records/record-command.ts';
 import {repeatAndTell} from '../records/repeat.ts';
 import {replayCommand} from '../records/replay-command.ts';
+import {calmRun} from './calm-run.ts';
 import {runSeed} from './run-seed.ts';
 import {type NamedRuns, runSeeds} from './run-seeds.ts';
 import {DEFAULT_OUT} from './save.ts';
 
 /** The options as commander returns them. */
-export interface RunArguments extends PathGiven, ProgramGiven {
+export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly seed?: string;
   readonly seeds?: string;
   readonly jobs?: string;
@@ -111,10 +112,22 @@ const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, w
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
   const program = programOverrides(typed);
   const schedule = typed.schedule === '1' ? [scheduleOverride(1)] : [];
-  const builds = [...(await useBinaries(typed.binary ?? [])), ...schedule, ...countedDifference(typed)];
+  const builds = [
+    ...(await useBinaries(typed.binary ?? [])),
+    ...schedule,
+    ...countedDifference(typed),
+    ...chosenWarnings(typed),
+  ];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
   return runGiven(withShippedCases(names), {...withPath(typed, real), ...release, builds, program});
+}
+
+function chosenWarnings(typed: RunArguments): PlanOverride[] {
+  const overrides = warningOverrides(typed);
+  if (overrides.length > 0 && typed.binary === undefined)
+    throw new InputError('--fail-on-warning and --ignore-warning are for Go programs, which need --binary PATH');
+  return overrides;
 }
 
 function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {
@@ -174,7 +187,7 @@ async function runRecord(recorded: RunRecord, file: string, typed: RunArguments)
   const overrides = repeatingOverrides(recorded);
   const ofRecord = programIn(overrides);
   // The same holds for its program.
-  const program = typed.command === undefined && ofRecord !== undefined ? {program: [programOverride(ofRecord)]} : {};
+  const program = ofRecord === undefined ? {} : {program: [inPlaceOf(ofRecord, typed.program)]};
   const given = {...typed, ...program, ...(hasMembers ? {} : {builds: buildOverridesIn(overrides)})};
   if (!isUnchanged || first !== recorded.seed || last !== first) return runNamed([], {...given, plan: file});
   const {record, repeated} = await repeatAndTell(recorded, file);
@@ -308,7 +321,6 @@ async function runAll(
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, engine.clock === 'real' ? 1 : undefined);
   const limits = limitsOf(given);
-  const base = {plant: given.plant, overrides, twice: given.twice ?? false};
   const isOne = range.first === range.last && scenarios.length === 1;
   const isGuided = given.guided === true;
   if (isGuided && (engine.clock === 'real' || planFileIn(overrides) !== undefined || words.some(isCasePath)))
@@ -333,6 +345,17 @@ async function runAll(
   if (note !== undefined && given.json !== true) console.log(note);
   const stopper = new Stopper(limits);
   try {
+    const calm = await calmRun(overrides, stopper);
+    if ('failed' in calm) {
+      console.error(
+        calm.result.verdict === 'violation'
+          ? 'This fails without any fault, so no fault was tried.'
+          : 'The run without faults has no result, so no fault was tried.',
+      );
+      const explain = calm.result.findings.some(({check}) => check !== 'program') && given.explain !== false;
+      return await runSeed(calm.failed, {...given, stopper, explain});
+    }
+    const base = {plant: given.plant, overrides: calm.overrides, twice: given.twice ?? false};
     if (isOne) return await runSeed({...base, scenario: scenarios[0] ?? '', seed: range.first}, {...given, stopper});
     return await runSeeds({...named, range, base, threadCount, isGuided}, {...given, stopper, accepted});
   } finally {

@@ -2,7 +2,14 @@
 import type {Command} from 'commander';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from '../options/options.ts';
+import {
+  addProgramOptions,
+  binaryOption,
+  hiddenOption,
+  jobsOption,
+  listedOption,
+  pathOptions,
+} from '../options/options.ts';
 import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
 
@@ -31,7 +38,7 @@ export function addRun(program: Command, exits: Exits): void {
   addFailures(run.optionsGroup('Failures:'));
   addOutput(run.optionsGroup('Output:'));
   addReal(run.optionsGroup('Real etcd:'));
-  addProgram(run.optionsGroup('With --binary, a Go program after -- is a client on the virtual clock:'));
+  addProgramOptions(run);
 }
 
 function addSeeds(run: Command): void {
@@ -96,12 +103,6 @@ function addOutput(run: Command): void {
       '--robustness-report <folder>',
       "write the run as a report of etcd's robustness tests: for etcd's own checker, and `check` (3.1 or newer)",
     );
-}
-
-function addProgram(run: Command): void {
-  run
-    .option('--env <name=value>', 'an environment variable of the program; may be repeated', collect)
-    .option('--file <path>', 'a file or folder that the program can read; may be repeated', collect);
 }
 
 function addReal(run: Command): void {

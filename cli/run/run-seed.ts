@@ -11,6 +11,7 @@ import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
 import {writeRobustnessReport} from '../../commands/campaign/runs/robustness-write.ts';
 import {type RunsEnd, storeRuns} from '../../commands/campaign/runs/store-runs.ts';
 import type {Stopper} from '../../commands/campaign/stopper.ts';
+import {endSearchesWhen} from '../../explain/repeat/budget.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import type {ExplainedRun} from '../../explain/save-explanation.ts';
 import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
@@ -91,7 +92,8 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
       if (!isPrinted) for (const line of runLines(result, job, saved, isExplained)) console.log(line);
       isPrinted = true;
     };
-    // An explanation in this thread cannot be ended, so it needs all its time.
+    // An explanation in this thread cannot be interrupted, and needs a few more runs after its search has ended.
+    endSearchesWhen(() => given.stopper.secondsLeft < EXPLAIN_SECONDS_MAX / 2);
     const hasTime = given.stopper.secondsLeft > EXPLAIN_SECONDS_MAX;
     const isWanted = given.explain !== false && given.trace !== true;
     if (isWanted && !hasTime && result.verdict === 'violation')

@@ -22,7 +22,7 @@ import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
 import {Progress} from '../output/progress.ts';
 import {programName} from '../program-name.ts';
-import {campaignLines} from './print-run.ts';
+import {announceProgram, campaignLines} from './print-run.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
 import {causeDocument, causeLines, type ListedCause, labelOf, listedCauses, withRunDetails} from './run-causes.ts';
 import {resultsFor, type SeedRuns} from './run-results.ts';
@@ -69,6 +69,8 @@ interface Finished {
   readonly guide: GuidedSeeds | undefined;
   /** With --digests, one line for each run. They are sorted, so that equal campaigns print equal lines. */
   readonly digests: readonly string[];
+  /** Of the user's program, in the first run that has failed. */
+  readonly programOutput: string | undefined;
 }
 
 /** Runs the seeds and prints the results; returns the exit code. */
@@ -87,6 +89,9 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   // The search for causes takes a while. If etcdsim is killed during it, the reports exist already.
   const early = await save([]);
   const isExplained = given.explain !== false && !stopper.isInterrupted && tally.total('violationCount') > 0;
+  const [first] = tally.failures;
+  if (isExplained && given.json !== true && first?.finding.check === 'program')
+    announceProgram(first, finished.programOutput);
   const causes = isExplained ? await findCauses(finished, runs, stopper) : [];
   const {outcome, page} = isExplained ? await save(causes) : early;
   if (given.json === true)
@@ -134,6 +139,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   });
   const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, stopper.secondsLeft / 3);
   const digests: string[] = [];
+  let programOutput: string | undefined;
   const end = await storeRuns({
     jobs: jobs(),
     threadCount,
@@ -147,12 +153,13 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
       if (stopper.secondsLeft < keptSeconds && results.expectsFailures) stopper.stopRuns('--time');
       if (given.digests === true && result.digest !== undefined)
         digests.push(`${result.scenario} ${result.seed} ${result.digest}`);
+      if (result.verdict === 'violation') programOutput ??= result.programOutput;
       guide?.learn(result);
       given.search?.add(result);
       progress.add(result.verdict !== 'ok' && !results.tally.isSkipped(line));
     },
   }).finally(() => progress.stop());
-  return {results, store, end, guide, digests: digests.sort()};
+  return {results, store, end, guide, digests: digests.sort(), programOutput};
 }
 
 /** The experiments follow the runs, so that the same seeds give the same groups with any number of threads. */
@@ -216,6 +223,7 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
     causes: causes.map(causeDocument),
     explanations: Object.fromEntries(causes.map((cause) => [labelOf(cause), cause.explanation?.lines])),
     leftOut: tally.leftOut,
+    warnings: tally.warnings.length === 0 ? undefined : tally.warnings,
     skipped: tally.skipped.size === 0 ? undefined : Object.fromEntries(tally.skipped),
     marks: Object.fromEntries([...tally.marks].sort(([a], [b]) => (a < b ? -1 : 1))),
     pairCount: tally.pairs.size,

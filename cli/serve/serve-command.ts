@@ -28,7 +28,8 @@ export async function serveCommand(given: ServeGiven): Promise<number> {
   // First, so that a port in use leaves no record.
   const api = await openHttpApi(() => session.control, setup.apiPort);
   try {
-    const ending = await session.run(await startServing(setup.options).catch(withOptionNames), api, given.command);
+    const cluster = await startServing(setup.options).catch(withOptionNames);
+    const ending = {...(await session.run(cluster, api, given.command)), failOnWarning: given.failOnWarning};
     output.result(ending);
     return exitCodeOfEnding(ending);
   } finally {
@@ -44,6 +45,7 @@ async function uncheckedRun(cluster: ServedCluster): Promise<ServedRun> {
   const verdict = time.ownFailure === undefined ? 'unknown' : 'error';
   const nothing = {
     findings: [],
+    warnings: [],
     leftOut: [],
     operationCount: 0,
     requestCount: 0,

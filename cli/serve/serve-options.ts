@@ -14,9 +14,10 @@ import {flagNamed, flagsOf} from '../../server-core/release/flags.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {flagsInWords, wordsOfFlags} from '../options/flag-words.ts';
 import {parseCount, parseRelease, parseSeed} from '../options/values.ts';
+import {ignoredWarnings, type WarningsGiven} from '../options/warning-options.ts';
 
 /** Options as typed by the user. */
-export interface ServeGiven {
+export interface ServeGiven extends WarningsGiven {
   readonly release?: string;
   readonly binary?: readonly string[];
   readonly members?: string;
@@ -113,6 +114,8 @@ export async function setupOf(given: ServeGiven): Promise<ServeSetup> {
       snapshot,
       plant,
       accept,
+      failOnWarning: given.failOnWarning,
+      ignoreWarnings: given.ignoreWarning && ignoredWarnings(given),
       directory: Object.keys(ofCase).length === 0 ? undefined : directory,
     }),
   };

@@ -7,6 +7,7 @@ import type {Chaos, ChaosPlan} from '../../commands/serve/control/chaos.ts';
 import type {Status} from '../../commands/serve/control/control.ts';
 import {statusLines} from '../../commands/serve/control/control.ts';
 import type {CommandEnd} from '../../commands/serve/control/user-command.ts';
+import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {counted} from '../../reports/format.ts';
@@ -14,6 +15,7 @@ import {shellWord} from '../../reports/reproduce.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {programName, withProgramName} from '../program-name.ts';
+import {warningLine} from '../run/print-run.ts';
 
 const FINDINGS_SHOWN = 10;
 
@@ -29,6 +31,7 @@ export interface Ending {
   readonly chaos?: (Pick<Chaos, 'faultCount' | 'steps'> & Pick<ChaosPlan, 'scenario' | 'seed'>) | undefined;
   /** The failure that a test has reported with the command `fail`. */
   readonly reported?: string | undefined;
+  readonly failOnWarning?: boolean | undefined;
   /** The first mistake in a script of commands, or in the case. */
   readonly mistake?: string | undefined;
   /** The first command of a script that the cluster did not execute. */
@@ -45,14 +48,26 @@ interface Ready extends Status {
 /** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
 export function aboutEtcd(run: ServedRun): ServedRun {
   const findings = run.findings.filter(({check}) => check !== 'program');
-  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
+  if (findings.length === run.findings.length) return run;
+  const mistakes = run.findings.filter(({rule}) => TRAFFIC_RULE_NAMES.some((name) => name === rule));
+  return {...run, findings, warnings: [...run.warnings, ...mistakes], verdict: verdictOf(findings)};
 }
 
 /** Who failed. */
-function failedIn({run, command, case: one, mistake, reported}: Ending): ('etcd' | 'command' | 'case')[] {
+function failedIn({
+  run,
+  command,
+  case: one,
+  mistake,
+  reported,
+  failOnWarning,
+}: Ending): ('etcd' | 'command' | 'case')[] {
+  const isWarned = failOnWarning === true && run.warnings.length > 0;
   return [
     ...(run.verdict === 'violation' ? (['etcd'] as const) : []),
-    ...((command !== undefined && command.exitCode !== 0) || reported !== undefined ? (['command'] as const) : []),
+    ...((command !== undefined && command.exitCode !== 0) || reported !== undefined || isWarned
+      ? (['command'] as const)
+      : []),
     ...(one?.state === 'failed' && mistake === undefined ? (['case'] as const) : []),
   ];
 }
@@ -138,7 +153,7 @@ function resultLines(ending: Ending): string[] {
   lines.push(`digest ${run.digest}`);
   for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);
-  lines.push(...run.notes.map(withProgramName));
+  lines.push(...run.warnings.map(warningLine), ...run.notes.map(withProgramName));
   if (chaos?.faultCount === 0 && chaos.steps === 'none') lines.push('No fault has acted yet; let the run last longer.');
   if (chaos?.steps === 'running') lines.push('The steps of the scenario had not ended.');
   if (ending.case?.state === 'running') lines.push('The case had not ended.');
@@ -176,6 +191,8 @@ function conclusionOf(ending: Ending): string {
     sentences.push(`Your command (${printable(words[0] ?? '')}) ${how}.`);
   }
   if (ending.reported !== undefined) sentences.push(`Your test has reported a failure: ${printable(ending.reported)}.`);
+  if (run.warnings.length > 0)
+    sentences.push(`The requests of your program show ${counted(run.warnings.length, 'mistake')}.`);
   if (mistake !== undefined) sentences.push(`Your input has a mistake: ${mistake}.`);
   else if (one?.state === 'failed') sentences.push(`Your case failed: ${one.failure}.`);
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');

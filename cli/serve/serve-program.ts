@@ -3,7 +3,7 @@ import type {Command} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {binaryOption, listedOption} from '../options/options.ts';
+import {addWarningOptions, binaryOption, listedOption} from '../options/options.ts';
 import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
 
@@ -17,7 +17,7 @@ Example: etcdsim serve --release 3.6 --chaos swarm -- go test ./...`;
 
 export function addServe(program: Command, exits: Exits): void {
   const plants = PLANTS.map(({name}) => name);
-  program
+  const serve = program
     .command('serve')
     .description('serve a simulated cluster to real clients, with faults; the run is checked and can be replayed')
     .usage('[options] [flags of etcd] [-- command…]\n       etcdsim serve run.json --at <time>')
@@ -70,4 +70,5 @@ export function addServe(program: Command, exits: Exits): void {
         return (await import('./serve-command.ts')).serveCommand(all);
       }),
     );
+  addWarningOptions(serve.optionsGroup('The requests of your program:'));
 }

@@ -34,6 +34,7 @@ import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
+import {tlsFiles, withTlsListener} from './program-tls.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
 import {UserProcess, type UserProcessSpec} from './user-process.ts';
@@ -84,7 +85,8 @@ export class BinaryProgram implements MemberProgram {
     this.cluster = cluster;
     this.builds = builds;
     this.options = options;
-    this.files = new Map([...(options.keyFiles ?? [])].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
+    const files = [...(options.keyFiles ?? []), ...tlsFiles(options.programTls)];
+    this.files = new Map(files.map(([path, bytes]) => [posix.resolve('/', path), bytes]));
     this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), options.wallOffsetUs);
   }
 
@@ -178,7 +180,7 @@ export class BinaryProgram implements MemberProgram {
   private launchOf(machine: string, spec: StartSpec): Launch {
     const {cluster, files} = this;
     const {deployment} = this.options;
-    const flags = this.flagsOf(machine, spec);
+    const flags = withTlsListener(this.flagsOf(machine, spec), this.options.programTls);
     if (deployment === undefined) {
       const own = flagsOfBinary(flags, spec.release, this.buildOf(spec.release), TUNING_FLAGS);
       return {args: argumentsOf(own), variables: splitEnvironment(spec.flags).variables, files};

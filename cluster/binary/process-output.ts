@@ -3,6 +3,8 @@
 
 /** A panic with the stacks of all goroutines fits several times. */
 const KEPT_LINES_MAX = 4_000;
+/** A longer line is passed on in parts. */
+const LINE_LENGTH_MAX = 1 << 20;
 const STACK_LINES_MAX = 60;
 const START_OF_STACK = /^goroutine \d+ .*\[.*\]:$/;
 
@@ -16,8 +18,14 @@ export class ProcessOutput {
   }
 
   write(text: string): void {
-    const lines = (this.partial + text).split('\n');
+    // Only the new text is searched, so that output without newlines costs linear time too.
+    const lines = text.split('\n');
+    lines[0] = this.partial + lines[0];
     this.partial = lines.pop() ?? '';
+    if (this.partial.length > LINE_LENGTH_MAX) {
+      lines.push(this.partial);
+      this.partial = '';
+    }
     for (const line of lines) {
       this.lines.push(line);
       this.receive?.(line);

@@ -90,6 +90,10 @@ export class ProgramConnection implements Connection {
     this.socket.keepAlive?.();
   }
 
+  limitUnacknowledged(us: number): void {
+    this.socket.limitUnacknowledged?.(us);
+  }
+
   // biome-ignore lint/correctness/useYield: it always has room
   *send(frame: Frame): Fiber<void> {
     this.trySend(frame);
@@ -197,6 +201,12 @@ export class ProgramConnection implements Connection {
   }
 
   reset(): void {
+    this.forget('closed');
+    this.socket.reset();
+  }
+
+  /** A fault resets it. */
+  cut(): void {
     this.isCut = true;
     this.socket.reset();
     if (!this.isReporting) this.forget('reset');

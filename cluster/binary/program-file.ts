@@ -7,7 +7,7 @@ import {explained} from '../../base/host/file-failure.ts';
 import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
-import type {GoProgram} from '../../history/overrides.ts';
+import type {GoProgram} from '../../history/go-program.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
 import {namedFileWith, rememberProgram, requireGoProgram, whyNotUsed} from './build-file.ts';
 
@@ -26,6 +26,12 @@ export const cannotRunProgram = (name: string, reason: string): InputError =>
   new InputError(
     `${name} cannot run on the virtual clock: ${reason}. ` +
       'To test it in real time, use: etcdsim serve --chaos clients -- COMMAND',
+  );
+
+export const withoutEtcd = (name: string, address: string): InputError =>
+  new InputError(
+    `${name} failed without reaching etcd: there is no ${printable(address)}. The members are in ETCDCTL_ENDPOINTS and at localhost:2379; ` +
+      'for other ports of localhost, add --local-ports PORT,…',
   );
 
 export const needsBinary = (name: string): InputError =>

@@ -4,7 +4,7 @@ import {posix} from 'node:path';
 import type {InputError} from '../../base/input-error.ts';
 import type {Connection} from '../../env/network.ts';
 import {Promised} from '../../env/sync.ts';
-import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
+import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
 import {hasRaceDetector} from '../../sim/linux/go-build.ts';
@@ -17,7 +17,8 @@ import {SIG} from '../../sim/linux/x86-64/abi.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {ProcessOutput} from './process-output.ts';
-import {cannotRunProgram, locateProgram} from './program-file.ts';
+import {cannotRunProgram, locateProgram, withoutEtcd} from './program-file.ts';
+import {TLS_PORT} from './program-tls.ts';
 
 const USUAL_VARIABLES = {HOME: '/tmp', PATH: PROGRAMS_FOLDER};
 const TEMPORARY_FOLDER = {path: '/tmp', permissions: 0o777};
@@ -29,9 +30,33 @@ export interface UserProcessSpec extends Pick<LinuxSpec, 'beforeRun'> {
   printed(line: string): void;
   /** Returns what the program uses in place of a connection that it has dialled. */
   dialled(connection: Connection): Connection;
+  /** It has ended by itself. True: that is no failure, whatever its status is. */
+  isExcused(): boolean;
+  /** Has any process of the run sent a request to a member? */
+  hasReachedEtcd(): boolean;
   /** The last call, in the event in which it ends. */
   ended(): void;
 }
+
+/** Where tests look for etcd: its client port, those of its Procfile, and that of etcd 2. */
+const USUAL_PORTS: Readonly<Record<number, number>> = {2379: 0, 22379: 1, 32379: 2, 4001: 0};
+
+/** The member to which this port of the program's own machine leads, as 'host:port'. */
+function forwarded(port: number, {localPorts, tls}: GoProgram, endpoints: readonly string[]): string | undefined {
+  const index = localPorts?.includes(port) === true ? localPorts.indexOf(port) : USUAL_PORTS[port];
+  const address = index === undefined ? undefined : endpoints[index % endpoints.length]?.replace(/^\w+:\/\//, '');
+  return tls === undefined ? address : address?.replace(/\d+$/, String(TLS_PORT));
+}
+
+/** Certificates for tests name localhost, and not our members. */
+const TLS_ENDPOINTS = [2379, 22379, 32379].map((port) => `https://localhost:${port}`);
+
+/** etcdctl refuses a flag that a variable sets too. */
+const hasOwnEndpoints = (program: GoProgram): boolean =>
+  nameOfProgram(program).startsWith('etcdctl') && program.args.some((word) => /^--endpoints($|=)/.test(word));
+
+/** The exit code of a panic. */
+const GO_PANIC = 2;
 
 export class UserProcess {
   readonly machine: Machine;
@@ -45,6 +70,9 @@ export class UserProcess {
   obstacle: InputError | undefined;
   /** What it has asked for, and got an error. */
   readonly unsupported = new Set<string>();
+  /** The first address or name that it could not reach. */
+  private unreachable: string | undefined;
+  private isExcused = false;
   private readonly spec: UserProcessSpec;
   private readonly path: string;
 
@@ -57,14 +85,28 @@ export class UserProcess {
     this.path = locateProgram(program);
     this.output = new ProcessOutput(spec.printed);
     const name = nameOfProgram(program);
+    const urls = program.tls === undefined ? endpoints : TLS_ENDPOINTS.slice(0, endpoints.length);
     this.process = startLinuxProcess(machine, name, {
       path: this.path,
       argv: [name, ...program.args],
-      variables: {...USUAL_VARIABLES, ETCDCTL_ENDPOINTS: endpoints.join(), ...program.variables},
+      variables: {
+        ...USUAL_VARIABLES,
+        ...(hasOwnEndpoints(program) ? {} : {ETCDCTL_ENDPOINTS: urls.join()}),
+        ...program.variables,
+      },
       files: installFiles(machine, program),
       guardsSelects: true,
       beforeRun,
       dialled,
+      // A stored run of etcdsim 0.3.0 repeats only on the machine that it had then.
+      ...(machine.kernel.version !== 1 && {
+        isFullMachine: true,
+        forward: (port: number) => forwarded(port, program, endpoints),
+      }),
+      unreachable: (what) => {
+        this.unreachable ??= what;
+      },
+      spins: (addresses) => this.noteSpin(addresses),
       output: (text) => this.output.write(text),
       exited: (status) => {
         this.status = status;
@@ -77,13 +119,22 @@ export class UserProcess {
   }
 
   get hasFailed(): boolean {
-    return this.status !== undefined && !('code' in this.status && this.status.code === 0);
+    return !this.isExcused && this.status !== undefined && !('code' in this.status && this.status.code === 0);
+  }
+
+  get hasPanicked(): boolean {
+    return (
+      this.status !== undefined &&
+      'code' in this.status &&
+      this.status.code === GO_PANIC &&
+      this.output.stack !== undefined
+    );
   }
 
   /** Its status as a record has it. */
   get exit(): Pick<ProgramLog, 'exitCode' | 'signal'> {
     const {status} = this;
-    if (status === undefined) return {};
+    if (status === undefined || this.isExcused) return {};
     if ('code' in status) return {exitCode: status.code};
     const [name] = Object.entries(constants.signals).find(([, number]) => number === status.signal) ?? [];
     return {signal: name ?? `signal ${status.signal}`};
@@ -93,6 +144,12 @@ export class UserProcess {
   say(text: string): void {
     this.output.end();
     this.output.write(`etcdsim: ${text}\n`);
+  }
+
+  private noteSpin(addresses: readonly number[]): void {
+    // An address without a name is in the code that counts the selects.
+    const own = framesOf(this.path, addresses).find(({name}) => !/^(runtime\.|0x)/.test(name));
+    this.say(`${own?.name ?? 'a goroutine'} keeps looping without ever blocking, as on a closed channel`);
   }
 
   /** SIGKILL, as a failure of the program. */
@@ -111,7 +168,9 @@ export class UserProcess {
   /** Must be called when the process of its machine has ended. False: the reason is a failure of etcdsim. */
   finish(end: ProcessEnd): boolean {
     const error = end.how === 'panic' && this.status === undefined ? end.error : undefined;
-    const [lacked] = this.unsupported;
+    const lacked = [...this.unsupported].find((what) => this.program.profile?.unsupported.includes(what) !== true);
+    this.output.end();
+    this.isExcused = this.status !== undefined && this.spec.isExcused();
     if (error instanceof ThreadSpins) {
       const [innermost] = framesOf(this.path, error.addresses);
       this.refuse(`${innermost?.name} loops without a system call, so no other goroutine gets a turn`);
@@ -119,8 +178,8 @@ export class UserProcess {
     else if (this.hasFailed && lacked !== undefined) {
       const advice = hasRaceDetector(this.path) ? '; build it without -race' : '';
       this.refuse(`it failed, and ${lacked} is not supported${advice}`);
-    }
-    this.output.end();
+    } else if (this.hasFailed && this.unreachable !== undefined && !this.spec.hasReachedEtcd())
+      this.obstacle ??= withoutEtcd(nameOfProgram(this.program), this.unreachable);
     this.spec.ended();
     this.ended.resolve();
     return error === undefined || this.obstacle !== undefined;

@@ -58,11 +58,14 @@ export function judgeRun(run: FinishedRun): Judgement {
   const {cluster} = run;
   const {engine, recorder} = run.port;
   for (const name of notApplicable(engine, run.faults)) recorder.leftOut.add(name);
-  const evidence = evidenceIn(run);
+  const {warnings, failed} = ofProgramTraffic(run);
+  const evidence = {...evidenceIn(run), ...(warnings.length === 0 ? {} : {warnings})};
   // What a history shows after a failure of the simulator proves nothing.
   const failures = run.watched.filter(({kind, rule}) => kind === 'error' || rule === 'thread-spins');
   const excuse = damagedQuorum(run);
-  const found = (failures.length > 0 ? failures : allFindings(run, evidence)).map((one) => excused(one, excuse));
+  const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed]).map((one) =>
+    excused(one, excuse),
+  );
   const findings = inDoubt(found, run.port.unsupported ?? []);
   const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
   const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
@@ -76,6 +79,15 @@ export function judgeRun(run: FinishedRun): Judgement {
     findings: findings.map((finding) => withReason(finding, cluster)),
     evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
   };
+}
+
+/** The mistakes in the requests of the user's program, as the user wants to have them. */
+function ofProgramTraffic({port, history}: FinishedRun): Record<'warnings' | 'failed', Finding[]> {
+  const {engine, machines, recorder} = port;
+  const {fails = false, off = []} = (engine.clock === 'virtual' ? engine.warnings : undefined) ?? {};
+  const all = history === 'cut' ? [] : (machines?.clients.rules.judge(recorder.timeline) ?? []);
+  const found = all.filter(({rule}) => !off.includes(rule));
+  return fails ? {warnings: [], failed: found} : {warnings: found, failed: []};
 }
 
 function hangsAtStart({port, watched}: FinishedRun): Finding[] {

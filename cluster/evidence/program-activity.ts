@@ -3,11 +3,15 @@
 // through `program`. It is a part of the simulation, so a replay finds the same moments.
 
 import {SECOND_US} from '../../base/time-units.ts';
-import {isReadOnly, type KvStep} from '../../history/operation.ts';
+import {isReadOnly, type KvStep, type Operation} from '../../history/operation.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {LeaseGrantResponse, LeaseKeepAliveRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
-import type {WatchRequest} from '../../server-core/etcdserverpb/watch-messages.ts';
+import type {WatchRequest, WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
+import type {CallEnd} from './program-rules/client-calls.ts';
+import {ProgramRules} from './program-rules/program-rules.ts';
+import {leavesOf, lockKeyIn, takenSteps} from './program-steps.ts';
 import {kvRequestOf} from './translate.ts';
 
 /** By name: what the program does at that moment. A lock is any key with a lease, as in elections and registrations. */
@@ -31,8 +35,8 @@ export interface CallId {
 
 /** What faults can do to a program. They call it while a frame is being reported, or in an event of their own. */
 export interface FaultedProgram {
-  /** SIGSTOP and SIGCONT. */
-  setPaused(isPaused: boolean): void;
+  /** SIGSTOP and SIGCONT. `replica`: its machine; undefined: all. */
+  setPaused(isPaused: boolean, replica: string | undefined): void;
   /**
    * What the program sends for this call waits until the result is called, beginning with the frame that is being
    * reported. The other calls of the connection may have to wait too.
@@ -40,11 +44,22 @@ export interface FaultedProgram {
   hold(call: CallId): () => void;
   /** Resets the connection. A frame that is being reported does not arrive. */
   cut(c: number): void;
+  /** Of Go programs on machines of their own. */
+  readonly replicas?: Replicas;
+}
+
+export interface Replicas {
+  /** Their machines. */
+  readonly hosts: ReadonlySet<string>;
+  /** Ends the process, and returns what starts it again. */
+  takeDown(replica: string, how: 'kill' | 'power-off'): () => void;
 }
 
 export interface ProgramCall extends CallId {
   readonly member: string;
   readonly method: Method;
+  /** The machine of a Go program. */
+  readonly replica: string | undefined;
 }
 
 /** A request that leaves the program, or a successful response that is about to reach it. */
@@ -56,17 +71,20 @@ export interface ProgramMessage {
   readonly key?: string | undefined;
   /** Of a keep-alive. */
   readonly lease?: string | undefined;
+  /** It ends a watch, because its revision was compacted. */
+  readonly isCompacted?: boolean;
 }
 
 /** Follows the messages of one call. */
 export interface FollowedCall {
   sent(message: object): void;
   received(message: object): void;
-  ended(): void;
+  ended(end: CallEnd): void;
 }
 
 export interface ProgramLease {
   readonly id: string;
+  readonly replica: string | undefined;
   readonly ttlUs: number;
   /** Without another keep-alive, it expires soon after this time. */
   readonly endUs: number;
@@ -80,6 +98,7 @@ export interface FaultProgress {
 }
 
 const KEEP_ALIVE: Method = '/etcdserverpb.Lease/LeaseKeepAlive';
+const RANGE: Method = '/etcdserverpb.KV/Range';
 const WATCH: Method = '/etcdserverpb.Watch/Watch';
 /** Leases and keys that have ended are forgotten when there are this many, or twice as many as after the last time. */
 const SWEEP_COUNT_MIN = 1_000;
@@ -93,18 +112,25 @@ export class ProgramActivity {
   onFault: ((text: string) => void) | undefined;
   /** The passwords with which the program has logged in, by user. */
   readonly logins = new Map<string, string>();
-  /** The members of the connections that have had a call. */
-  readonly connections = new Map<number, string>();
+  /** The last call of each connection that has had one. */
+  readonly connections = new Map<number, ProgramCall>();
   readonly watchStreams = new Set<ProgramCall>();
+  /** The requests that may change something, and have no answer yet. clientv3 does not repeat them. */
+  readonly openWrites = new Set<ProgramCall>();
+  /** Faults that have acted, but have not had the effect that their name promises. */
+  readonly withoutEffect = new WeakSet<TimelineEvent>();
+  readonly rules: ProgramRules;
   private readonly nowUs: () => number;
   private readonly leases = new Map<string, ProgramLease>();
   private readonly leaseOfKey = new Map<string, string>();
   private readonly listeners = new Set<(message: ProgramMessage) => void>();
   private sweepCount = SWEEP_COUNT_MIN;
-  private pauseCount = 0;
+  private readonly pauseCounts = new Map<string | undefined, number>();
 
-  constructor(nowUs: () => number) {
+  /** `operations`: of all clients. */
+  constructor(nowUs: () => number, operations: () => readonly Operation[]) {
     this.nowUs = nowUs;
+    this.rules = new ProgramRules(nowUs, operations);
   }
 
   /** Returns what ends that. */
@@ -114,10 +140,14 @@ export class ProgramActivity {
   }
 
   /** Several faults may want the pause, which lasts until the last one has ended. */
-  pause(): () => void {
-    if (this.pauseCount++ === 0) this.program?.setPaused(true);
+  pause(replica: string | undefined): () => void {
+    const count = (by: number): number => {
+      this.pauseCounts.set(replica, (this.pauseCounts.get(replica) ?? 0) + by);
+      return this.pauseCounts.get(replica) ?? 0;
+    };
+    if (count(1) === 1) this.program?.setPaused(true, replica);
     return () => {
-      if (--this.pauseCount === 0) this.program?.setPaused(false);
+      if (count(-1) === 0) this.program?.setPaused(false, replica);
     };
   }
 
@@ -125,29 +155,45 @@ export class ProgramActivity {
     return [...this.leases.values()].filter(({id}) => this.isLive(id));
   }
 
-  get holdsLock(): boolean {
-    for (const lease of this.leaseOfKey.values()) if (this.isLive(lease)) return true;
+  /** `replica`: undefined stands for any. */
+  holdsLock(replica: string | undefined): boolean {
+    for (const lease of this.leaseOfKey.values())
+      if (this.isLive(lease) && (replica === undefined || this.leases.get(lease)?.replica === replica)) return true;
     return false;
   }
 
   /** A call begins. */
-  follow(call: ProgramCall): FollowedCall {
-    this.connections.set(call.c, call.member);
+  follow(place: Omit<ProgramCall, 'replica'>): FollowedCall {
+    const judged = this.rules.follow(place.c, place.method, place.member);
+    const call = {...place, replica: this.rules.replicaOf(place.c)};
+    this.connections.set(call.c, call);
     if (call.method === WATCH) this.watchStreams.add(call);
+    else if (call.method !== KEEP_ALIVE && call.method !== RANGE) this.openWrites.add(call);
     let request: object = {};
     let step: KvStep | undefined;
     return {
       sent: (message) => {
         request = message;
         step = kvRequestOf(call.method, message);
+        judged.sent(message, step);
         this.sent(call, message, step);
       },
       received: (response) => {
         if (step === undefined) this.answered(call, request, response);
         else this.executed(call, takenSteps(step, response));
+        judged.received(response);
       },
-      ended: () => void this.watchStreams.delete(call),
+      ended: (end) => {
+        this.watchStreams.delete(call);
+        this.openWrites.delete(call);
+        judged.ended(end);
+      },
     };
+  }
+
+  closed(c: number): void {
+    this.connections.delete(c);
+    this.rules.closed(c);
   }
 
   private sent(call: ProgramCall, request: object, step: KvStep | undefined): void {
@@ -156,7 +202,7 @@ export class ProgramActivity {
       this.logins.delete((request as User).name);
     if (this.listeners.size === 0) return;
     const side = 'request';
-    if (step !== undefined) this.tell({side, call, ...this.meaningOf(leavesOf(step))});
+    if (step !== undefined) this.tell({side, call, ...this.meaningOf(call, leavesOf(step))});
     if (method === KEEP_ALIVE) this.tell({side, call, moments: [], lease: (request as LeaseKeepAliveRequest).id});
     const create = method === WATCH ? (request as WatchRequest).create : undefined;
     if (create !== undefined)
@@ -165,7 +211,7 @@ export class ProgramActivity {
 
   /** The response to a request for keys. `steps`: those that the member has executed. */
   private executed(call: ProgramCall, steps: readonly KvStep[]): void {
-    const meaning = this.listeners.size === 0 ? undefined : this.meaningOf(steps);
+    const meaning = this.listeners.size === 0 ? undefined : this.meaningOf(call, steps);
     for (const step of steps) {
       if (step.kind === 'lease-revoke') this.leases.delete(step.lease);
       else if (step.kind === 'put' && step.lease !== undefined) this.leaseOfKey.set(step.key, step.lease);
@@ -179,7 +225,11 @@ export class ProgramActivity {
     switch (call.method) {
       case '/etcdserverpb.Lease/LeaseGrant':
       case KEEP_ALIVE:
-        return this.renewed(response as LeaseGrantResponse);
+        return this.renewed(call, response as LeaseGrantResponse);
+      case WATCH:
+        if ((response as WatchResponse).compactRevision > 0)
+          this.tell({side: 'response', call, moments: [], isCompacted: true});
+        return;
       case '/etcdserverpb.Auth/Authenticate':
         return void this.logins.set((request as User).name, (request as User).password);
       case '/v3lockpb.Lock/Lock':
@@ -193,10 +243,10 @@ export class ProgramActivity {
     }
   }
 
-  private renewed({id, ttl}: Pick<LeaseGrantResponse, 'id' | 'ttl'>): void {
+  private renewed({replica}: ProgramCall, {id, ttl}: Pick<LeaseGrantResponse, 'id' | 'ttl'>): void {
     const {leases, leaseOfKey} = this;
     const ttlUs = Math.max(0, ttl) * SECOND_US;
-    leases.set(id, {id, ttlUs, endUs: this.nowUs() + ttlUs});
+    leases.set(id, {id, replica, ttlUs, endUs: this.nowUs() + ttlUs});
     if (leases.size + leaseOfKey.size < this.sweepCount) return;
     for (const lease of leases.keys()) if (!this.isLive(lease)) leases.delete(lease);
     for (const [key, lease] of leaseOfKey) if (!leases.has(lease)) leaseOfKey.delete(key);
@@ -207,12 +257,12 @@ export class ProgramActivity {
     return (this.leases.get(lease)?.endUs ?? 0) > this.nowUs();
   }
 
-  private meaningOf(steps: readonly KvStep[]): Pick<ProgramMessage, 'moments' | 'key'> {
+  private meaningOf({replica}: ProgramCall, steps: readonly KvStep[]): Pick<ProgramMessage, 'moments' | 'key'> {
     const write = steps.find((step) => !isReadOnly(step) && step.kind !== 'lease-revoke');
     const first = write ?? steps[0];
     if (first === undefined || !('key' in first)) return {moments: []};
     const {key} = first;
-    const isLocked = this.holdsLock && !steps.some((step) => this.isAboutLock(step));
+    const isLocked = this.holdsLock(replica) && !steps.some((step) => this.isAboutLock(step));
     if (write !== undefined) return {key, moments: isLocked ? ['write', 'locked-write'] : ['write']};
     const isPast = first.kind === 'range' && (first.revision ?? 0) > 0;
     return {key, moments: [...(isLocked ? (['locked-read'] as const) : []), ...(isPast ? (['resume'] as const) : [])]};
@@ -228,20 +278,4 @@ export class ProgramActivity {
   private tell(message: ProgramMessage): void {
     for (const listener of [...this.listeners]) listener(message);
   }
-}
-
-/** The steps of a request, with those of both branches of its transactions. */
-const leavesOf = (step: KvStep): KvStep[] =>
-  step.kind === 'txn' ? [...step.success, ...step.failure].flatMap(leavesOf) : [step];
-
-/** Nested transactions are rare, and count with both branches. */
-function takenSteps(step: KvStep, response: object): KvStep[] {
-  if (step.kind !== 'txn') return [step];
-  return ((response as {readonly succeeded: boolean}).succeeded ? step.success : step.failure).flatMap(leavesOf);
-}
-
-/** The key in a message of the Lock or Election service. */
-function lockKeyIn(message: object): string {
-  const {key, leader} = message as {readonly key?: string; readonly leader?: {readonly key: string}};
-  return key ?? leader?.key ?? '';
 }

@@ -5,13 +5,17 @@
 import {unreachable} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {ProgramMessage} from '../evidence/program-activity.ts';
+import type {ProgramCall, ProgramMessage} from '../evidence/program-activity.ts';
 import type {ClientFault} from './fault-schema.ts';
-import {compactNow, raiseNoSpace, resetPasswords} from './operator-calls.ts';
-import type {ProgramScene} from './program-scene.ts';
+import {awaitExpiry, compactNow, isOfEarlierVersion, raiseNoSpace, resetPasswords} from './operator-calls.ts';
+import {isOf, type ProgramScene} from './program-scene.ts';
 
-/** The leader looks for expired leases twice a second. The rest is for another client to take over a lock and use it. */
+/** How long a fault in a record of etcdsim 0.3.0 has waited after the TTL, without asking. */
 const AFTER_TTL_US = 2_500_000;
+/** For another client to take over a lock and use it. */
+const AFTER_EXPIRY_US = 2_000_000;
+/** A client that waits between its attempts needs about this long to resume a watch. */
+const RESUME_US = 5_000_000;
 /** Followers apply a compaction a little later than the member that has answered. */
 const AFTER_COMPACTION_US = 100_000;
 const KEY_LENGTH_MAX = 60;
@@ -20,7 +24,7 @@ export function actOnProgram(fault: ClientFault, scene: ProgramScene): void {
   const {activity, program, trigger, action} = scene;
   switch (fault.kind) {
     case 'pause-client':
-      action.atEnd(activity.pause());
+      action.atEnd(activity.pause(scene.replica));
       action.did(`the program is paused (SIGSTOP)${trigger === undefined ? '' : ` at its ${described(trigger)}`}`);
       return action.endAfter(fault.holdUs);
     case 'delay-request':
@@ -37,6 +41,8 @@ export function actOnProgram(fault: ClientFault, scene: ProgramScene): void {
       return expireLeases(fault.ttlMaxUs, scene);
     case 'compact':
       return compact(fault.holdUs, scene);
+    case 'silence-member':
+      return silenceMember(fault.holdUs, scene);
     case 'expire-tokens':
       return resetPasswords(scene);
     case 'fill-quota':
@@ -55,24 +61,43 @@ function described(message: ProgramMessage | undefined): string {
   return `${what} of ${shown} through ${call.member}`;
 }
 
-function cutConnections(which: 'one' | 'all', {activity, program, targets, trigger, action}: ProgramScene): void {
-  const open = [...activity.connections].flatMap(([c, member]) => (targets.includes(member) ? [c] : []));
-  // A connection with a watch has the most to lose.
-  const watching = [...activity.watchStreams].find(({c}) => open.includes(c));
-  const one = trigger?.call.c ?? watching?.c ?? open[0];
-  if (one === undefined) return action.giveUp('the program has no connection');
-  const cut = which === 'one' ? [one] : open;
-  const what =
-    cut.length === 1 ? `a connection to ${activity.connections.get(one)} is` : `${cut.length} connections are`;
-  for (const c of cut) program.cut(c);
+/** The connections that the fault may hit, those with a watch first: they have the most to lose. */
+function connectionsOf({activity, targets, replica}: ProgramScene): ProgramCall[] {
+  const open = [...activity.connections.values()].filter(
+    (call) => targets.includes(call.member) && isOf(replica, call),
+  );
+  const watching = [...activity.watchStreams].flatMap((stream) => open.find(({c}) => c === stream.c) ?? []);
+  return [...new Set([...watching, ...open])];
+}
+
+function cutConnections(which: 'one' | 'all' | 'idle', scene: ProgramScene): void {
+  const {activity, program, trigger, action} = scene;
+  const busy = new Set(which === 'idle' ? [...activity.openWrites].map(({c}) => c) : []);
+  const open = connectionsOf(scene).filter(({c}) => !busy.has(c));
+  const one = (which === 'idle' ? undefined : trigger?.call) ?? open[0];
+  if (one === undefined) return action.giveUp(`the program has no ${which === 'idle' ? 'idle ' : ''}connection`);
+  const cut = which === 'one' ? [one] : open.toSorted((a, b) => a.c - b.c);
+  const what = cut.length === 1 ? `a connection to ${one.member} is` : `${cut.length} connections are`;
+  for (const {c} of cut) program.cut(c);
   action.did(`${what} reset${trigger === undefined ? '' : ` at the ${described(trigger)}`}`);
   action.endAfter(0);
 }
 
+/** As if its machine had lost power: no connection is closed, and nothing is answered. */
+function silenceMember(holdUs: number | undefined, scene: ProgramScene): void {
+  const {action} = scene;
+  const [used] = connectionsOf(scene);
+  if (used === undefined) return action.giveUp('the program has no connection');
+  action.members = [used.member];
+  action.atEnd(scene.isolate(used.member));
+  action.did(`${used.member}, which the program uses, goes silent`);
+  action.endAfter(holdUs);
+}
+
 /** Revoking the leases would be quicker, but a correct program may rely on their TTL. */
 function expireLeases(ttlMaxUs: number | undefined, scene: ProgramScene): void {
-  const {port, activity, program, trigger, action} = scene;
-  const live = activity.liveLeases;
+  const {port, activity, program, trigger, action, replica} = scene;
+  const live = activity.liveLeases.filter((lease) => isOf(replica, lease));
   const leases = live.filter(({ttlUs}) => ttlUs <= (ttlMaxUs ?? ttlUs));
   if (leases.length === 0)
     return action.giveUp(live.length === 0 ? 'the program has no lease' : 'all leases have a TTL above ttlMax');
@@ -88,22 +113,49 @@ function expireLeases(ttlMaxUs: number | undefined, scene: ProgramScene): void {
   const whose = leases.length === 1 ? 'a lease' : `${leases.length} leases`;
   const also = late === undefined ? '' : `, and so is the ${described(late)}`;
   action.did(`the keep-alives of ${whose} (TTL ${ttlUs / SECOND_US} s) are held${also}`, 'acting');
-  action.endAfter(leases.reduce((last, {endUs}) => Math.max(last, endUs), 0) - port.nowUs() + AFTER_TTL_US);
+  const leftUs = leases.reduce((last, {endUs}) => Math.max(last, endUs), 0) - port.nowUs();
+  if (isOfEarlierVersion(scene)) return action.endAfter(leftUs + AFTER_TTL_US);
+  // A new leader gives each lease its whole TTL again, so only the cluster knows when they have expired.
+  action.doubt = `${whose} had not expired when the fault ended`;
+  awaitExpiry(leases, leftUs, scene, (revision) => {
+    action.doubt = undefined;
+    for (const id of ids) activity.rules.locks.expired(id, revision);
+    action.endAfter(AFTER_EXPIRY_US);
+  });
 }
 
 /** A watch that receives its events is never compacted. So it loses its connection, and cannot resume for a while. */
 function compact(holdUs: number, scene: ProgramScene): void {
-  const {activity, program, action} = scene;
+  const {port, activity, program, action, replica} = scene;
+  const watching = new Set([...activity.watchStreams].filter((call) => isOf(replica, call)).map(({c}) => c));
+  let isHolding = watching.size > 0;
   action.atEnd(
     activity.listen(({side, call, moments}) => {
-      if (side === 'request' && moments.includes('resume')) action.atEnd(program.hold(call));
+      if (side !== 'request' || !moments.includes('resume') || !isOf(replica, call)) return;
+      isHolding = true;
+      action.atEnd(program.hold(call));
     }),
   );
-  const watching = new Set([...activity.watchStreams].map(({c}) => c));
   for (const c of watching) program.cut(c);
-  compactNow(holdUs, scene, (revision) => {
+  compactNow({waitUs: holdUs, advances: () => isHolding && !isOfEarlierVersion(scene)}, scene, (revision) => {
     const how = watching.size === 0 ? '' : 'watches lose their connections, and before they can resume, ';
     action.did(`${how}the history is compacted up to revision ${revision}`, 'acting');
-    action.endAfter(AFTER_COMPACTION_US);
+    if (isOfEarlierVersion(scene)) return action.endAfter(AFTER_COMPACTION_US);
+    action.doubt = isHolding ? 'no watch was cancelled' : 'the program has no watch';
+    if (!isHolding) return action.endAfter(AFTER_COMPACTION_US);
+    port.at(port.nowUs() + AFTER_COMPACTION_US, () => awaitCancellation(scene));
   });
+}
+
+function awaitCancellation({activity, action}: ProgramScene): void {
+  if (action.isOver) return;
+  action.letGo();
+  action.atEnd(
+    activity.listen(({isCompacted}) => {
+      if (isCompacted !== true || action.doubt === undefined) return;
+      action.doubt = undefined;
+      action.endAfter(0);
+    }),
+  );
+  action.endAfter(RESUME_US);
 }

@@ -68,7 +68,37 @@ test('compact ends a watch that has missed a write', async () => {
     resumed.send({create});
     for (const value of ['1', '2']) await again.call('KV/Put', {key: 'a', value});
     await cluster.sleep('2s');
-    expect(resumed.messages.at(-1)).toMatchObject({compactRevision: header.revision + 2, events: []});
+    expect(resumed.messages.at(-1)).toMatchObject({compactRevision: header.revision + 4, events: []});
+  });
+});
+
+test('compact also ends the watch of a program that writes nothing, and says so if none has resumed', async () => {
+  const compacted = (resumes: boolean) =>
+    faulted(async (line, cluster, clients) => {
+      const {header} = await line.call('KV/Put', {key: 'a'});
+      const create = watchCreateRequest.make({key: 'a', startRevision: header.revision + 1});
+      line.stream('Watch/Watch').send({create});
+      await cluster.sleep('100ms');
+      await cluster.fault({kind: 'compact', for: '5s'});
+      const resumed = clients.connect('m2').stream('Watch/Watch');
+      if (resumes) resumed.send({create});
+      await cluster.sleep('6s');
+      expect(resumed.messages.some(({compactRevision}) => compactRevision > 0)).toBe(resumes);
+    });
+  expect((await compacted(true)).idle).toEqual([]);
+  expect((await compacted(false)).idle).toEqual([expect.stringContaining('without effect: compact')]);
+});
+
+test('silence-member leaves the connection of a watch open, and answers nothing on it', async () => {
+  await faulted(async (line, cluster, clients) => {
+    const watch = line.stream('Watch/Watch');
+    watch.send({create: watchCreateRequest.make({key: 'a'})});
+    await cluster.sleep('100ms');
+    await cluster.fault({kind: 'silence-member', hold: '10s'});
+    await cluster.sleep('5s');
+    expect((await clients.connect('m2').call('KV/Put', {key: 'a'})).error).toBeUndefined();
+    expect([await line.call('KV/Range', {key: 'a'}), line.isClosed]).toEqual([{error: 'cancelled'}, false]);
+    expect(watch.messages.flatMap(({events}) => events)).toEqual([]);
   });
 });
 

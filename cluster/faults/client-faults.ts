@@ -7,12 +7,16 @@ import type {ClusterPort} from '../port.ts';
 import {actOnProgram} from './client-effects.ts';
 import type {ClientFault} from './fault-schema.ts';
 import {noteIdleFault} from './idle-faults.ts';
-import type {Action} from './program-scene.ts';
+import {type Action, isOf, type ProgramScene} from './program-scene.ts';
 
-/** `targets`: the members whose requests count, and that get the calls of the fault. Returns what ends it. */
-export function armClientFault(fault: ClientFault, targets: readonly string[], port: ClusterPort): () => void {
+/** `aim.targets`: the members whose requests count, and that get the calls of the fault. Returns what ends it. */
+export function armClientFault(
+  fault: ClientFault,
+  aim: Pick<ProgramScene, 'port' | 'targets' | 'replica' | 'isolate'>,
+): () => void {
+  const {port, targets, replica} = aim;
   const activity = must(port.machines, 'only the simulation has this fault').clients;
-  const action = new FaultAction(fault.kind, port, activity);
+  const action = new FaultAction(fault.kind, aim, activity);
   const {program} = activity;
   activity.newestFault = action;
   if (program === undefined) {
@@ -21,10 +25,10 @@ export function armClientFault(fault: ClientFault, targets: readonly string[], p
   }
   const act = (trigger?: ProgramMessage): void => {
     action.begin();
-    actOnProgram(fault, {port, activity, program, targets, trigger, action});
+    actOnProgram(fault, {...aim, activity, program, trigger, action});
   };
   const at = 'at' in fault ? fault.at : 'now';
-  if (at === 'now' || (at === 'lock' && activity.holdsLock)) {
+  if (at === 'now' || (at === 'lock' && activity.holdsLock(replica))) {
     act();
     return () => action.end();
   }
@@ -32,8 +36,8 @@ export function armClientFault(fault: ClientFault, targets: readonly string[], p
   const side = fault.kind === 'lose-response' || at === 'locked-read' ? 'response' : 'request';
   let missing = 'afterHits' in fault ? fault.afterHits : 1;
   const stopWaiting = activity.listen((message) => {
-    if (!targets.includes(message.call.member)) return;
-    const isHit = at === 'lock' ? activity.holdsLock : message.side === side && message.moments.includes(at);
+    if (!targets.includes(message.call.member) || !isOf(replica, message.call)) return;
+    const isHit = at === 'lock' ? activity.holdsLock(replica) : message.side === side && message.moments.includes(at);
     if (!isHit || (at !== 'lock' && --missing > 0)) return;
     stopWaiting();
     act(at === 'lock' ? undefined : message);
@@ -49,13 +53,21 @@ class FaultAction implements Action {
   state: Action['state'] = 'waiting';
   text = '';
   isOver = false;
+  doubt: string | undefined;
+  members: readonly string[] = [];
   private readonly kind: ClientFault['kind'];
   private readonly port: ClusterPort;
+  private readonly replica: string | undefined;
   private readonly activity: ProgramActivity;
   private readonly releases: (() => void)[] = [];
   private atUs = 0;
 
-  constructor(kind: ClientFault['kind'], port: ClusterPort, activity: ProgramActivity) {
+  constructor(
+    kind: ClientFault['kind'],
+    {port, replica}: Pick<ProgramScene, 'port' | 'replica'>,
+    activity: ProgramActivity,
+  ) {
+    this.replica = replica;
     this.kind = kind;
     this.port = port;
     this.activity = activity;
@@ -68,13 +80,17 @@ class FaultAction implements Action {
 
   did(text: string, state: 'acting' | 'acted' = 'acted'): void {
     if (this.isOver) return;
-    this.text = text;
+    this.text = this.replica === undefined ? text : `${this.replica}: ${text}`;
     this.state = state;
-    this.activity.onFault?.(`${this.kind}: ${text}`);
+    this.activity.onFault?.(`${this.kind}: ${this.text}`);
   }
 
   atEnd(release: () => void): void {
     this.releases.push(release);
+  }
+
+  letGo(): void {
+    for (const release of this.releases.splice(0)) release();
   }
 
   endAfter(us: number | undefined): void {
@@ -92,15 +108,19 @@ class FaultAction implements Action {
   end(): void {
     if (this.isOver) return;
     if (this.text === '') return this.giveUp('it ended before it took effect');
-    const {port, kind, atUs, text} = this;
+    const {port, kind, atUs, text, members, doubt} = this;
     this.state = 'acted';
     this.release();
     port.trace.mark(`client fault: ${kind}`);
-    port.recorder.event({kind: 'fault', fault: kind, members: [], atUs, untilUs: port.nowUs(), detail: text});
+    const event = {kind: 'fault', fault: kind, members, atUs, untilUs: port.nowUs(), detail: text} as const;
+    port.recorder.event(event);
+    if (doubt === undefined) return;
+    this.activity.withoutEffect.add(event);
+    noteIdleFault(port, `${kind}: ${doubt}`);
   }
 
   private release(): void {
     this.isOver = true;
-    for (const release of this.releases.splice(0)) release();
+    this.letGo();
   }
 }

@@ -10,34 +10,19 @@ import type {ClusterPort} from '../port.ts';
 import {bytesPerSecondOf} from './bandwidth.ts';
 import {armClientFault} from './client-faults.ts';
 import {obstacleTo} from './fault-needs.ts';
-import {type Fault, isClientFault} from './fault-schema.ts';
+import {type ClientFault, type Fault, isClientFault} from './fault-schema.ts';
+import type {FaultedMembers, Release} from './faulted-members.ts';
 import {type FileRole, operationOf, roleOf, ruleOf} from './file-roles.ts';
 import {armFunctionFault, detailOf} from './function-fault.ts';
 import {holdMessage} from './hold-message.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
+import {replicasAmong, withReplicas} from './replica-faults.ts';
 import {armStalls, detailOfStalls} from './stalls-fault.ts';
 
 /** An active fault. */
 export interface Effect extends FaultSettings {
   readonly lift: () => void;
-}
-
-/** Ends what one fault does to one member. Several faults may want the same; it lasts until the last one has ended. */
-export type Release = () => void;
-
-/** What faults do to the members of a cluster, by name. */
-export interface FaultedMembers {
-  /** The members of the cluster now. */
-  readonly names: readonly string[];
-  /** Ends its process, which starts again after the release. */
-  takeDown(member: string, how: 'kill' | 'power-off'): Release;
-  /** SIGSTOP, and SIGCONT after the release. */
-  pause(member: string): Release;
-  /** If its process ends, it starts again only after the release. */
-  keepDown(member: string): Release;
-  /** If its process ends, it may start again before the release, and does so at the release. */
-  bringBack(member: string): Release;
 }
 
 /** Where faults take place. */
@@ -58,7 +43,34 @@ const releaseAll = (releases: readonly Release[]): void => {
 /** Applies the fault to its targets. */
 export function applyFault(fault: Fault, targets: Targets, scene: FaultScene): Effect {
   const {port, members} = scene;
-  if (isClientFault(fault)) return {detail: 'waits for the program', lift: armClientFault(fault, targets, port)};
+  const replicas = replicasAmong(targets, port);
+  if (isClientFault(fault)) return onProgram(fault, targets, replicas, scene);
+  return onMachines(
+    fault,
+    targets,
+    replicas.length === 0 ? scene : {...scene, members: withReplicas(members, replicas, port)},
+  );
+}
+
+/** Each replica among the targets has the fault for itself, with all members. */
+function onProgram(fault: ClientFault, targets: Targets, replicas: Targets, scene: FaultScene): Effect {
+  const {port, members, clientHosts} = scene;
+  const named = targets.filter((name) => !replicas.includes(name));
+  const everything = {shape: 'isolate', clientsToo: true} as const;
+  const hosts = [...new Set([...clientHosts, ...(port.machines?.clients.program?.replicas?.hosts ?? [])])];
+  const aim = {
+    port,
+    targets: named.length === 0 ? members.names : named,
+    isolate: (member: string) => port.network.cut(directionsOf(everything, [member], members.names, hosts)).lift,
+  };
+  const lifts = (replicas.length === 0 ? [undefined] : replicas).map((replica) =>
+    armClientFault(fault, {...aim, replica}),
+  );
+  return {detail: 'waits for the program', lift: () => releaseAll(lifts)};
+}
+
+function onMachines(fault: Exclude<Fault, ClientFault>, targets: Targets, scene: FaultScene): Effect {
+  const {port, members} = scene;
   switch (fault.kind) {
     case 'kill':
     case 'power-off': {
@@ -132,7 +144,12 @@ function partition(
   targets: Targets,
   {port, members, clientHosts}: FaultScene,
 ): Effect {
-  const directions = directionsOf(fault, targets, members.names, clientHosts);
+  const directions = directionsOf(
+    fault,
+    targets,
+    members.names,
+    clientHosts.filter((host) => !targets.includes(host)),
+  );
   const cut = port.network.cut(directions);
   const lift = (): void => {
     // As after a timeout of TCP, or behind a firewall that has forgotten the connections.

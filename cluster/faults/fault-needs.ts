@@ -33,6 +33,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'cut-connections': 'machines',
   'delay-request': 'machines',
   'lose-response': 'machines',
+  'silence-member': 'machines',
   'expire-tokens': 'machines',
   'fill-quota': 'machines',
 };

@@ -2,17 +2,24 @@
 import {FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import type {Problem} from '../setup/problems.ts';
 import type {Fault} from './fault-schema.ts';
+import {ONLY_FOR_MEMBERS} from './replica-faults.ts';
 
 /** The mistakes in a list of faults. */
 export const faultProblems = (faults: readonly Fault[]): Problem[] =>
   faults.flatMap((fault, index) => {
     const problems = [
       ...whenProblems(fault),
+      ...targetProblems(fault),
       ...(fault.kind === 'failpoint' ? failpointProblems(fault) : []),
       ...(fault.kind === 'stalls' ? stallsProblems(fault) : []),
     ];
     return problems.map(({at, message}) => ({at: `faults.${index}.${at}`, message}));
   });
+
+function* targetProblems({kind, target: {who}}: Fault): Generator<Problem> {
+  if ((who === 'replica' || who === 'lock-holder') && ONLY_FOR_MEMBERS.includes(kind))
+    yield {at: 'target', message: `${kind} is only for members; use another target`};
+}
 
 function* whenProblems({when, target}: Fault): Generator<Problem> {
   if (when !== undefined && (when.step ?? when.label ?? when.state) === undefined) {

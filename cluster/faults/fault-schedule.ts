@@ -5,7 +5,7 @@
 import {unreachable} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {CurrentStep} from '../steps/steps.ts';
-import type {Fault, When} from './fault-schema.ts';
+import type {Fault, ReplicaTarget, When} from './fault-schema.ts';
 import {isAwaited, waitsForStep} from './fault-schema.ts';
 
 const LOOK_EVERY_US = 10_000;
@@ -25,6 +25,8 @@ export interface FaultHands<Move extends Timed = Fault> {
   nowUs(): number;
   at(timeUs: number, act: () => void): void;
   leader(): string | undefined;
+  /** The replica of the user's program that this target means now. Absent: there are none. */
+  replica?(target: ReplicaTarget): string | undefined;
   /** The members that this fault may hit now. */
   candidates(fault: Move): readonly string[];
   /** `ofStep`: the member of the step that the fault has waited for before. */
@@ -129,6 +131,11 @@ export class FaultSchedule<Move extends Timed = Fault> {
       }
       case 'members':
         return hands.random.shuffle(names).slice(0, target.count);
+      case 'replica':
+      case 'lock-holder': {
+        const replica = hands.replica?.(target);
+        return replica === undefined ? [] : [replica];
+      }
       default:
         return unreachable(target);
     }

@@ -25,6 +25,13 @@ export const targetSchema = z.discriminatedUnion('who', [
   z.strictObject({who: z.literal('named'), names: z.array(memberName).min(1).max(99)}),
 ]);
 
+/** A fault can also hit a replica of the user's program, or the one that holds a lock then. */
+const faultTarget = z.discriminatedUnion('who', [
+  ...targetSchema.options,
+  z.strictObject({who: z.literal('replica'), number: targetCount}),
+  z.strictObject({who: z.literal('lock-holder')}),
+]);
+
 /**
  * What a fault waits for after `atUs`: a step of the operator, by its kind or its label, then a state of any member, then a time. States need simulated members.
  */
@@ -38,7 +45,7 @@ export const whenSchema = z.strictObject({
 const lasting = {atUs: us, durationUs: us, when: whenSchema.optional()};
 
 const fault = <Kind extends keyof FaultSettings>(kind: Kind) =>
-  z.strictObject({kind: z.literal(kind), ...lasting, target: targetSchema, ...planSettings(kind)});
+  z.strictObject({kind: z.literal(kind), ...lasting, target: faultTarget, ...planSettings(kind)});
 
 export const faultSchema = z.discriminatedUnion('kind', [
   fault('kill').describe('SIGKILL; restarted after durationUs'),
@@ -81,17 +88,22 @@ export const faultSchema = z.discriminatedUnion('kind', [
     'during durationUs, goroutines of a binary stall again and again for up to delayUs: at one in oneIn of its operations on locks and channels, or of the given lines',
   ),
   fault('compact').describe(
-    'the watches of your program lose their connections, and resume only after holdUs and a compaction up to the current revision',
+    'the watches of your program lose their connections, and resume only after holdUs, two more revisions and a compaction',
   ),
   fault('expire-leases').describe(
     'the keep-alives of your program, and the request at which it begins, are held until its leases have expired; leases with a TTL above ttlMaxUs stay',
   ),
   fault('pause-client').describe('your program gets SIGSTOP, and SIGCONT after holdUs'),
-  fault('cut-connections').describe('one connection of your program to the target is reset, or all of them'),
+  fault('cut-connections').describe(
+    'one connection of your program to the target is reset, or all of them, or the idle ones, on which no write waits for its response',
+  ),
   fault('delay-request').describe(
     'one request of your program arrives after holdUs, also if the program has given it up',
   ),
   fault('lose-response').describe('a write of your program succeeds, and its connection is reset before the response'),
+  fault('silence-member').describe(
+    'a member that your program uses, for a watch if it has one, is cut off from everything for holdUs; no connection is closed',
+  ),
   fault('expire-tokens').describe(
     'the tokens of your program become invalid, because root sets the same passwords again',
   ),
@@ -104,7 +116,8 @@ export type ClientFault = Extract<Fault, {kind: ClientFaultKind}>;
 
 export const isClientFault = (fault: Fault): fault is ClientFault => isClientFaultKind(fault.kind);
 
-export type Target = Fault['target'];
+export type Target = z.infer<typeof targetSchema>;
+export type ReplicaTarget = Extract<Fault['target'], {who: 'replica' | 'lock-holder'}>;
 export type When = z.infer<typeof whenSchema>;
 
 export const waitsForStep = (when: When | undefined): when is When => (when?.step ?? when?.label) !== undefined;

@@ -59,9 +59,10 @@ const CLIENT_FAULT_SETTINGS = {
   compact: {holdUs: setting(whole(0, HOUR_US), 1_000_000)},
   'expire-leases': {...anyMoment, ttlMaxUs: setting(whole(0, YEAR_US).optional(), undefined)},
   'pause-client': {...anyMoment, holdUs},
-  'cut-connections': {...anyMoment, which: setting(z.enum(['all', 'one']), 'all')},
+  'cut-connections': {...anyMoment, which: setting(z.enum(['all', 'one', 'idle']), 'all')},
   'delay-request': {...moment('write', 'locked-write', 'watch', 'resume'), holdUs},
   'lose-response': moment('write', 'locked-write'),
+  'silence-member': {holdUs},
   'expire-tokens': {},
   'fill-quota': {holdUs},
 } as const;

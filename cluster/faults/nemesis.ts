@@ -11,6 +11,7 @@ import {FaultSchedule} from './fault-schedule.ts';
 import {type Fault, isClientFault} from './fault-schema.ts';
 import {isClientFaultKind} from './fault-settings.ts';
 import {noteIdleFault} from './idle-faults.ts';
+import {replicaFor, replicasAmong} from './replica-faults.ts';
 import {interruptionOf, situationOf} from './situations.ts';
 
 /** Ends one fault. Safe to call once. */
@@ -36,6 +37,7 @@ export class Nemesis {
       nowUs: () => port.nowUs(),
       at: (timeUs, act) => port.at(timeUs, act),
       leader: () => port.leader(),
+      replica: (target) => replicaFor(target, port),
       candidates: () => members.names,
       awaitState: (state, proceed) => must(port.states, 'the fault can act').once(state, proceed),
       begin: (fault, targets) => this.begin(fault, targets),
@@ -78,7 +80,7 @@ export class Nemesis {
       return trace.mark(`nemesis: no target for ${fault.kind}`);
     }
     trace.mark(`nemesis: ${fault.kind}`);
-    for (const target of targets) {
+    for (const target of replicasAmong(targets, port).length > 0 ? [] : targets) {
       const situation = situationOf(port, fault.kind, target);
       if (situation !== undefined) this.situations.add(situation);
       if (step !== undefined) this.situations.add(interruptionOf(port, fault.kind, target, step));

@@ -7,7 +7,7 @@ import {Signal} from '../../env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
-import type {FaultedMembers, Release} from '../faults/fault-effects.ts';
+import type {FaultedMembers, Release} from '../faults/faulted-members.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
 import {isFailedJoin, isPanicOfRemovedMember} from './process-failure.ts';
 

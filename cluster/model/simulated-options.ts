@@ -2,6 +2,7 @@
 
 import type {FileData} from '../../env/file-image.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
+import type {ProgramTls} from '../../history/go-program.ts';
 import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
@@ -24,6 +25,8 @@ export interface SimulatedOptions extends WorldOptions {
   readonly purgeUs?: number;
   /** How far the wall clocks of all members are ahead of their usual start, which is in 2020. */
   readonly wallOffsetUs?: number | undefined;
+  /** Binaries serve the user's program with these certificates. */
+  readonly programTls?: ProgramTls | undefined;
   /** The members' peer URLs begin with https. Only for binaries. */
   readonly hasPeerTls?: boolean | undefined;
   /** Only for binaries. */

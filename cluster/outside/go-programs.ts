@@ -3,15 +3,16 @@
 
 import {InputError} from '../../base/input-error.ts';
 import type {Connection} from '../../env/network.ts';
+import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {noteOf} from '../../history/notes.ts';
-import {type GoProgram, nameOfProgram} from '../../history/overrides.ts';
 import {PROGRAM, PROGRAM_OUTPUT_MAX} from '../../history/program-log.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {BinaryProgram} from '../binary/binary-program.ts';
 import {ProgramConnection} from '../binary/program-connection.ts';
 import {needsBinary} from '../binary/program-file.ts';
+import {TLS_PORT} from '../binary/program-tls.ts';
 import type {UserProcess} from '../binary/user-process.ts';
-import type {CallId, FaultedProgram} from '../evidence/program-activity.ts';
+import type {CallId, FaultedProgram, Replicas} from '../evidence/program-activity.ts';
 import type {ClusterPort, Signal} from '../port.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import type {GateTap} from './gate.ts';
@@ -39,10 +40,13 @@ export interface ProgramStart {
 const isRequest = (payload: ClientPayload): boolean =>
   payload.kind === 'call' || payload.kind === 'open' || (payload.kind === 'http' && /^\/v[23]/.test(payload.path));
 
-export class GoPrograms implements FaultedProgram {
+export class GoPrograms implements FaultedProgram, Replicas {
+  readonly replicas: Replicas = this;
+  /** Of a service. It is asked whenever a process has ended by itself; true: that is no failure. */
+  supervisor: {excuses(process: UserProcess): boolean} | undefined;
   /** Why the run says nothing: a program needs what the virtual world lacks. */
   obstacle: InputError | undefined;
-  /** Requests of all processes to the v2 or v3 API. */
+  /** Requests of all processes to the v2 or v3 API. A connection with TLS counts as one. */
   callCount = 0;
   /** The machines of the programs. */
   readonly hosts = new Set<string>();
@@ -53,6 +57,9 @@ export class GoPrograms implements FaultedProgram {
   private readonly watcher: GateTap;
   /** The latest process of each machine. */
   private readonly processes = new Map<string, UserProcess>();
+  /** How each was started, and how many faults keep it down. */
+  private readonly starts = new Map<string, ProgramStart>();
+  private readonly downCounts = new Map<string, number>();
   /** The processes that have dialled a member, with their numbers. */
   private readonly clients = new Map<UserProcess, number>();
   private readonly connections = new Map<number, {readonly of: UserProcess; readonly to: ProgramConnection}>();
@@ -82,7 +89,8 @@ export class GoPrograms implements FaultedProgram {
   }
 
   /** Throws InputError. */
-  start({name, program, members, mayFail = false}: ProgramStart): UserProcess {
+  start(start: ProgramStart): UserProcess {
+    const {name, program, members, mayFail = false} = start;
     const {port} = this;
     if (this.processes.get(name)?.ended.ready() === false)
       throw new InputError(`a program with the name ${name} is running; give this one another name`);
@@ -92,12 +100,50 @@ export class GoPrograms implements FaultedProgram {
       endpoints: members.map((member) => port.urls(member).clientUrl),
       printed: (line) => this.noteMark(line),
       dialled: (connection) => this.dialled(process, connection),
+      isExcused: () => this.supervisor?.excuses(process) === true,
+      hasReachedEtcd: () => this.callCount > 0,
       ended: () => this.ended(process),
     });
     this.processes.set(name, process);
+    this.starts.set(name, start);
     if (!mayFail) this.judged.add(process);
     if (!mayFail && this.shown?.process.hasFailed !== true) this.shown = {process};
     return process;
+  }
+
+  /** The latest one of this machine. */
+  processOf(name: string): UserProcess | undefined {
+    return this.processes.get(name);
+  }
+
+  /** Has a process failed that must not? */
+  get hasFailure(): boolean {
+    return this.shown?.process.hasFailed === true;
+  }
+
+  /** False also while a fault keeps it down. */
+  hasEnded(name: string): boolean {
+    return this.processes.get(name)?.ended.ready() === true && (this.downCounts.get(name) ?? 0) === 0;
+  }
+
+  /** Does nothing while it runs, or while a fault keeps it down. */
+  startAgain(name: string): void {
+    const start = this.starts.get(name);
+    if (start !== undefined && this.hasEnded(name)) this.start(start);
+  }
+
+  takeDown(name: string, how: 'kill' | 'power-off'): () => void {
+    const {downCounts} = this;
+    // A test that has ended stays so, and a service is about to be restarted.
+    const wasWanted = this.processes.has(name) && (!this.hasEnded(name) || this.supervisor !== undefined);
+    if (!wasWanted) return () => undefined;
+    downCounts.set(name, (downCounts.get(name) ?? 0) + 1);
+    if (how === 'kill') this.signal(name, 'SIGKILL');
+    else this.port.machines.machine(name).powerOff();
+    return () => {
+      downCounts.set(name, (downCounts.get(name) ?? 1) - 1);
+      this.startAgain(name);
+    };
   }
 
   /** Does nothing if the program does not run. */
@@ -105,15 +151,17 @@ export class GoPrograms implements FaultedProgram {
     const running = this.processes.get(name);
     if (running === undefined || running.ended.ready()) return;
     const {machine, process} = running;
+    // What it does while it shuts down is no recovery, and no failure to recover.
+    if (signal === 'SIGTERM') this.endRules(running);
     if (signal === 'SIGTERM') process.terminate();
     else if (signal === 'SIGSTOP') machine.pause();
     else if (signal === 'SIGCONT') machine.resume();
     else machine.kill();
   }
 
-  setPaused(isPaused: boolean): void {
-    for (const {machine, ended} of this.clients.keys())
-      if (!ended.ready()) this.signal(machine.name, isPaused ? 'SIGSTOP' : 'SIGCONT');
+  setPaused(isPaused: boolean, replica: string | undefined): void {
+    const running = [...this.clients.keys()].filter(({ended}) => !ended.ready()).map(({machine}) => machine.name);
+    for (const name of replica === undefined ? running : [replica]) this.signal(name, isPaused ? 'SIGSTOP' : 'SIGCONT');
   }
 
   hold({c, id}: CallId): () => void {
@@ -121,7 +169,7 @@ export class GoPrograms implements FaultedProgram {
   }
 
   cut(c: number): void {
-    this.connections.get(c)?.to.reset();
+    this.connections.get(c)?.to.cut();
   }
 
   /** Gives the recorder what the program has printed so far, and how it has ended. */
@@ -133,6 +181,7 @@ export class GoPrograms implements FaultedProgram {
       command: [nameOfProgram(program), ...program.args],
       ...(endedUs === undefined ? {} : {endedUs}),
       ...exit,
+      ...(process.unsupported.size > 0 && {unsupported: [...process.unsupported]}),
       output: output.text.slice(-PROGRAM_OUTPUT_MAX),
     };
   }
@@ -149,7 +198,12 @@ export class GoPrograms implements FaultedProgram {
     const c = ++this.connectionCount;
     const number = clients.get(process) ?? clients.size;
     clients.set(process, number);
+    if (port.network.targetOf(socket.remoteAddress) === `${member}:${TLS_PORT}`) {
+      this.callCount++;
+      return socket;
+    }
     this.history.joined(c, number);
+    port.machines.clients.rules.joined(c, number, process.machine.name);
     const compared = port.tapOf(member);
     const connection: ProgramConnection = new ProgramConnection(socket, {
       sent: (payload) => {
@@ -168,14 +222,23 @@ export class GoPrograms implements FaultedProgram {
         connections.delete(c);
         for (const tap of [watcher, recorded]) tap.received(c, member, {kind: 'closed', how});
       },
-      unreadable: (reason) => process.refuse(`its requests to ${member} cannot be read, because ${reason}`),
+      unreadable: (reason) => {
+        const advice = reason.includes('TLS') ? '; for that, add --cert-file and --key-file, and use localhost' : '';
+        process.refuse(`its requests to ${member} cannot be read, because ${reason}${advice}`);
+      },
       spawn: (fiber) => void process.machine.process?.spawn('send', fiber),
     });
     connections.set(c, {of: process, to: connection});
     return connection;
   }
 
+  private endRules(process: UserProcess): void {
+    const number = this.clients.get(process);
+    if (number !== undefined) this.port.machines.clients.rules.ended(number);
+  }
+
   private ended(process: UserProcess): void {
+    this.endRules(process);
     const {recorder} = this.port;
     const atUs = this.port.nowUs();
     for (const {of, to} of this.connections.values()) if (of === process) to.forget('closed');

@@ -19,6 +19,8 @@ export interface Followers {
   rpc(place: CallPlace, method: Method, token: string | undefined): RecordedRpc;
   /** Undefined: the request is not followed. */
   http(place: CallPlace, request: HttpRequest): RecordedHttp | undefined;
+  /** The connection has ended, and its calls are about to. */
+  closing?(c: number, member: string, how: LineEnd['how']): void;
   /** All calls of the connection have ended before. */
   closed(c: number): void;
 }
@@ -66,9 +68,10 @@ export class RpcTap implements GateTap {
     }
   }
 
-  received(c: number, _member: string, payload: ClientPayload | LineEnd): void {
+  received(c: number, member: string, payload: ClientPayload | LineEnd): void {
     const open = this.lines.get(c);
     if (payload.kind === 'closed') {
+      this.followers.closing?.(c, member, payload.how);
       if (open !== undefined) for (const id of open.keys()) giveUp(open, id);
       this.lines.delete(c);
       return this.followers.closed(c);

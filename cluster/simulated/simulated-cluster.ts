@@ -95,8 +95,14 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.machines = {
       network: this.network,
       raftMessages: new RaftMessages(this.network),
-      clients: new ProgramActivity(() => this.sim.nowUs),
-      machine: (name) => this.machineOf(name),
+      clients: new ProgramActivity(
+        () => this.sim.nowUs,
+        () => this.recorder.operations,
+      ),
+      machine: (name) =>
+        this.machines.clients.program?.replicas?.hosts.has(name) === true
+          ? this.sim.machine(name)
+          : this.machineOf(name),
       faultHost: () => (this.faultHost ??= this.host('faults')),
       setAddresses: (name, addresses) => void this.addresses.set(name, addresses),
     };

@@ -23,6 +23,10 @@ export interface ServeOptions
   readonly dataDirs?: readonly string[];
   /** A deliberate defect of all members, for example 'stale-read'. */
   readonly plant?: string;
+  /** A mistake that the requests of a client show is a finding of the check `program`, and not a warning. */
+  readonly failOnWarning?: boolean;
+  /** Rules for those requests that are turned off, such as 'gap-before-watch'. */
+  readonly ignoreWarnings?: readonly string[];
   /** The run gets a folder in this one. Default: a temporary folder, which stays only if the verdict is not `ok`. */
   readonly out?: string;
 }
@@ -56,6 +60,8 @@ export type ServedEvent = {readonly atUs: number} & (
 export interface ServedRun {
   readonly verdict: Verdict;
   readonly findings: readonly Finding[];
+  /** Mistakes that the requests of clients show. They do not change the verdict. */
+  readonly warnings: readonly Finding[];
   /** What the verdict does not cover, as in the record. */
   readonly leftOut: readonly {readonly kind: string; readonly name: string}[];
   /** A replay of the record has the same one. */

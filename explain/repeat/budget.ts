@@ -1,5 +1,5 @@
 // explain/repeat/budget.ts: how much work a search may do. Work is counted in simulated events and never in time, so
-// a slow or busy machine makes the same runs and gives the same answer.
+// a slow or busy machine makes the same runs and gives the same answer. Only the user's `--time` can end it earlier.
 
 import type {Engine} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -13,6 +13,13 @@ const BYTES_PER_EVENT = 1_000;
 
 /** The work of all experiments of this thread. A thread does one search at a time. */
 let eventCount = 0;
+
+let isOutOfTime = (): boolean => false;
+
+/** From now on, all budgets of this thread are spent as soon as `isOver` says so. */
+export function endSearchesWhen(isOver: () => boolean): void {
+  isOutOfTime = isOver;
+}
 
 /** Charges an experiment to every budget that is in use. */
 export function spend(events: number): void {
@@ -44,7 +51,7 @@ export class Budget {
   }
 
   get isSpent(): boolean {
-    return this.used >= this.events;
+    return this.used >= this.events || (Number.isFinite(this.events) && isOutOfTime());
   }
 
   /** A budget that is spent as soon as that share of this one is. What earlier phases have not used is left to it. */

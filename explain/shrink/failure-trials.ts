@@ -144,6 +144,7 @@ export class FailureTrials {
   private hasOtherFailure(record: RunRecord): boolean {
     const {original, demands} = this;
     if (exitsIn(record).some((exit) => !this.exits.has(exit))) return true;
+    if (!keepsWarnings(original, record)) return true;
     const continues = demands.addsHarm === true || original.plan.continues === true;
     // Which rule between members stops a run with wrong data depends on timing. The experiment with the cause shows that it is the same failure.
     const isAnyRule = this.failure?.cure !== undefined && isWrongData(original.finding) && original.kept === undefined;
@@ -190,4 +191,13 @@ export class FailureTrials {
       );
     return isNoWorse(without(failure.cure)) || isNoWorse(onFixedRelease(failure, run.plan));
   }
+}
+
+/**
+ * An exit code says little: a program can have several bugs that end in the same assertion. The mistakes in its
+ * requests tell them apart, so a smaller run must still show each of them.
+ */
+function keepsWarnings({finding, record: first}: FailedRun, {warnings = []}: RunRecord): boolean {
+  const before = finding.check === 'program' ? (first.warnings ?? []) : [];
+  return before.every((one) => warnings.some(({rule}) => rule === one.rule));
 }

@@ -48,6 +48,7 @@ export function withMemberCount(plan: Plan, memberCount: number): Plan | undefin
   const nameOf = (name: string): string => `m${((Number(name.slice(1)) - 1) % memberCount) + 1}`;
   const aimed = withEachMove(plan, (move) => {
     const {target} = move;
+    if (target.who === 'replica' || target.who === 'lock-holder') return move;
     if (memberCount === 1 && 'kind' in move && BETWEEN_PEERS.includes(move.kind)) return undefined;
     if (target.who === 'named') return {...move, target: {...target, names: [...new Set(target.names.map(nameOf))]}};
     return memberCount > 1 || target.who === 'same' ? move : {...move, target: {who: 'named', names: ['m1']}};

@@ -4,6 +4,7 @@
 
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import {notesAbout} from '../../history/notes.ts';
+import {programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {RunSize} from '../../reports/story/story.ts';
 import {isReduced} from '../../reports/story/story.ts';
@@ -39,6 +40,7 @@ import {
   withSlowFsync,
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
+import {singleProgramFaults} from './program-changes.ts';
 import {callsOf, withSilentClients} from './request-changes.ts';
 import {RequestShrinker} from './shrink-requests.ts';
 
@@ -84,9 +86,26 @@ class Shrinker {
 
   run(): ShrunkPlan {
     const {search} = this;
-    if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
+    const {program, findings} = this.record;
+    if (program !== undefined && findings.every(({check}) => check === 'program')) this.shrinkForProgram();
+    else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
     else this.shrinkDrawn();
     return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
+  }
+
+  /** Runs of a program cost too much for several seeds, and its author asks for faults, not for settings of etcd. */
+  private shrinkForProgram(): void {
+    const {search} = this;
+    search.withOneSeed(() => {
+      if (this.plan.faults.length > 1) this.firstOf(singleProgramFaults(this.plan, this.record, this.endUs));
+      if (this.plan.faults.length > 1) search.attempt((plan) => withoutTheRest(plan, this.endUs + 1));
+      // With a profile, a run without faults has passed.
+      if (this.plan.faults.length > 1 || programIn(this.record.overrides ?? [])?.profile === undefined)
+        this.removeFrom('faults');
+      this.removeFrom('steps');
+      search.attempt((plan) => withMemberCount(plan, 1));
+      this.removeWorkloads();
+    });
   }
 
   /**

@@ -57,9 +57,11 @@ function ofTimeline(record: RunRecord, endUs: number): ProgramEvent[] {
       return [{...base, kind: 'mark', lane: PROGRAM, text: ['your program marks ', code(printable(event.about.text))]}];
     if (event.kind === 'stop') return [{...base, lane: event.member, text: [`${event.member} is down`]}];
     // The end of the process is an event already.
-    if (event.kind !== 'fault' || event.fault === 'kill' || event.fault === 'power-off') return [];
+    if (event.kind !== 'fault') return [];
+    const isOfMembers = event.members.some((name) => record.members.includes(name));
+    if (isOfMembers && (event.fault === 'kill' || event.fault === 'power-off')) return [];
     const {fault, members, detail, atUs, untilUs = endUs} = event;
-    const [lane = PROGRAM, ...otherLanes] = members;
+    const [lane = PROGRAM, ...otherLanes] = isOfMembers ? members : [];
     const lasting = untilUs - atUs < SECOND_US / 10 ? '' : ` (${fault}, ${seconds(untilUs - atUs)})`;
     const what = members.length === 0 ? printable(detail) : faultText(fault, members);
     return [{...base, untilUs, lane, otherLanes, text: [`${what}${lasting || ` (${fault})`}`]}];

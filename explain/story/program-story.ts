@@ -7,6 +7,7 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isCasePlan} from '../../library/journal/record.ts';
 import {aboutEtcdText, withPauses} from '../../reports/run/program-view.ts';
 import {orderedTimeline} from '../../reports/run/timeline-view.ts';
 import {type Lane, type Picture, plain, type Story} from '../../reports/story/story.ts';
@@ -19,6 +20,8 @@ const RECENT_US = 10 * SECOND_US;
 const AFTER_FAULT_US = SECOND_US / 10;
 /** A program may notice their damage much later, so the last one of each kind is shown however old it is. */
 const LASTING: readonly ProgramEvent['kind'][] = ['lease', 'watch', 'unknown', 'late'];
+/** A run with more was not shrunk to the end. */
+const ALL_FAULTS_MAX = 12;
 const SHOWN: Readonly<Record<ProgramEvent['kind'], number>> = {
   fault: 4,
   mark: 1,
@@ -43,7 +46,7 @@ export function programStory(
   {originalRun, command, original, small}: ProgramTold,
 ): Story {
   const {atUs = record.statistics.simulatedUs, message, check} = finding;
-  const before = chosen(programEvents(record, atUs), atUs);
+  const before = chosen(programEvents(record, atUs), atUs, !isCasePlan(record.plan) && small.faults <= ALL_FAULTS_MAX);
   const events: ProgramEvent[] = [...before, {kind: 'mark', atUs, lane: PROGRAM, text: [message], isBad: true}];
   const {scenario, seed, releases, codeVersion, digest} = originalRun;
   const {guarantee, source} = checkNamed(check);
@@ -71,7 +74,8 @@ export function programStory(
 /** Tests indent with tabs. */
 const lineText = (line: string): string => printable(line.replaceAll('\t', '    '));
 
-function chosen(all: readonly ProgramEvent[], failedUs: number): ProgramEvent[] {
+/** `hasAllFaults`: the shrinker has left only faults that the failure needs, however long ago they were. */
+function chosen(all: readonly ProgramEvent[], failedUs: number, hasAllFaults: boolean): ProgramEvent[] {
   const ordered = all.toSorted((a, b) => a.atUs - b.atUs);
   const isRecent = ({atUs, untilUs = atUs}: ProgramEvent): boolean => untilUs >= failedUs - RECENT_US;
   const shown = Object.entries(SHOWN).flatMap(([kind, count]) =>
@@ -84,7 +88,8 @@ function chosen(all: readonly ProgramEvent[], failedUs: number): ProgramEvent[] 
   const faults = shown.flatMap((event) =>
     isRecent(event) ? [] : (ordered.findLast((fault) => isFaultAt(fault, event.atUs)) ?? []),
   );
-  const inFull = [...new Set([...faults, ...shown])].flatMap((event) => event.inFull?.() ?? [event]);
+  const needed = hasAllFaults ? ordered.filter(({kind}) => kind === 'fault') : [];
+  const inFull = [...new Set([...needed, ...faults, ...shown])].flatMap((event) => event.inFull?.() ?? [event]);
   // Several attempts of one write lead to the same retry.
   const once = new Map(inFull.map((event) => [`${event.atUs} ${plain(event.text)}`, event]));
   return [...once.values()].filter(({atUs}) => atUs <= failedUs).toSorted((a, b) => a.atUs - b.atUs);
@@ -109,7 +114,9 @@ function pictureOf(record: RunRecord, events: readonly ProgramEvent[]): Picture 
     // Only those of the story: a long run has many more.
     faults: faultsIn({...record, timeline}, window)
       .filter(({fromUs}) => events.some(({kind, atUs}) => kind === 'fault' && atUs === fromUs))
-      .map((fault) => (fault.members.length === 0 ? {...fault, members: [PROGRAM]} : fault)),
+      .map((fault) =>
+        !fault.members.some((name) => record.members.includes(name)) ? {...fault, members: [PROGRAM]} : fault,
+      ),
     states: [],
     showsLogs: false,
   };

@@ -9,6 +9,7 @@ const FAULTS: Readonly<Record<string, readonly [name: string, one: string, sever
   'power-off-before-fsync': ['power cut before the fsync', 'loses power before an fsync', 'lose power before an fsync'],
   pause: ['pause', 'is paused (SIGSTOP)', 'are paused (SIGSTOP)'],
   partition: ['partition', 'is cut off from its peers', 'are cut off from their peers'],
+  'silence-member': ['silent member', 'goes silent', 'go silent'],
   'bad-link': ['bad link', 'has a bad link to its peers', 'have bad links to their peers'],
   clog: ['held messages', 'receives its messages late, all at once', 'receive their messages late, all at once'],
   'hold-message': [

@@ -29,8 +29,8 @@ const CHECKS = {
   program: {
     ...NO_GUARANTEE,
     title: 'Your program *failed*',
-    guarantee: 'your program exits with code 0',
-    source: 'its exit code',
+    guarantee: 'your program exits with code 0, and copes with what etcd may do',
+    source: 'its exit code and its requests',
     harm: 'assertion',
     group: 'case',
     isBroad: true,

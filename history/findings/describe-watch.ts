@@ -28,7 +28,7 @@ export function describeWatch({id, client, request}: WatchLog): string {
   return `watch ${id} of client ${client} (${describeKeys(key, rangeEnd)}, ${from})`;
 }
 
-function describeKeys(key: string, end: string | undefined): string {
+export function describeKeys(key: string, end: string | undefined): string {
   const first = key === '\0' ? 'the first key' : describeBytes(key);
   if (end === undefined || end === '') return `key ${describeBytes(key)}`;
   if (end === '\0') return `all keys from ${first}`;

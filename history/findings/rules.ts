@@ -14,6 +14,7 @@ import {MIGRATION_RULES} from './rules/migration.ts';
 import {MODEL_RULES} from './rules/model.ts';
 import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
+import {PROGRAM_TRAFFIC_RULES} from './rules/program-traffic.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {REBUILT_RULES} from './rules/rebuilt.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
@@ -41,6 +42,7 @@ export const RULES = {
   ...UPGRADE_RULES,
   ...MIGRATION_RULES,
   ...MODEL_RULES,
+  ...PROGRAM_TRAFFIC_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

@@ -36,6 +36,10 @@ export interface Cluster {
   sleep(time: Duration): Promise<void>;
   /** Calls `check` until it neither throws nor returns false, and returns its result. Default limit: 60 s. */
   eventually<T>(check: () => T | Promise<T>, options?: {readonly within?: Duration}): Promise<T>;
+  /** From now on, `check` is called again and again. The case fails if it ever throws or returns false. */
+  always(title: string, check: () => unknown, options?: ConditionOptions): void;
+  /** From now on, `check` is called again and again. The case fails unless it once neither throws nor returns false. */
+  sometimes(title: string, check: () => unknown, options?: ConditionOptions): void;
   /** Waits until every member passes its health check, all list the same members, and the cluster version is correct. Alarms do not count. */
   healthy(options?: {readonly within?: Duration}): Promise<void>;
   /** MemberAdd, then the start of the new member. Resolves when it serves clients. */
@@ -228,4 +232,9 @@ export interface Program {
   resume(): void;
   /** Kills it and runs its code again from the start. */
   restart(): void;
+}
+
+export interface ConditionOptions {
+  /** The time between two checks. Default: 100 ms. */
+  readonly every?: Duration;
 }

@@ -1,13 +1,14 @@
 // library/api/faults.ts: the faults that a case can cause. They hit members, last for a time, and end at the end of the case at the latest.
 import type {Duration} from './duration.ts';
+import type {GoProcess} from './go-process.ts';
 import type {Member} from './member.ts';
 
 /** A fault, the members that it hits, and how long it lasts. */
 export type FaultSpec = FaultKind & {
-  /** 'm2', 'leader', 'follower', 'follower 2', 'all', or members. Default: the leader; for the faults of your program, all. */
-  readonly on?: Member | string | readonly (Member | string)[];
+  /** 'm2', 'leader', 'follower', 'follower 2', 'all', or members; also Go programs, their names, or 'lock-holder' for the one that holds a lock. Default: the leader; for the faults of your program, all. */
+  readonly on?: Member | GoProcess | string | readonly (Member | string)[] | readonly GoProcess[];
   /** For partition, bad-link and clog: only the links to these members, instead of those to all others. */
-  readonly from?: Member | string | readonly (Member | string)[];
+  readonly from?: Member | GoProcess | string | readonly (Member | string)[] | readonly GoProcess[];
   /** Default: until stop() or the end of the case. */
   readonly for?: Duration;
 };
@@ -31,6 +32,7 @@ export type FaultKind =
   | CutConnectionsFault
   | DelayRequestFault
   | LoseResponseFault
+  | SilenceMemberFault
   | ExpireTokensFault
   | FillQuotaFault;
 
@@ -279,8 +281,8 @@ export interface CutConnectionsFault {
   readonly at?: ProgramMoment;
   /** Which of these moments it takes. Default: 1, the next. */
   readonly afterHits?: number;
-  /** Default: all. */
-  readonly which?: 'all' | 'one';
+  /** `idle`: those on which no write waits for its response. Default: all. */
+  readonly which?: 'all' | 'one' | 'idle';
 }
 
 /** One request of your program arrives late, also if the program has given it up by then. */
@@ -301,6 +303,13 @@ export interface LoseResponseFault {
   readonly at?: 'write' | 'locked-write';
   /** Which of these moments it takes. Default: 1, the next. */
   readonly afterHits?: number;
+}
+
+/** A member that your program uses, for a watch if it has one, is cut off from everything. No connection is closed. */
+export interface SilenceMemberFault {
+  readonly kind: 'silence-member';
+  /** How long it lasts. Default: until the fault ends. */
+  readonly hold?: Duration;
 }
 
 /** The tokens of your program become invalid, because root sets the same passwords again. */

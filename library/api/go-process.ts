@@ -20,6 +20,12 @@ export interface GoProcess {
   readonly isRunning: boolean;
   /** Waits for its exit code. After a signal, that is 128 plus the signal's number. Default limit: 10 minutes. */
   exited(options?: {readonly within?: Duration}): Promise<number>;
+  /** An HTTP request to one of its ports: `await program.http(8080, '/leader')`. Default: GET. It throws if there is no answer. */
+  http(
+    port: number,
+    path: string,
+    options?: {readonly method?: string; readonly body?: string; readonly headers?: Readonly<Record<string, string>>},
+  ): Promise<{readonly status: number; readonly body: string}>;
   /** SIGTERM, and waits for its exit code. */
   stop(): Promise<number>;
   /** SIGKILL. That is no failure of the program. */

@@ -278,8 +278,9 @@ export class Driver {
     'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
     http: ({member, path, method, body = '', user, headers}) => {
       const request = {method: method ?? 'GET', target: path, headers: headers ?? {}, body};
-      const returned = this.outside.requestOfCase(member, request);
-      const ofPeer = peerRequest(this.port, {member, path, method});
+      const isProgram = this.programs?.hosts.has(member.split(':', 1)[0] ?? '') === true;
+      const returned = isProgram ? () => undefined : this.outside.requestOfCase(member, request);
+      const ofPeer = isProgram ? undefined : peerRequest(this.port, {member, path, method});
       return this.operate<HttpAnswer>(function* (env) {
         const answer =
           ofPeer !== undefined
@@ -430,6 +431,7 @@ export class Driver {
     outside: ({input}) => {
       if (input.t === 'connect' && input.process !== undefined && this.isRecorded)
         this.outside.joined(input.c, input.process);
+      if (input.t === 'connect') this.port.machines?.clients.rules.joined(input.c, input.process);
       this.openGate().apply(input);
     },
     mark: ({do: kind, ...mark}) => this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind, ...mark})),

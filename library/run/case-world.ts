@@ -29,7 +29,8 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
   const ofCase = onBuilds(
     findBuilds(paths.map((path) => ({path: pathOrCached(path, directory, `binary ${path}`), place: `binary ${path}`}))),
   );
-  return engine.schedule === undefined ? ofCase : {...ofCase, schedule: engine.schedule};
+  const {schedule, warnings} = engine;
+  return {...ofCase, ...(schedule && {schedule}), ...(warnings && {warnings})};
 }
 
 /** Throws InputError. */

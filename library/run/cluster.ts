@@ -20,17 +20,19 @@ import {compareReleases, isSince, releaseOf} from '../../server-core/release/rel
 import type {Client} from '../api/client.ts';
 import type * as api from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
-import type {FaultKind, FaultSpec} from '../api/faults.ts';
+import type {FaultSpec} from '../api/faults.ts';
 import type {ExecOptions} from '../api/go-process.ts';
 import type {DataCopy, Flags, Snapshot, StartOptions} from '../api/member.ts';
 import {releaseInCase} from '../file/release-range.ts';
 import {type DrivenStage, Driver} from '../journal/driver.ts';
 import type {Releases} from '../journal/inputs.ts';
+import {causeFault, causeRandomFault} from './cause-faults.ts';
 import {openClient} from './client.ts';
 import {connectionOf} from './client-options.ts';
+import {Conditions} from './conditions.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
-import {CHAOS_KINDS, checkFault, checkFaults, defaultTarget, drawFault, LINK_FAULTS} from './faults.ts';
+import {CHAOS_KINDS, checkFaults} from './faults.ts';
 import {flagsOf} from './flags.ts';
 import {GoProcess} from './go-process.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
@@ -67,6 +69,7 @@ export interface ClusterSetup {
 }
 
 export class Cluster implements api.Cluster {
+  private stated: Conditions | undefined;
   readonly port: ClusterPort;
   readonly time: CaseTime;
   readonly exits: Exits;
@@ -248,15 +251,8 @@ export class Cluster implements api.Cluster {
    * Causes a fault: `{kind: 'partition', on: 'leader', for: '5s'}`. `on`: m2, leader, follower, 'follower 2', all, or members; default: the
    * leader. `from`: only the links to these members. Without `for` it lasts until stop() or the end of the case.
    */
-  async fault({on, from, for: time, ...kind}: FaultSpec): Promise<api.Fault> {
-    checkFault(kind, ['on', 'from', 'for']);
-    if (from !== undefined && !LINK_FAULTS.includes(kind.kind)) {
-      throw new InputError(`fault ${kind.kind}: 'from' is for ${LINK_FAULTS.join(', ')}`);
-    }
-    const targets = await this.findAll(on ?? defaultTarget(kind));
-    const known = from === undefined ? this.members : [...targets, ...(await this.findAll(from))];
-    const durationUs = time === undefined ? undefined : toUs(time, 'fault: for');
-    return this.beginFault(kind, {targets, known, durationUs});
+  fault(spec: FaultSpec): Promise<api.Fault> {
+    return causeFault(this, spec);
   }
 
   /** The first member that is in this state. */
@@ -264,30 +260,20 @@ export class Cluster implements api.Cluster {
     return this.member(await firstToReach(this, state, options));
   }
 
-  private async findAll(wanted: NonNullable<FaultSpec['on']>): Promise<readonly Member[]> {
-    const list = typeof wanted === 'string' || 'name' in wanted ? [wanted] : wanted;
-    return list.includes('all') ? this.members : Promise.all(list.map((one) => this.find(one)));
+  always(title: string, check: () => unknown, options: api.ConditionOptions = {}): void {
+    this.conditions.always(title, check, options);
   }
 
-  private beginFault(
-    kind: FaultKind,
-    given: {
-      readonly targets: readonly Member[];
-      readonly known: readonly Member[];
-      readonly durationUs?: number | undefined;
-    },
-  ): api.Fault {
-    const {driver} = this;
-    const {targets, known, durationUs} = given;
-    const id = driver.perform({
-      do: 'begin-fault',
-      kind,
-      targets: targets.map(({name}) => name),
-      members: known.map(({name}) => name),
-      clientHosts: driver.clientHosts,
-      ...(durationUs === undefined ? {} : {durationUs}),
-    });
-    return {stop: () => driver.perform({do: 'end-fault', id})};
+  sometimes(title: string, check: () => unknown, options: api.ConditionOptions = {}): void {
+    this.conditions.sometimes(title, check, options);
+  }
+
+  /** A second cluster has those of the one under test. */
+  get conditions(): Conditions {
+    const {tested} = this.setup;
+    if (tested !== undefined) return tested.conditions;
+    this.stated ??= new Conditions(this.time, () => this.port.nowUs());
+    return this.stated;
   }
 
   /** Random faults next to the case's own steps, one after the other. They end with the case. */
@@ -296,17 +282,9 @@ export class Cluster implements api.Cluster {
     checkFaults(kinds, this.port);
     const random = this.setup.random.stream('chaos');
     const everyUs = toUs(every, 'chaos: every');
-    const running = atRandomTimes(this.time, random, everyUs, () => this.drawFault(random, kinds));
+    const running = atRandomTimes(this.time, random, everyUs, () => causeRandomFault(this, random, kinds));
     this.running.push(running);
     return running;
-  }
-
-  private drawFault(random: Random, kinds: readonly FaultKind['kind'][]): void {
-    const {kind, durationUs, targetCount} = drawFault(random, kinds, this.members.length);
-    const leader = this.port.leader();
-    const others = random.shuffle(this.members.filter(({name}) => name !== leader));
-    const first = leader === undefined || random.below(2) === 0 ? [] : [this.member(leader)];
-    this.beginFault(kind, {targets: [...first, ...others].slice(0, targetCount), known: this.members, durationUs});
   }
 
   /** A member by name or role: m2, leader, follower, 'follower 2'. */
@@ -340,9 +318,10 @@ export class Cluster implements api.Cluster {
   calm(): void {
     for (const one of this.running) one.stop();
     for (const program of this.programs) program.resume();
+    // The end of a fault can start a Go program again.
+    for (const id of this.driver.faults.ids) this.driver.perform({do: 'end-fault', id});
     for (const name of this.driver.programs?.hosts ?? [])
       this.driver.perform({do: 'signal-program', name, signal: 'SIGKILL'});
-    for (const id of this.driver.faults.ids) this.driver.perform({do: 'end-fault', id});
   }
 
   /** Real I/O in the middle of a case; virtual time stands still. */

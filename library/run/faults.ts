@@ -4,7 +4,7 @@
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
-import type {Effect, FaultedMembers, Release} from '../../cluster/faults/fault-effects.ts';
+import type {Effect} from '../../cluster/faults/fault-effects.ts';
 import {applyFault} from '../../cluster/faults/fault-effects.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import {failpointProblems, stallsProblems} from '../../cluster/faults/fault-problems.ts';
@@ -16,6 +16,7 @@ import {
   isClientFaultKind,
   STALL_US_MIN,
 } from '../../cluster/faults/fault-settings.ts';
+import type {FaultedMembers, Release} from '../../cluster/faults/faulted-members.ts';
 import type {ClusterPort, StartSpec} from '../../cluster/port.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import type {Duration} from '../api/duration.ts';
@@ -208,8 +209,8 @@ export class CaseFaults {
     const {kind, targets, members, clientHosts, durationUs} = start;
     const {port} = this;
     checkFaults([kind.kind], port);
-    const down = targets.find((name) => !this.members.isUp(name));
-    if (kind.kind === 'failpoint' && down !== undefined) {
+    const down = kind.kind === 'failpoint' ? targets.find((name) => !this.members.isUp(name)) : undefined;
+    if (down !== undefined) {
       throw new InputError(`fault failpoint: ${down} is down; start it with {wait: false} first`);
     }
     this.members.names = members;

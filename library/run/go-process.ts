@@ -1,5 +1,6 @@
 // library/run/go-process.ts: a Go program that a case has started next to its binaries.
 import {basename} from 'node:path';
+import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {inspectProgram} from '../../cluster/binary/program-file.ts';
 import type {UserProcess} from '../../cluster/binary/user-process.ts';
@@ -16,6 +17,7 @@ const HOST_NAME = /^[a-z](?:[a-z\d-]*[a-z\d])?$/;
 /** A shell adds the number of the signal to this. */
 const EXIT_BY_SIGNAL = 128;
 const SIGKILL = 9;
+const PORT_MAX = 65_535;
 
 /** Where a case starts its programs. */
 interface ExecPlace {
@@ -29,7 +31,6 @@ export class GoProcess implements api.GoProcess {
   readonly name: string;
   private readonly driver: Driver;
   private readonly start: ProgramStart;
-  private process: UserProcess;
 
   /** Throws InputError. */
   constructor({driver, members, directory}: ExecPlace, command: readonly string[], options: api.ExecOptions) {
@@ -44,7 +45,24 @@ export class GoProcess implements api.GoProcess {
     this.name = name;
     this.driver = driver;
     this.start = {name, program, members, mayFail};
-    this.process = driver.perform({do: 'start-program', ...this.start});
+    driver.perform({do: 'start-program', ...this.start});
+  }
+
+  /** A fault can have restarted it. */
+  private get process(): UserProcess {
+    return must(this.driver.programs?.processOf(this.name), 'it was started');
+  }
+
+  http(
+    port: number,
+    path: string,
+    {method = 'GET', body = '', headers = {}, ...rest}: Parameters<api.GoProcess['http']>[2] = {},
+  ): ReturnType<api.GoProcess['http']> {
+    checkNames(rest, ['method', 'body', 'headers'], 'http');
+    if (!Number.isInteger(port) || port < 1 || port > PORT_MAX || typeof path !== 'string' || !path.startsWith('/'))
+      throw new InputError("http: takes a port and a path, as in http(8080, '/leader')");
+    const lower = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+    return this.driver.perform({do: 'http', member: `${this.name}:${port}`, path, method, body, headers: lower});
   }
 
   get output(): string {
@@ -85,7 +103,7 @@ export class GoProcess implements api.GoProcess {
 
   restart(): void {
     this.kill();
-    this.process = this.driver.perform({do: 'start-program', ...this.start});
+    this.driver.perform({do: 'start-program', ...this.start});
   }
 
   private signal(signal: Signal): void {

@@ -219,8 +219,9 @@ async function runIn(
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
   const {missing, programs} = cluster.driver;
+  const unmet = cluster.conditions.end();
   const obstacle = failure === undefined ? undefined : cluster.port.recorder.obstacle;
-  const mistake = [missing, programs?.obstacle, obstacle, failure, ...rejected].find(
+  const mistake = [missing, programs?.obstacle, obstacle, failure, unmet, ...rejected].find(
     (error) => error instanceof InputError,
   );
   if (mistake !== undefined) {
@@ -233,6 +234,7 @@ async function runIn(
   if (rejected.length > 0) failure ??= unhandled(rejected[0]);
   const failed = cluster.programs.find((program) => program.failure !== undefined);
   if (failed !== undefined) failure ??= failureOfProgram(failed);
+  failure ??= unmet;
   stage.time.thrown(failure);
   if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));

@@ -75,6 +75,8 @@ export const METHODS: Readonly<Record<Methods, Way | true>> = {
   followers: ['member'],
   lease: ['leaseGrant'],
   election: ['campaign', 'proclaim', 'resign', 'electionLeader'],
+  always: NEEDS_CODE,
+  sometimes: NEEDS_CODE,
   tryLock: NEEDS_CODE,
   another: NEEDS_CODE,
   program: NEEDS_CODE,

@@ -64,23 +64,30 @@ export function findingList(page: RunPage): HTMLElement | undefined {
   );
 }
 
-/** They do not change the verdict, so they have a list of their own. */
-export function differenceList({head: {differences = []}}: RunPage): HTMLElement[] {
-  const items = differences.map(({atUs, message}) =>
+/** Differences and warnings do not change the verdict, so they have lists of their own. */
+export const remarkLists = ({head: {differences = [], warnings = []}}: RunPage): HTMLElement[] => [
+  ...remarkList(differences, {sign: '≠', name: 'difference', label: 'Differences from the model'}),
+  ...remarkList(warnings, {sign: '!', name: 'warning', label: 'Warnings about your program'}),
+];
+
+function remarkList(
+  remarks: NonNullable<RunPage['head']['warnings']>,
+  {sign, name, label}: Readonly<Record<'sign' | 'name' | 'label', string>>,
+): HTMLElement[] {
+  const items = remarks.map(({atUs, message}) =>
     h(
       'li',
       {},
       h(
         'div',
         {class: 'finding unknown'},
-        h('span', {class: 'sign'}, '≠'),
-        h('b', {class: 'check'}, 'difference'),
+        h('span', {class: 'sign'}, sign),
+        h('b', {class: 'check'}, name),
         h('span', {class: 'mono time'}, atUs === undefined ? '' : exactSeconds(atUs)),
         h('span', {class: 'message'}, message),
       ),
     ),
   );
-  const label = 'Differences from the model';
   return items.length === 0 ? [] : [h('section', {class: 'findings', 'aria-label': label}, h('ol', {}, ...items))];
 }
 

@@ -5,7 +5,7 @@ import {decodePageData, type PageData} from '../run/page-data.ts';
 import {unpackSteps} from '../run/page-steps.ts';
 import {Chart} from './chart.ts';
 import {appElement, h, readData} from './dom.ts';
-import {differenceList, findingList, goToFinding} from './findings.ts';
+import {findingList, goToFinding, remarkLists} from './findings.ts';
 import {header} from './header.ts';
 import {keyHelp, listenToKeys} from './keyboard.ts';
 import {legend} from './legend.ts';
@@ -50,7 +50,7 @@ const findings = findingList(page);
 appElement().append(
   header(head, head.okCount + head.errorCount + head.unknownCount),
   ...(findings === undefined ? [] : [findings]),
-  ...differenceList(page),
+  ...remarkLists(page),
   h('main', {}, toolbar(page, shownCount), h('div', {class: 'stage'}, picture, side(page))),
   statistics(page),
   keyHelp(),

@@ -81,6 +81,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     marks: Object.entries(record.statistics.marks).sort(([a, m], [b, n]) => n - m || (a < b ? -1 : 1)),
     findings,
     differences: record.differences?.map(({atUs, message}) => ({atUs, message})),
+    warnings: record.warnings?.map(({atUs, message}) => ({atUs, message})),
     hiddenFindingCount: Math.max(0, record.findings.length - FINDING_COUNT_MAX),
     phases: phaseBands(timeline, endUs),
     faults,

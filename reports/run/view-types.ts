@@ -240,6 +240,8 @@ export interface RunHead {
   readonly findings: readonly FindingView[];
   /** Where a binary has behaved differently from the model. */
   readonly differences?: readonly {readonly atUs?: number | undefined; readonly message: string}[] | undefined;
+  /** Mistakes in the requests of the user's program. */
+  readonly warnings?: readonly {readonly atUs?: number | undefined; readonly message: string}[] | undefined;
   /** Number of findings that are not shown; the record has them. */
   readonly hiddenFindingCount: number;
   readonly phases: readonly PhaseBand[];

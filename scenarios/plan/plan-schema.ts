@@ -127,6 +127,9 @@ export const planSchema = z.strictObject({
     .describe(
       'a run in the simulation that has had so many events ends its phase with faults early, and ends at a finding',
     ),
+  programStartUs: whole(0, HOUR_US)
+    .optional()
+    .describe('your program starts no earlier than this, and when the cluster has a leader'),
   safetyUs: whole(1, TIME_US_MAX)
     .default(DEFAULTS.safetyUs)
     .describe('length of the phase with faults and traffic; it lasts until all steps are done'),

@@ -19,12 +19,13 @@ import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
-import {overridesFor, scheduleOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
+import {clientOf, overridesFor, scheduleOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
+import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import type {TraceLine} from '../../sim/trace.ts';
 import type {World} from '../../sim/world.ts';
 import {undrawnTraffic} from '../search/undrawn.ts';
@@ -99,7 +100,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
     }
     return port.sim.kernel.eventCount < untilEvent;
   });
-  run.end.findings.push(...(run.program?.conclude(plan.faults) ?? []));
+  run.end.findings.push(...(run.program?.conclude() ?? []));
   playSimulated(run.end.read(), port, () => true);
   run.end.findings.push(...(proxyFindings?.() ?? []));
   const {sim: world} = port;
@@ -167,8 +168,10 @@ function simulatedClusterOf(
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
   const chosen = engine ?? virtualEngineOf({overrides});
+  const programTls = clientOf(chosen)?.tls;
   return new SimulatedCluster({
     engine: chosen,
+    ...(programTls && {programTls, wallOffsetUs: programTls.validFromMs * 1_000 - WALL_EPOCH_US}),
     failpoints: [...new Set(faults.flatMap((fault) => (fault.kind === 'failpoint' ? [fault.name] : [])))],
     hasPeerTls: chosen.program === 'binary' && hasPeerTls({...cluster.flags, ...cluster.binaryFlags}),
     seed,
@@ -215,6 +218,8 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
   const {operations, timeline, calls} = port.recorder;
   const voters = members.all.filter(({membership}) => membership === 'voter');
   const hasRandomCallers = (plan.traffic.workloads.randomCallers ?? 0) > 0;
+  const hasTls = clientOf(port.engine)?.tls !== undefined;
+  if (hasTls) port.recorder.leftOut.add('program-tls');
   for (const name of undrawnTraffic(plan)) port.recorder.leftOut.add(name);
   if (plan.cluster.bootstrap !== 'static' && port.model === undefined) port.recorder.leftOut.add('discovery');
   const {
@@ -225,7 +230,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     port,
     end: run.end,
     watched: run.watched,
-    history: seen.isWhole ? (hasRandomCallers ? 'partial' : 'whole') : 'cut',
+    history: seen.isWhole ? (hasRandomCallers || hasTls ? 'partial' : 'whole') : 'cut',
     first: 'watched',
     faults: plan.faults,
     lostBefore: seen.lostBefore,

@@ -23,7 +23,6 @@ import type {Fiber} from '../../env/fiber.ts';
 import {sleepUs} from '../../env/fiber.ts';
 import {clientOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {PROGRAM} from '../../history/program-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {Client} from '../../server-core/client/client.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
@@ -77,13 +76,9 @@ export class Run implements EndingRun {
     });
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
     const program = clientOf(port.engine);
-    this.program = program && new PlanProgram(port, this.members, program);
+    this.program = program && new PlanProgram(plan, port, this.members, program);
     const {requests: groups = []} = plan;
-    const faulted = [
-      ...clientHosts,
-      ...(program === undefined ? [] : [PROGRAM]),
-      ...(groups.length === 0 ? [] : [REQUESTS_HOST]),
-    ];
+    const faulted = [...clientHosts, ...(this.program?.names ?? []), ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});

@@ -66,10 +66,10 @@ const EDITS: readonly Edit[] = [
     return withOne(moves, scene, isFault, (fault) => ({...fault, atUs: Math.max(0, fault.atUs + byUs)}));
   },
   function replaceFault(moves, scene) {
-    return withOne(moves, scene, isFault, ({atUs, when, target, ...old}) => ({
-      ...(scene.fault(target) ?? {...old, target}),
-      atUs,
-      ...(when && {when}),
+    return withOne(moves, scene, isFault, (old) => ({
+      ...(scene.fault(old.target) ?? old),
+      atUs: old.atUs,
+      ...(old.when && {when: old.when}),
     }));
   },
   function addRequests(moves, scene) {

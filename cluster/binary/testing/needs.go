@@ -2,6 +2,8 @@
 package main
 
 import (
+	"crypto/tls"
+	"crypto/x509"
 	"fmt"
 	"io"
 	"net/http"
@@ -22,6 +24,23 @@ func put(value string) {
 	url := strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")[0] + "/v3/kv/put"
 	_, err := http.Post(url, "application/json", strings.NewReader(`{"key": "YQ==", "value": "`+value+`"}`))
 	check(err)
+}
+
+func putWithTls(showsCertificate bool) {
+	authority, err := os.ReadFile("etcd.crt")
+	check(err)
+	config := &tls.Config{RootCAs: x509.NewCertPool()}
+	config.RootCAs.AppendCertsFromPEM(authority)
+	if showsCertificate {
+		own, err := tls.LoadX509KeyPair("etcd.crt", "etcd.key")
+		check(err)
+		config.Certificates = []tls.Certificate{own}
+	}
+	client := http.Client{Transport: &http.Transport{TLSClientConfig: config}}
+	url := strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")[0] + "/v3/kv/put"
+	response, err := client.Post(url, "application/json", strings.NewReader(`{"key": "YQ=="}`))
+	check(err)
+	fmt.Println(url, response.Status)
 }
 
 // It ends only if its goroutine is preempted.
@@ -63,6 +82,24 @@ func main() {
 	case "version":
 		_, err := http.Get(strings.Split(os.Getenv("ETCDCTL_ENDPOINTS"), ",")[0] + "/version")
 		check(err)
+	case "tls":
+		putWithTls(os.Args[2] == "with-certificate")
+	case "local":
+		_, err := http.Post("http://localhost:"+os.Args[2]+"/v3/kv/put", "application/json", strings.NewReader(`{"key": "YQ=="}`))
+		check(err)
+	case "spin":
+		closed := make(chan bool)
+		close(closed)
+		go func() {
+			for {
+				select {
+				case <-closed:
+				case <-make(chan bool):
+				}
+			}
+		}()
+		put("MQ==")
+		time.Sleep(time.Second)
 	case "quick":
 		put("MQ==")
 	case "hang":

@@ -56,6 +56,8 @@ export interface ResultLine {
   readonly plan?: Plan;
   /** Of a run of a campaign: one difference from the model for each signature. */
   readonly differences?: readonly Identity[];
+  /** About the requests of the user's program: the first of each rule. */
+  readonly warnings?: readonly Pick<Identity, 'rule' | 'message'>[];
   /** Of a campaign with a baseline: it has executed changed code, or nobody knows which code has changed. */
   readonly executesChange?: boolean;
   /** If the baseline has made the same run. */
@@ -70,7 +72,15 @@ export interface ResultLine {
 export function lineOf(result: JobResult, reproduce?: string): ResultLine {
   const {scenario, seed, verdict, releases, digest, eventCount} = result;
   const head = {run: `${scenario}/${seed}`, verdict};
-  const tail = {releases, digest, seconds: Math.round(result.seconds * 1000) / 1000};
+  const warnings = (result.warnings ?? [])
+    .filter((one, at, all) => all.findIndex(({rule}) => rule === one.rule) === at)
+    .map(({rule, message}) => ({rule, message}));
+  const tail = {
+    releases,
+    digest,
+    seconds: Math.round(result.seconds * 1000) / 1000,
+    ...(warnings.length > 0 && {warnings}),
+  };
   if (verdict === 'ok') return {...head, ...tail};
   const {check, message, rule} = decidingIdentity(result);
   const command = reproduce === undefined ? {} : {reproduce};

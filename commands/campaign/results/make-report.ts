@@ -232,6 +232,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
+  for (const {rule, message, run, runCount} of input.tally.warnings)
+    warnings.push(`${rule}, in ${counted(runCount, 'run')}, such as ${run}: ${message}.`);
   return warnings;
 }
 

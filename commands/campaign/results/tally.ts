@@ -53,6 +53,15 @@ export interface RunDetails {
   readonly saved?: SavedRun | undefined;
 }
 
+/** A rule for the requests of the user's program, with the first run that has broken it. */
+export interface CountedWarning {
+  readonly rule: string;
+  readonly message: string;
+  /** As in `clients seed 7`. */
+  readonly run: string;
+  readonly runCount: number;
+}
+
 /** The order in which failures are listed. */
 const VERDICTS = ['violation', 'error', 'unknown'] as const;
 /** Failures that are kept for each scenario and verdict; the others are counted. */
@@ -72,6 +81,7 @@ export class Tally {
   readonly change = new ChangeTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
+  private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
   /** Cases that take turns, and are therefore listed only once they have run. */
@@ -107,6 +117,10 @@ export class Tally {
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     this.change.add(line);
+    for (const {rule, message} of line.warnings ?? []) {
+      const first = this.warned.get(rule) ?? {rule, message, run: `${scenario} seed ${seed}`, runCount: 0};
+      this.warned.set(rule, {...first, runCount: first.runCount + 1});
+    }
     if (details !== undefined) this.addStatistics(row, details.result);
     if (line.accepted === true) {
       row.acceptedCount++;
@@ -123,6 +137,10 @@ export class Tally {
   get scenarios(): readonly ScenarioTotals[] {
     const isExpected = (scenario: string): boolean => !(this.optional.has(scenario) || this.skipped.has(scenario));
     return [...this.rows.values()].filter(({scenario, runCount}) => runCount > 0 || isExpected(scenario));
+  }
+
+  get warnings(): CountedWarning[] {
+    return [...this.warned.values()];
   }
 
   total(sum: Sum): number {

@@ -125,6 +125,10 @@ export interface JobResult extends Covered {
   readonly faulted?: readonly string[] | undefined;
   /** What the verdict does not cover; absent if the run did not finish. */
   readonly leftOut?: readonly LeftOut[] | undefined;
+  /** About the requests of the user's program. */
+  readonly warnings?: readonly Finding[] | undefined;
+  /** Of a run that is not ok: what the user's program has printed last. */
+  readonly programOutput?: string | undefined;
   /** Faults of the plan that did nothing; absent: none. */
   readonly idleFaults?: readonly string[] | undefined;
   /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */
@@ -196,6 +200,8 @@ export async function runJob(job: Job): Promise<JobResult> {
       faulted: counted && faultedFunctions(run),
       leftOut: run.leftOut,
       differences: run.differences,
+      warnings: run.warnings,
+      programOutput: verdict === 'ok' ? undefined : run.program?.output,
       twin,
       executesChange: job.baseline && executesChange,
       idleFaults: idleFaults(run.timeline),

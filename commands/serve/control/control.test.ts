@@ -203,9 +203,14 @@ test('a fault of the program returns when it has taken effect, fails if it has n
   });
 });
 
-test.each([1, 3])('each plan of clients for %i members has every fault of the program', (members) => {
-  const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members});
-  const kinds = Object.keys(FAULT_KINDS).filter(isClientFaultKind);
-  for (const index of [0, 1]) expect(round(index).faults.map(({kind}) => kind)).toEqual(expect.arrayContaining(kinds));
-  expect([kinds.length, notes]).toEqual([8, []]);
-});
+test.each([1, 3])(
+  'each plan of clients for %i members has every short fault of the program, and some a silent member',
+  (members) => {
+    const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members});
+    const kinds = Object.keys(FAULT_KINDS).filter((kind) => isClientFaultKind(kind) && kind !== 'silence-member');
+    const rounds = Array.from({length: 12}, (_, index) => round(index).faults.map(({kind}) => kind));
+    for (const drawn of rounds) expect(drawn).toEqual(expect.arrayContaining(kinds));
+    expect(rounds.map((drawn) => drawn.at(-1))).toContain('silence-member');
+    expect([kinds.length, notes]).toEqual([8, []]);
+  },
+);

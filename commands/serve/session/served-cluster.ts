@@ -13,6 +13,7 @@ import type {StartSpec} from '../../../cluster/port.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import {overridesFor, releasesWithBinary, type VirtualEngine} from '../../../history/engine.ts';
+import {TRAFFIC_RULE_NAMES} from '../../../history/findings/rules/program-traffic.ts';
 import type {Client} from '../../../library/api/client.ts';
 import type {LeaderOptions} from '../../../library/api/cluster.ts';
 import {releaseInCase} from '../../../library/file/release-range.ts';
@@ -28,7 +29,7 @@ import {MemberExited} from '../../../library/run/errors.ts';
 import {EtcdError} from '../../../library/run/etcd-error.ts';
 import {flagsOf} from '../../../library/run/flags.ts';
 import type {Member} from '../../../library/run/member.ts';
-import {checkNames} from '../../../library/run/names.ts';
+import {checkName, checkNames} from '../../../library/run/names.ts';
 import {StepFailed} from '../../../library/run/step-failed.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
 import {WALL_EPOCH_US} from '../../../sim/clock.ts';
@@ -56,6 +57,8 @@ const OPTIONS: Readonly<Record<keyof api.ServeOptions, true>> = {
   snapshot: true,
   dataDirs: true,
   plant: true,
+  failOnWarning: true,
+  ignoreWarnings: true,
   out: true,
 };
 
@@ -85,7 +88,9 @@ export async function startServing(options: api.ServeOptions = {}): Promise<Serv
   if (!Number.isSafeInteger(seed) || seed < 0)
     throw new InputError(`serve: seed: ${seed} is no whole number from 0 on`);
   if (out !== undefined) requireFolder(out, '--out');
-  const engine = engineOfCase(options);
+  const {failOnWarning: fails = false, ignoreWarnings: off = []} = options;
+  for (const name of off) checkName(name, TRAFFIC_RULE_NAMES, 'serve: ignoreWarnings: there is no rule');
+  const engine = {...engineOfCase(options), ...((fails || off.length > 0) && {warnings: {fails, off}})};
   const first = await firstStateOf(options);
   let cluster: ServedCluster | undefined;
   const front = new Front((input) => cluster?.receive(input));
@@ -135,7 +140,7 @@ function partsOf(
   const cluster = Object.fromEntries(names.map((name) => [name, releaseInCase(releaseOf(name), engine, 'v2-and-v3')]));
   // Clients compare the times in tokens and in the v2 API with their own clocks.
   const served = {...WORLD, wallOffsetUs: Date.now() * 1_000 - WALL_EPOCH_US, isObserved: first.hasHistory};
-  const overrides = withBinary && overridesFor(engine);
+  const overrides = (withBinary ?? engine.warnings) && overridesFor(engine);
   const world = worldOf({seed, plant, overrides}, {keyFiles: {}, served});
   const port = new SimulatedCluster({...world, isObserved: false, keepsAllCores: true});
   const stamp = new Date()
@@ -379,11 +384,12 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       failure: failed && new Error(`program ${failed.name}: ${String(failed.failure)}`),
       endsEarly: problem && `its journal ends early, because it could not be written: ${problem}`,
     });
-    const {verdict, findings, leftOut = [], digest, statistics} = record;
+    const {verdict, findings, warnings = [], leftOut = [], digest, statistics} = record;
     const operationCount = record.excerpt === undefined ? record.operations.length : statistics.operationCount;
     const result = {
       verdict,
       findings,
+      warnings,
       leftOut,
       digest,
       virtualUs: port.nowUs(),

@@ -32,7 +32,7 @@ export interface FaultScene extends FaultSetting {
   /** For faults that are aimed at no member in particular. */
   readonly targets: readonly Target[];
   /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
-  fault(target: Target, kinds?: readonly Fault['kind'][], durationUs?: number): Fault | undefined;
+  fault(target: Fault['target'], kinds?: readonly Fault['kind'][], durationUs?: number): Fault | undefined;
 }
 
 /** One run while it is drawn. */

@@ -1,0 +1,23 @@
+// cli/options/warning-options.ts: `--fail-on-warning` and `--ignore-warning`, for `run`, `campaign` and `serve`.
+
+import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
+import {type PlanOverride, warningsOverride} from '../../history/overrides.ts';
+import {checkName} from '../../library/run/names.ts';
+
+export interface WarningsGiven {
+  readonly failOnWarning?: boolean;
+  readonly ignoreWarning?: readonly string[];
+}
+
+/** The names of the rules. Throws InputError. */
+export function ignoredWarnings({ignoreWarning = []}: WarningsGiven): string[] {
+  const names = ignoreWarning.flatMap((text) => text.split(','));
+  for (const name of names) checkName(name, TRAFFIC_RULE_NAMES, '--ignore-warning: there is no rule');
+  return names;
+}
+
+/** None if the user has chosen nothing. Throws InputError. */
+export function warningOverrides(given: WarningsGiven): PlanOverride[] {
+  const choice = {fails: given.failOnWarning === true, off: ignoredWarnings(given)};
+  return choice.fails || choice.off.length > 0 ? [warningsOverride(choice)] : [];
+}

@@ -1,0 +1,171 @@
+// cluster/evidence/program-rules/watch-rules.ts: does a client learn of every change of the keys that it watches? It must
+// recover a watch that has ended, leave no gap before a watch, and leave a member that is silent.
+import {SECOND_US} from '../../../base/time-units.ts';
+import {type Finding, finding} from '../../../history/findings/finding.ts';
+import type {WatchEnd} from '../../../history/findings/rules/program-traffic.ts';
+import {type Operation, revisionOf} from '../../../history/operation.ts';
+import {isSessionKey, type Keys, nameOfKeys, overlap} from './key-ranges.ts';
+import {type ClientRule, type Hindsight, type ProgramClient, Recent, type Since} from './program-client.ts';
+import type {OpenWatch, WatchListener} from './watch-stream.ts';
+import {changedKeyIn, recentWritesTo} from './writes.ts';
+
+/** kube-apiserver notices a dead connection after 40 s. */
+const SILENCE_US = 45 * SECOND_US;
+/** A client that watches first and then reads does so at once. */
+const READ_AFTER_WATCH_US = 5 * SECOND_US;
+/** A client that reads so often has replaced its watch by polling. */
+const POLL_COUNT = 2;
+
+/** The client has seen these keys as they were at this revision. */
+interface Seen extends Keys {
+  readonly revision: number;
+  readonly atUs: number;
+}
+
+interface Ended extends Keys {
+  readonly member: string;
+  readonly ended: WatchEnd;
+  readonly since: Since;
+  readCount: number;
+  isWatched: boolean;
+}
+
+interface Gap extends Keys {
+  readonly seen: Seen;
+  readonly firstRevision: number;
+  readonly atUs: number;
+  /** Their results may come later. */
+  readonly writes: readonly Operation[];
+}
+
+interface Silence extends Keys {
+  readonly member: string;
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+export class WatchRules implements ClientRule, WatchListener {
+  private readonly client: ProgramClient;
+  private readonly operations: () => readonly Operation[];
+  private readonly open = new Set<OpenWatch>();
+  /** All by the names of their keys. A read counts only for the first watch after it. */
+  private readonly seen = new Recent<string, Seen>();
+  private readonly ended = new Recent<string, Ended>();
+  private readonly gaps = new Recent<string, Gap>();
+  private readonly silences = new Recent<Silence, Silence>();
+  /** When its own writes were acknowledged, by revision. */
+  private readonly ownWrites = new Recent<number, number>();
+
+  /** `operations`: of all clients. */
+  constructor(client: ProgramClient, operations: () => readonly Operation[]) {
+    this.client = client;
+    this.operations = operations;
+  }
+
+  read({key, end}: Keys, revision: number): void {
+    const keys = {key, end};
+    this.seen.set(nameOfKeys(keys), {...keys, revision, atUs: this.client.nowUs()});
+    for (const [name, gap] of this.gaps)
+      if (overlap(gap, keys) && revision >= gap.firstRevision - 1) this.gaps.delete(name);
+    this.follow(keys, (ended) => ended.readCount++);
+  }
+
+  wrote(revision: number): void {
+    this.ownWrites.set(revision, this.client.nowUs());
+  }
+
+  created(watch: OpenWatch, firstRevision: number): void {
+    const name = nameOfKeys(watch);
+    const seen = this.seen.get(name);
+    this.seen.delete(name);
+    this.follow(watch, (ended) => {
+      ended.isWatched = true;
+    });
+    const hasGap = seen !== undefined && firstRevision > seen.revision + 1;
+    if (hasGap && ![...this.open].some((other) => overlap(other, watch))) this.suspectGap(watch, seen, firstRevision);
+    this.open.add(watch);
+  }
+
+  heard(watch: OpenWatch): void {
+    const {key, end, member, heardUs: fromUs} = watch;
+    const untilUs = this.client.nowUs();
+    if (untilUs - fromUs < SILENCE_US) return;
+    const silence = {key, end, member, fromUs, untilUs};
+    this.silences.set(silence, silence);
+  }
+
+  closed(watch: OpenWatch, ended: WatchEnd | undefined): void {
+    this.heard(watch);
+    this.open.delete(watch);
+    const {key, end, member, revision, heardUs} = watch;
+    // A client that waits for a lock gives up with an error, and need not try again.
+    if (ended === undefined || (end === '' && isSessionKey(key))) return;
+    const name = nameOfKeys(watch);
+    const since = this.ended.get(name)?.since ?? this.client.since();
+    this.ended.set(name, {key, end, member, ended, since, readCount: 0, isWatched: false});
+    if (ended.how !== 'compacted' && !this.seen.has(name)) this.seen.set(name, {key, end, revision, atUs: heardUs});
+  }
+
+  private follow(keys: Keys, note: (ended: Ended) => void): void {
+    for (const [name, one] of this.ended) {
+      if (!overlap(one, keys)) continue;
+      note(one);
+      // Without a compaction, a new watch can continue where the old one has ended; the rule of gaps checks that.
+      const isWhole = one.isWatched && (one.readCount > 0 || one.ended.how !== 'compacted');
+      if (isWhole || one.readCount >= POLL_COUNT) this.ended.delete(name);
+    }
+  }
+
+  private suspectGap(watch: OpenWatch, seen: Seen, firstRevision: number): void {
+    const isUnseen = (operation: Operation): boolean => {
+      const revision = revisionOf(operation);
+      const isOwn = (this.ownWrites.get(revision) ?? Number.POSITIVE_INFINITY) <= watch.sentUs;
+      return operation.outcome.kind === 'open' || (revision > seen.revision && revision < firstRevision && !isOwn);
+    };
+    const writes = recentWritesTo(watch, this.operations(), isUnseen);
+    const {key, end} = watch;
+    if (writes.length > 0)
+      this.gaps.set(nameOfKeys(watch), {key, end, seen, firstRevision, writes, atUs: this.client.nowUs()});
+  }
+
+  judge(hindsight: Hindsight): Finding[] {
+    return [...this.unrecovered(hindsight), ...this.missed(hindsight), ...this.stayed(hindsight)];
+  }
+
+  private unrecovered({untilUs, hadTime}: Hindsight): Finding[] {
+    const {replica} = this.client;
+    return [...this.ended.values()]
+      .filter(({since}) => hadTime(since))
+      .map(({key, end, member, ended, since: {atUs}, isWatched, readCount}) => {
+        const followed = isWatched ? 'no-read' : readCount > 0 ? 'no-watch' : 'nothing';
+        const facts = {replica, key, end, member, ended, atUs, waitedUs: untilUs - atUs};
+        return finding('watch-not-recovered', {...facts, followed});
+      });
+  }
+
+  private missed({untilUs}: Hindsight): Finding[] {
+    const {replica} = this.client;
+    return [...this.gaps.values()].flatMap(({key, end, seen, firstRevision, writes, atUs}) => {
+      const [missed] = writes.flatMap((write) => {
+        const [changed, revision] = [changedKeyIn(write, {key, end}), revisionOf(write)];
+        return changed !== undefined && revision > seen.revision && revision < firstRevision
+          ? [{changed, revision}]
+          : [];
+      });
+      if (missed === undefined || untilUs - atUs < READ_AFTER_WATCH_US) return [];
+      const known = {knownUs: seen.atUs, knownRevision: seen.revision};
+      return [finding('gap-before-watch', {replica, key, end, atUs, firstRevision, ...known, ...missed})];
+    });
+  }
+
+  private stayed({untilUs, outages}: Hindsight): Finding[] {
+    const {replica} = this.client;
+    const lasting = [...this.open].map(({key, end, member, heardUs}) => ({key, end, member, fromUs: heardUs, untilUs}));
+    return [...this.silences.keys(), ...lasting].flatMap(({key, end, member, fromUs, untilUs: toUs}) => {
+      const waitedUs = toUs - fromUs < SILENCE_US ? 0 : outages.uselessUs(member, fromUs, toUs);
+      return waitedUs < SILENCE_US
+        ? []
+        : [finding('stays-on-dead-member', {replica, key, end, member, waitedUs, atUs: toUs})];
+    });
+  }
+}
