@@ -259,6 +259,9 @@ export function stepOfOp(op: pb.RequestOp): KvStep {
 function guardOf({key, rangeEnd, target, result, operand}: pb.Compare): Compare {
   const keys = {key, ...withoutDefaults({end: rangeEnd})};
   // Up to 3.2 a new relation always holds, and every key is equal to what a new target is compared with.
+  // But no comparison of a value holds for a missing key. etcd: applyCompare.
+  if (typeof result === 'number' && target === 'value')
+    return {...keys, target: 'version', result: 'greater', operand: 0};
   const holds = typeof result === 'number' || result === 'equal';
   if (typeof result === 'number' || typeof target === 'number')
     return {...keys, target: 'version', result: holds ? 'greater' : 'less', operand: holds ? -1 : 0};
