@@ -7,6 +7,8 @@ import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
 import {formatLogLine} from '../../commands/etcd-files/log-format.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {engineOf, offers} from '../../history/engine.ts';
+import {programIn} from '../../history/overrides.ts';
+import {replicaNames} from '../../history/program-log.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {parseDurationUs} from '../options/values.ts';
@@ -23,7 +25,9 @@ export async function logsCommand(path: string, {member, since, stacksAt}: LogsA
   const recorded = decodeRunRecord(readText(path), path);
   if (stacksAt !== undefined) return printStacks(recorded, path, stacksAt, member);
   const sinceUs = since === undefined ? 0 : parseDurationUs(since, '--since');
-  const names = new Set<string>();
+  // A program need not print anything.
+  const program = programIn(recorded.overrides ?? []);
+  const names = new Set(program === undefined ? [] : replicaNames(program.replicas));
   const first = replayLogs(recorded, path);
   const repetition = await repeatAndTell(recorded, path, {played: first.played});
   const {lines} = repetition.repeated === undefined ? first : replayLogs(repetition.record, path);

@@ -63,7 +63,10 @@ function ofTimeline(record: RunRecord, endUs: number): ProgramEvent[] {
     const {fault, members, detail, atUs, untilUs = endUs} = event;
     const [lane = PROGRAM, ...otherLanes] = isOfMembers ? members : [];
     const lasting = untilUs - atUs < SECOND_US / 10 ? '' : ` (${fault}, ${seconds(untilUs - atUs)})`;
-    const what = members.length === 0 ? printable(detail) : faultText(fault, members);
+    const isFromEtcd = fault === 'partition' && !isOfMembers;
+    const ofMachines = isFromEtcd ? `${listed(members)} cannot reach etcd` : faultText(fault, members);
+    const clients = event.partition?.clientsToo === true && isOfMembers ? ' and clients' : '';
+    const what = members.length === 0 ? printable(detail) : `${ofMachines}${clients}`;
     return [{...base, untilUs, lane, otherLanes, text: [`${what}${lasting || ` (${fault})`}`]}];
   });
 }

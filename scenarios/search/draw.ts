@@ -176,6 +176,7 @@ function inEachPart(faults: fc.Arbitrary<Fault[]>, partUs: number, lengthUs: num
 /** A cluster of one member has no followers to hit, and no links but those to clients: other faults would do nothing. */
 function forLoneMember(fault: Fault): Fault {
   const {kind, atUs, durationUs} = fault;
+  if (fault.target.who === 'replica' || fault.target.who === 'lock-holder') return fault;
   const target: Target = fault.target.who === 'leader' ? fault.target : {who: 'members', count: 1};
   if (!['partition', 'bad-link', 'clog', 'hold-message'].includes(kind)) return {...fault, target};
   return {kind: 'partition', atUs, durationUs, target, shape: 'isolate', clientsToo: true};
