@@ -97,6 +97,8 @@ const control = on(Epoll, (epoll, {process}, [, given, fd, event]) => {
   const target = process.descriptors[fd | 0];
   const operation = given | 0;
   if (target === undefined) return E.BADF;
+  // The digests of runs that etcdsim 0.3.0 has stored have no error here.
+  if (operation === EPOLL_CTL.DELETE && process.machine.kernel.version === 1 && !epoll.has(target)) return 0;
   // That is how Go learns that a descriptor is a file.
   if (target.readiness() === undefined) return E.PERM;
   if (epoll.has(target) === (operation === EPOLL_CTL.ADD)) return operation === EPOLL_CTL.ADD ? E.EXIST : E.NOENT;

@@ -36,7 +36,12 @@ function* bindToPath(socket: UnixSocket, {process}: Thread, name: string): Fiber
 
 export function bindUnix(socket: UnixSocket, thread: Thread, at: number, length: number): number | Fiber<number> {
   const name = readName(thread, at, length);
-  if (!socket.isStream || name === '') return unsupported(thread, 'a Unix socket for datagrams, or without a name');
+  // Linux chooses a name. go-systemd asks for one when any program that imports it starts.
+  if (name === '') {
+    socket.name = `\0${thread.process.descriptors.indexOf(socket).toString(16).padStart(5, '0')}`;
+    return 0;
+  }
+  if (!socket.isStream) return unsupported(thread, 'a named Unix socket for datagrams');
   if (!name.startsWith('\0')) return onDisk(thread, bindToPath(socket, thread, name));
   const {unixSockets} = thread.process;
   if (unixSockets.get(name)?.isClosed === false) return E.ADDRINUSE;
@@ -50,6 +55,8 @@ export function connectUnix(socket: UnixSocket, thread: Thread, at: number, leng
   const name = readName(thread, at, length);
   const place = name.startsWith('\0') ? name : machine.disk.nodeAt(posix.resolve('/', name));
   const result = place === undefined ? E.NOENT : socket.connectTo(unixSockets.get(place));
-  if (result < 0) spec.unreachable?.(`Unix socket ${name.replace('\0', '@')}`);
+  // Libraries look for daemons such as journald and nscd, and do without them.
+  if (result < 0 && !/^(\/var)?\/run\/(systemd|nscd)\//.test(name))
+    spec.unreachable?.(`Unix socket ${name.replace('\0', '@')}`);
   return result;
 }
