@@ -1,6 +1,6 @@
 // Go programs as they are: servers with replicas, TLS, etcd on localhost, and tests under `go test -exec`.
 import {spawnSync} from 'node:child_process';
-import {cpSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {cpSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
@@ -121,8 +121,7 @@ func TestWord(t *testing.T) { word, _ := os.ReadFile("testdata/word"); t.Fatal(s
     const words = ['test', '-trimpath', '-vet=off', '-exec', exec];
     const {status, stdout, stderr} = spawnSync(go, words, {cwd: folder, env, encoding: 'utf8'});
     expect([status, stdout + stderr]).toEqual([1, expect.stringMatching(/fails without any fault.*from testdata/s)]);
-    const path = join(folder, 'etcdsim-out/clients-1/run.json');
-    expect(existsSync(path)).toBe(true);
+    const [path] = globSync(join(folder, 'etcdsim-out/**/clients-1/run.json'));
     const {digest} = decodeRunRecord(readFileSync(path, 'utf8'), path);
     expect(etcdsim('replay', path).stdout).toContain(`digest ${digest}, as recorded`);
   });

@@ -41,7 +41,7 @@ export const warningLine = ({rule, message}: {readonly rule?: string | undefined
   `${pc.yellow('warning')} ${pc.bold(rule)}: ${message}.`;
 
 /** What the user's program has printed last. */
-function outputLines(output = ''): string[] {
+export function outputLines(output = ''): string[] {
   const lines = output.split(/\r?\n/).filter(Boolean).slice(-OUTPUT_LINES_SHOWN);
   const cut = (line: string): string => (line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line);
   return lines.length === 0

@@ -36,6 +36,7 @@ import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
+import {exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {overridesOf, releaseOverride, viewOverride} from '../options/plan-options.ts';
@@ -59,6 +60,7 @@ import {recordCommand} from '../records/record-command.ts';
 import {repeatAndTell} from '../records/repeat.ts';
 import {replayCommand} from '../records/replay-command.ts';
 import {calmRun} from './calm-run.ts';
+import {reproduceLine} from './reproduce.ts';
 import {runSeed} from './run-seed.ts';
 import {type NamedRuns, runSeeds} from './run-seeds.ts';
 import {DEFAULT_OUT} from './save.ts';
@@ -346,18 +348,25 @@ async function runAll(
   const stopper = new Stopper(limits);
   try {
     const calm = await calmRun(overrides, stopper);
-    if ('failed' in calm) {
-      console.error(
-        calm.result.verdict === 'violation'
-          ? 'This fails without any fault, so no fault was tried.'
-          : 'The run without faults has no result, so no fault was tried.',
-      );
-      const explain = calm.result.findings.some(({check}) => check !== 'program') && given.explain !== false;
-      return await runSeed(calm.failed, {...given, stopper, explain});
-    }
-    const base = {plant: given.plant, overrides: calm.overrides, twice: given.twice ?? false};
-    if (isOne) return await runSeed({...base, scenario: scenarios[0] ?? '', seed: range.first}, {...given, stopper});
-    return await runSeeds({...named, range, base, threadCount, isGuided}, {...given, stopper, accepted});
+    const run = (chosen: readonly PlanOverride[], seeds: SeedRange, output: RunArguments): Promise<number> => {
+      const base = {plant: given.plant, overrides: chosen, twice: given.twice ?? false};
+      return isOne
+        ? runSeed({...base, scenario: scenarios[0] ?? '', seed: seeds.first}, {...output, stopper})
+        : runSeeds({...named, range: seeds, base, threadCount, isGuided}, {...output, stopper, accepted});
+    };
+    if (!('failed' in calm)) return await run(calm.overrides, range, given);
+    const {failed, result} = calm;
+    console.error(
+      result.verdict === 'violation'
+        ? 'This fails without any fault, so no fault was tried.'
+        : 'The run without faults has no result, so no fault was tried.',
+    );
+    // Scripts expect the files and the JSON of the runs that they have asked for.
+    const explain = result.findings.some(({check}) => check !== 'program') && given.explain !== false;
+    const code = await run(failed.overrides, {first: range.first, last: range.first}, {...given, explain});
+    if (code !== 0) return code;
+    console.error(`That depends on the seed. It shows with: ${reproduceLine(failed, failed)}`);
+    return exitCodeOf(result.verdict);
   } finally {
     stopper.close();
   }

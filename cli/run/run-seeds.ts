@@ -22,7 +22,7 @@ import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
 import {Progress} from '../output/progress.ts';
 import {programName} from '../program-name.ts';
-import {announceProgram, campaignLines} from './print-run.ts';
+import {announceProgram, campaignLines, outputLines} from './print-run.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
 import {causeDocument, causeLines, type ListedCause, labelOf, listedCauses, withRunDetails} from './run-causes.ts';
 import {resultsFor, type SeedRuns} from './run-results.ts';
@@ -100,6 +100,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     const lines = [
       ...campaignLines(tally, end, {outcome, store, page, isExplained, inTurns: runs.inTurns ?? []}),
       ...(isExplained ? ['', ...causeLines(causes, tally, stopper.secondsLeft < EXPLAIN_SECONDS_MIN)] : []),
+      ...(!isExplained && first?.finding.check === 'program' ? outputLines(finished.programOutput) : []),
       ...(guide === undefined ? [] : growthLines(guide.growth)),
       ...digests,
     ];
