@@ -35,8 +35,6 @@ describe('plans', () => {
     const known = planSchema.shape.faults.unwrap().element.options.map(({shape}) => shape.kind.value);
     const ofFiles = known.filter((kind) => !all.has(kind as never) && !isClientFaultKind(kind));
     expect(ofFiles).toEqual([
-      'power-off-before-fsync',
-      'hold-message',
       'unknown-host',
       'bad-sectors',
       'disk-error',
