@@ -27,8 +27,10 @@ export function addCampaign(program: Command, exits: Exits): void {
     .action(
       exits(async (words: string[], options) => {
         const command = userCommand();
-        // Without a binary, `--` only ends the options.
-        const isProgram = options.binary !== undefined;
+        const [first] = command ?? [];
+        const {namesRuns} = await import('../options/scenario-names.ts');
+        // Without a binary, or before the name of a scenario, `--` only ends the options.
+        const isProgram = options.binary !== undefined && first !== undefined && !namesRuns(first);
         const names = isProgram ? words : [...words, ...(command ?? [])];
         return (await import('./campaign-command.ts')).campaignCommand(
           names,
@@ -37,6 +39,7 @@ export function addCampaign(program: Command, exits: Exits): void {
       }),
     );
   addCampaignOptions(campaign);
+  addProgramOptions(campaign);
   addMerge(campaign, exits);
 }
 
@@ -45,7 +48,6 @@ export function addCampaignOptions(campaign: Command): void {
   addCluster(campaign.optionsGroup('Cluster and plan:'));
   addNights(campaign.optionsGroup('Results:'));
   addChange(campaign.optionsGroup('The change, with --baseline:'));
-  addProgramOptions(campaign);
 }
 
 function addMerge(campaign: Command, exits: Exits): void {

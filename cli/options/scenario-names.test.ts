@@ -4,7 +4,7 @@ import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {casesOfAll} from '../../commands/campaign/all.ts';
 import {binaryOverride, buildOverride} from '../../history/overrides.ts';
-import {scenarioNames, shippedCasesIn} from './scenario-names.ts';
+import {namesRuns, scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
 const on = (release: string) => ({seed: 1, overrides: [{path: 'cluster.release', value: release}]});
 
@@ -71,4 +71,9 @@ test('a scenario without a path of releases runs on a binary', () => {
   printing();
   const overrides = [buildOverride('3.5.16', {file: 'etcd', sha256: '', version: '3.5.16'})];
   expect(scenarioNames(['all'], {seed: 1, overrides})).toEqual(expect.arrayContaining(['swarm', 'v2-clients']));
+});
+
+test('after --, scenarios, known bugs and cases are no program', () => {
+  const runs = ['healthy', 'swarm,all', '#14370', 'cases/lock.case.ts', import.meta.dirname];
+  expect([...runs, './tickets.test', 'etcdctl'].filter(namesRuns)).toEqual(runs);
 });

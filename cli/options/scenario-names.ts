@@ -1,8 +1,10 @@
 // cli/options/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
+import {statSync} from 'node:fs';
+import {basename} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {allInOrder, type CasesOfAll, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../commands/campaign/all.ts';
 import {engineOf} from '../../history/engine.ts';
-import {namedCase, releaseOn} from '../../library/file/run-file.ts';
+import {isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, scenariosOfAll} from '../../scenarios/catalog.ts';
 import type {RunScenarioOptions} from '../../scenarios/run-scenario.ts';
@@ -11,6 +13,13 @@ import {findScenario} from '../../scenarios/scenario.ts';
 import {isVerbose} from '../output/verbose.ts';
 
 export const namesAll = (names: readonly string[]): boolean => names.some((name) => name.split(',').includes('all'));
+
+/** Is this word the name of scenarios, the number of a known bug, or a file or folder of cases? Then it is no program. */
+export const namesRuns = (word: string): boolean =>
+  word.split(',').every((name) => name === 'all' || ALL_SCENARIOS.some((one) => one.name === name)) ||
+  /^#?\d+$/.test(word) ||
+  isCasePath(basename(word)) ||
+  statSync(word, {throwIfNoEntry: false})?.isDirectory() === true;
 
 /** The shipped cases that `all` has with `--release` or `--binary`; the others are printed. */
 export async function shippedCasesIn(
