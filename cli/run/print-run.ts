@@ -9,6 +9,7 @@ import type {FailedRun, ScenarioTotals, Tally} from '../../commands/campaign/res
 import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
 import {decidingFinding} from '../../commands/campaign/runs/job.ts';
 import type {RunsEnd} from '../../commands/campaign/runs/store-runs.ts';
+import {cut} from '../../explain/story/causality/phrases.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
@@ -43,10 +44,12 @@ export const warningLine = ({rule, message}: {readonly rule?: string | undefined
 /** What the user's program has printed last. */
 export function outputLines(output = ''): string[] {
   const lines = output.split(/\r?\n/).filter(Boolean).slice(-OUTPUT_LINES_SHOWN);
-  const cut = (line: string): string => (line.length > LINE_LENGTH_MAX ? `${line.slice(0, LINE_LENGTH_MAX)}…` : line);
   return lines.length === 0
     ? []
-    : ['Its last output:', ...lines.map((line) => `  ${printable(cut(line.replaceAll('\t', '    ')))}`)];
+    : [
+        'Its last output:',
+        ...lines.map((line) => `  ${printable(cut(line.replaceAll('\t', '    '), LINE_LENGTH_MAX))}`),
+      ];
 }
 
 /** Shrinking the run of a program takes a while, and its author can begin to read. */

@@ -17,7 +17,7 @@ import {armFunctionFault, detailOf} from './function-fault.ts';
 import {holdMessage} from './hold-message.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {aroundTargets, directionsOf} from './partitions.ts';
-import {replicasAmong, withReplicas} from './replica-faults.ts';
+import {hostsOf, replicasAmong, withReplicas} from './replica-faults.ts';
 import {armStalls, detailOfStalls} from './stalls-fault.ts';
 
 /** An active fault. */
@@ -57,7 +57,7 @@ function onProgram(fault: ClientFault, targets: Targets, replicas: Targets, scen
   const {port, members, clientHosts} = scene;
   const named = targets.filter((name) => !replicas.includes(name));
   const everything = {shape: 'isolate', clientsToo: true} as const;
-  const hosts = [...new Set([...clientHosts, ...(port.machines?.clients.program?.replicas?.hosts ?? [])])];
+  const hosts = [...new Set([...clientHosts, ...hostsOf(port)])];
   const aim = {
     port,
     targets: named.length === 0 ? members.names : named,

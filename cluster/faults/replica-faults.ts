@@ -17,7 +17,7 @@ export const ONLY_FOR_MEMBERS: readonly Fault['kind'][] = [
 
 type Place = Pick<ClusterPort, 'machines'>;
 
-const hostsOf = ({machines}: Place): string[] => [...(machines?.clients.program?.replicas?.hosts ?? [])];
+export const hostsOf = ({machines}: Place): string[] => [...(machines?.clients.program?.replicas?.hosts ?? [])];
 
 export const replicasAmong = (targets: readonly string[], port: Place): string[] =>
   hostsOf(port).filter((name) => targets.includes(name));
