@@ -231,6 +231,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   start(member: string, spec: StartSpec): void;
   signal(member: string, signal: Signal): void;
   stateOf(member: string): MemberState;
+  /** Its process has ended in order without a signal, which etcd does only after its removal. Its state is then `down`. */
+  hasLeft(member: string): boolean;
   /** Called for every process of a member that ends, in the moment in which it ends. */
   onMemberEnd(listener: (member: string, end: MemberEnd) => void): void;
   /** Called for every program outside the cluster that ends. `failure`: it crashed, which is a failure of the tester. */

@@ -6,7 +6,7 @@ import type {TimelineEvent} from '../../history/timeline.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
-import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, StartSpec} from '../port.ts';
+import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, Signal, StartSpec} from '../port.ts';
 import type {MemberState} from '../setup/states.ts';
 import {OtherClusters} from './other-clusters.ts';
 
@@ -34,21 +34,33 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
   readonly historyOf: (member: string | undefined) => ClusterHistory = this.others.historyOf;
   /** What members logged last before they exited on their own. */
   private readonly exitMessages = new Map<string, string>();
+  /** Of the last process of each member. */
+  private readonly terminated = new Set<string>();
+  private readonly left = new Set<string>();
   private readonly memberListeners: ((member: string, end: MemberEnd) => void)[] = [];
   private readonly programListeners: ((host: string, failure: Finding | undefined) => void)[] = [];
 
   /** Must be called just before the process of a member starts. */
   protected memberStarts(member: string, spec: StartSpec): void {
-    this.exitMessages.delete(member);
+    for (const ofProcess of [this.exitMessages, this.terminated, this.left]) ofProcess.delete(member);
     this.others.started(member, spec);
     if (!this.others.has(member)) this.view.starting(member, spec);
     this.historyOf(member).recorder.event({kind: 'start', atUs: this.nowUs(), member, release: spec.release});
+  }
+
+  protected memberSignalled(member: string, signal: Signal): void {
+    if (signal === 'SIGTERM') this.terminated.add(member);
+  }
+
+  hasLeft(member: string): boolean {
+    return this.left.has(member);
   }
 
   protected memberEnded(member: string, told: MemberEnd): void {
     const end = this.others.has(member) ? told : this.view.ended(member, told);
     const {how, message, lastWords} = end;
     if (lastWords !== undefined) this.exitMessages.set(member, lastWords);
+    if (how === 'stop' && !this.terminated.has(member)) this.left.add(member);
     const said = lastWords === undefined ? {} : {lastWords};
     this.historyOf(member).recorder.event({kind: 'stop', atUs: this.nowUs(), member, how, message, ...said});
     for (const listener of this.memberListeners) listener(member, end);

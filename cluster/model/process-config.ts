@@ -1,4 +1,5 @@
 // cluster/model/process-config.ts: the configuration of one simulated etcd process, from the way it is started and the options of its cluster.
+import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
 import {buildOf, isOf0} from '../../server-core/release/release.ts';
 import {qualifyServerConfig} from '../../server-core/server/config.ts';
 import type {MemberLog} from '../../server-core/server/member-log.ts';
@@ -43,6 +44,7 @@ export function processConfig(
     ...(walSegmentBytes === undefined ? {} : {walSegmentBytes}),
     ...(purgeUs === undefined ? {} : {purgeUs}),
     ...(defects === undefined ? {} : {defects}),
+    removalCanRace: (options.engine?.schedule ?? SCHEDULE_VERSION) > 1,
     name,
     ...configOfFlags(release, flags),
     ...options.overrides,

@@ -3,7 +3,7 @@
 import type {X509Certificate} from 'node:crypto';
 import {once} from 'node:events';
 import {request} from 'node:http';
-import {connect as connectHttp2, type IncomingHttpHeaders} from 'node:http2';
+import {type ClientHttp2Session, connect as connectHttp2, type IncomingHttpHeaders} from 'node:http2';
 import {connect as connectTcp, isIP, type Socket} from 'node:net';
 import {text} from 'node:stream/consumers';
 import {type ConnectionOptions, connect as connectTls, TLSSocket} from 'node:tls';
@@ -93,32 +93,41 @@ export function callStream<T>(
   onResponse: (response: T) => void,
 ): Promise<void> {
   const {url, token} = endpoint;
-  const rpc = RPCS[method];
-  const body = rpc.request.encode(rpc.request.make(fields));
-  const head = Buffer.alloc(HEAD_SIZE);
-  head.writeUInt32BE(body.length, 1);
   return withSocket(endpoint, 'h2', async (socket) => {
     const session = connectHttp2(url.origin, {createConnection: () => socket});
     session.on('error', () => undefined); // the stream gets the same error
     try {
-      const stream = session.request({
-        ':method': 'POST',
-        ':path': method,
-        'content-type': 'application/grpc',
-        te: 'trailers',
-        ...(token === undefined ? {} : {token}),
-      });
-      const headers: IncomingHttpHeaders = {};
-      for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(headers, more));
-      stream.end(Buffer.concat([head, body]));
-      for await (const bytes of messagesIn(stream)) onResponse(decoded(rpc.response, bytes) as T);
-      const status = headers['grpc-status'];
-      if (status === undefined) throw new EndpointFailed(':status' in headers ? 'NOT_GRPC' : 'ECONNRESET');
-      if (status !== '0') throw new CallRejected(unescape(`${headers['grpc-message'] ?? `gRPC status ${status}`}`));
+      await callOn(session, {method, fields, token}, onResponse);
     } finally {
       session.destroy();
     }
   });
+}
+
+/** The same on a connection that stays open. */
+export async function callOn<T>(
+  session: ClientHttp2Session,
+  {method, fields, token}: {readonly method: Method; readonly fields: object; readonly token: string | undefined},
+  onResponse: (response: T) => void,
+): Promise<void> {
+  const rpc = RPCS[method];
+  const body = rpc.request.encode(rpc.request.make(fields));
+  const head = Buffer.alloc(HEAD_SIZE);
+  head.writeUInt32BE(body.length, 1);
+  const stream = session.request({
+    ':method': 'POST',
+    ':path': method,
+    'content-type': 'application/grpc',
+    te: 'trailers',
+    ...(token === undefined ? {} : {token}),
+  });
+  const headers: IncomingHttpHeaders = {};
+  for (const event of ['response', 'trailers']) stream.on(event, (more) => Object.assign(headers, more));
+  stream.end(Buffer.concat([head, body]));
+  for await (const bytes of messagesIn(stream)) onResponse(decoded(rpc.response, bytes) as T);
+  const status = headers['grpc-status'];
+  if (status === undefined) throw new EndpointFailed(':status' in headers ? 'NOT_GRPC' : 'ECONNRESET');
+  if (status !== '0') throw new CallRejected(unescape(`${headers['grpc-message'] ?? `gRPC status ${status}`}`));
 }
 
 async function* messagesIn(parts: AsyncIterable<Buffer>): AsyncGenerator<Uint8Array> {

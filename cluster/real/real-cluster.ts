@@ -219,10 +219,12 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
   }
 
   signal(name: string, signal: Signal): void {
+    this.memberSignalled(name, signal);
     this.processes.signal(name, signal);
   }
 
   stateOf = (name: string): MemberState => this.processes.stateOf(name) ?? this.stateWithoutProcess(name);
+  pidOf = (name: string): number | undefined => this.processes.member(name).process?.pid;
   /** The log of the process that a member runs or ran last. */
   logOf = (name: string): string => this.processes.logOf(name);
 

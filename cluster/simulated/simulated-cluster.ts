@@ -290,6 +290,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   signal(name: string, signal: Signal): void {
     const machine = this.machineOf(name);
+    this.memberSignalled(name, signal);
     if (signal === 'SIGTERM') this.states?.reached('stopping', name);
     if (signal === 'SIGSTOP') machine.pause();
     else if (signal === 'SIGCONT') machine.resume();

@@ -57,7 +57,7 @@ export interface Member {
   powerOff(): Promise<void>;
   /** Moves the wall clock of the machine, for example by '1h' or '-10s'. Simulation only. */
   stepClock(by: Duration): Promise<void>;
-  /** Waits until the process exits on its own, as the case expects. Returns the last line of its log; `message` must be a part of it. */
+  /** Waits until the process exits on its own, as the case expects; a removed member does that too. Returns the last line of its log; `message` must be a part of it. */
   exited(message?: string | RegExp, options?: {readonly within?: Duration}): Promise<string>;
   /** A request to its client URL: `await m1.http('/health')`, `await m1.http('/v2/keys/a', {method: 'PUT', body: 'value=1'})`. Default: GET. `port`: 4001 up to 2.3. `user`: 'alice:secret', a user of the v2 API.
    * The JSON gateway takes `{method: 'POST', body, headers: {authorization: token}}`; a watch ends with the header `grpc-timeout: '1S'`.

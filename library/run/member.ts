@@ -10,6 +10,7 @@ import type {ClusterPort, ListedMember, Signal} from '../../cluster/port.ts';
 import {flagOnlyOfModel} from '../../cluster/setup/start-flags.ts';
 import type {MemberState} from '../../cluster/setup/states.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
+import {REMOVED_FROM_CLUSTER} from '../../server-core/server/log-lines.ts';
 import type {Client} from '../api/client.ts';
 import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
@@ -254,12 +255,12 @@ export class Member implements api.Member, ListedMember {
 
   /** Waits until the process exits on its own, as the case expects; returns the last thing that it logged. */
   async exited(message?: string | RegExp, {within = SERVE_WITHIN}: {readonly within?: Duration} = {}): Promise<string> {
-    const {exits, time} = this.cluster;
-    if (!(await time.until(() => this.state.kind === 'exited', toUs(within, 'within')))) {
+    const {exits, time, port} = this.cluster;
+    if (!(await time.until(() => this.state.kind === 'exited' || port.hasLeft(this.name), toUs(within, 'within')))) {
       throw new WaitedInVain(`${this.name} (${this.release}) did not exit within ${within}`);
     }
     const {state} = this;
-    const said = state.kind === 'exited' ? state.message : '';
+    const said = state.kind === 'exited' ? state.message : REMOVED_FROM_CLUSTER;
     const isAsExpected =
       message === undefined || (typeof message === 'string' ? said.includes(message) : message.test(said));
     if (!isAsExpected) throw new MemberExited(`${this.name} exited with "${said}", expected ${String(message)}`);

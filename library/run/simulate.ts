@@ -65,6 +65,8 @@ export interface ClusterOptions
   readonly deployment?: Deployment;
   /** With `etcd` and `data`. */
   readonly site?: PrivateSite;
+  /** With `etcd`: no relays and no requests for the status, so no faults either. Default: only with `site`. */
+  readonly isBare?: boolean;
 }
 
 /** What a case's code receives. */
@@ -162,8 +164,8 @@ async function runReal(
 ): Promise<CaseRun> {
   // Simulated runs start sooner without it.
   const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
-  const {directory, seed = SEED, site} = options;
-  const port = await RealCluster.open(etcd, {directory, seed, site, isBare: site !== undefined});
+  const {directory, seed = SEED, site, isBare = site !== undefined} = options;
+  const port = await RealCluster.open(etcd, {directory, seed, site, isBare});
   const time = new RealTime(port, site?.patienceUs);
   try {
     const run = await runIn(

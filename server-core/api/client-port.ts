@@ -69,6 +69,8 @@ export class ClientPort {
   private readonly only: OnlyProtocol;
   /** Open connections, and the id of the last call on each. */
   private readonly connections = new Map<Connection, number>();
+  /** Unary calls without an answer. */
+  private readonly waiting = new Map<OpenCall, Connection>();
   private isStopping = false;
   /** For an observer. */
   onServe: (() => void) | undefined;
@@ -100,6 +102,14 @@ export class ClientPort {
     this.isStopping = true;
     for (const [connection, lastId] of this.connections) {
       yield* sendFrame(this.env, connection, {kind: 'goaway', lastId}, 0);
+    }
+  }
+
+  /** Answers the calls that still wait for the server. */
+  *failCalls(error: RpcError): Fiber<void> {
+    for (const [call, connection] of this.waiting) {
+      this.waiting.delete(call);
+      yield* this.fail(connection, call.id, error);
     }
   }
 
@@ -201,7 +211,9 @@ export class ClientPort {
     request: object,
   ): Fiber<void> {
     const {id} = call;
+    this.waiting.set(call, connection);
     const answer = yield* this.services.call(method, request, call);
+    if (!this.waiting.delete(call)) return;
     if (open.get(id) === call) open.delete(id);
     if (answer.kind === 'error') {
       yield* sendFrame(this.env, connection, {kind: 'failure', id, error: answer}, answer.message.length);

@@ -69,4 +69,5 @@ function* serve(env: Env, config: ServerConfig, server: AnyServer): Fiber<void> 
   });
   if (!isTerminated) for (const line of wasRemoved()) config.log?.(line);
   ports.closeListeners();
+  if (!isTerminated && config.removalCanRace === true) yield* ports.failCalls();
 }

@@ -8,6 +8,7 @@ import type {Connection, Listener} from '../../env/network.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {CORRUPTION_CHANGES} from '../release/ledger/corruption.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';
+import {ERR_STOPPED} from '../rpctypes/errors.ts';
 import type {ServerConfig} from '../server/config.ts';
 import {requestTimeoutUs} from '../server/config.ts';
 import {listenersOf} from '../server/listeners.ts';
@@ -72,6 +73,11 @@ export class MemberPorts {
       yield* this.services.drain(env, requestTimeoutUs(config));
     }
     for (const port of ports) port.close();
+  }
+
+  /** The server has stopped without a signal. etcd: the cases for `stopping` and `done` in EtcdServer. */
+  *failCalls(): Fiber<void> {
+    for (const port of this.ports) yield* port.failCalls(ERR_STOPPED);
   }
 
   closeListeners(): void {

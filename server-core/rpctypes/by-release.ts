@@ -10,6 +10,7 @@ import {
   ERR_NO_SPACE,
   ERR_NOT_ENOUGH_STARTED,
   ERR_PERMISSION_DENIED,
+  ERR_STOPPED,
   ERR_TIMEOUT,
   ERR_TIMEOUT_CONNECTION_LOST,
   ERR_TIMEOUT_LEADER_FAIL,
@@ -56,7 +57,7 @@ const OWN_WORDS_30: ReadonlyMap<string, string> = new Map([
 /** Errors that the table of 3.0 has from 3.0.16 on. */
 const UNAVAILABLE_FROM_3016: ReadonlySet<string> = new Set([
   ERR_NO_LEADER.message,
-  'etcdserver: server stopped',
+  ERR_STOPPED.message,
   ERR_TIMEOUT.message,
   ERR_TIMEOUT_LEADER_FAIL.message,
   ERR_TIMEOUT_CONNECTION_LOST.message,

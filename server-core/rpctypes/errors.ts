@@ -55,6 +55,7 @@ export const ERR_NO_INFLIGHT_DOWNGRADE = rpcError('FailedPrecondition', 'etcdser
 export const ERR_UNKNOWN_ACTION = unmapped('etcdserver: unknown method');
 
 // Raft and the leader
+export const ERR_STOPPED = rpcError('Unavailable', 'etcdserver: server stopped');
 export const ERR_TIMEOUT = rpcError('Unavailable', 'etcdserver: request timed out');
 export const ERR_TIMEOUT_LEADER_FAIL = rpcError(
   'Unavailable',

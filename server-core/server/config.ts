@@ -147,6 +147,8 @@ export interface ServerConfig {
   readonly bootstrapDefragMegabytes: number;
   /** --max-snapshots: files of snapshots that a purge leaves; 0: all. */
   readonly maxSnapshots: number;
+  /** See own-removal.ts. Runs with the first schedule were recorded without that race. */
+  readonly removalCanRace?: boolean;
   /** The time between two purges of old files; etcd has no flag for it. */
   readonly purgeUs: number;
   /** --warning-apply-duration and --warning-unary-request-duration: what takes longer is logged. */

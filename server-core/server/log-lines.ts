@@ -61,9 +61,11 @@ export const terminated = (): LogLine => ({
   plain: 'N | pkg/osutil: received terminated signal, shutting down...',
 });
 
+export const REMOVED_FROM_CLUSTER = 'the member has been permanently removed from the cluster';
+
 /** The last lines of a member that is no part of its cluster any more. etcd: EtcdServer.run. */
 export function wasRemoved(): readonly LogLine[] {
-  const [caller, error] = ['etcdserver/server.go', 'the member has been permanently removed from the cluster'];
+  const [caller, error] = ['etcdserver/server.go', REMOVED_FROM_CLUSTER];
   const directory = 'data-dir used by this member must be removed';
   return [
     {level: 'warn', caller, message: 'server error', fields: {error}, plain: `E | etcdserver: ${error}`},

@@ -23,6 +23,7 @@ import {serverBehaviours} from './behaviours.ts';
 import type {ServerConfig} from './config.ts';
 import {HeartbeatLog, leaderChanged, slowSync} from './log-lines.ts';
 import {raftLogger} from './member-log.ts';
+import {sentBeforeRemoval} from './own-removal.ts';
 import type {RaftDisk} from './raft-disk.ts';
 
 /** How long a read state may wait for its reader. etcd: internalTimeout. */
@@ -183,7 +184,7 @@ export class RaftLoop {
     const sendsNow = this.isLeader && this.behaviours.sendsBeforeStored;
     if (sendsNow) {
       if (failpoints.armed) yield* failpoints.hit('raftBeforeLeaderSend');
-      this.send(this.processMessages(ready.messages));
+      this.send(this.processMessages(config.removalCanRace === true ? sentBeforeRemoval(env, ready) : ready.messages));
     }
     if (ready.snapshot !== undefined) {
       if (failpoints.armed) yield* failpoints.hit('raftBeforeSaveSnap');

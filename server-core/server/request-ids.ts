@@ -7,6 +7,9 @@ import {idFromWords, idToWords} from '../../base/ids.ts';
 const WORD = 2 ** 32;
 const SUFFIX_END = 2 ** 48;
 
+export const isRequestOf = (member: MemberId, id: Id64): boolean =>
+  idToWords(id).high >>> 16 === (idToWords(member).low & 0xffff);
+
 export class RequestIds {
   /** The two bytes of the member's id, in the place that they have in the high 32 bits. */
   private readonly prefix: number;
