@@ -69,10 +69,11 @@ export async function withBinaries(
   answer: UpgradeAnswer,
   given: BinariesGiven,
   configs: readonly MemberConfig[],
+  out: string,
 ): Promise<UpgradeAnswer> {
   const {builds} = await withDownloads(given, releasesWanted(answer, configs));
   const paths = builds.map(([, {file}]) => file);
-  const world = new BinaryWorld(paths, configs, Date.now());
+  const world = new BinaryWorld(paths, configs, Date.now(), out);
   const runs = await runRoutes(answer, {
     releases: builds.map(([release]) => release),
     world,

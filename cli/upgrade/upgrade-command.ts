@@ -1,4 +1,5 @@
 // cli/upgrade/upgrade-command.ts: `etcdsim upgrade`: is this upgrade safe for this cluster?
+import {dirname} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {DamagedDir, damagedLines, isBroken} from '../../commands/etcd-files/damaged-dir.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
@@ -17,9 +18,11 @@ import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {withEnds} from '../options/release-path.ts';
 import {parseSeedsOrCount, seedsText} from '../options/values.ts';
+import {DEFAULT_OUT} from '../run/save.ts';
 import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import {configsGiven} from './upgrade-config.ts';
+import {costLines, measureCost, requestCountOf} from './upgrade-cost.ts';
 import type {EndpointsGiven, Live} from './upgrade-endpoints.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
 import {type QuestionGiven, questionOf} from './upgrade-question.ts';
@@ -33,6 +36,7 @@ export interface UpgradeGiven extends QuestionGiven, EndpointsGiven {
   readonly plan?: boolean;
   readonly out?: string;
   readonly check?: boolean;
+  readonly cost?: string | boolean;
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
   readonly download?: boolean;
@@ -63,9 +67,11 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
 }
 
 async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
-  const configs = configsGiven(typed);
+  // A mistake in a file is reported before any download.
+  const withoutImages = configsGiven(typed);
   const builds =
     typed.binary === undefined || typed.binary.length === 0 ? [] : await buildsAt(typed.binary, '--binary');
+  const configs = builds.length === 0 ? withoutImages : configsGiven(typed, builds);
   const names = builds.map(([release]) => release);
   const {given, notes: releaseNotes} = withExactReleases(typed, configs, names);
   const {from, json = false, plan = false, check = false, download = false} = given;
@@ -73,10 +79,12 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
   const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, {live, binaries: names});
+  const requestCount = requestCountOf(given, upgrade.now ?? '');
   if (check) await requireCheck(upgrade, etcd);
   else if (given.etcd.length > 0)
     throw new InputError('--etcd is for --rehearse, which runs the upgrade on real servers');
   const page = given.out === undefined ? undefined : pagePath(given.out);
+  const out = page === undefined ? DEFAULT_OUT : dirname(page);
   const binaries =
     builds.length > 0 || download ? await requireBuilds(upgrade, {builds, download}, from === undefined) : undefined;
   const withInputs = (found: UpgradeAnswer): UpgradeAnswer =>
@@ -90,9 +98,11 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     beforeRuns,
     hasBinaries: binaries !== undefined,
   });
-  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs);
+  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs, out);
   const answer = withUnknownReleases(await completeAnswer(withInputs(decided)), stagesRun(upgrade));
-  const real = check ? await checkLines(answer, etcd) : undefined;
+  const checked = check ? await checkLines(answer, etcd) : undefined;
+  const load = requestCount === undefined ? undefined : await measureCost(answer, etcd, requestCount);
+  const real = checked && load ? {...checked, lines: [...checked.lines, '', ...costLines(load)], load} : checked;
   const notes = [
     ...releaseNotes,
     ...buildNotes(builds),

@@ -1,5 +1,6 @@
 // cli/upgrade/upgrade-config.ts: the options --config and --flags of `upgrade`.
 import {withOwnKeys} from '../../cluster/setup/token-key.ts';
+import {readImageFacts} from '../../commands/get-binaries/image-facts.ts';
 import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
 import type {ConfigFlags} from '../../commands/upgrade/config/on-route.ts';
 import {flagsOfConfigs} from '../../commands/upgrade/config/on-route.ts';
@@ -8,25 +9,46 @@ import {shownValue} from '../../commands/upgrade/config/secrets.ts';
 import type {UserFlags} from '../../commands/upgrade/flags.ts';
 import {requireFlags} from '../../commands/upgrade/flags.ts';
 import {flagsInWords, wordsOfFlags} from '../options/flag-words.ts';
+import type {Builds} from './upgrade-binaries.ts';
 
 export interface ConfigGiven {
   readonly config?: readonly string[];
   readonly flags?: string;
   readonly check?: boolean;
+  readonly to?: string;
+  readonly harmless?: readonly string[];
 }
 
 /** With --config-file, the other flags have no effect, and --flags is a configuration like the others. */
 const namesFile = (flags: string): boolean => /(^|\s)--?config-file[=\s]/.test(flags);
 
-export const configsGiven = ({config = [], flags = ''}: ConfigGiven): MemberConfig[] =>
-  readConfigs(config, namesFile(flags) ? [{path: '--flags', form: 'command-line', text: `${flags}\n`}] : []);
+/** `builds`: those of --binary, which can come from images. */
+export function configsGiven(
+  {config = [], flags = '', to, harmless = []}: ConfigGiven,
+  builds: Builds = [],
+): MemberConfig[] {
+  const images = builds.flatMap(([release, {file}]) => {
+    const facts = readImageFacts(file);
+    return facts === undefined ? [] : [[release, facts] as const];
+  });
+  const choices = {
+    targetImage: to?.includes(':') === true ? to.trim() : undefined,
+    images: Object.fromEntries(images),
+    harmless,
+  };
+  return readConfigs(
+    config,
+    namesFile(flags) ? [{path: '--flags', form: 'command-line', text: `${flags}\n`}] : [],
+    choices,
+  );
+}
 
 /** The flags of the simulation; those of --flags replace those of --config. `releases` begins with the present one. Throws InputError. */
 export function flagsGiven(
   {flags: text = '', check = false}: ConfigGiven,
   configs: readonly MemberConfig[],
   releases: readonly string[],
-): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> {
+): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> & {readonly probes?: readonly string[]} {
   const own = namesFile(text) ? {} : flagsOf(text);
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
@@ -36,7 +58,8 @@ export function flagsGiven(
     const token = some['auth-token'];
     return {...some, ...(token === undefined || check ? {} : {'auth-token': withOwnKeys(token)}), ...own};
   };
-  return {flags: complete(flags), commandLine: complete(commandLine)};
+  const probes = [...new Set(configs.flatMap((config) => config.probes))];
+  return {flags: complete(flags), commandLine: complete(commandLine), ...(probes.length > 0 && {probes})};
 }
 
 /** Where the members' logs are, on their own machines. */

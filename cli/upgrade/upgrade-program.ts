@@ -19,7 +19,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
       '--from <x.y.z>',
       'release of the cluster now, also as an image or its tag (default: that of the image in --config)',
     )
-    .option('--to <x.y.z>', 'release that it should have; 3.6 is the newest patch of 3.6')
+    .option('--to <x.y.z>', 'release that it should have, or the new image; 3.6 is the newest patch of 3.6')
     .option('--via <a,b,…>', 'releases on the way (default: the newest patch of each minor between)')
     .option('--path <a,b,…>', 'in place of --from, --via and --to: the releases in order')
     .option(
@@ -35,6 +35,12 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option(
       '--config <file>',
       'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option',
+      collect,
+      [],
+    )
+    .option(
+      '--harmless <key>',
+      'a key of --config that the answer has not understood, and that you have checked. You can repeat the option',
       collect,
       [],
     )
@@ -77,6 +83,10 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .addOption(oldCheck)
     .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))
     .option('--etcd <release=path>', 'a real binary for --rehearse; repeat it for each release', collect, [])
+    .option(
+      '--cost [requests]',
+      "with --rehearse: measure the members' memory and CPU time under the same load before and after (default: 50000 requests)",
+    )
     .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.18')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }

@@ -132,7 +132,7 @@ export class BinaryProgram implements MemberProgram {
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => {
         output.write(text);
-        options.deployment?.printed(text);
+        options.deployment?.printed(name, text);
       },
       accepts: (port) => {
         accepting.add(port);

@@ -26,5 +26,5 @@ export interface Deployment {
   readonly tokenFor: ((database: FileImage | undefined) => string) | undefined;
   launchOf(start: MemberStart): Launch;
   /** Receives what the members print. */
-  printed(text: string): void;
+  printed(machine: string, text: string): void;
 }

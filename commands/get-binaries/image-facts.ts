@@ -37,10 +37,7 @@ export interface ImageFacts {
   readonly files: readonly ImageFile[];
 }
 
-/**
- * The facts of the image from which this binary of etcd was unpacked. Undefined: it is not from an image.
- * @forTests
- */
+/** The facts of the image from which this binary of etcd was unpacked. Undefined: it is not from an image. */
 export function readImageFacts(etcd: string): ImageFacts | undefined {
   const path = join(dirname(etcd), FACTS_FILE);
   return existsSync(path) ? (JSON.parse(readText(path)) as ImageFacts) : undefined;

@@ -8,7 +8,8 @@ import {releasesWithoutBinary} from './check-on-real.ts';
 import type {UserFlags} from './flags.ts';
 import {isReplacedOnCopies} from './rehearsal/copy-flags.ts';
 import type {RehearsalFailure} from './rehearsal/job.ts';
-import {rehearse, requireIsolation} from './rehearsal/rehearse.ts';
+import type {LoadResult} from './rehearsal/load.ts';
+import {rehearse, rehearseLoad, requireIsolation} from './rehearsal/rehearse.ts';
 import type {Stage} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import {stepsOf} from './steps.ts';
@@ -64,6 +65,16 @@ export async function checkOnCopies(
     runs.push({kind, releases, simulated, missing, failure, differs});
   }
   return runs;
+}
+
+export async function loadOnCopies(
+  {data: _data, facts, ...upgrade}: Upgrade,
+  data: readonly MemberData[],
+  etcd: Binaries,
+  requestCount: number,
+): Promise<LoadResult> {
+  const binaries = await pathsOf(etcd);
+  return rehearseLoad({data, worker: WORKER, binaries, upgrade, hasAuth: facts?.hasAuth === true, requestCount});
 }
 
 /** What the copies had in place of the user's own, or did not get. */

@@ -7,6 +7,7 @@ import {symptomOf} from '../../history/findings/same-failure.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {eventOf} from './event.ts';
 import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
+import {healthChecksIn} from './explore.ts';
 import type {WalkFailure} from './failure.ts';
 import {luckOf} from './luck.ts';
 import type {DataSetting} from './on-data.ts';
@@ -141,7 +142,13 @@ class Search {
     const valuesOf = (name: (typeof conditions)[number]) =>
       conditions.includes(name) ? [setting[name]] : valuesIn(this.runs.allowed, name);
     const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, valuesOf(name)])) as unknown as Deciding;
-    const way: Occurrence = {...failed, deciding, conditions, similar: []};
+    const way: Occurrence = {
+      ...failed,
+      deciding,
+      conditions,
+      similar: [],
+      ...(await healthChecksIn(changed, failed, this.runs)),
+    };
     const known = await this.knownBugs(route, failed);
     const texts = [setting.life === 'after-snapshot' ? AFTER_SNAPSHOT : undefined, conditionOf(way, changed)];
     const advice = avoidanceOf(way, changed);
@@ -190,14 +197,14 @@ class Search {
   }
 
   private alternatives(route: readonly Stage[], {stage, rule}: WalkFailure): Alternative[] {
-    const {now, by} = this.upgrade;
+    const {by} = this.upgrade;
     if (by === 'restoring') return restoreAlternatives(this.upgrade, route);
     if (rule === 'v2-api-not-served') return [servingV2(route, stage)];
     const advice = 'Keep the machines, and replace only their binaries (--by in-place)';
     // A restart of 3.6 helps only a member that has never taken a snapshot (ForceSnapshot in apply.go); one whose directory is not here can have.
     const restarts36 = ({release, again}: Stage): boolean => again === true && minorOf(release) === '3.6';
     return [
-      ...alternativesFrom(now, route, stage).filter((one) => !one.route.some(restarts36)),
+      ...alternativesFrom(this.upgrade, route, stage).filter((one) => !one.route.some(restarts36)),
       ...(by === 'in-place' ? [] : [{route, by: 'in-place', advice} as const]),
     ];
   }

@@ -11,6 +11,7 @@ import type {Clients} from './clients.ts';
 import type {UserFlags} from './flags.ts';
 import {flagsOnRoute} from './flags.ts';
 import {checkMemberLists} from './member-lists.ts';
+import type {Probes} from './probes.ts';
 import {untilServed} from './start-order.ts';
 import type {AddedFlag, ClusterStep, EachMember, MemberStep, Restore, UpgradeStep} from './steps.ts';
 
@@ -54,10 +55,13 @@ export class Executor {
   private readonly flags: UserFlags;
   /** Set while no member has been started yet. Their first start is then the first one that the steps contain. */
   firstStart: StartAll | undefined;
+  probes: Probes | undefined;
   /** See DataSetting. */
   firstMember: number | undefined;
   /** A step has enabled a downgrade job. */
   hasDowngraded = false;
+  /** Flags of the user that a step has removed. */
+  private readonly removedFlags = new Set<string>();
   private roundCount = 0;
 
   constructor(cluster: Cluster, clients: Clients, flags: UserFlags) {
@@ -145,10 +149,12 @@ export class Executor {
     const {old, member} = turn;
     switch (step.kind) {
       case 'stop':
+        await this.probes?.call();
         return member.stop();
       case 'start':
         return this.start(turn);
       case 'restart':
+        await this.probes?.call();
         await member.stop();
         return this.start(turn);
       case 'replace-binary':
@@ -158,6 +164,7 @@ export class Executor {
         turn.flagsFor = step.change.release;
         return;
       case 'add-flag':
+        if (step.flag.isRemoval === true) this.removedFlags.add(step.flag.name);
         addedFlags[keyOf(step.flag)] = step.flag.value;
         member.flags = {...member.flags, [keyOf(step.flag)]: step.flag.value};
         return;
@@ -188,9 +195,10 @@ export class Executor {
   /** `initialCluster`: it joins. The check that follows each start waits for it. */
   private start({member, release, flagsFor}: Turn, initialCluster?: readonly ListedMember[]): void {
     // The cluster has the right flags for each release of the route. This member has them only if a step has changed its own.
+    const flags = without(this.flags, (name) => this.removedFlags.has(name) && minorOf(flagsFor) !== minorOf(release));
     member.flags = {
       ...without(member.flags, (key) => key.startsWith(`${release}:`)),
-      ...flagsOnRoute([flagsFor, release], this.flags, true),
+      ...flagsOnRoute([flagsFor, release], flags, true),
     };
     // A flag of a step takes the place of the user's, which would win because it names the patch.
     for (const [key, value] of Object.entries(member.flags))
@@ -221,7 +229,8 @@ export class Executor {
         // Those that have just started come first: an exit of theirs explains those of others.
         for (const member of [...cluster.members].sort((a, b) => Number(a.isServing) - Number(b.isServing)))
           await member.served('60s');
-        return driver.perform({do: 'wait-serving', releases: cluster.releases, withinUs: WITHIN_US});
+        await driver.perform({do: 'wait-serving', releases: cluster.releases, withinUs: WITHIN_US});
+        return this.probes?.call();
       case 'check-alarms':
         return clients.checkAlarms();
       case 'disarm-alarms':

@@ -28,6 +28,8 @@ export interface Occurrence extends Failed {
   readonly conditions: readonly Property[];
   /** Runs that differ in one property and fail, too. */
   readonly similar: readonly Failed[];
+  /** It passes if nothing calls /health during the upgrade. */
+  readonly needsHealthChecks?: true;
 }
 
 /** Why an upgrade fails. */
@@ -231,8 +233,20 @@ class Attribution {
     const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, inOrder(name)])) as unknown as Deciding;
     const usual = usualIn(allowed);
     const conditions = PROPERTY_NAMES.filter((name) => !(deciding[name] as readonly string[]).includes(usual[name]));
-    return {...found, deciding, conditions, similar};
+    return {...found, deciding, conditions, similar, ...(await healthChecksIn(upgrade, found, this.runs))};
   }
+}
+
+/** Every run has health checks, but not every cluster. */
+export async function healthChecksIn(
+  upgrade: Upgrade,
+  {setting, seed, failure}: Failed,
+  runs: Runs,
+): Promise<Pick<Occurrence, 'needsHealthChecks'>> {
+  // The calls matter only through their entries in the log, which a member reads at its start.
+  if (failure.exit === undefined || setting.use === 'health' || upgrade.by === 'restoring') return {};
+  const without = await runs.failureOf(upgrade, {...setting, hasNoHealthChecks: true}, {seed});
+  return without === undefined || without.stage > failure.stage ? {needsHealthChecks: true} : {};
 }
 
 /** Equal for the same failure in two runs. */

@@ -34,6 +34,8 @@ export interface WalkFailure extends Position, Identity {
   readonly exit?: {readonly release: string; readonly message: string};
   /** A check has no result, or the step does not exist in this world: it says nothing about etcd. */
   readonly isUndecided?: true;
+  /** The folder with the logs of real members. */
+  readonly logs?: string;
   /** The known bugs that have taken their wrong branch for what has failed. Absent: none. */
   readonly acted?: readonly string[];
 }

@@ -108,7 +108,7 @@ test('a member exits because of a flag, and starts without it; other problems ar
   );
   expect(later.problems.map(({what}) => what.replace(/.* exits with /, ''))).toEqual([
     '"flag provided but not defined: -enable-v2"',
-    '"unmarshal should never fail (proto: cannot parse invalid wire-format data)"',
+    '"detected disallowed v2 WAL for stage --v2-deprecation=write-only"',
   ]);
 });
 

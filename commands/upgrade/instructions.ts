@@ -15,7 +15,7 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
-import {clusterLines, listCheck, OWN_ID, ownHealthLines, shellLines} from './plan/client.ts';
+import {clusterLines, listCheck, NOTE_STATE, OWN_ID, ownHealthLines, shellLines, stateCheck} from './plan/client.ts';
 import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
@@ -112,11 +112,11 @@ function introduction(sections: readonly Section[], site: Site): PlanLine[] {
   const now = first?.purpose === 'restore' ? first.from : (first?.release ?? '');
   const [config] = configs;
   const changes = config === undefined ? [] : changesOnRoute(config, [now, ...releases]);
-  // An image whose new tag is not known stays as it is.
-  const images = changes.flatMap(({config: {image}, to}) => (image?.name.includes(to) === true ? image.name : []));
+  const images = changes.flatMap(({image}) => image.name ?? []);
   return [
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
     ...restartProblems.map(({advice}) => `${advice}.`),
+    ...new Set(changes.flatMap(({image}) => image.notes)),
     ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
     'Do the lines with # by hand, and fill in what is in angle brackets. A line with "until" waits, and prints errors in the meantime.',
     'If it does not end within five minutes, press Ctrl-C, leave the other members alone, and read the log of this one.',
@@ -175,10 +175,18 @@ interface Context {
   readonly release: string;
 }
 
-const turnLines = ({steps}: EachMember, context: Context): PlanLine[] => [
-  prose('For each member:'),
-  ...steps.flatMap((step) => memberLines(step, context)),
-];
+/** The comparison of a member's state only reads, so it is no step of the simulation. */
+function turnLines({steps}: EachMember, context: Context): PlanLine[] {
+  const check = steps.find(
+    (step) => step.kind === 'check-endpoints' && step.api === 'v3' && apiOf(context.tool) === 'v3',
+  );
+  const isNewMember = steps.some(({kind}) => kind === 'add-member');
+  return [
+    prose('For each member:'),
+    ...(check === undefined ? [] : [NOTE_STATE]),
+    ...steps.flatMap((step) => [...memberLines(step, context), ...(step === check ? [stateCheck(isNewMember)] : [])]),
+  ];
+}
 
 function memberLines(step: MemberStep | ClusterStep, {site, machine, tool, release}: Context): PlanLine[] {
   const isV3 = apiOf(tool) === 'v3';

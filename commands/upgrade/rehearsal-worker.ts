@@ -3,12 +3,16 @@ import {json} from 'node:stream/consumers';
 import {NotIsolated} from '../../cluster/real/namespace.ts';
 import {siteOf} from './rehearsal/copy-site.ts';
 import type {RehearsalJob, RehearsalResult} from './rehearsal/job.ts';
-import {walkOnCopies} from './rehearsal/walk-on-copies.ts';
+import {loadAfter} from './rehearsal/load.ts';
+import {inPlace, walkOnCopies} from './rehearsal/walk-on-copies.ts';
 
 async function resultOf(job: RehearsalJob): Promise<RehearsalResult> {
   try {
     const site = siteOf(job);
-    return job.copies.length === 0 ? {} : {failure: await walkOnCopies(job, site)};
+    const {copies, walk, binaries: etcd, requestCount} = job;
+    if (copies.length === 0) return {};
+    if (requestCount === undefined) return {failure: await walkOnCopies(job, site)};
+    return {load: await loadAfter({...walk, data: inPlace(copies)}, requestCount, {etcd, site})};
   } catch (error) {
     if (error instanceof NotIsolated) return {notIsolated: error.message};
     throw error;

@@ -14,6 +14,8 @@ import {
   releasesBetween,
   releasesOf,
 } from '../../server-core/release/released.ts';
+import {isOn as isSet} from './config/rules.ts';
+import type {UserFlags} from './flags.ts';
 import type {Method} from './setting.ts';
 
 /** A release on the way, and what is done on it before the next one. */
@@ -23,6 +25,8 @@ export interface Stage {
   readonly again?: boolean;
   /** Start every member once so that it takes a snapshot soon, and write enough for that. */
   readonly snapshot?: boolean;
+  /** With `snapshot` or `emptiesV2`: the members lose the user's --enable-v2 in that restart, because /health writes to the log with it. */
+  readonly endsV2?: boolean;
   /** Remove all keys of the v2 API, and take snapshots, so that the log has no request of that API either. */
   readonly emptiesV2?: boolean;
   /** The members get this release with --enable-v2. */
@@ -146,17 +150,24 @@ export const beginsWith = (longer: Alternative['first'], shorter: Alternative['f
   shorter?.isEnough === true && longer?.isEnough === false && longer.patches.join() === shorter.patches.join();
 
 /** Changes of the stages that are still to come, with which the problem on the way to this stage can be avoided. The past stays as it is. */
-export function alternativesFrom(now: string | undefined, route: readonly Stage[], stage: number): Alternative[] {
+export function alternativesFrom(
+  {now, flags}: {readonly now?: string; readonly flags: UserFlags},
+  route: readonly Stage[],
+  stage: number,
+): Alternative[] {
   const current = currentStage(route, now);
   const past = route.slice(0, current);
-  return alternatives(route.slice(current), stage - current).map((one) => ({...one, route: [...past, ...one.route]}));
+  return alternatives(route.slice(current), stage - current, isSet(flags['enable-v2'] ?? '')).map((one) => ({
+    ...one,
+    route: [...past, ...one.route],
+  }));
 }
 
 /**
  * Changes that can avoid a problem on the way to this stage, the shortest first: the newest patch of the stage itself; newest patches before it;
- * what can be done on the release before it, without and with these patches.
+ * what can be done on the release before it, without and with these patches. `hasV2`: the user's members have --enable-v2.
  */
-export function alternatives(route: readonly Stage[], stage: number): Alternative[] {
+export function alternatives(route: readonly Stage[], stage: number, hasV2 = false): Alternative[] {
   const target = route[stage]?.release ?? '';
   const instead = {
     route: route.map((one, i) => (i === stage ? {...one, release: newestPatch(target)} : one)),
@@ -168,7 +179,9 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
     const first = names.length === 0 ? [] : [`upgrade to ${names.join(' and ')} first`];
     const at = stage + patches.length - 1;
     const before = base[at];
-    const prepared = (before === undefined ? [] : preparationsOn(before, target)).map(({done, advice}) => ({
+    const prepared = (
+      before === undefined ? [] : preparationsOn(before, target, hasV2 || before.servesV2 === true)
+    ).map(({done, advice}) => ({
       route: base.map((one, i) => (i === at ? {...one, ...done} : one)),
       advice: capitalized([...first, advice].join('; ')),
       ...(names.length === 0 ? {} : {first: {patches: names, isEnough: false}}),
@@ -185,7 +198,10 @@ export function alternatives(route: readonly Stage[], stage: number): Alternativ
 
 /** How often the operator goes from member to member. A release and a preparation are one round each. */
 const roundsOf = (route: readonly Stage[]): number =>
-  route.reduce((sum, {release: _release, ...done}) => sum + 1 + Object.values(done).filter(Boolean).length, 0);
+  route.reduce(
+    (sum, {release: _release, endsV2: _endsV2, ...done}) => sum + 1 + Object.values(done).filter(Boolean).length,
+    0,
+  );
 
 /** The stages before the failing one after which the newest patch of their minor can be inserted: none, each alone (the last one first), and all. */
 function patchChoices(route: readonly Stage[], failing: number): number[][] {
@@ -197,20 +213,26 @@ function patchChoices(route: readonly Stage[], failing: number): number[][] {
 }
 
 /** What can be done on a release before the move to `target`, and is not done yet. */
-function preparationsOn(stage: Stage, target: string): {readonly done: Partial<Stage>; readonly advice: string}[] {
+function preparationsOn(
+  stage: Stage,
+  target: string,
+  hasV2: boolean,
+): {readonly done: Partial<Stage>; readonly advice: string}[] {
   const {release} = stage;
   const {snapshotCount, writeCount} = SNAPSHOT_SOON;
+  const leavesV2 = minorOf(release) === '3.5' && minorOf(target) === '3.6';
+  const endsV2 = leavesV2 && hasV2;
   const all = [
     ['again', true, 'restart every member once more before you continue'],
     [
       'snapshot',
       true,
-      `start each member once with --snapshot-count=${snapshotCount} and write ${writeCount} keys, then continue`,
+      `start each member once ${endsV2 ? 'without --enable-v2 and ' : ''}with --snapshot-count=${snapshotCount} and write ${writeCount} keys, then continue`,
     ],
     [
       'emptiesV2',
       // 3.6 does not start on keys of the v2 API.
-      minorOf(release) === '3.5' && minorOf(target) === '3.6',
+      leavesV2,
       'copy the keys of the v2 API that you need to the v3 API, remove all of them, and take snapshots (see --steps), then continue',
     ],
     [
@@ -221,7 +243,10 @@ function preparationsOn(stage: Stage, target: string): {readonly done: Partial<S
   ] as const;
   return all
     .filter(([name, isPossible]) => isPossible && stage[name] !== true)
-    .map(([name, , advice]) => ({done: {[name]: true}, advice: `on ${release}, ${advice}`}));
+    .map(([name, , advice]) => ({
+      done: {[name]: true, ...(endsV2 && (name === 'snapshot' || name === 'emptiesV2') && {endsV2})},
+      advice: `on ${release}, ${advice}`,
+    }));
 }
 
 /** The index in `route` of the move that is, or leads to, this stage of a changed route. */

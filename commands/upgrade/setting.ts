@@ -30,7 +30,10 @@ export const METHODS = {
 export type Method = keyof typeof METHODS;
 export type Property = keyof typeof PROPERTIES;
 export type ValueOf<P extends Property> = (typeof PROPERTIES)[P][number];
-export type Setting = {readonly [P in Property]: ValueOf<P>};
+export type Setting = {readonly [P in Property]: ValueOf<P>} & {
+  /** Nothing but the probes of the user's files calls /health during the upgrade. Only to see whether a failure needs such calls. */
+  readonly hasNoHealthChecks?: true;
+};
 
 /** The properties, in the order in which answers name them. */
 export const PROPERTY_NAMES = Object.keys(PROPERTIES) as Property[];

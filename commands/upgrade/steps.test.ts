@@ -39,7 +39,11 @@ function followed(lines: string[], memberCount: number, first: string, flags: st
         if (line === 'systemctl restart etcd') return ['stop', started()];
         if (line.includes('member list; done')) return machines.map(() => 'list');
         if (line.includes('"etcdcluster"')) return ['http', 'wait-healthy'];
-        if (line.startsWith('#') || /shows the releases|"etcdserver"|^(sleep|export|old=|id=)/.test(line)) return [];
+        if (
+          line.startsWith('#') ||
+          /shows the releases|"etcdserver"|^(sleep|export|old=|id=|until before=|unharmed)/.test(line)
+        )
+          return [];
         const [, action] = ACTIONS.find(([pattern]) => pattern.test(line)) ?? [];
         return [action ?? `unknown: ${line}`];
       }),

@@ -21,6 +21,8 @@ export interface AddedFlag {
   readonly minor: string;
   readonly name: string;
   readonly value: string;
+  /** The value is the default, and the operator removes the flag for good. */
+  readonly isRemoval?: true;
 }
 
 export type ClusterStep =
@@ -174,7 +176,10 @@ function moveTo(route: readonly Stage[], stage: number, {by, flags, keepsFlags =
   const [from, release] = [releaseAt(route, stage - 1), releaseAt(route, stage)];
   const isDown = hopOf(from, release) === 'down';
   const hasJob = isDown && isSince(from, '3.6.0');
-  const change = keepsFlags ? undefined : flagStep(from, release, flags);
+  const {'enable-v2': _removed, ...withoutV2} = flags;
+  const change = keepsFlags
+    ? undefined
+    : flagStep(from, release, route[stage - 1]?.endsV2 === true ? withoutV2 : flags);
   // With this flag, 3.4 starts on files of 3.5 (#17330).
   const flag = {minor: minorOf(release), name: 'next-cluster-version-compatible', value: 'true'};
   const configure: MemberStep[] = [
@@ -283,7 +288,7 @@ function waysBack(from: string, to: string): WayBack[] {
 
 /** What is done on a release before the next move. */
 function preparations(
-  {release, again = false, snapshot = false, emptiesV2 = false, urls = false}: Stage,
+  {release, again = false, snapshot = false, emptiesV2 = false, endsV2 = false, urls = false}: Stage,
   stage: number,
   checksLists: boolean,
 ): Section[] {
@@ -309,6 +314,7 @@ function preparations(
   const snapshots = section(
     'snapshots',
     eachMember([
+      ...when(endsV2, {kind: 'add-flag', flag: {...servesV2, value: 'false', isRemoval: true}}),
       {kind: 'add-flag', flag: soon},
       ...restart,
       {kind: 'write', api, key: KEY, count: SNAPSHOT_SOON.writeCount},

@@ -21,6 +21,7 @@ import {flagsOnRoute} from './flags.ts';
 import type {DataSetting} from './on-data.ts';
 import {OnData} from './on-data.ts';
 import {makePast, snapshotFlags, userFlagsIn} from './past.ts';
+import {HEALTH_PATH, Probes} from './probes.ts';
 import type {Stage} from './route.ts';
 import {currentStage, modelFor} from './route.ts';
 import type {StepOptions} from './steps.ts';
@@ -33,6 +34,8 @@ export interface Walk extends StepOptions {
   /** No input shows that the cluster ran the releases before `now`. */
   readonly isPastAssumed?: boolean;
   readonly setting: DataSetting;
+  /** The paths that the probes of the user's files request. */
+  readonly probes?: readonly string[];
   /** The members start on these data directories instead of new ones. */
   readonly data?: readonly MemberData[];
   /** For a restore with `data`, whose directories are then empty. Without `data`, the generated cluster saves one. */
@@ -41,7 +44,7 @@ export interface Walk extends StepOptions {
   readonly onStep?: (text: string) => void;
 }
 
-export interface WalkOptions extends Pick<ClusterOptions, 'site'> {
+export interface WalkOptions extends Pick<ClusterOptions, 'site' | 'isBare'> {
   readonly seed?: number;
   /** Known bugs that no member has. */
   readonly fixes?: readonly string[];
@@ -116,8 +119,11 @@ export async function failureOf(
     if (onData === undefined) await makePast(context.cluster, clients, setting);
     else if (walk.by !== 'restoring') await onData.begin();
     if (context.cluster.members[0].isRunning) onStep?.(`all members run ${cluster.release}`);
+    const paths = [...(setting.hasNoHealthChecks === true ? [] : [HEALTH_PATH]), ...(walk.probes ?? [])];
     for (const section of [...pastStepsOf(route, walk), ...stepsOf(route, walk)]) {
       const {stage, release} = section;
+      // Whether they have run before the upgrade is part of the setting.
+      if (section.purpose === 'before') executor.probes = new Probes(context.cluster, paths);
       if (section.purpose === 'restore') {
         position.stage = stage;
         await executor.restore(section, await backupOf(walk, context.cluster));

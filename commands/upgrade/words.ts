@@ -150,6 +150,8 @@ export function conditionOf(way: Occurrence, {route, flags, isPastAssumed}: Upgr
         'or',
       ),
     );
+  if (way.needsHealthChecks === true)
+    texts.unshift('something calls /health on the client port (kubelet, load balancer)');
   if (isPastAssumed === true) texts.unshift(`the cluster was upgraded from ${minorOf(releaseAt(route, 0))}`);
   if (names.includes('writes'))
     texts.push(

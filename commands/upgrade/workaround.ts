@@ -9,9 +9,9 @@ import {valuesIn} from './setting.ts';
 
 /** What avoids a problem: another route, or another method; undefined: nothing that was tried. Another problem can be behind it. */
 export async function workaroundFor(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<Alternative | undefined> {
-  const {route, by, now} = upgrade;
+  const {route, by} = upgrade;
   const [{failure}] = cause.ways;
-  const routes = alternativesFrom(now, route, failure.stage);
+  const routes = alternativesFrom(upgrade, route, failure.stage);
   const inPlace: Alternative = {
     route,
     by: 'in-place',

@@ -54,8 +54,20 @@ export const UPGRADE_BUGS = {
     workaround:
       'Use 3.4.29 or newer before 3.5. On 3.5, check with `etcdutl check v2store`, and start each member once with a small --snapshot-count.',
     story: 'The probe read the v2 store, which leaves an entry in the log that 3.6 does not accept.',
-    sources: '#17009 #20809 #20870 #21849; etcdhttp/metrics.go: checkHealth',
+    sources: '#17009 #20870 #21849; etcdhttp/metrics.go: checkHealth',
     case: 'health-probe-of-3.4-17009',
+  },
+  '20809': {
+    title: 'With --enable-v2, health probes stop 3.6 from starting',
+    releases: '3.5',
+    affects:
+      'Clusters with --enable-v2 whose /health was requested on the client port since their last raft snapshot, even if they have no v2 keys. 3.6 exits with `detected disallowed v2 WAL`.',
+    workaround:
+      'On 3.5, restart each member without --enable-v2 and with a small --snapshot-count, write some keys, and check with `etcdutl check v2store`. A snapshot alone does not help while probes run.',
+    story: 'With the v2 API, the probe reads the v2 store. That leaves an entry in the log that 3.6 does not accept.',
+    sources: '#20809 #20870 #21849; etcdhttp/health.go: HandleHealthForV2',
+    case: 'health-probe-with-v2-api-20809',
+    isOpen: true,
   },
   'v2-entries-in-3.7': {
     title: 'Two upgrades in a short time stop 3.7 from starting',

@@ -55,7 +55,8 @@ export class HttpPages {
     this.behaviours = healthBehaviours(config.release);
     this.v2 = config.enableV2 ? new V2Api(new EtcdV2Server(env, config, server)) : undefined;
     this.health = new HealthApi(env, server, this.behaviours);
-    const ofV2 = {...this.behaviours, healthReadsV3: false, hasProbes: false};
+    const healthReadsV3 = this.behaviours.healthReadsV3 && !this.behaviours.healthUsesV2Api;
+    const ofV2 = {...this.behaviours, healthReadsV3, hasProbes: false};
     this.clientHealth = config.enableV2 ? new HealthApi(env, server, ofV2, this.health.counts) : this.health;
   }
 

@@ -3,7 +3,7 @@
 // the list only.
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
-import {idsOf} from './ledger/change.ts';
+import {type Change, idsOf} from './ledger/change.ts';
 import {ERA_CHANGES} from './ledger/era.ts';
 import {LEDGER} from './ledger/ledger.ts';
 import {ALL_MINORS, LEDGER_MINORS, minorsAboveLedger, V2_MINORS} from './ledger/release-set.ts';
@@ -68,10 +68,10 @@ const [OLDEST_MINOR, NEWEST_MINOR] = [LEDGER_MINORS[0], must(LEDGER_MINORS.at(-1
 /** All supported releases as a range: '3.0-3.7'. */
 export const ALL_RELEASES = `${OLDEST_MINOR}-${NEWEST_MINOR}`;
 
+export const ALL_CHANGES: readonly Change[] = [...Object.values(LEDGER), ERA_CHANGES].flatMap(Object.values);
+
 /** Ids of changes that a build can name: `3.5.2+13766`. */
-const FIXABLE: ReadonlySet<string> = new Set(
-  [...Object.values(LEDGER), ERA_CHANGES].flatMap((table) => Object.values(table).flatMap(idsOf)),
-);
+const FIXABLE: ReadonlySet<string> = new Set(ALL_CHANGES.flatMap(idsOf));
 
 const PLAYABLE: readonly Released[] = RELEASED.filter(({minor}) => PLAYABLE_MINORS.includes(minor));
 

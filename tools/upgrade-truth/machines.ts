@@ -3,7 +3,8 @@
 import {type ChildProcess, execFile} from 'node:child_process';
 import {once} from 'node:events';
 import {existsSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
-import {Agent} from 'node:https';
+import {get} from 'node:http';
+import {Agent, get as getWithTls} from 'node:https';
 import {dirname, join} from 'node:path';
 import {promisify} from 'node:util';
 import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
@@ -50,6 +51,8 @@ export interface Site {
   readonly ports: readonly number[];
   readonly watchdog: Watchdog;
 }
+
+const PROBE_MS = 2_000;
 
 export class MissingRelease extends CannotGoOn {}
 
@@ -207,6 +210,16 @@ export class RealMachines {
     machine.release = release;
     machine.lastStart = this.startCount;
     machine.running = {child, release, log};
+    const probes = setInterval(() => this.probe(machine), PROBE_MS).unref();
+    child.once('exit', () => clearInterval(probes));
+  }
+
+  /** As a load balancer does, whatever the answer is. */
+  private probe({clientUrl, agent}: RealMachine): void {
+    const options = {agent, signal: AbortSignal.timeout(PROBE_MS)};
+    (clientUrl.startsWith('https:') ? getWithTls : get)(`${clientUrl}/health`, options, (response) =>
+      response.resume(),
+    ).on('error', () => undefined);
   }
 
   async stop(machine: RealMachine, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {

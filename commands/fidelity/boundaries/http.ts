@@ -112,6 +112,15 @@ export const HTTP_PROBES: Probes<typeof HTTP_CHANGES> = {
       return member.restart({release: '3.6.14'});
     },
   },
+  healthUsesV2Api: {
+    flags: {'3.4:enable-v2': true, '3.5:enable-v2': true},
+    // A read of the v2 store is an entry in the log.
+    show: async ({client, raw}) => {
+      const before = await client.status();
+      await (await raw()).http('/health');
+      return (await client.status()).raftIndex - before.raftIndex;
+    },
+  },
   healthExcludesOneMember: {
     show: async ({client, raw}) => {
       for (const memberId of ['0000000000000001', '0000000000000002']) {

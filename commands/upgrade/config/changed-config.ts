@@ -9,6 +9,8 @@ import {diffOf} from './diff.ts';
 import type {Edit, NewSetting} from './edit.ts';
 import {addition, edited, newSetting, removal, replacement, sectionOf, settingText} from './edit.ts';
 import {typeOfKey} from './file-keys.ts';
+import type {ImageChange} from './image-change.ts';
+import {imageChangeOf} from './image-change.ts';
 import type {ConfigSetting, MemberConfig, Source} from './member-config.ts';
 import {configsOf} from './read-config.ts';
 import type {Remark} from './rules.ts';
@@ -53,6 +55,7 @@ export interface ChangedConfig {
   readonly awakened: readonly ConfigSetting[];
   /** Changes that the diff lacks, because their place in the text is not known: `add --max-learners=2`. */
   readonly byHand: readonly string[];
+  readonly image: ImageChange;
   /** JSON has no text of a file. */
   readonly toJSON: () => object;
 }
@@ -70,8 +73,11 @@ const PROTECTIONS: readonly (readonly [RegExp, string])[] = [
 
 const MODE = 'auto-compaction-mode';
 
-export function changedConfig(config: MemberConfig, {from, to, added = {}, removed = []}: WantedChange): ChangedConfig {
+export function changedConfig(config: MemberConfig, change: WantedChange): ChangedConfig {
+  const {from, to, removed = []} = change;
   const {settings} = config;
+  const image = imageChangeOf(config, change, (name, value) => textIn(config, to, name, value));
+  const added = {...image.added, ...change.added};
   const [old, next] = [readingOf(settings, from), readingOf(settings, to)];
   const counting = countingSettings(settings);
   const isNew = ({setting, effect}: Remark): boolean =>
@@ -123,12 +129,8 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
     if (!isThere)
       writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
   }
-  const texts = writer.finish(from === to ? undefined : imageEdit(config, to));
-  const changed = must(
-    configsOf(config.files.map((file, i) => ({...file, text: texts[i] ?? ''})))[config.part],
-    'a changed configuration is one',
-  );
-  const diffs = config.files.filter(({text}, i) => texts[i] !== text).map((file) => diffOf(config, changed, file));
+  const name = from === to ? config.image?.name : (image.name ?? config.choices.targetImage);
+  const {changed, diffs} = withTexts(config, writer.finish(imageEdit(config, image.name)), name);
   const changes = remarks.map((remark): SettingChange => {
     const {source, name, value} = remark.setting;
     const by = formsFor(remark.setting)
@@ -154,32 +156,43 @@ export function changedConfig(config: MemberConfig, {from, to, added = {}, remov
       .map(({setting}) => setting)
       .filter((one) => one.name in next.flags && next.remarks.every(({setting}) => setting !== one)),
     byHand: writer.byHand,
+    image,
   };
   return {...shown, config: changed, text: changed.text, toJSON: () => ({path: config.path, ...shown})};
+}
+
+/** `image`: the name that it has afterwards, because the operator changes by hand what no edit has reached. */
+function withTexts(
+  config: MemberConfig,
+  texts: readonly string[],
+  image: string | undefined,
+): {changed: MemberConfig; diffs: FileDiff[]} {
+  const files = config.files.map((file, i) => (texts[i] === file.text ? file : {...file, text: texts[i] ?? ''}));
+  const read = must(configsOf(files, false, config.choices)[config.part], 'a changed configuration is one');
+  const changed =
+    read.image === undefined || image === undefined ? read : {...read, image: {...read.image, name: image}};
+  const diffs = config.files.filter((file, i) => files[i] !== file).map((file) => diffOf(config, changed, file));
+  return {changed, diffs};
 }
 
 const isShadowed = ({source, name}: ConfigSetting, all: readonly ConfigSetting[]): boolean =>
   source === 'variable' && all.some((one) => one.source === 'flag' && one.name === name);
 
-/**
- * The tag keeps its style: 3.5.16-0 -> 3.6.14-0. A digest would select the old image. With another suffix, such as the
- * number of a vendor's build, nobody can know the new tag.
- */
-function imageEdit({image, files}: MemberConfig, release: string): Edit | undefined {
-  if (image?.span === undefined) return undefined;
-  const [, repository = '', tag = ''] = /^(.*?)(?::([^/:@]*))?(?:@.*)?$/.exec(image.name) ?? [];
-  const [, prefix = '', suffix = ''] = /^(v?)\d+\.\d+(?:\.\d+)?(.*)$/.exec(tag) ?? [];
+function imageEdit({image, files}: MemberConfig, name: string | undefined): Edit | undefined {
+  if (image?.span === undefined || name === undefined) return undefined;
   const {start, end} = image.span;
   const text = files.find(({path}) => path === image.path)?.text ?? '';
-  if (!/^(?:|-\d+|-arm64|-amd64)$/.test(suffix)) return undefined;
-  const name = `${repository}:${prefix}${release}${suffix.replace(/^-\d+$/, '-0')}`;
   return {start, end, text: text.slice(start, end).replace(image.name, () => name)};
 }
 
+const textIn = (config: MemberConfig, release: string, name: string, value: string): string =>
+  settingText(newSetting(usualSource(config), release, name, value) ?? {source: 'flag', written: `--${name}`, value});
+
 /** How a new setting is written. */
-export function usualSource({settings, form}: MemberConfig): Source {
+export function usualSource({settings, form, environment}: MemberConfig): Source {
   if (usesFile(settings) || form === 'k3s') return 'key';
-  const hasVariables = form === 'environment' || settings.some(({source}) => source === 'variable');
+  const hasVariables =
+    form === 'environment' || environment.start === 'nothing' || settings.some(({source}) => source === 'variable');
   return hasVariables && settings.every(({source}) => source !== 'flag') ? 'variable' : 'flag';
 }
 

@@ -6,7 +6,7 @@ import {LIMITS} from '../../../base/limits.ts';
 import type {ConfigFile} from './member-config.ts';
 
 export const FORMS =
-  'a static pod, a StatefulSet, a Compose file, a systemd unit, an environment file, a command line, or the configuration file of etcd, k3s or RKE2';
+  'a static pod, a StatefulSet, a Compose file, a systemd unit, an environment file, or the configuration of etcd, k3s, RKE2, Talos or kubeadm. Otherwise, give the command line of a running member, which `ps -ww -o args= -C etcd` prints';
 
 /** Throws InputError. */
 export function readConfigText(path: string): Omit<ConfigFile, 'form'> {

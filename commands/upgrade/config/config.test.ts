@@ -157,7 +157,7 @@ test.each([
   ['hello\n', 'file: is no configuration of etcd'],
   ['name: a\nscope: b\n', 'file: has no setting of etcd'],
   ['data-dir: d\n  s3cret: [\n', 'not YAML'],
-  ['kind: ClusterConfiguration\n', 'is a ClusterConfiguration and no Pod'],
+  ['kind: InitConfiguration\n', 'is a InitConfiguration and no Pod'],
   [
     'kind: Pod\nspec:\n  containers:\n  - command: [kube-apiserver, --etcd-servers=a]\n',
     'no container of this pod starts etcd',

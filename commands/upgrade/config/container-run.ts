@@ -2,9 +2,10 @@
 import {expandedText} from './expand.ts';
 import type {Contents, Surroundings} from './member-config.ts';
 import type {Mount} from './mounts.ts';
-import {Mounts, mountOf} from './mounts.ts';
+import {Mounts, mountOf, OF_OTHER_CONTAINER, tmpfsOf} from './mounts.ts';
 import {environmentOf} from './read-environment.ts';
 import type {Container, Scope} from './starter.ts';
+import {inShell} from './starter.ts';
 import type {Variable, Word} from './words.ts';
 import {assigned} from './words.ts';
 
@@ -17,7 +18,7 @@ export interface ContainerRun {
   /** Only these reach the container. */
   readonly variables: readonly Variable[];
   readonly around: Surroundings;
-  readonly contents: Pick<Contents, 'runner' | 'onHost' | 'isKept' | 'workingDir'>;
+  readonly contents: Pick<Contents, 'runner' | 'onHost' | 'isKept' | 'isMounted' | 'workingDir' | 'user'>;
 }
 
 interface Option {
@@ -71,14 +72,20 @@ export function containerRunIn(words: readonly Word[], scope: Scope): ContainerR
         [{...word, name: word.text, text: expandedText(`$${word.text}`, outer, 'shell'), span: undefined}];
   const variables = [
     ...(valuesOf('--env-host').length > 0 ? outer : []),
-    ...valuesOf('--env-file').flatMap((word) => environmentOf(around.require('environment', word.text, word))),
+    ...valuesOf('--env-file').flatMap((word) =>
+      environmentOf(around.require('environment', word.text, word), 'docker'),
+    ),
     ...valuesOf('-e', '--env').flatMap(passed),
   ];
   const volumes = [
-    ...valuesOf('-v', '--volume').map((word) => ({word, mount: mountOf(word.text)})),
+    // Each `run` makes a new volume for a path without a source.
+    ...valuesOf('-v', '--volume').map((word) => ({
+      word,
+      mount: {...mountOf(word.text), isKept: /[:$]/.test(word.text)},
+    })),
+    ...valuesOf('--tmpfs').map((word) => ({word, mount: tmpfsOf(word.text)})),
     ...valuesOf('--mount').map((word) => ({word, mount: longMountOf(word.text)})),
-    // These can be at any path.
-    ...valuesOf('--volumes-from').map((word) => ({word, mount: {inside: '', isKept: true}})),
+    ...valuesOf('--volumes-from').map((word) => ({word, mount: OF_OTHER_CONTAINER})),
   ];
   const mounts = new Mounts(volumes.map(({mount}) => mount));
   const engine = /docker|podman|nerdctl/.exec(words[at]?.text ?? '')?.[0] ?? 'docker';
@@ -88,12 +95,14 @@ export function containerRunIn(words: readonly Word[], scope: Scope): ContainerR
       entrypoint: valuesOf('--entrypoint').filter(({text}) => text !== ''),
       args,
       mountPaths: volumes.map(({word, mount}) => ({...word, text: mount.inside})),
+      sides: valuesOf('--health-cmd').map((word) => ({key: '--health-cmd', role: 'probe', words: inShell(word)})),
     },
     variables,
     around: mounts.within(around),
     contents: {
       runner: {kind: 'container', engine, name: valuesOf('--name').at(-1)?.text},
       workingDir: valuesOf('-w', '--workdir').at(-1)?.text,
+      user: valuesOf('-u', '--user').at(-1)?.text,
       ...mounts.contents,
     },
   };

@@ -6,6 +6,7 @@ import {FORMS} from './config-text.ts';
 import type {ConfigFile, ConfigForm} from './member-config.ts';
 import {lineAt} from './member-config.ts';
 import {servicesIn} from './read-compose.ts';
+import {installerOf} from './read-installers.ts';
 import {isOfEtcd, isOfK3s, readConfigFile} from './read-keys.ts';
 import {objectsIn, podSpecOf, runnerOf} from './read-kubernetes.ts';
 import {isEtcdImage} from './read-process.ts';
@@ -60,6 +61,8 @@ function formOfYaml(file: ConfigFile): [ConfigForm, refusal?: string] {
   const objects = objectsIn(file);
   const withPods = objects.filter((object) => podSpecOf(object) !== undefined);
   if (withPods.length > 0) return [withPods.every((one) => runnerOf(one) === undefined) ? 'static-pod' : 'kubernetes'];
+  const installer = installerOf(file);
+  if (installer !== undefined) return [installer];
   if (objects.length > 0) return ['kubernetes', whyNoPods([...new Set(objects.map(({kind}) => kind))])];
   const [tree] = treesOf(file);
   if (tree !== undefined && isOfK3s(tree)) return ['k3s'];
@@ -69,13 +72,13 @@ function formOfYaml(file: ConfigFile): [ConfigForm, refusal?: string] {
     return ['config-file', 'has the values of a Helm chart; give the output of `helm template`'];
   if (file.text.startsWith('#cloud-config') || has('systemd', 'units'))
     return ['config-file', 'describes a whole machine; give the output of `systemctl cat` for the unit of etcd'];
-  if (tree !== undefined && servicesIn(tree).length > 0) return ['compose'];
+  if (tree !== undefined && (servicesIn(tree).length > 0 || has('include'))) return ['compose'];
   return ['config-file', `has no setting of etcd, or mostly those of another program; give ${FORMS}`];
 }
 
 function whyNoPods(kinds: readonly string[]): string {
   const has = kinds.length === 1 ? `is a ${kinds.join()} and no Pod` : `has ${kinds.join(', ')}, but no Pod`;
-  if (kinds.some((kind) => /^(Cluster|Init)Configuration$/.test(kind)))
+  if (kinds.some((kind) => /^(Init|Join)Configuration$/.test(kind)))
     return `${has}; give the static pod that kubeadm makes of it, /etc/kubernetes/manifests/etcd.yaml`;
   return `${has}; give the StatefulSet or Pod that runs etcd, as \`kubectl get -o yaml\` prints it`;
 }

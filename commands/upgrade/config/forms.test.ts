@@ -13,7 +13,13 @@ import {configsOf} from './read-config.ts';
 import {AS_FLAG, AS_KEY, AS_VARIABLE, compose, HIDDEN_WAYS, IMAGE, statefulSet, unit} from './testing/ways.ts';
 
 const ROUTE = [{release: '3.6.14'}, {release: '3.7.1'}];
-const read = (files) => configsOf(Object.entries(files).map(([path, text]) => fileOf(path, text)));
+/** surroundings.test.ts has the images. */
+const read = (files) =>
+  configsOf(
+    Object.entries(files).map(([path, text]) => fileOf(path, text)),
+    false,
+    {harmless: ['image']},
+  );
 
 /** The runs have found nothing, so the configuration alone decides. */
 function answerFor(files, given = {}) {

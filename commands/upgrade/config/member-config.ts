@@ -1,11 +1,14 @@
 // commands/upgrade/config/member-config.ts: the configuration of one member, whatever form its operator keeps it in.
+import type {ImageFacts} from '../../get-binaries/image-facts.ts';
 
-/** `kubernetes`: objects other than a static pod. `k3s`: the config.yaml of k3s or RKE2. `command-line`: also a script. */
+/** `kubernetes`: objects other than a static pod. `k3s`: the config.yaml of k3s or RKE2. `kubeadm`: its ClusterConfiguration. `command-line`: also a script. */
 export type ConfigForm =
   | 'static-pod'
   | 'kubernetes'
   | 'compose'
   | 'k3s'
+  | 'talos'
+  | 'kubeadm'
   | 'config-file'
   | 'environment'
   | 'systemd-unit'
@@ -60,13 +63,54 @@ export interface ConfigFile {
 
 export type Place = Pick<ConfigSetting, 'path' | 'line'>;
 
-/** Something that can give etcd a setting, and that the files do not show. */
+/** Something that can give etcd a setting or change its restart, and that the files do not show or the readers do not understand. */
 export interface Unread extends Place {
   /** Sentences without a period, and without a value of the user. */
   readonly what: string;
   readonly solution: string;
   /** If it is only the value of this flag. */
   readonly flag?: string;
+  /** If the user can declare it harmless: its name in the file. */
+  readonly key?: string;
+}
+
+/** A command that a file runs besides etcd. */
+export interface SideCommand {
+  /** With secrets: never print them. */
+  readonly words: readonly (Place & {readonly text: string})[];
+  /** Where the file has it: `lifecycle.preStop`, `ExecStartPre`. */
+  readonly key: string;
+  /** `script`: on the way to the start of etcd. */
+  readonly role: 'script' | 'hook' | 'probe';
+  /** It only leads to other programs, which were read. */
+  readonly isFollowed?: true;
+  /** It runs in another container, which can have etcd's data at any path. */
+  readonly hasOwnPaths?: true;
+  /** It runs in etcd's container. */
+  readonly isInImage?: boolean;
+}
+
+/** What the user has said about the files. */
+export interface ConfigChoices {
+  /** If `--to` names an image. */
+  readonly targetImage?: string | undefined;
+  /** By release. */
+  readonly images?: Readonly<Record<string, ImageFacts>>;
+  readonly harmless?: readonly string[];
+}
+
+/** Where etcd runs, as far as the file decides that. */
+export interface Environment {
+  /** What the file gives to its container: an entry point, or for that of the image a command, flags or nothing. */
+  readonly start?: 'entry-point' | 'command' | 'flags' | 'nothing';
+  /** Is this path on a volume that outlasts the container? */
+  readonly isKept?: (path: string) => boolean;
+  readonly isMounted?: (path: string) => boolean;
+  /** Both only if they are not those of the image. */
+  readonly workingDir?: string | undefined;
+  readonly user?: string | undefined;
+  /** It has ETCDCTL_API=2. */
+  readonly selectsV2?: boolean;
 }
 
 /** What starts a member, where the form of its file does not say it all. */
@@ -91,6 +135,7 @@ export interface ConfigImage {
   readonly name: string;
   /** Of the file that names it. */
   readonly path: string;
+  readonly line: number;
   readonly span: Span | undefined;
 }
 
@@ -109,6 +154,11 @@ export interface MemberConfig extends ConfigFile {
   /** Of all files, in the order in which they count: the last one wins. */
   readonly settings: readonly ConfigSetting[];
   readonly image: ConfigImage | undefined;
+  readonly environment: Environment;
+  readonly commands: readonly SideCommand[];
+  /** The paths that its probes request over HTTP. */
+  readonly probes: readonly string[];
+  readonly choices: ConfigChoices;
   /** As the tag of the image says; it can be newer than the model. */
   readonly release: string | undefined;
   readonly name: string | undefined;
@@ -123,7 +173,7 @@ export interface MemberConfig extends ConfigFile {
 }
 
 /** What a reader finds about one member. */
-export interface Contents {
+export interface Contents extends Environment {
   readonly settings: readonly ConfigSetting[];
   readonly image?: ConfigImage | undefined;
   /** If not the image names it. */
@@ -131,10 +181,6 @@ export interface Contents {
   readonly runner?: Runner | undefined;
   /** The path on the host for one that etcd sees. Undefined: it is not on the host. */
   readonly onHost?: (path: string) => string | undefined;
-  /** Is this path on a volume that outlasts the container? */
-  readonly isKept?: (path: string) => boolean;
-  /** In the container, if not that of the image. */
-  readonly workingDir?: string | undefined;
   /** How etcd finds files, if not as its starter does. */
   readonly around?: Surroundings;
 }
@@ -146,17 +192,27 @@ export interface Surroundings {
   /** The same for a file without which the member does not start. Throws InputError. */
   require(form: ConfigForm, path: string, namedAt: Place): ConfigFile;
   unread(one: Unread): void;
+  runs(command: SideCommand): void;
 }
 
-let lines = {text: '', starts: [0]};
+/** A file has many settings, and each needs its line. Readers go back and forth between a few files. */
+let indexed: {readonly text: string; readonly starts: readonly number[]}[] = [];
+const INDEXED_MAX = 4;
+
+function lineStartsOf(text: string): readonly number[] {
+  const known = indexed.find((one) => one.text === text);
+  if (known !== undefined) return known.starts;
+  const starts = [0, ...[...text.matchAll(/\n/g)].map(({index}) => index + 1)];
+  indexed = [{text, starts}, ...indexed].slice(0, INDEXED_MAX);
+  return starts;
+}
 
 export function lineAt(text: string, offset: number): number {
-  // A file has many settings, and each needs its line.
-  if (lines.text !== text) lines = {text, starts: [0, ...[...text.matchAll(/\n/g)].map(({index}) => index + 1)]};
-  let [low, high] = [0, lines.starts.length];
+  const starts = lineStartsOf(text);
+  let [low, high] = [0, starts.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((lines.starts[middle] as number) <= offset) low = middle + 1;
+    if ((starts[middle] as number) <= offset) low = middle + 1;
     else high = middle;
   }
   return low;

@@ -23,6 +23,12 @@ export function mountOf(text: string): Mount {
   };
 }
 
+/** As in `docker run --tmpfs`. */
+export const tmpfsOf = (text: string): Mount => ({inside: text.replace(/:.*/, ''), isKept: false});
+
+/** The volumes of another container can be at any path. */
+export const OF_OTHER_CONTAINER: Mount = {inside: '', isKept: true};
+
 export class Mounts {
   private readonly mounts: readonly Mount[];
 
@@ -41,8 +47,12 @@ export class Mounts {
     return mount?.host === undefined ? undefined : posix.join(mount.host, path.slice(mount.inside.length));
   }
 
-  get contents(): Pick<Contents, 'onHost' | 'isKept'> {
-    return {onHost: (path) => this.onHost(path), isKept: (path) => this.at(path)?.isKept === true};
+  get contents(): Pick<Contents, 'onHost' | 'isKept' | 'isMounted'> {
+    return {
+      onHost: (path) => this.onHost(path),
+      isKept: (path) => this.at(path)?.isKept === true,
+      isMounted: (path) => path.startsWith('/') && Boolean(this.at(path)?.inside),
+    };
   }
 
   /** How a program in the container finds files. */
@@ -55,6 +65,7 @@ export class Mounts {
       find: (form, path, namedAt) => around.find(form, ownOrOnHost(path), namedAt),
       require: (form, path, namedAt) => around.require(form, ownOrOnHost(path), namedAt),
       unread: (one) => around.unread(one),
+      runs: (command) => around.runs(command),
     };
   }
 }

@@ -4,7 +4,7 @@ import {existsSync, readdirSync, statSync} from 'node:fs';
 import {basename, dirname, isAbsolute, join, resolve} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {readConfigText} from './config-text.ts';
-import type {ConfigFile, ConfigForm, Contents, Place, Surroundings, Unread} from './member-config.ts';
+import type {ConfigFile, ConfigForm, Contents, Place, SideCommand, Surroundings, Unread} from './member-config.ts';
 import {placeOf} from './member-config.ts';
 
 /** Reads what may be one member of a file. Undefined: it runs another program. */
@@ -24,6 +24,7 @@ export class NamedFiles implements Surroundings {
   readonly files: ConfigFile[];
   readonly missingFiles: string[] = [];
   readonly notRead: Unread[] = [];
+  readonly commands: SideCommand[] = [];
   private readonly main: ConfigFile;
   private readonly free: readonly ConfigFile[];
   private readonly mayRead: boolean;
@@ -35,9 +36,20 @@ export class NamedFiles implements Surroundings {
     this.mayRead = mayRead;
   }
 
-  unread({path, line, what, solution, flag}: Unread): void {
+  unread({path, line, what, solution, flag, key}: Unread): void {
     if (this.notRead.some((one) => one.what === what)) return;
-    this.notRead.push({path, line, what, solution, ...(flag === undefined ? {} : {flag})});
+    this.notRead.push({
+      path,
+      line,
+      what,
+      solution,
+      ...(flag === undefined ? {} : {flag}),
+      ...(key === undefined ? {} : {key}),
+    });
+  }
+
+  runs(command: SideCommand): void {
+    this.commands.push(command);
   }
 
   /** Makes it a file of this member. */
@@ -102,13 +114,16 @@ export class NamedFiles implements Surroundings {
 
   /** The path of the file that Compose merges into this one, if there is one. */
   override({path}: ConfigFile): string | undefined {
-    const other = path.replace(/(\.ya?ml)$/, '.override$1');
     const given = this.free.find((one) => one.form === 'compose' && one.path.includes('.override.'));
-    return given === undefined
-      ? other !== path && this.mayRead && isFile(other)
-        ? other
-        : undefined
-      : this.use(given).path;
+    if (given !== undefined) return this.use(given).path;
+    // Any of these goes with any of the default names.
+    const stems = /^(?:docker-)?compose\.ya?ml$/.test(basename(path))
+      ? ['compose', 'docker-compose']
+      : [basename(path).replace(/\.ya?ml$/, '')];
+    const others = stems.flatMap((stem) =>
+      ['yml', 'yaml'].map((end) => join(dirname(path), `${stem}.override.${end}`)),
+    );
+    return this.mayRead ? others.find(isFile) : undefined;
   }
 
   private fromDisk(paths: readonly string[], form: ConfigForm): ConfigFile | undefined {

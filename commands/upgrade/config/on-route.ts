@@ -1,4 +1,5 @@
 // commands/upgrade/config/on-route.ts: the members' configurations on the way of an upgrade: the flags of the simulation, and what they add to the answer.
+import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {nearestNames} from '../../../base/nearest.ts';
 import {flagNamed, flagsOf} from '../../../server-core/release/flags.ts';
@@ -11,7 +12,7 @@ import type {ChangedConfig, ConfigProblem, SettingChange} from './changed-config
 import {changedConfig} from './changed-config.ts';
 import type {MemberConfig} from './member-config.ts';
 import {placeOf} from './member-config.ts';
-import {restartProblemsOf} from './restart-problems.ts';
+import {problemsOfUses, restartProblemsOf} from './restart-problems.ts';
 import {readingOf, usesFile} from './rules.ts';
 
 /** One change for each release after the first. */
@@ -87,7 +88,16 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
       ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
-  const restartProblems = [...restartProblemsOf(configs, upgrade.flags), ...(answer.restartProblems ?? [])];
+  const ofImages = groupBy(
+    configChanges.flatMap(({image}) => image.problems),
+    ({what}) => what,
+  );
+  const restartProblems = [
+    ...[...ofImages.values()].flatMap((same) => same.slice(0, 1)),
+    ...restartProblemsOf(configs, upgrade.flags),
+    ...problemsOfUses(upgrade.flags, releases, answer.facts?.v2KeyCount !== undefined),
+    ...(answer.restartProblems ?? []),
+  ];
   const isFatal =
     answer.safety === 'not-safe' ||
     configProblems.some(({effect}) => effect === 'rejected') ||
@@ -98,7 +108,9 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
     ...(quotaBytes > 0 ? {quotaBytes} : {}),
     cannotShow: configs.some(({release}) => release !== undefined) ? [] : ['release'],
   });
-  const unread = configs.flatMap(({unread}) => unread).filter(({flag = ''}) => !(flag in upgrade.flags));
+  const unread = [...configs, ...configChanges.map(({image}) => image)]
+    .flatMap(({unread}) => unread)
+    .filter(({flag = ''}) => !(flag in upgrade.flags));
   const known = unread.length > 0 && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
   const safety = configProblems.length + restartProblems.length === 0 ? known : isFatal ? 'not-safe' : 'not-safe-if';
   return {...answer, safety, facts, configs, configChanges, configProblems, restartProblems, unreadSettings: unread};

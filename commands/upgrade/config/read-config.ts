@@ -8,29 +8,44 @@ import {parseRelease} from '../../../server-core/release/release.ts';
 import {normalizeRelease} from '../../../server-core/release/released.ts';
 import {flagsIn} from './command.ts';
 import {readConfigText} from './config-text.ts';
-import {losesData} from './data-place.ts';
+import {dataDirOf, losesData} from './data-place.ts';
 import {fileOf} from './form-of.ts';
-import type {ConfigFile, ConfigForm, ConfigSetting, Contents, MemberConfig, TlsFiles} from './member-config.ts';
+import {imageOf} from './images.ts';
+import type {
+  ConfigChoices,
+  ConfigFile,
+  ConfigForm,
+  ConfigSetting,
+  Contents,
+  MemberConfig,
+  TlsFiles,
+} from './member-config.ts';
 import type {GivenFiles, MemberReader} from './named-files.ts';
 import {NamedFiles} from './named-files.ts';
 import {composeReaders} from './read-compose.ts';
 import {readEnvironmentFile} from './read-environment.ts';
+import {readKubeadm, readTalos} from './read-installers.ts';
 import {readConfigFile, readK3s} from './read-keys.ts';
 import {kubernetesReaders} from './read-kubernetes.ts';
 import {merged, readScript} from './read-process.ts';
 import {readUnit} from './read-unit.ts';
 import {configFileOf, countingSettings, isOn, isOwnSetting} from './rules.ts';
+import {probedPaths, unreadCommands} from './side-commands.ts';
 import {commandsOf} from './words.ts';
 
 /** One for each member. Files that name each other are one member's. `more`: texts that are not in a file. Throws InputError. */
-export function readConfigs(paths: readonly string[], more: readonly ConfigFile[] = []): MemberConfig[] {
+export function readConfigs(
+  paths: readonly string[],
+  more: readonly ConfigFile[] = [],
+  choices: ConfigChoices = {},
+): MemberConfig[] {
   const files = [...new Set(paths)].map(readConfigText).map((read) => ({...read, ...fileOf(read.path, read.text)}));
-  return configsOf([...files, ...more], true);
+  return configsOf([...files, ...more], true, choices);
 }
 
 /** A file can name only those of a later form. */
 // biome-ignore format: a list
-const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'systemd-unit', 'command-line', 'environment', 'config-file'];
+const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'talos', 'kubeadm', 'systemd-unit', 'command-line', 'environment', 'config-file'];
 
 /** The later ones win. systemd.unit(5). */
 const SYSTEMD_FOLDERS = ['/lib', '/usr/lib', '/run', '/etc'].map((root) => `${root}/systemd/system`);
@@ -46,25 +61,25 @@ const rankOf = (file: ConfigFile): number =>
     : 2 * ORDER.length;
 
 /** `mayRead`: files that are named, and not among `files`, are read from the disk. */
-export function configsOf(files: readonly ConfigFile[], mayRead = false): MemberConfig[] {
+export function configsOf(files: readonly ConfigFile[], mayRead = false, choices: ConfigChoices = {}): MemberConfig[] {
   let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
   const configs: MemberConfig[] = [];
   for (let file = free.shift(); file !== undefined; file = free.shift()) {
     if (file.isNamed === true) continue;
     if (file.refusal !== undefined) throw new InputError(file.refusal);
-    const members = membersIn(file, {free, mayRead});
+    const members = membersIn(file, {free, mayRead}, choices);
     configs.push(...members);
     free = free.filter(({path}) => !members.some((member) => member.files.some((one) => one.path === path)));
   }
   return configs;
 }
 
-function membersIn(main: ConfigFile, given: GivenFiles): MemberConfig[] {
+function membersIn(main: ConfigFile, given: GivenFiles, choices: ConfigChoices): MemberConfig[] {
   const members: MemberConfig[] = [];
   for (const read of readersOf(main, given)) {
     const files = new NamedFiles(main, given);
     const contents = read(files);
-    if (contents !== undefined) members.push(memberOf(contents, files, members.length));
+    if (contents !== undefined) members.push(memberOf(contents, files, members.length, choices));
   }
   if (members.length > 0) return members;
   const part =
@@ -91,6 +106,10 @@ function readersOf(file: ConfigFile, given: GivenFiles): MemberReader[] {
       return composeReaders(file);
     case 'k3s':
       return [(files) => readK3s(file, files.dropIns(/\.ya?ml$/, isOwn), files)];
+    case 'talos':
+      return [(files) => readTalos(file, files)];
+    case 'kubeadm':
+      return [(files) => readKubeadm(file, files)];
     case 'config-file':
       return [() => readConfigFile(file)];
     case 'systemd-unit': {
@@ -119,7 +138,7 @@ function commandLineReaders(file: ConfigFile, given: GivenFiles): MemberReader[]
     return [(files) => withEnvironment({settings: flagsIn(commands.flat(), files)}, files)];
   const nameIn = ({settings}: Contents): string => settings.findLast(({name}) => name === 'name')?.value ?? '';
   const startsByName = (around: NamedFiles): Contents[][] => [
-    ...groupBy(readScript(commands, {file, variables: [], around}), nameIn).values(),
+    ...groupBy(readScript(commands, {file, variables: [], around, isOneOfMany: commands.length > 1}), nameIn).values(),
   ];
   // Reading collects the files that are named, so each member reads the script for itself.
   return startsByName(new NamedFiles(file, given)).map((_, part) => (files) => {
@@ -140,9 +159,12 @@ function withEnvironment(contents: Contents, files: NamedFiles): Contents {
   return {...contents, settings: [...readEnvironmentFile(files.use(found), files).settings, ...contents.settings]};
 }
 
-function memberOf(contents: Contents, named: NamedFiles, part: number): MemberConfig {
+/** For an image whose tag names no release. */
+const BEFORE_AND_AFTER_DISTROLESS = ['3.5.6', '3.5.7'];
+
+function memberOf(contents: Contents, named: NamedFiles, part: number, choices: ConfigChoices): MemberConfig {
   const {image, runner, around = named, onHost = (path: string) => path} = contents;
-  const {files, missingFiles, notRead: unread} = named;
+  const {files, missingFiles, commands} = named;
   const main = files[0] as ConfigFile;
   const keysAt = configFileOf(contents.settings);
   const keys = keysAt === undefined ? [] : readConfigFile(around.require('config-file', keysAt.value, keysAt)).settings;
@@ -160,16 +182,26 @@ function memberOf(contents: Contents, named: NamedFiles, part: number): MemberCo
   const tag = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
   const release = parseRelease(tag) === undefined ? undefined : tag;
   // What was not read can name the data directory.
-  const isPlaceKnown = unread.length === 0 || counting.some(({name}) => name === 'data-dir');
+  const isPlaceKnown = named.notRead.length === 0 || counting.some(({name}) => name === 'data-dir');
+  const images = (release === undefined ? BEFORE_AND_AFTER_DISTROLESS : [release]).map((one) =>
+    imageOf(image?.name ?? '', one, choices.images),
+  );
+  const places = placesOf(counting, onHost);
+  const dataDirs = images.flatMap((one) => dataDirOf(contents, counting, one) ?? []);
+  const ownPaths = [...dataDirs, ...dataDirs.map(onHost), places.dataDir, places.walDir].flatMap((path) => path ?? []);
+  const withKeys = ownPaths.length === 0 || keysAt === undefined ? ownPaths : [...ownPaths, keysAt.value];
+  for (const one of unreadCommands(commands, withKeys)) named.unread(one);
+  const unread = named.notRead.filter(({key = ''}) => choices.harmless?.includes(key) !== true);
   const known = {
     path: main.path,
     form: main.form,
     missingFiles,
     unread,
     runner,
-    losesData: isPlaceKnown && losesData(contents, counting, release),
+    losesData: isPlaceKnown && losesData(contents, counting, images),
     release,
-    ...placesOf(counting, onHost),
+    probes: [...new Set(probedPaths(commands))],
+    ...places,
   };
   const toJSON = (): object => ({
     ...known,
@@ -177,7 +209,7 @@ function memberOf(contents: Contents, named: NamedFiles, part: number): MemberCo
     files: files.map(({path, form}) => ({path, form})),
     settings: settings.map(({span: _span, ...setting}) => setting),
   });
-  return {...main, ...known, part, files, settings, image, toJSON};
+  return {...main, ...known, part, files, settings, image, environment: contents, commands, choices, toJSON};
 }
 
 type Places = Pick<MemberConfig, 'name' | 'dataDir' | 'walDir' | 'tls' | 'peerTls' | 'clientUrls'>;

@@ -6,21 +6,29 @@ import {lineAt, placeOf} from './member-config.ts';
 import type {Variable} from './words.ts';
 import {assigned, unquoted} from './words.ts';
 
-/** A comment, an assignment whose value can have quotes and continued lines, or any other line. */
+/** A comment, an assignment whose value can have quotes and continued lines, a name alone, or any other line. */
 const LINE =
-  /^[ \t]*(?:[#;].*|(?:export[ \t]+)?([A-Za-z_]\w*)[ \t]*=[ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'[^']*'|\\[\s\S]|[ \t]+(?=[^\s#])|[^\s\\])*).*|(\S.*))/dgm;
+  /^[ \t]*(?:[#;].*|(export[ \t]+)?([A-Za-z_]\w*)[ \t]*([=:])[ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'[^']*'|\\[\s\S]|[ \t]+(?=[^\s#])|[^\s\\])*).*|([A-Za-z_]\w*)[ \t]*$|(\S.*))/dgm;
+
+/** systemd skips a line with `export`. For Docker, a name alone takes the value of the user's shell, and Compose also accepts `NAME: value`. */
+type Reader = 'any' | 'systemd' | 'docker' | 'compose';
 
 /** The variables of an environment file. */
-export function environmentOf(file: ConfigFile): Variable[] {
+export function environmentOf(file: ConfigFile, reader: Reader = 'any'): Variable[] {
   const {path, text} = file;
-  return [...text.matchAll(LINE)].flatMap((match) => {
-    const [, name, raw = '', other] = match;
+  return [...text.matchAll(LINE)].flatMap((match): Variable[] => {
+    const [, exported, name, sign, raw = '', alone, other] = match;
     const line = lineAt(text, match.index);
-    if (other !== undefined) throw new InputError(`${placeOf({path, line})}: write it as NAME=value, or remove it`);
-    const [start, end] = [match.indices?.[1]?.[0], match.indices?.[2]?.[1]];
+    if (alone !== undefined && (reader === 'docker' || reader === 'compose'))
+      return [{name: alone, text: `\${${alone}}`, path, line, span: undefined, file}];
+    if ((alone ?? other) !== undefined || (sign === ':' && reader !== 'compose'))
+      throw new InputError(`${placeOf({path, line})}: write it as NAME=value, or remove it`);
+    const [start, end] = [match.indices?.[2]?.[0], match.indices?.[4]?.[1]];
     if (name === undefined || start === undefined || end === undefined) return [];
+    if (exported !== undefined && reader === 'systemd') return [];
     const value = /^["']/.test(raw) ? unquoted(raw, {path, line}) : raw.replaceAll('\\\n', '');
-    return assigned({text: `${name}=${value}`, path, line, span: {start, end, style: 'line'}}, file);
+    const isLiteral = reader === 'compose' && raw.startsWith("'");
+    return assigned({text: `${name}=${value}`, path, line, span: {start, end, style: 'line'}, isLiteral}, file);
   });
 }
 

@@ -6,12 +6,12 @@ import {flagNamed} from '../../../server-core/release/flags.ts';
 import {argumentsAt, flagsIn, flagsInVariables, variablesIn} from './command.ts';
 import {containerRunIn} from './container-run.ts';
 import {expanded, expandedText} from './expand.ts';
-import type {ConfigFile, Contents, Surroundings, Unread} from './member-config.ts';
+import type {ConfigFile, Contents, SideCommand, Surroundings, Unread} from './member-config.ts';
 import {isOwnSetting} from './rules.ts';
 import {flagOfVariable} from './secrets.ts';
-import type {Container, Scope} from './starter.ts';
+import type {Container, Scope, Side} from './starter.ts';
 import type {Variable, Word} from './words.ts';
-import {assigned, commandsIn, commandsOf, scriptIn} from './words.ts';
+import {assigned, commandsIn, commandsOf, scriptIn, substitutionsIn} from './words.ts';
 
 const DEPTH_MAX = 8;
 const KEYWORD = /^(?:then|do|else|if|elif|while|!|\{|[\w*|]+\(?\))$/;
@@ -29,17 +29,43 @@ export function readProcess(words: readonly Word[], scope: Scope, mayBeWrapper =
   const run = containerRunIn(words, scope);
   if (run !== undefined) {
     const contents = readContainer(run.container, {...scope, variables: run.variables, around: run.around});
+    if (contents === undefined) noteCommand(words, scope);
     return contents && {...contents, ...run.contents};
   }
   const script = scriptIn(words);
   if (script !== undefined) {
+    noteStarters(words.slice(0, words.indexOf(script)), scope);
     // The first word after the script is its name.
     const args = words.slice(words.indexOf(script) + 2);
     return merged(readScript(commandsIn(script, scope.file), scope, args));
   }
   const at = argumentsAt(words);
-  if (at >= 0) return readStart(words.slice(0, at - 1), words.slice(at), scope);
-  return mayBeWrapper ? readWrapper(words, scope) : undefined;
+  if (at >= 0) {
+    if (/^(?:grpc-proxy|gateway|--?version|--?help)$/.test(words[at]?.text ?? '') && scope.isOneOfMany === true)
+      return undefined;
+    noteStarters(words.slice(0, at), scope);
+    return readStart(words.slice(0, at - 1), words.slice(at), scope);
+  }
+  return mayBeWrapper ? readWrapper(words, scope) : noteCommand(words, scope);
+}
+
+const START = {key: 'command', role: 'script'} as const;
+
+function noteCommand(words: readonly Word[], {around, side = START}: Scope): undefined {
+  around.runs({words, ...side});
+}
+
+/** The first program, and the shell or the etcd that it leads to. */
+function noteStarters(words: readonly Word[], {around, side = START}: Scope): void {
+  const programs = words.filter(({text}) => !/^(?:exec$|-|\w+=)/.test(text));
+  const isNeeded = ({text}: Word, i: number): boolean => i === 0 || /(?:^|\/)(?:etcd|(?:ba|da|a)?sh)$/.test(text);
+  for (const word of programs.filter(isNeeded)) around.runs({words: [word], ...side, isFollowed: true});
+}
+
+/** Reads a hook or a probe. No etcd that it starts is a member. */
+export function readSide({words, ...side}: Side, scope: Scope): void {
+  const [first] = words;
+  if (first !== undefined && readProcess(words, {...scope, side}) !== undefined) scope.around.runs({words, ...side});
 }
 
 function readStart(before: readonly Word[], args: readonly Word[], {file, variables, around}: Scope): Contents {
@@ -57,7 +83,7 @@ function readWrapper(words: readonly Word[], scope: Scope): Contents | undefined
   const {file, around, depth = 0} = scope;
   const at = words.findIndex(({text}) => !PREFIX.test(text));
   const program = words[at];
-  if (program === undefined || ETCD_TOOL.test(program.text) || depth >= DEPTH_MAX) return undefined;
+  if (program === undefined || ETCD_TOOL.test(program.text) || depth >= DEPTH_MAX) return noteCommand(words, scope);
   const [before, args] = [words.slice(0, at), words.slice(at + 1)];
   if (FLATCAR_WRAPPER.test(program.text)) {
     const release = scope.variables.findLast(({name}) => name === 'ETCD_IMAGE_TAG')?.text;
@@ -67,15 +93,20 @@ function readWrapper(words: readonly Word[], scope: Scope): Contents | undefined
   const variables = [...scope.variables, ...before.flatMap((word) => assigned(word, file))];
   const isOfEtcd = /etcd/i.test(path);
   const script = isOfEtcd || path.endsWith('.sh') ? around.find('command-line', path, program) : undefined;
-  if (script !== undefined)
-    return merged(
-      readScript(commandsOf(script.text, script), {file: script, variables, around, depth: depth + 1}, args),
-    );
-  if (!isOfEtcd) return undefined;
+  if (script !== undefined) {
+    const [, shell = '/bin/sh'] = /^#! *(?:\S*env +)?(\S+)/.exec(script.text) ?? [];
+    const starters = before.filter(({text}) => !/^(?:exec$|-|\w+=)/.test(text));
+    noteStarters(starters.length > 0 ? starters : [{...program, text: shell}], scope);
+    const inner = {...scope, file: script, variables, depth: depth + 1};
+    return merged(readScript(commandsOf(script.text, script), inner, args));
+  }
+  if (!isOfEtcd || scope.side !== undefined) return noteCommand(words, scope);
   return withUnreadProgram(program, args, {...scope, variables});
 }
 
-function withUnreadProgram(program: Word, args: readonly Word[], {variables, around}: Scope): Contents {
+function withUnreadProgram(program: Word, args: readonly Word[], scope: Scope): Contents {
+  const {variables, around} = scope;
+  noteStarters([program], scope);
   around.unread({
     ...program,
     what: `${posix.basename(program.text)} can add settings, and is not here`,
@@ -86,13 +117,18 @@ function withUnreadProgram(program: Word, args: readonly Word[], {variables, aro
 }
 
 /** Undefined: it runs another program. */
-export function readContainer({image, entrypoint, args, mountPaths}: Container, scope: Scope): Contents | undefined {
-  const {variables, around} = scope;
+export function readContainer(container: Container, outer: Scope): Contents | undefined {
+  const {image, entrypoint, args, mountPaths, sides} = container;
+  const {variables, around} = outer;
+  // They count only if this is etcd's container.
+  const commands: SideCommand[] = [];
+  const scope = {...outer, around: {...around, runs: (command: SideCommand) => void commands.push(command)}};
   const isOfEtcd = isEtcdImage(image?.text ?? '');
   const words = [...entrypoint, ...args];
   const [first] = words;
+  const hasProgram = entrypoint.length > 0 || !/^(?:$|[-$])/.test(first?.text ?? '');
   let contents: Contents | undefined;
-  if (entrypoint.length === 0 && /^(?:$|[-$])/.test(first?.text ?? '')) {
+  if (!hasProgram) {
     if (!isOfEtcd) return undefined;
     const flags = [...flagsInVariables(variables, around), ...flagsIn(args, around)];
     contents = {settings: [...variablesIn(variables), ...flags]};
@@ -100,12 +136,24 @@ export function readContainer({image, entrypoint, args, mountPaths}: Container, 
     contents = readProcess(words, scope);
     const isScript = contents === undefined && isOfEtcd && first?.text.endsWith('.sh') === true;
     const isHere = isScript && around.find('command-line', first.text, first) !== undefined;
-    if (isScript && !isHere) contents = withUnreadProgram(first, words.slice(1), scope);
+    if (isScript && !isHere) {
+      commands.length = 0;
+      contents = withUnreadProgram(first, words.slice(1), scope);
+    }
   }
   if (contents === undefined) return undefined;
   if (entrypoint.length === 0 && !contents.settings.some(({name}) => name === 'config-file'))
     noteEntrypointFiles(mountPaths, scope);
-  return {...contents, around, image: image && {name: image.text, path: image.path, span: image.span}};
+  for (const side of sides) readSide(side, scope);
+  for (const command of commands) around.runs({...command, isInImage: true});
+  const ofImage = hasProgram ? 'command' : first?.text.startsWith('-') === true ? 'flags' : 'nothing';
+  return {
+    ...contents,
+    around,
+    image: image && {name: image.text, path: image.path, line: image.line, span: image.span},
+    start: entrypoint.length > 0 ? 'entry-point' : ofImage,
+    selectsV2: variables.findLast(({name}) => name === 'ETCDCTL_API')?.text === '2',
+  };
 }
 
 /** The script that starts etcd in images such as Bitnami's reads or writes a configuration file by itself. */
@@ -133,7 +181,9 @@ export function merged(starts: readonly Contents[]): Contents | undefined {
 
 class Script {
   readonly starts: Contents[] = [];
+  private readonly scope: Scope;
   private readonly around: Surroundings;
+  private readonly functions = new Set<string>();
   private readonly variables: Variable[];
   private args: readonly Word[] | undefined;
   /** Of functions and loops. */
@@ -143,14 +193,19 @@ class Script {
   /** What was not read after the last start. It counts only if another one follows. */
   private readonly afterStart: Unread[] = [];
 
-  constructor({variables, around}: Scope, args: readonly Word[] | undefined) {
-    this.around = around;
-    this.variables = [...variables];
+  constructor(scope: Scope, args: readonly Word[] | undefined) {
+    this.scope = scope;
+    this.around = scope.around;
+    this.variables = [...scope.variables];
     this.args = args;
   }
 
   read(command: readonly Word[], file: ConfigFile, depth: number): void {
-    const {around, variables} = this;
+    const {variables} = this;
+    const [, defined] =
+      /^(?:function (\w+)|(\w+) ?\(\))/.exec(command.map(({text}) => text).join(' '))?.filter(Boolean) ?? [];
+    if (defined !== undefined) this.functions.add(defined);
+    this.noteSubstitutions(command);
     if (command[0]?.text === 'do' || command.some(({text}) => /^(?:\S*\))?\{$/.test(text))) this.nesting++;
     if (/^(?:\}|done)$/.test(command[0]?.text ?? '')) this.nesting--;
     const from = command.findIndex(({text}) => !KEYWORD.test(text));
@@ -167,9 +222,19 @@ class Script {
       this.args = words.slice(2);
       return;
     }
-    const start = readProcess(words, {file, variables: [...variables], around, depth}, first.text === 'exec');
+    if (this.functions.has(first.text) && argumentsAt(words) < 0) return;
+    const start = readProcess(words, {...this.scope, file, variables: [...variables], depth}, first.text === 'exec');
     if (start !== undefined) this.add(start);
     else if (first.text === 'eval' || given.some(({text}) => setsSetting(text))) this.notUnderstood(first);
+  }
+
+  private noteSubstitutions(command: readonly Word[]): void {
+    // Those in the script of `sh -c` are read with it.
+    for (const inner of scriptIn(command) === undefined ? command.flatMap(substitutionsIn) : []) {
+      const words = inner.filter(({text}) => !KEYWORD.test(text));
+      if (!this.functions.has(words[0]?.text ?? '')) noteCommand(words, this.scope);
+      this.noteSubstitutions(words);
+    }
   }
 
   private add(start: Contents): void {

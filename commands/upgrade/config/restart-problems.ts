@@ -1,5 +1,6 @@
 // commands/upgrade/config/restart-problems.ts: what must be repaired before any member restarts, whatever the
 // releases are. That needs no simulation.
+import {isSince} from '../../../server-core/release/release.ts';
 import type {UserFlags} from '../flags.ts';
 import type {MemberConfig} from './member-config.ts';
 import {isOn} from './rules.ts';
@@ -10,6 +11,8 @@ export interface RestartProblem {
   /** Sentences without a period. */
   readonly what: string;
   readonly advice: string;
+  /** The steps do not repair it, and would do harm without that. */
+  readonly needsOtherFile?: true;
 }
 
 export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserFlags): RestartProblem[] {
@@ -28,6 +31,38 @@ export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserF
     ...(isOn(flags['force-new-cluster'] ?? '') ? [forced] : []),
     ...(configs.some(({losesData}) => losesData) ? [lost] : []),
   ];
+}
+
+/** Settings that show a use of something, with the first release that lacks it. */
+const USES: readonly {readonly flag: string; readonly endsIn: string; readonly problem: RestartProblem}[] = [
+  {
+    flag: 'enable-v2',
+    endsIn: '3.6.0',
+    problem: {
+      condition: 'the v2 API has keys or clients, as enable-v2 suggests',
+      what: '3.6 has no v2 API, and does not start on its keys',
+      advice:
+        'Move all keys and clients of the v2 API to the v3 API first, because 3.6 does not start on such keys. With --data-dir, the steps remove the keys',
+    },
+  },
+  {
+    flag: 'experimental-enable-v2v3',
+    endsIn: '3.6.0',
+    problem: {
+      condition: 'clients use the v2 API, as experimental-enable-v2v3 suggests',
+      what: '3.6 has no v2 API',
+      advice: 'Move all clients of the v2 API to the v3 API first',
+    },
+  },
+];
+
+/** `releases`: those of the route, from the present one on. `hasData`: the runs have had the keys, if there are any. */
+export function problemsOfUses(flags: UserFlags, releases: readonly string[], hasData: boolean): RestartProblem[] {
+  const isLeft = (endsIn: string): boolean =>
+    !isSince(releases[0] ?? '', endsIn) && releases.some((release) => isSince(release, endsIn));
+  return USES.filter(
+    ({flag, endsIn}) => isOn(flags[flag] ?? '') && isLeft(endsIn) && !(hasData && flag === 'enable-v2'),
+  ).map(({problem}) => problem);
 }
 
 /** Members with a wrong list reject changes of the membership, and the checks of a plan cannot pass. */

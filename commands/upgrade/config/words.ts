@@ -21,14 +21,31 @@ export interface Variable extends Word {
 /** A comment, a continued line, the end of a command, a redirection, or a word. */
 const TOKEN =
   /(#.*)|(\\[ \t]*\n)|(\n|[;|&]+)|(\d?[<>]+&?\s*[^\s;|&]+)|(?:\$\((?:[^()]|\([^()]*\))*\)|\$\{[^}\n]*\}|`[^`]*`|\\[^\n]|'[^']*'|"(?:\$\((?:[^()]|\([^()]*\))*\)|\\[\s\S]|[^"\\])*"|[^\s;|&<>'"\\])+|(['"])/g;
+/** The same groups for systemd, which has no comments within a line, and no operators but a `;` that stands alone. */
+const UNIT_TOKEN = /((?!))|(\\[ \t]*\n)|(;(?!\S))|((?!))|(?:\\[^\n]|'[^']*'|"(?:\\[\s\S]|[^"\\])*"|[^\s'"\\])+|(['"])/g;
 const SUBSTITUTION = /\$\((?:[^()]|\([^()]*\))*\)/g;
 const HERE_DOCUMENT = /(<<-?[ \t]*['"]?(\w+)['"]?.*)\n[\s\S]*?\n[ \t]*\2[ \t]*$/gm;
 
 /** The commands of a script that is in the file from `start` to `end`, possibly with other indentation or escapes. */
-export function commandsOf(script: string, {path, text}: ConfigFile, start = 0, end = text.length): Word[][] {
+export const commandsOf = (script: string, file: ConfigFile, start = 0, end = file.text.length): Word[][] =>
+  grouped(script.replace(HERE_DOCUMENT, '$1').matchAll(TOKEN), file, start, end);
+
+/** The same for the value of a unit's directive. */
+export const unitCommandsOf = (value: string, file: ConfigFile, start: number, end: number): Word[][] =>
+  grouped(value.matchAll(UNIT_TOKEN), file, start, end);
+
+/** The commands in `$(…)` and backticks. */
+export const substitutionsIn = ({text, path, line}: Word): Word[][] =>
+  [...text.matchAll(/\$\((?!\()((?:[^()]|\([^()]*\))*)\)|`([^`]*)`/g)].flatMap(([, inner, other = '']) =>
+    commandsOf((inner ?? other).replace(/["']/g, ''), {path, form: 'command-line', text: ''}).map((words) =>
+      words.map((word) => ({...word, line})),
+    ),
+  );
+
+function grouped(tokens: Iterable<RegExpMatchArray>, {path, text}: ConfigFile, start: number, end: number): Word[][] {
   const commands: Word[][] = [[]];
   let next = start;
-  for (const token of script.replace(HERE_DOCUMENT, '$1').matchAll(TOKEN)) {
+  for (const token of tokens) {
     const [raw, comment, continued, separator, redirection, quote] = token;
     if (separator !== undefined) commands.push([]);
     if ((continued ?? separator) !== undefined) continue;

@@ -2,6 +2,7 @@
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
 import {listed} from '../../../reports/format.ts';
+import {shellWord} from '../../../reports/reproduce.ts';
 import {flagNamed} from '../../../server-core/release/flags.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import type {ChangedConfig, SettingChange} from '../config/changed-config.ts';
@@ -17,6 +18,8 @@ const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   kubernetes: 'a manifest of Kubernetes',
   compose: 'a Compose file',
   k3s: 'the configuration of k3s or RKE2, of which only etcd-arg reaches etcd',
+  talos: 'the configuration of Talos, which adds flags and certificates of its own',
+  kubeadm: "kubeadm's ClusterConfiguration; the static pod also shows the flags and certificates that kubeadm adds",
   'config-file': "etcd's configuration file",
   environment: 'an environment file',
   'systemd-unit': 'a systemd unit',
@@ -47,9 +50,24 @@ export function configProblemsOf({
 
 /** For the verdict. Members that share a file have the same ones. */
 export const unreadItems = ({unreadSettings = []}: UpgradeAnswer): string[] =>
-  [...groupBy(unreadSettings, ({what}) => what).values()].flatMap(([first]) =>
-    first === undefined ? [] : printable(`Not read (${placeOf(first)}): ${first.what}. To decide, ${first.solution}.`),
-  );
+  [...groupBy(unreadSettings, ({what}) => what).values()].flatMap(([first]) => {
+    if (first === undefined) return [];
+    const {key, what, solution} = first;
+    const text =
+      key === undefined
+        ? `Not read (${placeOf(first)}): ${what}. To decide, ${solution}.`
+        : `Not understood (${placeOf(first)}): ${what}. To decide, ${solution}, and then add --harmless ${shellWord(key, false)}.`;
+    return printable(text);
+  });
+
+/** For the verdict, because they say what to do with the images. */
+export const imageItems = ({configChanges = [], configs = []}: UpgradeAnswer): string[] => {
+  const harmless = configs[0]?.choices.harmless ?? [];
+  return [
+    ...configChanges.flatMap(({image}) => image.notes),
+    ...(harmless.length === 0 ? [] : [`Harmless, as you say: ${listed(harmless)}.`]),
+  ].map(printable);
+};
 
 function effectOf({effect, message, loses, setting, by}: SettingChange, release: string): string {
   if (effect === 'rejected') return `${release} exits with "${message}"`;

@@ -101,6 +101,7 @@ function tableForOne({condition, workaround, cameFrom}: Problem, {upgrade, recom
 const DONE: Readonly<Record<Exclude<keyof Stage, 'release'>, string>> = {
   again: 'one more restart',
   snapshot: 'snapshot',
+  endsV2: 'without --enable-v2',
   emptiesV2: 'without v2 keys',
   servesV2: '--enable-v2',
   urls: 'member update',

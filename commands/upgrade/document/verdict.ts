@@ -12,7 +12,7 @@ import type {Upgrade} from '../runs.ts';
 import type {Allowed} from '../setting.ts';
 import {untriedIn} from '../unknown-releases.ts';
 import {choiceText, chosenIn} from '../words.ts';
-import {configProblemsOf, unreadItems} from './configuration.ts';
+import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {minimumText, regressionsOf} from './notes.ts';
@@ -62,6 +62,7 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
     ...whyUndecided(answer),
     ...untriedItems(answer),
     ...unreadItems(answer),
+    ...imageItems(answer),
     ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
     ...regressionWarning(answer),
     ...chosenClusters(chosen),

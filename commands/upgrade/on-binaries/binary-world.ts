@@ -4,6 +4,7 @@ import type {MemberConfig} from '../config/member-config.ts';
 import type {WalkFailure} from '../failure.ts';
 import type {DataSetting} from '../on-data.ts';
 import {withOwnNames} from '../own-names.ts';
+import {saveLogs} from '../saved-logs.ts';
 import {failureOf} from '../walk.ts';
 import type {BinarySetup} from './binary-run.ts';
 import type {Configured} from './member-settings.ts';
@@ -20,9 +21,12 @@ export class BinaryWorld {
   private readonly tls: TlsFiles;
   private readonly date: string;
   private readonly notes = new Set<string>();
+  private readonly out: string | undefined;
   private hasTls = false;
 
-  constructor(paths: readonly string[], configs: readonly MemberConfig[], nowMs: number) {
+  /** `out`: the folder below which the logs of each failed run are saved. */
+  constructor(paths: readonly string[], configs: readonly MemberConfig[], nowMs: number, out?: string) {
+    this.out = out;
     this.paths = paths;
     this.configs = configs;
     this.tls = new TlsFiles(configs);
@@ -50,9 +54,18 @@ export class BinaryWorld {
     const found = await failureOf({...upgrade, setting}, {seed, binaries, afterSection});
     this.hasTls ||= deployment.hasPeerTls || deployment.tlsListeners.size > 0;
     if (found === undefined) return undefined;
-    const failure = withOwnNames(found, upgrade.data);
+    const failure = {...withOwnNames(found, upgrade.data), ...this.savedLogs(deployment.logs, upgrade)};
     const error = deployment.lastTlsError;
     if (error === undefined || failure.message.includes(error)) return failure;
     return {...failure, message: `${failure.message}; a member has logged "${error}"`};
+  }
+
+  private savedLogs(logs: UserDeployment['logs'], {data = []}: Pick<Configured, 'data'>): Pick<WalkFailure, 'logs'> {
+    if (this.out === undefined) return {};
+    const texts = [...logs].map(([machine, parts]) => {
+      const name = data[Number(machine.slice(1)) - 1]?.name ?? machine;
+      return [name, parts.join('')] as const;
+    });
+    return {logs: saveLogs(this.out, 'upgrade', texts)};
   }
 }

@@ -34,7 +34,7 @@ function resultOf(run: BinaryRun, problems: readonly Problem[]): string {
       ? `not run; ${howToAdd(missing)}`
       : failure === undefined
         ? 'passes'
-        : `${failure.isUndecided === true ? 'no result' : 'fails'}: ${failure.message}`;
+        : `${failure.isUndecided === true ? 'no result' : 'fails'}: ${failure.message}${failure.logs === undefined ? '' : ` (logs: ${failure.logs})`}`;
   return `${releases.join(' -> ')}, ${how}: ${result}`;
 }
 

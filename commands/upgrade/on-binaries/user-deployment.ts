@@ -42,6 +42,8 @@ export class UserDeployment implements Deployment {
   readonly tokenFor: Deployment['tokenFor'];
   /** The machines that serve clients with TLS. */
   readonly tlsListeners = new Map<string, TlsMachine>();
+  /** What each machine has printed. */
+  readonly logs = new Map<string, string[]>();
   lastTlsError: string | undefined;
   private readonly upgrade: Configured;
   private readonly tls: TlsFiles;
@@ -58,7 +60,10 @@ export class UserDeployment implements Deployment {
     if (this.tokenFor !== undefined) notes.add(ROOT_NOTE);
   }
 
-  printed(text: string): void {
+  printed(machine: string, text: string): void {
+    const log = this.logs.get(machine) ?? [];
+    this.logs.set(machine, log);
+    log.push(text);
     // The JSON gateway connects to its own member, and such errors do not affect the cluster.
     if (/peer|raft|cluster/.test(text)) this.lastTlsError = tlsErrorIn(text) ?? this.lastTlsError;
   }

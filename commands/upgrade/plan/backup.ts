@@ -78,7 +78,7 @@ export function restorePart(release: string, site: Site, isReplaced: boolean): P
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);
   const ofV3 = [
     prose(
-      `Put ${tools.join(' and ')} on the PATH. In a new shell, repeat the setup of part 0 without its line with "until".`,
+      `Put ${tools.join(' and ')} on the PATH. In a new shell, repeat the setup of part 0 without the line that begins with "until".`,
     ),
     prose(`For each member${isReplaced ? ' of the backup, on its old machine' : ''}:`),
     byHand('copy backup.db and backup.members into the folder of this shell'),

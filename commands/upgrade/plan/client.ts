@@ -20,6 +20,21 @@ const ON_ALL = 'ETCDCTL_ENDPOINTS=$(urls | paste -sd, -) etcdctl';
 /** The ID of the member on this machine. */
 export const OWN_ID = `$(etcdctl endpoint status | awk -F', ' '{print $2}')`;
 
+/** The ids of cluster and member, and the revision. */
+const STATE = `state() { etcdctl endpoint status -w fields | awk -F' : ' '/^"(ClusterID|MemberID|Revision)"/ && !seen[$1]++ {print $2}' | paste -sd' ' - | grep .; }`;
+/** A member that has lost its data directory is healthy too. With the argument `new`, it is another member. */
+const UNHARMED = [
+  'unharmed() { local cluster member revision c m r; read -r cluster member revision <<<"$before";',
+  `${until('now=$(state)')}; read -r c m r <<<"$now";`,
+  '[ "$c" = "$cluster" ] && [ "$m" = "$member" -o "$*" = new ] && [ "$r" -ge "$revision" ] && return;',
+  'echo "STOP: cluster id, member id and revision were $before, and are $now. Leave the other members alone, and check the data directory of this one." >&2; false; }',
+].join(' ');
+
+export const NOTE_STATE = shell(until('before=$(state)'));
+
+export const stateCheck = (isNewMember: boolean): PlanLine =>
+  shell(`unharmed${isNewMember ? ' new' : ''}   # continue only if it prints nothing`);
+
 /** What the commands need in their shell, with the etcdctl of release `tool`. */
 export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNewMachines: boolean): PlanLine[] {
   const api = apiOf(tool);
@@ -45,6 +60,7 @@ export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNew
     shell(
       `get() { curl -fsS -m 5 \${${caName}:+--cacert "$${caName}"} \${${certName}:+--cert "$${certName}" --key "$${keyName}"} "$1"; }`,
     ),
+    ...(api === 'v3' ? [STATE, UNHARMED].map(shell) : []),
     ...(tls === undefined ? [prose(`With TLS, also export ${caName}, ${certName} and ${keyName}.`)] : []),
     ...(hasAuth === undefined
       ? [prose(`With authentication, also export ${userName} as root, a colon and the password.`)]

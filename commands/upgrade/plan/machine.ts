@@ -22,6 +22,8 @@ export class MachineLines {
   private release: string;
   /** By name. */
   private readonly added = new Map<string, AddedFlag>();
+  /** Flags of the user that go with the next start. */
+  private removed: string[] = [];
   /** After the last change that was printed. `own` lacks the added flags, so it has the values to put back. */
   private configs: readonly {readonly own: MemberConfig; readonly inUse: MemberConfig}[];
   private configuredFor: string;
@@ -84,6 +86,13 @@ export class MachineLines {
       this.pending.push(byHand(`change its flags: ${flagChange(changeIn(config, step.change))}`));
       return [];
     }
+    if (step.flag.isRemoval === true) {
+      const {release} = this;
+      this.removed.push(step.flag.name);
+      const change = changeIn(config, {from: release, release, removed: [`--${step.flag.name}`], replaced: [], by: []});
+      this.pending.push(byHand(`change its flags: ${flagChange(change)}`));
+      return [];
+    }
     const isAdded = step.kind === 'add-flag';
     const setting = writtenIn(config, this.release, typed(step.flag));
     if (isAdded) this.added.set(step.flag.name, step.flag);
@@ -106,18 +115,27 @@ export class MachineLines {
     const added = Object.fromEntries([...this.added.values()].map(({name, value}) => [name, value]));
     const words = this.pending;
     const unplaced = new Set<string>();
-    const changed = (config: MemberConfig, from: string, more: UserFlags): MemberConfig => {
-      if (from === release && Object.keys(more).length === 0) return config;
-      const change = changedConfig(config, {from, to: release, added: more});
+    const changed = (
+      config: MemberConfig,
+      from: string,
+      more: UserFlags,
+      removed: readonly string[] = [],
+    ): MemberConfig => {
+      if (from === release && Object.keys(more).length + removed.length === 0) return config;
+      const change = changedConfig(config, {from, to: release, added: more, removed});
+      // A diff without context does not show that these belong to the settings.
+      for (const [name, value] of Object.entries(change.image.added))
+        unplaced.add(`add ${writtenIn(config, release, `--${name}=${value}`)}`);
       for (const text of change.byHand) unplaced.add(text);
       return change.config;
     };
     const earlier = this.files;
     this.configs = this.configs.map((before) => {
-      const own = changed(before.own, configuredFor, {});
+      const own = changed(before.own, configuredFor, {}, this.removed);
       return {own, inUse: changed(own, release, added)};
     });
     this.pending = [];
+    this.removed = [];
     this.configuredFor = release;
     return [
       ...words,

@@ -37,7 +37,7 @@ const replaceImage = (release: string): string => `replace the image by that of 
 
 function pulls(engine: string, images: readonly string[], releases: readonly string[]): string {
   const commands = images.map((image) => `${engine} pull ${word(image)}`).join('; ');
-  return `Pull the images on each machine first; if your registry lacks one, take etcd's own image of that release: ${commands || `${engine} pull <IMAGE>, with your image of etcd ${releases.join(', ')}`}`;
+  return `Pull the images on each machine first; for an image from another repository, ask again with --to IMAGE: ${commands || `${engine} pull <IMAGE>, with your image of etcd ${releases.join(', ')}`}`;
 }
 
 const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLines => ({

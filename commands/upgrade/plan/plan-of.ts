@@ -1,4 +1,6 @@
 // commands/upgrade/plan/plan-of.ts: the plan of an answer, for the user's cluster.
+import {printable} from '../../../base/printable.ts';
+import {listed} from '../../../reports/format.ts';
 import type {PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {planLines, planParts} from '../instructions.ts';
@@ -17,11 +19,26 @@ export function planPartsOf(answer: UpgradeAnswer): PlanPart[] | string {
 }
 
 const isUntried = ({states = []}: UpgradeAnswer): boolean => states.some((state) => state.preventsVerdict);
-const stepsIn = (answer: UpgradeAnswer): UpgradeAnswer['steps'] => (isUntried(answer) ? undefined : answer.steps);
+const needsOtherFile = ({restartProblems = []}: UpgradeAnswer): boolean =>
+  restartProblems.some((one) => one.needsOtherFile);
+/** A hook can turn a restart into something else. */
+const openKeys = ({unreadSettings = []}: UpgradeAnswer): string[] => [
+  ...new Set(unreadSettings.flatMap(({key}) => key ?? [])),
+];
+
+const stepsIn = (answer: UpgradeAnswer): UpgradeAnswer['steps'] =>
+  isUntried(answer) || needsOtherFile(answer) || openKeys(answer).length > 0 ? undefined : answer.steps;
 
 /** Never the steps of a route on which a problem remains. */
 function whyNone(answer: UpgradeAnswer): string {
   if (isUntried(answer)) return 'No plan: the cluster fails before the upgrade, so no step was tried.';
+  if (needsOtherFile(answer))
+    return 'No plan: your file does not work with the new image. Change it as the answer says, and ask again.';
+  const keys = openKeys(answer);
+  if (keys.length > 0)
+    return printable(
+      `No plan: it is not known what ${listed(keys)} would make of its steps. See above for how to go on.`,
+    );
   const {problems} = answer;
   const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);

@@ -95,7 +95,7 @@ function managerOf(flags: UserFlags, configs: readonly MemberConfig[]): Manager 
   if (runner?.kind === 'container' && configs.length > 1) return {...runner, name: undefined};
   if (runner !== undefined) return runner;
   // The user's file can be a copy, which says nothing about kubelet's folder.
-  if (form === 'static-pod')
+  if (form === 'static-pod' || form === 'kubeadm')
     return {kind: 'static-pod', manifest: /^\/etc\/.*\/manifests\/[^/]+$/.test(path) ? path : KUBEADM_MANIFEST};
   const isKubeadm = form === 'command-line' && flags['cert-file'] === KUBEADM_CERT;
   return isKubeadm ? {kind: 'static-pod', manifest: KUBEADM_MANIFEST} : UNKNOWN_SITE.manager;

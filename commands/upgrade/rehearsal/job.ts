@@ -3,6 +3,7 @@
 import type {MemberData} from '../../../cluster/model/simulated-options.ts';
 import type {Namespaces} from '../../../cluster/real/namespace.ts';
 import type {Walk} from '../walk.ts';
+import type {LoadResult} from './load.ts';
 
 /** A member whose data directory was copied. */
 export type Copy = Omit<MemberData, 'files'>;
@@ -19,6 +20,8 @@ export interface RehearsalJob {
   readonly walk: Omit<Walk, 'data' | 'onStep'>;
   readonly hasAuth: boolean;
   readonly patienceUs: number;
+  /** The route is not judged, and ends with a load of this number of requests. */
+  readonly requestCount?: number | undefined;
 }
 
 export interface RehearsalFailure {
@@ -35,4 +38,5 @@ export interface RehearsalResult {
   /** Why no member was started. */
   readonly notIsolated?: string;
   readonly failure?: RehearsalFailure | undefined;
+  readonly load?: LoadResult;
 }

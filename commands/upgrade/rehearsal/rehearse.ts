@@ -5,6 +5,7 @@ import {once} from 'node:events';
 import {join} from 'node:path';
 import {text} from 'node:stream/consumers';
 import {fileURLToPath} from 'node:url';
+import {must} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {startWatchdog} from '../../../cluster/binary/watchdog.ts';
 import type {MemberData} from '../../../cluster/model/simulated-options.ts';
@@ -15,8 +16,9 @@ import {writeDataFiles} from '../../etcd-files/data-dir-files.ts';
 import type {DataLife} from '../on-data.ts';
 import {usualIn} from '../setting.ts';
 import type {Copy, RehearsalFailure, RehearsalJob, RehearsalResult} from './job.ts';
+import type {LoadResult} from './load.ts';
 
-export interface Rehearsal extends Pick<RehearsalJob, 'binaries' | 'hasAuth'> {
+export interface Rehearsal extends Pick<RehearsalJob, 'binaries' | 'hasAuth' | 'requestCount'> {
   readonly upgrade: Omit<RehearsalJob['walk'], 'setting'>;
   readonly data: readonly MemberData[];
   /** The program of rehearsal-worker.ts. */
@@ -35,8 +37,12 @@ const BYTES_PER_US = 20;
  */
 export async function rehearse(rehearsal: Rehearsal): Promise<RehearsalFailure | undefined> {
   const rolled = await inNamespace(rehearsal, 'in-use');
-  return rolled ?? inNamespace(rehearsal, 'as-it-is');
+  return rolled.failure ?? (await inNamespace(rehearsal, 'as-it-is')).failure;
 }
+
+/** With `requestCount`. Throws InputError. */
+export const rehearseLoad = async (rehearsal: Rehearsal): Promise<LoadResult> =>
+  must((await inNamespace(rehearsal, 'in-use')).load, 'a load has a result');
 
 /** Throws InputError if this machine cannot isolate these members. It starts none. */
 export async function requireIsolation(data: readonly MemberData[], worker: URL): Promise<void> {
@@ -53,11 +59,11 @@ export async function requireIsolation(data: readonly MemberData[], worker: URL)
   );
 }
 
-async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<RehearsalFailure | undefined> {
+async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<RehearsalResult> {
   try {
-    const {notIsolated, failure} = await runWorker(unshareArguments(), rehearsal, life);
+    const {notIsolated, ...result} = await runWorker(unshareArguments(), rehearsal, life);
     if (notIsolated !== undefined) throw new NotIsolated(notIsolated);
-    return failure;
+    return result;
   } catch (error) {
     if (!(error instanceof NotIsolated)) throw error;
     throw new InputError(

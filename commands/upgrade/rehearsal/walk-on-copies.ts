@@ -1,19 +1,23 @@
 // commands/upgrade/rehearsal/walk-on-copies.ts: one upgrade (walk.ts) inside the network namespace, as a result of `--check`.
+
+import type {MemberData} from '../../../cluster/model/simulated-options.ts';
 import {isPortTaken} from '../../../cluster/real/free-ports.ts';
 import type {PrivateSite} from '../../../cluster/real/private-site.ts';
 import {withOwnNames} from '../own-names.ts';
 import {failureOf} from '../walk.ts';
-import type {RehearsalFailure, RehearsalJob} from './job.ts';
+import type {Copy, RehearsalFailure, RehearsalJob} from './job.ts';
 
 /** A member that ends like this was ended by the machine. */
 const OF_THIS_MACHINE = /SIGKILL|no space left on device|cannot allocate memory|out of memory|too many open files/;
 
 const isOfMachine = (message: string): boolean => OF_THIS_MACHINE.test(message) || isPortTaken(message);
 
+/** The files are in their place already. */
+export const inPlace = (copies: readonly Copy[]): MemberData[] => copies.map((copy) => ({...copy, files: new Map()}));
+
 /** Undefined: nothing went wrong. */
 export async function walkOnCopies(job: RehearsalJob, site: PrivateSite): Promise<RehearsalFailure | undefined> {
-  // The files are in their place already.
-  const data = job.copies.map((copy) => ({...copy, files: new Map()}));
+  const data = inPlace(job.copies);
   let section = 0;
   const afterSection = async (): Promise<void> => void section++;
   try {

@@ -68,3 +68,19 @@ test('a minimum version that a release begins to read conflicts with cipher suit
 test('the Go of a release', () => {
   expect(['3.2.32', '3.4.18', '3.4.19', '3.5.33', '3.7.1'].map(goOfRelease)).toEqual([0, 12, 16, 25, 26]);
 });
+
+test.each([
+  ['a good one', {}, /^NO PROBLEM FOUND/],
+  ['SHA-1', {digest: 'sha1'}, /has a CA that is signed with SHA-1/],
+  ['a negative serial number', {serial: '81'}, /has a CA that has a negative serial number/],
+  ['an expired one', {until: 2026}, /has a CA that has expired/],
+])('an intermediate CA: %s, also if the trusted CA is not here', (_, options, expected) => {
+  const middle = certificate('middle', {
+    name: 'middle',
+    extensions: [{name: 'basicConstraints', cA: true}],
+    ...options,
+  });
+  const files = {'peer.crt': peer({issuer: 'middle'}) + middle};
+  expect(headlineFor(['3.3.25', '3.6.14'], {...files, 'ca.crt': authority(2030)})).toMatch(expected);
+  expect(headlineFor(['3.3.25', '3.6.14'], files)).toMatch(expected);
+});

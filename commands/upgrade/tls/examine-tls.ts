@@ -1,5 +1,6 @@
 // commands/upgrade/tls/examine-tls.ts: reads the public certificates that the configurations name or the endpoints have
 // shown, and adds to an answer what is wrong with them. No private key is read.
+import type {X509Certificate} from 'node:crypto';
 import {groupBy} from '../../../base/group-by.ts';
 import {hostOf} from '../../../cluster/real/endpoint.ts';
 import {listed} from '../../../reports/format.ts';
@@ -22,6 +23,10 @@ const SOON_MS = 30 * 86_400_000;
 
 const prefixOf = (side: string): string => (side === 'peer' ? 'peer-' : '');
 const isTls = (url: string): boolean => url.startsWith('https:');
+
+/** Those that its server has sent with it. */
+const issuersOf = ({issuerCertificate: issuer, raw}: X509Certificate): X509Certificate[] =>
+  issuer === undefined || issuer.raw.equals(raw) ? [] : [issuer, ...issuersOf(issuer)];
 
 class Examiner {
   readonly uses: NamedUse[] = [];
@@ -68,7 +73,7 @@ export function withTls(answer: UpgradeAnswer, shown: readonly ShownCertificate[
   for (const config of configs) for (const side of ['peer', 'client'] as const) examiner.add(config, side);
   const ofEndpoints = shown.map(
     ({url, certificate}): NamedUse => ({
-      ...{name: `of ${url.origin}`, certificate, intermediates: [], authorities: undefined},
+      ...{name: `of ${url.origin}`, certificate, intermediates: issuersOf(certificate), authorities: undefined},
       // The user may have reached the member by another name, without verifying it.
       ...{hosts: [], isAlsoClient: false},
     }),

@@ -26,7 +26,13 @@ export interface Changes {
 /** Places in a TBSCertificate, after its optional version. */
 const FIELD = {algorithm: 1, issuer: 2, subject: 4, key: 5} as const;
 const TAG = {version: 0, extensions: 3, dnsName: 2, ipAddress: 7} as const;
-const OID = {commonName: '2.5.4.3', altNames: '2.5.29.17', constraints: '2.5.29.19', issuerKey: '2.5.29.35'} as const;
+const OID = {
+  commonName: '2.5.4.3',
+  altNames: '2.5.29.17',
+  constraints: '2.5.29.19',
+  issuerKey: '2.5.29.35',
+  usages: '2.5.29.37',
+} as const;
 
 /** The first of each type of key is for certificates whose own algorithm does not fit. */
 const ALGORITHMS: readonly (readonly [keyType: string, hash: string, oid: string])[] = [
@@ -64,9 +70,19 @@ const extension = (id: string, value: Node): Node => sequence(oid(id), node(Type
 export const reissued = (original: X509Certificate, changes: Changes): X509Certificate =>
   signed(partsOf(partsOf(decoded(original.raw))[0]), changes);
 
-/** One without an original, for every usage and date. Without hosts, it is that of a CA. */
-export function issued(commonName: string, changes: Changes & {readonly issuer: Required<Issuer>}): X509Certificate {
-  const validity = sequence(node(Type.UTCTIME, '700101000000Z'), node(Type.GENERALIZEDTIME, '21991231000000Z'));
+const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
+
+/** One without an original, by default for every usage and date. Without hosts, it is that of a CA. */
+export function issued(
+  commonName: string,
+  changes: Changes & {readonly issuer: Required<Issuer>},
+  {hasExpired = false, isForServersOnly = false} = {},
+): X509Certificate {
+  const end = hasExpired ? node(Type.UTCTIME, '000101000000Z') : node(Type.GENERALIZEDTIME, '21991231000000Z');
+  const usages = isForServersOnly
+    ? [extension(OID.usages, sequence(node(Type.OID, asn1.oidToDer(SERVER_AUTH).getBytes())))]
+    : [];
+  const validity = sequence(node(Type.UTCTIME, '700101000000Z'), end);
   const purpose =
     changes.hosts === undefined
       ? extension(OID.constraints, sequence(node(Type.BOOLEAN, '\xff')))
@@ -75,7 +91,7 @@ export function issued(commonName: string, changes: Changes & {readonly issuer: 
   // A list of revoked certificates has only serial numbers, so it must not be a usual one.
   const serial = node(Type.INTEGER, 'etcdsim');
   const open = sequence();
-  const extensions = tagged(TAG.extensions, [sequence(purpose)]);
+  const extensions = tagged(TAG.extensions, [sequence(purpose, ...usages)]);
   return signed([version, serial, open, open, validity, nameOf(commonName), open, extensions], changes);
 }
 

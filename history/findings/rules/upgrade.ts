@@ -38,6 +38,9 @@ export const UPGRADE_RULES = {
   'v2-api-not-served': noticed<unknown>(
     ({member}) => `${member} answers "404 page not found" for the keys of the v2 API that the data contains`,
   ),
+  'probe-not-served': noticed<{readonly path: string}>(
+    ({member, path}) => `${member} answers "404 page not found" to the probe of ${path}`,
+  ),
   'v2-key-not-removed': noticed<{readonly key: string}>(
     ({member, key}) => `${member} does not remove ${key} from the v2 API`,
   ),

@@ -45,6 +45,14 @@ export const HTTP_CHANGES = {
     ids: '#17009 #17010',
     since: '3.4.29+, 3.5-3.7',
   },
+  healthUsesV2Api: {
+    what: 'With the v2 API, /health on the client port reads the v2 store, which leaves a QGET entry in the log.',
+    see: '--enable-v2, GET /health, upgrade to 3.6',
+    where: 'etcdhttp/health.go: HandleHealthForV2',
+    ids: '#20809',
+    bugIn: '3.1-3.5',
+    notice: 'none',
+  },
   healthNeedsUser: {
     what: 'With auth on, /health failed because its read had no user.',
     see: 'auth enable, GET /health',

@@ -123,7 +123,7 @@ export const VERSION_CHANGES = {
     what: 'A request for a key of the v2 API in the log ends the process. Up to 3.4.28, each HTTP request to /health wrote one.',
     see: 'GET /health on 3.4.23, 3.5, 3.6',
     where: 'etcdserver/server.go: v2ToV3Request',
-    ids: '#20809 #20870 #21849',
+    ids: '#20870 #21849',
     since: '3.6-3.7',
   },
   readsNoV2Requests: {

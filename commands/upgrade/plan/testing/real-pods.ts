@@ -145,7 +145,7 @@ export async function follow(
   let [setup, output]: [string[], string] = [[], ''];
   for (const [head = '', ...lines] of blocks) {
     if (head.includes('stays open')) setup = lines;
-    if (head.includes('without its line with "until"')) {
+    if (head.includes('without the line that begins with "until"')) {
       const saved = blocks.flat().filter((line) => line.startsWith('list=$(cat'));
       setup = [...setup.filter((line) => !line.startsWith('until')), ...saved];
     }
