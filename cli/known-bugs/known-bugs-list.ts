@@ -1,18 +1,17 @@
 // cli/known-bugs/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
 
 import {partlyExaminedLines, partlyExaminedOf} from '../../commands/campaign/bisect/partly-examined.ts';
-import {bugId, caseOf, knownBug, reportWithCase} from '../../commands/campaign/shipped-cases.ts';
+import {bugId, caseOf, knownBug, mentionsOf, reportWithCase} from '../../commands/campaign/shipped-cases.ts';
 import {releaseNamed, releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
+import {type Change, releasesOfChange} from '../../server-core/release/ledger/change.ts';
 import {SIMULATED} from '../../server-core/release/released.ts';
 import {bugFields} from '../compat/known-bug-fields.ts';
 import {EXIT_OK} from '../exit-code.ts';
+import {field} from '../output/field.ts';
 import {programName} from '../program-name.ts';
 import {showReport} from './known-bugs-report.ts';
-
-const LINE_WIDTH = 100;
-const LABEL_WIDTH = 12;
 
 /** Lists the bugs: all, or those of one release. */
 export function knownBugsCommand({
@@ -54,11 +53,32 @@ function releasesText({releases, isOpen, isByDesign}: KnownBug): string {
 export async function knownBugsShowCommand(text: string, {json = false}: {readonly json?: boolean}): Promise<number> {
   const report = await reportWithCase(text);
   if (report !== undefined) return showReport(report, json);
+  const mentions = mentionsOf(text);
+  if (mentions !== undefined) {
+    const document = {id: text.replace(/^#/, ''), knownBugs: mentions.bugs, changes: mentions.changes};
+    console.log(json ? JSON.stringify(document) : mentionLines(document.id, mentions).join('\n'));
+    return EXIT_OK;
+  }
   const id = bugId(text);
   const bug = knownBug(id);
   if (json) console.log(JSON.stringify(documentOf(id, bug)));
   else for (const line of showLines(id, bug)) console.log(line);
   return EXIT_OK;
+}
+
+function mentionLines(id: string, {bugs, changes}: NonNullable<ReturnType<typeof mentionsOf>>): string[] {
+  const changeLines = (change: Change): string[] => [
+    ...field(change.bugIn === undefined ? 'change' : 'bug', change.what),
+    ...field('releases', releasesOfChange(change)),
+    ...field('to see it', change.see),
+    ...field('sources', `${change.ids}; ${change.where}`),
+    ...field('simulated', change.notSimulated === undefined ? 'yes' : `no: ${change.notSimulated}`),
+  ];
+  const parts = [...bugs.map((one) => showLines(one, knownBug(one))), ...changes.map(changeLines)];
+  return [
+    `${id} has no entry of its own among the known bugs. It is cited here:`,
+    ...parts.flatMap((lines) => ['', ...lines]),
+  ];
 }
 
 function showLines(id: string, bug: KnownBug): string[] {
@@ -78,18 +98,4 @@ function showLines(id: string, bug: KnownBug): string[] {
     ...field('case', shown),
     ...(notShown === undefined ? ['', `Reproduce: ${programName()} known-bugs find ${id}`] : []),
   ];
-}
-
-/** The text in lines, with its label before the first one. */
-function field(label: string, text: string): string[] {
-  const lines: string[] = [];
-  let line = label.padEnd(LABEL_WIDTH);
-  for (const word of text.split(' ')) {
-    if (line.length + 1 + word.length > LINE_WIDTH) {
-      lines.push(line.trimEnd());
-      line = ' '.repeat(LABEL_WIDTH);
-    }
-    line += line.endsWith(' ') ? word : ` ${word}`;
-  }
-  return [...lines, line];
 }

@@ -10,6 +10,8 @@ import {SHIPPED_CASES_FOLDER} from '../../library/file/named-case.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
+import {type Change, idsOf as idsOfChange} from '../../server-core/release/ledger/change.ts';
+import {ALL_CHANGES} from '../../server-core/release/released.ts';
 
 const CASE_FILE = /\.case\.(ts|yaml)$/;
 const TITLE = /defineCase\(\s*(['"`]).*?(?<!\\)\1|^title:.*/gm;
@@ -43,6 +45,18 @@ function idsOf(text: string): string[] {
   if (KNOWN_BUGS.has(id)) return [id];
   const files = filesNumbered(text);
   return [...KNOWN_BUGS].filter(([, bug]) => files.includes(`${bug.case}.case.ts`)).map(([one]) => one);
+}
+
+/** Undefined: the text names a bug or a case, or nothing at all. Otherwise the bugs that cite this issue, and the changes between releases that the model has for it. */
+export function mentionsOf(
+  text: string,
+): {readonly bugs: readonly string[]; readonly changes: readonly Change[]} | undefined {
+  if (idsOf(text).length + filesNumbered(text).length > 0) return undefined;
+  const id = text.replace(/^#/, '');
+  const cites = (sources: string): boolean => sources.split(/[\s;,]+/).includes(NUMBER.test(id) ? `#${id}` : id);
+  const bugs = [...KNOWN_BUGS].flatMap(([one, {sources}]) => (/^(?:CVE-|\d)/.test(id) && cites(sources) ? [one] : []));
+  const changes = ALL_CHANGES.filter((change) => idsOfChange(change).includes(id));
+  return bugs.length + changes.length === 0 ? undefined : {bugs, changes};
 }
 
 /** The id of the bug that the user named. InputError if there is none, or several. */
