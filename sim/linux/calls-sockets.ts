@@ -69,10 +69,20 @@ const newSocket: Handler = (thread, [givenFamily, givenType, givenProtocol]) => 
   return unsupported(thread, `a socket of the family ${family} and the type ${type}`);
 };
 
+/** Port 0 is for outgoing connections, whose source can be an address from the user's data. */
+function isForeign({ip, port}: SocketAddress, {process: {machine, names}}: Thread): boolean {
+  return machine.kernel.version !== 1 && port !== 0 && !isOwnAddress(ip) && ip !== names.ipOf(machine.name);
+}
+
 const bind = on(Descriptor, (target, thread, [, address, length]) => {
   if (target instanceof UnixSocket) return bindUnix(target, thread, address, length);
   if (target instanceof UdpSocket) return unknownOption(thread, 'listening for UDP', E.INVAL);
-  if (target instanceof Socket) target.local = readAddress(thread, address);
+  if (target instanceof Socket) {
+    const local = readAddress(thread, address);
+    if (isForeign(local, thread))
+      return unknownOption(thread, 'listening on an address of another machine', E.ADDRNOTAVAIL);
+    target.local = local;
+  }
   return target instanceof Socket || target instanceof NetlinkSocket ? 0 : E.INVAL;
 });
 
