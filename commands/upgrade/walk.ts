@@ -11,12 +11,12 @@ import {identityOf} from '../../history/findings/same-failure.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import {outcomeOf} from '../../library/run/outcome.ts';
-import type {CaseRun, ClusterOptions} from '../../library/run/simulate.ts';
+import type {CaseRun, ClusterOptions, Context} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {Clients} from './clients.ts';
 import {Executor} from './execute.ts';
 import type {WalkFailure} from './failure.ts';
-import {walkFailureOf} from './failure.ts';
+import {UpgradeFailed, walkFailureOf} from './failure.ts';
 import {flagsOnRoute} from './flags.ts';
 import type {DataSetting} from './on-data.ts';
 import {OnData} from './on-data.ts';
@@ -52,6 +52,8 @@ export interface WalkOptions extends Pick<ClusterOptions, 'site' | 'isBare'> {
   readonly binaries?: Pick<ClusterOptions, 'binary' | 'date' | 'deployment'>;
   /** Called after each section of the plan. What it throws is a failure of the upgrade. */
   readonly afterSection?: (cluster: Cluster) => Promise<void>;
+  /** Do the members keep rejecting each other's certificates? Waiting for a timeout would cost minutes of handshakes. */
+  readonly rejectsPeers?: () => boolean;
   /** Real binaries by release, in real time. */
   readonly etcd?: Readonly<Record<string, string>>;
 }
@@ -75,6 +77,30 @@ const backupOf = async ({data, backup}: Walk, cluster: Cluster): Promise<number>
     ? (await cluster.members[0].snapshot()).id
     : cluster.driver.addSnapshot(bytesOf(must(backup, 'a restore of data has a backup')));
 
+const LOOK_EVERY = '250ms';
+
+/** On binaries, it is expensive to let a broken cluster try to recover, and the first failure decides anyway. */
+async function endedEarly(
+  context: Context,
+  steps: (context: Context) => Promise<void>,
+  rejectsPeers = () => false,
+): Promise<void> {
+  const {cluster} = context;
+  let isOver = false;
+  const watch = async (): Promise<void> => {
+    while (!isOver && !rejectsPeers()) await cluster.sleep(LOOK_EVERY);
+    if (!isOver) throw new UpgradeFailed(finding('peers-rejected', {}));
+  };
+  try {
+    await Promise.race([steps(context), watch()]);
+  } catch (error) {
+    for (const member of cluster.members.filter(({isRunning}) => isRunning)) await member.kill();
+    throw error;
+  } finally {
+    isOver = true;
+  }
+}
+
 /** As failureOf(), with what its checks omit. */
 export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
   const leftOut: LeftOutName[] = [];
@@ -85,7 +111,7 @@ export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkRe
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */
 export async function failureOf(
   walk: Walk,
-  {binaries, afterSection, ...options}: WalkOptions = {},
+  {binaries, afterSection, rejectsPeers, ...options}: WalkOptions = {},
   onRun?: (run: CaseRun) => void,
 ): Promise<WalkFailure | undefined> {
   const {route, now, setting, keepsFlags = false, data = [], onStep} = walk;
@@ -109,7 +135,7 @@ export async function failureOf(
     ...options,
   };
   let isInPast = current > 0;
-  const run = await runCase(cluster, async (context) => {
+  const steps = async (context: Context): Promise<void> => {
     const clients = new Clients(context.cluster, setting.use);
     const executor = new Executor(context.cluster, clients, flags);
     executor.firstMember = setting.firstMember;
@@ -145,7 +171,11 @@ export async function failureOf(
       await afterSection?.(context.cluster);
     }
     if (setting.skipsExamination !== true) await trial.examine();
-  });
+  };
+  const run = await runCase(
+    cluster,
+    binaries === undefined ? steps : (context) => endedEarly(context, steps, rejectsPeers),
+  );
   onRun?.(run);
   const findings = run.findings.filter(({rule}) => setting.skipsExamination !== true || !UNTIL_RESTART.includes(rule));
   const outcome = outcomeOf({...run, findings}, {});

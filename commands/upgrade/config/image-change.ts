@@ -24,7 +24,7 @@ export interface ImageChange {
   readonly notes: readonly string[];
 }
 
-export const NO_IMAGE_CHANGE: ImageChange = {name: undefined, added: {}, problems: [], unread: [], notes: []};
+const NO_IMAGE_CHANGE: ImageChange = {name: undefined, added: {}, problems: [], unread: [], notes: []};
 
 /**
  * The tag keeps its style: 3.5.16-0 -> 3.6.14-0. A digest would select the old image. With another suffix, such as the

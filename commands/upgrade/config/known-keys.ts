@@ -100,7 +100,7 @@ export const QUADLET: KeyTable = {
 const fits = (pattern: string, key: string): boolean =>
   pattern.includes('*') ? new RegExp(`^${pattern.replaceAll('*', '.*')}$`).test(key) : pattern === key;
 
-export const isUnderstood = ({used, harmless}: KeyTable, key: string): boolean =>
+const isUnderstood = ({used, harmless}: KeyTable, key: string): boolean =>
   used.includes(key) || harmless.some((pattern) => fits(pattern, key));
 
 /** Reports each key that is neither used nor harmless. */

@@ -51,7 +51,10 @@ export class BinaryWorld {
       if ((await checkTlsListeners(cluster, deployment, tls)) > 0) notes.add(ETCDCTL_NOTE);
     };
     const binaries = {binary: this.paths, date, deployment};
-    const found = await failureOf({...upgrade, setting}, {seed, binaries, afterSection});
+    const found = await failureOf(
+      {...upgrade, setting},
+      {seed, binaries, afterSection, rejectsPeers: deployment.rejectsPeers},
+    );
     this.hasTls ||= deployment.hasPeerTls || deployment.tlsListeners.size > 0;
     if (found === undefined) return undefined;
     const failure = {...withOwnNames(found, upgrade.data), ...this.savedLogs(deployment.logs, upgrade)};

@@ -16,6 +16,8 @@ import {launchWith, type Written, withValues} from './written-settings.ts';
 
 /** Of the listener with the user's TLS. Our own clients have the usual port, without TLS. */
 export const TLS_PORT = 12_379;
+/** Each stream dials ten times a second, so this takes a few seconds. The gateway's own connection is retried far less often. */
+const REJECTIONS_MAX = 200;
 const LOOPBACK = '127.0.0.1';
 
 const isTls = (url: string): boolean => url.startsWith('https:');
@@ -45,6 +47,7 @@ export class UserDeployment implements Deployment {
   /** What each machine has printed. */
   readonly logs = new Map<string, string[]>();
   lastTlsError: string | undefined;
+  private rejectionCount = 0;
   private readonly upgrade: Configured;
   private readonly tls: TlsFiles;
   private readonly notes: Set<string>;
@@ -65,8 +68,13 @@ export class UserDeployment implements Deployment {
     this.logs.set(machine, log);
     log.push(text);
     // The JSON gateway connects to its own member, and such errors do not affect the cluster.
-    if (/peer|raft|cluster/.test(text)) this.lastTlsError = tlsErrorIn(text) ?? this.lastTlsError;
+    const error = /peer|raft|cluster/.test(text) ? tlsErrorIn(text) : undefined;
+    this.lastTlsError = error ?? this.lastTlsError;
+    if (error?.startsWith('x509') === true || text.includes('remote error: tls: bad certificate'))
+      this.rejectionCount++;
   }
+
+  readonly rejectsPeers = (): boolean => this.rejectionCount >= REJECTIONS_MAX;
 
   launchOf(start: MemberStart): Launch {
     const {upgrade, tls} = this;

@@ -30,6 +30,7 @@ export const UPGRADE_RULES = {
       `no simulated cluster comes to ${release} on the way of --was, so the next upgrade was not tried`,
     'unknown',
   ),
+  'peers-rejected': rule('cluster-life', () => "the members keep rejecting each other's certificates"),
   'alarm-before-upgrade': rule('cluster-life', ({alarm}: {readonly alarm: string}) => `the alarm ${alarm} is set`),
   'tls-listener-fails': noticed<Said & {readonly release: string}>(
     ({member, release, error}) => `etcdctl ${release} cannot read from ${member} over TLS: ${error}`,
