@@ -8,6 +8,7 @@ import {addWorker} from './campaign/worker-program.ts';
 import {addCases} from './case/case-program.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir/data-dir-program.ts';
+import {addDiagnose} from './diagnose/diagnose-program.ts';
 import {addKnownBugs} from './known-bugs/known-bugs-program.ts';
 import {FORMATS, MODELS} from './options/check-names.ts';
 import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options/options.ts';
@@ -76,6 +77,7 @@ export function makeProgram(): Command {
   addReport(program);
   addCompare(program);
   addDataDir(program, exits);
+  addDiagnose(program, exits);
   addKnownBugs(program, exits);
   addCases(program, exits);
   addDiskFaults(program);
@@ -124,7 +126,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Test etcd:': ['run', 'campaign', 'pull-request', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
   'Test your program:': ['serve'],
   'Understand a run:': ['replay', 'explain', 'bug-report', 'logs', 'report'],
-  'Real etcd:': ['check', 'data-dir'],
+  'Real etcd:': ['diagnose', 'check', 'data-dir'],
 };
 
 function addDemo(program: Command): void {

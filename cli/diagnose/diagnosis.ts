@@ -1,0 +1,82 @@
+// cli/diagnose/diagnosis.ts: the answer of `etcdsim diagnose`, as data and as text.
+import {must} from '../../base/assert.ts';
+import {printable} from '../../base/printable.ts';
+import type {Evidence} from '../../commands/diagnose/evidence.ts';
+import type {FittingCause} from '../../commands/diagnose/rank.ts';
+import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
+import {counted, grouped, listed} from '../../reports/format.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {isReleased, newestOf, releaseOfMinorBefore, SIMULATED} from '../../server-core/release/released.ts';
+import {field} from '../output/field.ts';
+import {programName} from '../program-name.ts';
+
+interface NamedCause extends FittingCause {
+  readonly title: string;
+  /** How to tell it from the others. */
+  readonly check: string;
+  readonly remedy: string;
+  readonly reproduce: string;
+  /** Of a bug. */
+  readonly releases?: string;
+}
+
+interface Diagnosis {
+  readonly releases: readonly string[];
+  readonly lineCount: number;
+  /** The most likely one first. */
+  readonly causes: readonly NamedCause[];
+}
+
+function named(cause: FittingCause, releases: readonly string[]): NamedCause {
+  const {kind, id} = cause;
+  if (kind === 'bug') {
+    const bug = must(KNOWN_BUGS.get(id), 'a signature has its bug', {id});
+    const reproduce = `${programName()} known-bugs find ${id}`;
+    return {...cause, title: bug.title, releases: bug.releases, check: bug.affects, remedy: bug.workaround, reproduce};
+  }
+  const {title, check, remedy, provocations, needsOlder} = must(TROUBLES.get(id), 'a signature has its cause', {id});
+  const canRun = (release: string): boolean =>
+    isReleased(release) && provocations.some((one) => canRunOn(one, release));
+  const release = [...[...SIMULATED.values()].flat(), ...releases].findLast(canRun) ?? newestOf();
+  const binaries = [...(needsOlder === true ? [releaseOfMinorBefore(release)] : []), release];
+  const reproduce = `${programName()} diagnose --reproduce ${id}${binaries.map((one) => ` --binary ${one}`).join('')}`;
+  return {...cause, title, check, remedy, reproduce};
+}
+
+export const diagnosisOf = ({releases, lineCount}: Evidence, causes: readonly FittingCause[]): Diagnosis => ({
+  releases,
+  lineCount,
+  causes: causes.map((cause) => named(cause, releases)),
+});
+
+function causeLines(
+  {kind, id, certainty, title, lines, releases, check, remedy, reproduce}: NamedCause,
+  i: number,
+): string[] {
+  const shown = lines.map(({source, number, count, text}) =>
+    printable(`  ${source}:${number}${count === 1 ? '' : ` (${grouped(count)} times)`}: ${text}`),
+  );
+  return [
+    '',
+    `${i + 1}. ${certainty === 'likely' ? 'Likely' : 'Possibly'}${kind === 'bug' ? ` the known bug ${id}` : ''}: ${title}`,
+    ...shown,
+    ...(releases === undefined ? [] : field('releases', releases)),
+    ...field('to tell', check),
+    ...field('what to do', remedy),
+    `reproduce   ${reproduce}`,
+  ];
+}
+
+export function diagnosisLines({releases, lineCount, causes}: Diagnosis): string[] {
+  const release =
+    releases.length === 0 ? 'The release is not shown; add --release to rule out bugs.' : `etcd ${listed(releases)}.`;
+  const read = `Read ${counted(lineCount, 'line')}. ${release}`;
+  if (causes.length > 0) return [read, ...causes.flatMap(causeLines)];
+  const bugs = `${programName()} known-bugs${releases.length === 0 ? '' : ` --release ${releases.at(-1)}`}`;
+  return [
+    read,
+    '',
+    'Nothing known fits. Lines that healthy clusters print too, such as lost connections and elections, are no evidence.',
+    `Add the logs of the other members, from before the trouble began. Many bugs leave no line at all; \`${bugs}\` lists them.`,
+  ];
+}

@@ -1,0 +1,47 @@
+// cli/diagnose/reproduce.ts: `etcdsim diagnose --reproduce`: the logs of real members with an ordinary cause.
+import {must} from '../../base/assert.ts';
+import {requireFolder} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {provoke} from '../../commands/diagnose/provoke.ts';
+import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
+import {saveLogs} from '../../commands/upgrade/saved-logs.ts';
+import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {newestOf} from '../../server-core/release/released.ts';
+import {buildsAt} from '../options/binary-option.ts';
+import {DEFAULT_OUT} from '../run/save.ts';
+
+export interface ReproduceGiven {
+  readonly reproduce?: string;
+  readonly binary?: readonly string[];
+  readonly out?: string;
+}
+
+/** Returns the folder with the logs. Throws InputError. */
+export async function reproduce(
+  logs: readonly string[],
+  {reproduce: id, binary = [], out = DEFAULT_OUT}: ReproduceGiven,
+): Promise<string> {
+  if (id === undefined) throw new InputError('--binary and --out are for --reproduce; add it, or omit them');
+  const trouble = TROUBLES.get(id);
+  if (trouble === undefined) throw new InputError(`--reproduce ${id}: use one of ${[...TROUBLES.keys()].join(', ')}`);
+  if (logs.length > 0) throw new InputError('--reproduce makes its own logs; omit the other arguments');
+  if (binary.length === 0) throw new InputError('--reproduce runs real etcd; add --binary with a release or a path');
+  requireFolder(out, '--out');
+  const binaries = new Map((await buildsAt(binary, '--binary')).map(([release, {file}]) => [release, file]));
+  const release = must(
+    [...binaries.keys()].sort((a, b) => compareReleases(releaseOf(a), releaseOf(b))).at(-1),
+    'there is a binary',
+  );
+  const possible = trouble.provocations.filter((one) => canRunOn(one, release));
+  if (possible.length === 0)
+    throw new InputError(
+      `--reproduce ${id}: ${release} cannot have it; use ${trouble.provocations[0]?.since ?? newestOf()}`,
+    );
+  const texts: [string, string][] = [];
+  for (const [i, provocation] of possible.entries())
+    for (const [member, text] of await provoke(provocation, release, binaries))
+      texts.push([`run${i + 1}-${member}`, text]);
+  const folder = saveLogs(out, id, texts);
+  console.error(`The logs are in ${folder}.`);
+  return folder;
+}

@@ -1,0 +1,102 @@
+// commands/diagnose/troubles/settings.ts: mistakes in the flags of one member.
+import type {Mistake, Provocation, Troubles} from '../trouble.ts';
+
+const restartedWith = (mistake: Mistake): Provocation => ({run: ({restart, first}) => restart(first, mistake)});
+
+/** etcd looks at the flags of the first start only while it has no data. */
+const createdWith = (mistake: Mistake): Provocation => ({
+  run: async ({restart, first}) => {
+    await first.kill();
+    await first.wipe();
+    await restart(first, mistake);
+  },
+});
+
+export const SETTING_TROUBLES = {
+  'unknown-flag': {
+    title: 'The command line has a flag that this release does not know',
+    check: 'The message names the flag. After an upgrade, it is usually one that was removed or renamed.',
+    remedy:
+      'Remove or replace the flag. `etcdsim upgrade --config FILE` lists what a release rejects, with the replacements.',
+    provocations: [restartedWith({flags: {'no-such-flag': '1'}})],
+  },
+  'stray-argument': {
+    title: 'The command line has a word that is no flag, or a value that does not fit its flag',
+    check:
+      'Look for a space after `=`, a value after a boolean flag, an empty variable, or a line break without a backslash.',
+    remedy: 'Write each flag as one word, `--name=value`.',
+    provocations: [
+      restartedWith({flags: {'snapshot-count': 'many'}}),
+      restartedWith({flags: {'listen-peer-urls': 'm1:2380'}}),
+      restartedWith({flags: {'listen-peer-urls': 'http://0.0.0.0'}}),
+      restartedWith({word: 'true'}),
+    ],
+  },
+  'flag-and-variable': {
+    title: 'A setting is given both as a flag and as an ETCD_ variable',
+    check: 'The message names the variable. 3.3 only warns, so this often appears after an upgrade to 3.4.',
+    remedy: 'Keep one of the two. In a systemd unit, remove the flags that repeat the environment file.',
+    provocations: [{...restartedWith({variables: {ETCD_NAME: 'm1'}}), since: '3.4.0'}],
+  },
+  'address-in-use': {
+    title: 'Another process has the port, or two listeners have the same one',
+    check:
+      '`ss -ltnp` names the process. It is often a second etcd, or a listener on 0.0.0.0 next to one on 127.0.0.1.',
+    remedy: 'Stop that process, or give each listener an address of its own.',
+    provocations: [restartedWith({flags: {'listen-client-urls': 'http://0.0.0.0:2380'}})],
+  },
+  'listen-address': {
+    title: 'A listen URL has no address of this machine',
+    check:
+      'Compare --listen-peer-urls and --listen-client-urls with `ip address`. They take no host name except localhost.',
+    remedy:
+      'Listen on an address of the machine or on 0.0.0.0. Names and outside addresses belong in the advertised URLs.',
+    provocations: ['m1', '192.0.2.1'].map((host) =>
+      restartedWith({flags: {'listen-peer-urls': `http://${host}:2380`}}),
+    ),
+  },
+  'no-advertised-url': {
+    title: '--listen-client-urls is given without --advertise-client-urls',
+    check: 'etcd exits before it opens a port.',
+    remedy: 'Add --advertise-client-urls with the URL that clients use.',
+    provocations: [restartedWith({flags: {'advertise-client-urls': undefined}})],
+  },
+  'initial-cluster': {
+    title: '--initial-cluster does not contain this member, with its name and its advertised peer URL',
+    check: 'Compare its entry with --name and --initial-advertise-peer-urls, including the scheme and the port.',
+    remedy: 'Make the three agree. All members need the same --initial-cluster.',
+    provocations: [
+      createdWith({flags: {name: 'other'}}),
+      createdWith({flags: {'initial-advertise-peer-urls': 'http://127.0.0.1:2390'}}),
+      createdWith({flags: {'initial-cluster': undefined}}),
+    ],
+  },
+  'data-directory': {
+    title: 'etcd cannot use its data directory',
+    check: 'The end of the message gives the reason. Compare the owner of the directory with the user of the process.',
+    remedy:
+      'Give the directory to that user with `chown -R`. In a pod, check runAsUser, fsGroup, and whether the volume is read-only.',
+    provocations: [
+      restartedWith({flags: {'data-dir': '/etcdsim/file/data'}}),
+      ...(['open', 'mkdir'] as const).map(
+        (call): Provocation => ({
+          run: async ({cluster, first, restart}) => {
+            await first.kill();
+            await first.wipe();
+            await cluster.fault({kind: 'disk-error', on: first, file: 'directory', call});
+            await restart(first);
+          },
+        }),
+      ),
+      ...(['db', 'wal'] as const).map(
+        (file): Provocation => ({
+          run: async ({cluster, first, restart}) => {
+            await first.stop();
+            await cluster.fault({kind: 'disk-error', on: first, file, call: 'open'});
+            await restart(first);
+          },
+        }),
+      ),
+    ],
+  },
+} satisfies Troubles;
