@@ -15,8 +15,9 @@ import type {Outages} from './outages.ts';
 import {type ProgramClient, Recent} from './program-client.ts';
 import {RegistrationRule} from './registration-rule.ts';
 import {RetryRule} from './retry-rule.ts';
+import {SilenceRule} from './silence-rule.ts';
 import {WatchRules} from './watch-rules.ts';
-import {type WatchListener, WatchStream} from './watch-stream.ts';
+import {type OpenWatch, type WatchListener, WatchStream} from './watch-stream.ts';
 
 /** How a call has ended: with this error of the member, with its connection, or as both sides have wanted. */
 export type CallEnd = {readonly error: string} | 'lost' | undefined;
@@ -38,6 +39,7 @@ export class ClientCalls {
   private readonly retryRule: RetryRule;
   private readonly registrationRule: RegistrationRule;
   private readonly lockRule: LockRule;
+  private readonly silenceRule: SilenceRule;
 
   constructor(client: ProgramClient, locks: Locks, operations: () => readonly Operation[]) {
     this.client = client;
@@ -46,25 +48,32 @@ export class ClientCalls {
     this.retryRule = new RetryRule(client);
     this.registrationRule = new RegistrationRule(client);
     this.lockRule = new LockRule(client, locks);
+    this.silenceRule = new SilenceRule(client);
   }
 
   judge(outages: Outages): Finding[] {
     const hindsight = this.client.hindsight(outages);
-    const rules = [this.watchRules, this.retryRule, this.registrationRule, this.lockRule];
+    const rules = [this.watchRules, this.silenceRule, this.retryRule, this.registrationRule, this.lockRule];
     return rules.flatMap((rule) => rule.judge(hindsight));
   }
 
   follow(method: Method, member: string): JudgedCall {
     if (method === '/etcdserverpb.Watch/Watch') return this.watches(member);
-    return method === '/etcdserverpb.Lease/LeaseKeepAlive' ? this.keepAlives() : this.request(method);
+    return method === '/etcdserverpb.Lease/LeaseKeepAlive' ? this.keepAlives() : this.request(method, member);
   }
 
   private watches(member: string): JudgedCall {
-    const {watchRules, retryRule, client} = this;
+    const {watchRules, silenceRule, retryRule, client} = this;
+    const heard = (watch: OpenWatch): void =>
+      silenceRule.waits(watch, member, () => `watch of ${describeKeys(watch.key, watch.end)}`);
     const listener: WatchListener = {
-      created: (watch, firstRevision) => watchRules.created(watch, firstRevision),
-      heard: (watch) => watchRules.heard(watch),
+      created: (watch, firstRevision) => {
+        watchRules.created(watch, firstRevision);
+        heard(watch);
+      },
+      heard,
       closed: (watch, ended) => {
+        silenceRule.ends(watch);
         watchRules.closed(watch, ended);
         if (ended?.how !== 'compacted') return;
         const {key, end, startRevision, sentUs} = watch;
@@ -106,11 +115,17 @@ export class ClientCalls {
     };
   }
 
-  private request(method: Method): JudgedCall {
+  private request(method: Method, member: string): JudgedCall {
     const sentUs = this.client.nowUs();
     let request: object = {};
     let step: KvStep | undefined;
     let locked: LockedWrite | undefined;
+    const name = (): string => {
+      const [first] = step === undefined ? [] : leavesOf(step);
+      const hasKey = first !== undefined && 'key' in first;
+      return rpcName(method) + (hasKey ? ` of ${describeKeys(first.key, 'end' in first ? first.end : '')}` : '');
+    };
+    this.silenceRule.waits(name, member, name);
     return {
       sent: (message, ofKeys) => {
         request = message;
@@ -119,18 +134,15 @@ export class ClientCalls {
         else if (/\/(Unlock|Resign)$/.test(method)) this.lockRule.releasing({key: lockKeyIn(message)});
       },
       received: (response) => {
+        this.silenceRule.ends(name);
         if (step === undefined) this.answered(method, request, response);
         else this.executed(step, response);
         if (locked !== undefined) this.lockRule.wrote(locked, revisionIn(response));
       },
       ended: (end) => {
-        if (typeof end !== 'object') return;
-        const [first] = step === undefined ? [] : leavesOf(step);
-        const keys =
-          first !== undefined && 'key' in first
-            ? ` of ${describeKeys(first.key, 'end' in first ? first.end : '')}`
-            : '';
-        this.retryRule.rejected({name: `${rpcName(method)}${keys}`, content: {method, request}, sentUs}, end.error);
+        this.silenceRule.ends(name);
+        if (typeof end === 'object')
+          this.retryRule.rejected({name: name(), content: {method, request}, sentUs}, end.error);
       },
     };
   }

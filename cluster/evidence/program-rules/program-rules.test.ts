@@ -120,6 +120,22 @@ test.each([
   expect(found).toEqual(rules);
 });
 
+test.each([
+  ['has no deadline', false, ['stays-on-dead-member']],
+  ['is given up', true, []],
+])('a request to a silent member that %s', async (_, givesUp, rules) => {
+  const found = await warned(async (line, cluster) => {
+    await read(line);
+    await cluster.fault({kind: 'silence-member', hold: '55s'});
+    const request = line.stream('KV/Range');
+    request.send({key: 'a'});
+    await cluster.sleep('10s');
+    if (givesUp) request.cancel();
+    await cluster.sleep('44s');
+  }, 3);
+  expect(found).toEqual(rules);
+});
+
 describe('a write after the lock has expired', () => {
   const txn = (line, compare, put) =>
     line.http('POST', '/v3/kv/txn', JSON.stringify({compare, success: [{request_put: put}]}));

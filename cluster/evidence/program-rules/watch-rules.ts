@@ -1,16 +1,14 @@
 // cluster/evidence/program-rules/watch-rules.ts: does a client learn of every change of the keys that it watches? It must
-// recover a watch that has ended, leave no gap before a watch, and leave a member that is silent.
+// recover a watch that has ended, and leave no gap before a watch.
 import {SECOND_US} from '../../../base/time-units.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {WatchEnd} from '../../../history/findings/rules/program-traffic.ts';
 import {type Operation, revisionOf} from '../../../history/operation.ts';
 import {isSessionKey, type Keys, nameOfKeys, overlap} from './key-ranges.ts';
 import {type ClientRule, type Hindsight, type ProgramClient, Recent, type Since} from './program-client.ts';
-import type {OpenWatch, WatchListener} from './watch-stream.ts';
+import type {OpenWatch} from './watch-stream.ts';
 import {changedKeyIn, recentWritesTo} from './writes.ts';
 
-/** kube-apiserver notices a dead connection after 40 s. */
-const SILENCE_US = 45 * SECOND_US;
 /** A client that watches first and then reads does so at once. */
 const READ_AFTER_WATCH_US = 5 * SECOND_US;
 /** A client that reads so often has replaced its watch by polling. */
@@ -38,13 +36,7 @@ interface Gap extends Keys {
   readonly writes: readonly Operation[];
 }
 
-interface Silence extends Keys {
-  readonly member: string;
-  readonly fromUs: number;
-  readonly untilUs: number;
-}
-
-export class WatchRules implements ClientRule, WatchListener {
+export class WatchRules implements ClientRule {
   private readonly client: ProgramClient;
   private readonly operations: () => readonly Operation[];
   private readonly open = new Set<OpenWatch>();
@@ -52,7 +44,6 @@ export class WatchRules implements ClientRule, WatchListener {
   private readonly seen = new Recent<string, Seen>();
   private readonly ended = new Recent<string, Ended>();
   private readonly gaps = new Recent<string, Gap>();
-  private readonly silences = new Recent<Silence, Silence>();
   /** When its own writes were acknowledged, by revision. */
   private readonly ownWrites = new Recent<number, number>();
 
@@ -86,16 +77,7 @@ export class WatchRules implements ClientRule, WatchListener {
     this.open.add(watch);
   }
 
-  heard(watch: OpenWatch): void {
-    const {key, end, member, heardUs: fromUs} = watch;
-    const untilUs = this.client.nowUs();
-    if (untilUs - fromUs < SILENCE_US) return;
-    const silence = {key, end, member, fromUs, untilUs};
-    this.silences.set(silence, silence);
-  }
-
   closed(watch: OpenWatch, ended: WatchEnd | undefined): void {
-    this.heard(watch);
     this.open.delete(watch);
     const {key, end, member, revision, heardUs} = watch;
     // A client that waits for a lock gives up with an error, and need not try again.
@@ -129,7 +111,7 @@ export class WatchRules implements ClientRule, WatchListener {
   }
 
   judge(hindsight: Hindsight): Finding[] {
-    return [...this.unrecovered(hindsight), ...this.missed(hindsight), ...this.stayed(hindsight)];
+    return [...this.unrecovered(hindsight), ...this.missed(hindsight)];
   }
 
   private unrecovered({untilUs, hadTime}: Hindsight): Finding[] {
@@ -155,17 +137,6 @@ export class WatchRules implements ClientRule, WatchListener {
       if (missed === undefined || untilUs - atUs < READ_AFTER_WATCH_US) return [];
       const known = {knownUs: seen.atUs, knownRevision: seen.revision};
       return [finding('gap-before-watch', {replica, key, end, atUs, firstRevision, ...known, ...missed})];
-    });
-  }
-
-  private stayed({untilUs, outages}: Hindsight): Finding[] {
-    const {replica} = this.client;
-    const lasting = [...this.open].map(({key, end, member, heardUs}) => ({key, end, member, fromUs: heardUs, untilUs}));
-    return [...this.silences.keys(), ...lasting].flatMap(({key, end, member, fromUs, untilUs: toUs}) => {
-      const waitedUs = toUs - fromUs < SILENCE_US ? 0 : outages.uselessUs(member, fromUs, toUs);
-      return waitedUs < SILENCE_US
-        ? []
-        : [finding('stays-on-dead-member', {replica, key, end, member, waitedUs, atUs: toUs})];
     });
   }
 }

@@ -65,9 +65,9 @@ export const PROGRAM_TRAFFIC_RULES = {
   ),
   'stays-on-dead-member': rule(
     'program',
-    (facts: Of & Keys & Names<'member'> & Numbers<'waitedUs'>) =>
-      `${who(facts)} kept its watch of ${describeKeys(facts.key, facts.end)} on ${facts.member} for ${seconds(facts.waitedUs)}, until ${seconds(facts.atUs)}, while that member was silent or cut off and the others had a leader. ` +
-      'A correct client knows all members, sends gRPC keep-alives (DialKeepAliveTime), and watches with WithRequireLeader',
+    (facts: Of & Names<'call' | 'member'> & Numbers<'waitedUs'>) =>
+      `${who(facts)} waited with its ${facts.call} on ${facts.member} for ${seconds(facts.waitedUs)}, until ${seconds(facts.atUs)}, while that member was silent or cut off and the others had a leader. ` +
+      'A correct client knows all members, sends gRPC keep-alives (DialKeepAliveTime), gives requests a deadline, and watches with WithRequireLeader',
   ),
   'write-without-lock': rule(
     'program',
