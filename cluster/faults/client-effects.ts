@@ -141,7 +141,7 @@ function compact(holdUs: number, scene: ProgramScene): void {
     const how = watching.size === 0 ? '' : 'watches lose their connections, and before they can resume, ';
     action.did(`${how}the history is compacted up to revision ${revision}`, 'acting');
     if (isOfEarlierVersion(scene)) return action.endAfter(AFTER_COMPACTION_US);
-    action.doubt = isHolding ? 'no watch was cancelled' : 'the program has no watch';
+    action.doubt = isHolding ? 'no watch was cancelled while it lasted' : 'the program has no watch';
     if (!isHolding) return action.endAfter(AFTER_COMPACTION_US);
     port.at(port.nowUs() + AFTER_COMPACTION_US, () => awaitCancellation(scene));
   });

@@ -44,7 +44,7 @@ const OPTIONS: Readonly<Record<keyof CaseOptions, true>> = {
 };
 
 /** Options that only etcdsim's own code passes. No message suggests them. */
-const INTERNAL_OPTIONS = ['engine', 'defects', 'fixes', 'data', 'deployment', 'site'];
+const INTERNAL_OPTIONS = ['engine', 'defects', 'fixes', 'data', 'deployment', 'site', 'isBare'];
 
 /** Rejects options that do not exist or that no cluster can have. */
 export function checkOptions(options: CaseOptions, place: string): void {

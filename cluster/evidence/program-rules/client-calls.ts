@@ -32,6 +32,10 @@ export interface JudgedCall {
 const revisionIn = (response: object): number => (response as {readonly header?: ResponseHeader}).header?.revision ?? 0;
 const rpcName = (method: Method): string => method.slice(method.lastIndexOf('/') + 1);
 
+/** A candidate that has lost its key can never lead again. etcd: Election.Campaign puts a value, and a Mutex does not. */
+const isCandidate = ({key, value}: {readonly key: string; readonly value: string}): boolean =>
+  isSessionKey(key) && value !== '';
+
 export class ClientCalls {
   readonly client: ProgramClient;
   private readonly locks: Locks;
@@ -164,12 +168,13 @@ export class ClientCalls {
   private executed(request: KvStep, response: object): void {
     const {watchRules, registrationRule} = this;
     const revision = revisionIn(response);
+    const isConditional = request.kind === 'txn' && request.compare.length > 0;
     for (const step of takenSteps(request, response)) {
       if (step.kind === 'range' && step.countOnly !== true) watchRules.read(step, step.revision || revision);
       if (step.kind === 'lease-revoke') registrationRule.revoked(step.lease);
       if (step.kind === 'delete-range') registrationRule.deleted(step);
       if (step.kind === 'put' && step.ignoreLease !== true)
-        registrationRule.put(step.key, step.lease, request.kind === 'txn' && request.compare.length > 0);
+        registrationRule.put(step.key, step.lease, isConditional && !isCandidate(step));
       if (!isReadOnly(step)) watchRules.wrote(revision);
     }
     if (request.kind === 'txn') this.acquiring(request, response as TxnResponse);

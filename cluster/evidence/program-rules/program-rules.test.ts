@@ -19,6 +19,10 @@ function watch(line, startRevision = 0) {
 
 const read = async (line) => (await line.call('KV/Range', {key: 'a'})).header.revision;
 
+async function poll(line, pause) {
+  for (let count = 0; count < 600; count++) await read(line).then(pause);
+}
+
 async function compactAfterWrites(line) {
   for (const value of ['1', '2', '3']) await line.call('KV/Put', {key: 'a', value});
   await line.call('KV/Compact', {revision: 4});
@@ -29,13 +33,15 @@ describe('a compacted watch', () => {
     ['nothing', async () => {}, ['watch-not-recovered']],
     ['a new watch alone', async (line) => watch(line), ['watch-not-recovered']],
     ['a read alone', read, ['watch-not-recovered']],
+    ['polling', (line, cluster) => poll(line, () => cluster.sleep('50ms')), []],
+    ['reads without a pause', (line) => poll(line, () => {}), ['watch-not-recovered']],
     ['a read and a new watch', async (line) => watch(line, (await read(line)) + 1), []],
   ])('that is followed by %s', async (_, recover, rules) => {
     const found = await warned(async (line, cluster) => {
       await compactAfterWrites(line);
       watch(line, 2);
       await cluster.sleep('1s');
-      await recover(line);
+      await recover(line, cluster);
       await cluster.sleep('25s');
     });
     expect(found).toEqual(rules);
@@ -98,6 +104,23 @@ test.each([
     const expire = await keptAlive(line, cluster, put);
     await expire();
     if (registers) await put((await line.call('Lease/LeaseGrant', {ttl: 60})).id);
+    await cluster.sleep('25s');
+  });
+  expect(found).toEqual(rules);
+});
+
+test.each([
+  ['a candidate', 'me', ['registration-lost']],
+  ['the holder of a mutex', '', []],
+])('%s that loses its key, and does not try again', async (_, value, rules) => {
+  const found = await warned(async (line, cluster) => {
+    const expire = await keptAlive(line, cluster, (lease) => {
+      const key = btoa(`/election/${lease}`);
+      const compare = [{key, target: 'CREATE', result: 'EQUAL', create_revision: 0}];
+      const put = {key, value: btoa(value), lease: BigInt(`0x${lease}`).toString()};
+      return line.http('POST', '/v3/kv/txn', JSON.stringify({compare, success: [{request_put: put}]}));
+    });
+    await expire();
     await cluster.sleep('25s');
   });
   expect(found).toEqual(rules);

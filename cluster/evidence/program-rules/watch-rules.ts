@@ -13,6 +13,8 @@ import {changedKeyIn, recentWritesTo} from './writes.ts';
 const READ_AFTER_WATCH_US = 5 * SECOND_US;
 /** A client that reads so often has replaced its watch by polling. */
 const POLL_COUNT = 2;
+/** So many reads, each at once after the last, are a loop that has lost its way to wait. */
+const SPIN = {count: 500, pauseUs: 20_000};
 
 /** The client has seen these keys as they were at this revision. */
 interface Seen extends Keys {
@@ -25,7 +27,25 @@ interface Ended extends Keys {
   readonly ended: WatchEnd;
   readonly since: Since;
   readCount: number;
+  /** The last read, and how many in a row came without a pause. */
+  readUs: number;
+  hastyCount: number;
   isWatched: boolean;
+  /** A new watch has ended too, and no read came before it. */
+  readonly isRepeated: boolean;
+}
+
+const isPolled = ({readCount, hastyCount}: Ended): boolean => readCount >= POLL_COUNT && hastyCount < SPIN.count;
+
+function followedBy({
+  readCount,
+  hastyCount,
+  isWatched,
+  isRepeated,
+}: Ended): 'spin' | 'no-watch' | 'no-read' | 'nothing' {
+  if (hastyCount >= SPIN.count) return 'spin';
+  if (readCount > 0) return 'no-watch';
+  return isWatched || isRepeated ? 'no-read' : 'nothing';
 }
 
 interface Gap extends Keys {
@@ -58,7 +78,13 @@ export class WatchRules implements ClientRule {
     this.seen.set(nameOfKeys(keys), {...keys, revision, atUs: this.client.nowUs()});
     for (const [name, gap] of this.gaps)
       if (overlap(gap, keys) && revision >= gap.firstRevision - 1) this.gaps.delete(name);
-    this.follow(keys, (ended) => ended.readCount++);
+    const nowUs = this.client.nowUs();
+    this.follow(keys, (ended) => {
+      ended.readCount++;
+      if (ended.hastyCount < SPIN.count)
+        ended.hastyCount = nowUs - ended.readUs < SPIN.pauseUs ? ended.hastyCount + 1 : 0;
+      ended.readUs = nowUs;
+    });
   }
 
   wrote(revision: number): void {
@@ -83,8 +109,11 @@ export class WatchRules implements ClientRule {
     // A client that waits for a lock gives up with an error, and need not try again.
     if (ended === undefined || (end === '' && isSessionKey(key))) return;
     const name = nameOfKeys(watch);
-    const since = this.ended.get(name)?.since ?? this.client.since();
-    this.ended.set(name, {key, end, member, ended, since, readCount: 0, isWatched: false});
+    const earlier = this.ended.get(name);
+    const isRepeated = earlier?.isWatched === true;
+    const since = earlier === undefined || isPolled(earlier) ? this.client.since() : earlier.since;
+    const reads = {readCount: 0, readUs: 0, hastyCount: 0};
+    this.ended.set(name, {key, end, member, ended, since, ...reads, isWatched: false, isRepeated});
     if (ended.how !== 'compacted' && !this.seen.has(name)) this.seen.set(name, {key, end, revision, atUs: heardUs});
   }
 
@@ -94,7 +123,7 @@ export class WatchRules implements ClientRule {
       note(one);
       // Without a compaction, a new watch can continue where the old one has ended; the rule of gaps checks that.
       const isWhole = one.isWatched && (one.readCount > 0 || one.ended.how !== 'compacted');
-      if (isWhole || one.readCount >= POLL_COUNT) this.ended.delete(name);
+      if (isWhole) this.ended.delete(name);
     }
   }
 
@@ -117,11 +146,12 @@ export class WatchRules implements ClientRule {
   private unrecovered({untilUs, hadTime}: Hindsight): Finding[] {
     const {replica} = this.client;
     return [...this.ended.values()]
-      .filter(({since}) => hadTime(since))
-      .map(({key, end, member, ended, since: {atUs}, isWatched, readCount}) => {
-        const followed = isWatched ? 'no-read' : readCount > 0 ? 'no-watch' : 'nothing';
+      .filter((one) => hadTime(one.since) && !isPolled(one))
+      .map((one) => {
+        const {key, end, member, ended} = one;
+        const {atUs} = one.since;
         const facts = {replica, key, end, member, ended, atUs, waitedUs: untilUs - atUs};
-        return finding('watch-not-recovered', {...facts, followed});
+        return finding('watch-not-recovered', {...facts, followed: followedBy(one)});
       });
   }
 

@@ -28,6 +28,7 @@ const WHAT_FOLLOWED = {
   nothing: 'neither read nor watched these keys',
   'no-read': 'watched these keys again, but did not read them',
   'no-watch': 'read these keys once, but did not watch them',
+  spin: 'read these keys in a loop without a pause, and did not watch them',
 } as const;
 
 export const PROGRAM_TRAFFIC_RULES = {
