@@ -1,5 +1,6 @@
 // base/host/process-usage.ts: the CPU time and the memory of processes, on Linux. See proc(5).
-import {readFileSync} from 'node:fs';
+import {readdirSync, readFileSync} from 'node:fs';
+import {must} from '../assert.ts';
 
 /** Linux's USER_HZ. */
 export const TICKS_PER_SECOND = 100;
@@ -16,4 +17,14 @@ export function cpuTicksOf(pid: number | 'self', whose: keyof typeof PLACES): nu
 
 /** The most resident memory since its start, with the pages of mapped files. */
 export const peakBytesOf = (pid: number): number =>
-  1024 * Number(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
+  1024 * Number(must(/^VmHWM:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8')), 'the process runs')[1]);
+
+/** The number under which /proc shows a child of this process. In a PID namespace, /proc can still be the outer one. */
+export function procNumberOf(childPid: number): number {
+  const children = readdirSync('/proc/self/task').flatMap((task) =>
+    readFileSync(`/proc/self/task/${task}/children`, 'utf8').split(' ').filter(Boolean),
+  );
+  const isIt = (number: string): boolean =>
+    new RegExp(`^NSpid:.*\\s${childPid}$`, 'm').test(readFileSync(`/proc/${number}/status`, 'utf8'));
+  return Number(must(children.find(isIt), 'the child runs'));
+}

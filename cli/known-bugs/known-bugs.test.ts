@@ -10,6 +10,8 @@ import {caseOf} from '../../commands/campaign/shipped-cases.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {BisectRow} from '../../library/file/bisect.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
+import {idsOf} from '../../server-core/release/ledger/change.ts';
+import {ALL_CHANGES} from '../../server-core/release/released.ts';
 import {knownBugsCauseCommand} from './known-bugs-cause.ts';
 import {knownBugsFindCommand} from './known-bugs-find.ts';
 import {knownBugsCommand, knownBugsShowCommand} from './known-bugs-list.ts';
@@ -81,6 +83,15 @@ test('an explanation says who is affected, what to do, and which case shows it',
   expect(text).toContain('what to do  Upgrade to 3.4.42, 3.5.28, 3.6.9 or newer.');
   expect(text).toContain('case        scenarios/cases/late-read-index-20418.case.ts');
   for (const line of text.split('\n')) expect(line.length).toBeLessThanOrEqual(100);
+});
+
+test('every issue that the ledger cites can be shown', async () => {
+  const numbers = new Set(ALL_CHANGES.flatMap(idsOf).filter((id) => /^\d{3,5}$/.test(id)));
+  expect(numbers.size).toBeGreaterThan(100);
+  for (const id of numbers) {
+    const {text} = await run(() => knownBugsShowCommand(id, {})).catch((error) => ({text: error.message}));
+    expect(text).not.toContain('no known bug');
+  }
 });
 
 test('the cause of a failed run is found by repeating it with single bugs fixed', async () => {

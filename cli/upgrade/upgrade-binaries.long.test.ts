@@ -47,6 +47,17 @@ describe.runIf(real.has('3.4.23') && real.has('3.7.5'))('real binaries', () => {
     expect(stdout).not.toContain('"etcdserver":"3.5.16+');
   });
 
+  test('a route that fails saves the logs of the members', async () => {
+    const binaries = ['3.4.23', '3.5.16'].flatMap((release) => ['--binary', folderOf(release)]);
+    const route = ['--from', '3.4.23', '--to', '3.5.16', '--flags=--debug'];
+    const {code, stdout} = await etcdsim('upgrade', ...route, ...binaries, ...SMALL);
+    const [, folder = ''] = /\(logs:\s+(\S+)\)/.exec(stdout) ?? [];
+    expect([code, readFileSync(join(cwd, folder, 'm1.log'), 'utf8')]).toEqual([
+      1,
+      expect.stringContaining('flag provided but not defined: -debug'),
+    ]);
+  });
+
   test('a panic that the plan of a skipped minor expects is no violation', async () => {
     const binaries = ['3.4.23', '3.7.5'].flatMap((release) => ['--binary', folderOf(release)]);
     const args = ['--path', '3.4.23,3.7.5', '--members', '3', '--seed', '1', '--no-explain'];

@@ -14,6 +14,7 @@ import {readGivenData} from './upgrade-data.ts';
 
 const binaries = findRealBinaries();
 const [old = '', next = ''] = [binaries.get('3.4.23'), binaries.get('3.5.16')];
+const SMALL = '--members 1 --cluster-history fresh --use plain --was none --jobs 1'.split(' ');
 const PATIENT = {timeout: 120_000, interval: 50};
 
 describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS and a separate WAL', () => {
@@ -69,6 +70,22 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     expect(stdout, stderr).toContain('  3.4.23 -> 3.5.16, as requested: ok\nReal servers agree with the simulation.');
     expect(stdout).toMatch(/not tested: your peer certificates .*--auth-token.*--wal-dir/);
     expect([status, learner.seen.count, readdirSync(at('tmp'))]).toEqual([0, 0, []]);
+    expect(originals()).toEqual(before);
+  });
+
+  test.skipIf(!isIsolated).each([
+    ['copies', () => args()],
+    ['a new cluster', () => [...args().toSpliced(4, 4), ...SMALL]],
+  ])('--cost measures both releases on %s', async (_, given) => {
+    const before = originals();
+    const {status, stdout, stderr} = await upgradeProcess([...given(), '--cost', '1000', '--json']);
+    expect(status, stderr).toBe(0);
+    const side = (release) => ({
+      release,
+      peakBytes: [expect.toSatisfy((bytes) => bytes > 10e6)],
+      cpuUsPerRequest: expect.toSatisfy((rounds) => rounds.length === 5 && Math.max(...rounds) > 0),
+    });
+    expect(JSON.parse(stdout).real.load).toEqual({requestCount: 1000, sides: [side('3.4.23'), side('3.5.16')]});
     expect(originals()).toEqual(before);
   });
 

@@ -66,10 +66,11 @@ describe.runIf(go !== undefined)('a Go program that makes seeded calls', () => {
 
   test('is told about each option that is neither emulated nor a hint', () => {
     const {lines, unsupported} = simulated(['unknown', '1', '1']);
-    expect(lines.slice(1, -1)).toEqual(['<nil>', ...Array(4).fill('function not implemented')]);
+    expect(lines.slice(1, -1)).toEqual(['<nil>', ...Array(5).fill('function not implemented')]);
     expect(unsupported).toEqual([
       'the socket option 18 of level 1',
       'listening for UDP',
+      'listening on an address of another machine',
       'a socket of the family 17 and the type 3',
       'fallocate mode 8',
     ]);

@@ -11,6 +11,7 @@ import {emptyResult, emptySpec} from '../../commands/campaign/queue/testing/empt
 import {Fleet} from '../../commands/campaign/queue/testing/fleet.ts';
 import {PostgresServer} from '../../commands/campaign/queue/testing/postgres-server.ts';
 import type {Figure} from './figure.ts';
+import {largeLog, largeManifests} from './readers.ts';
 import {servedPuts} from './served-puts.ts';
 import {servedSizes} from './served-sizes.ts';
 
@@ -28,6 +29,8 @@ export const CAMPAIGN_BENCHES: Readonly<Record<string, (seconds: number, isQuick
   queue: () => withServer(async (server) => emptyJobs(await server.newDatabase())),
   'served-puts': servedPuts,
   'served-sizes': (_, isQuick) => servedSizes(isQuick),
+  'read-log': (_, isQuick) => largeLog(isQuick),
+  'read-manifests': largeManifests,
 };
 
 /** Throws InputError if PostgreSQL is not installed. */

@@ -1,7 +1,7 @@
 // tools/bench/main.ts: `npm run bench`: how fast the simulator and the checkers are. Figures are of one process on one core.
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
-// Those of whole campaigns and of served clusters (campaigns.ts) run only by their whole name, as in --only threads.
+// Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
 // So do kubeadm-route and large-databases, which need --releases FOLDER with FOLDER/RELEASE/etcd.
 
 import {execFileSync} from 'node:child_process';

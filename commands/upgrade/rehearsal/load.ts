@@ -2,7 +2,7 @@
 // Each side begins with new processes on the same data, so that neither inherits the log or the heap of the other.
 import {connect} from 'node:http2';
 import {must} from '../../../base/assert.ts';
-import {cpuTicksOf, peakBytesOf, TICKS_PER_SECOND} from '../../../base/host/process-usage.ts';
+import {cpuTicksOf, peakBytesOf, procNumberOf, TICKS_PER_SECOND} from '../../../base/host/process-usage.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import {callOn} from '../../../cluster/real/endpoint.ts';
 import type {PrivateSite} from '../../../cluster/real/private-site.ts';
@@ -31,7 +31,7 @@ interface Reply {
 
 async function loadOn({port, members}: Cluster, requestCount: number, site?: PrivateSite): Promise<LoadCost> {
   const real = must(port instanceof RealCluster ? port : undefined, 'a load needs real time');
-  const pids = members.map(({name}) => must(real.pidOf(name), 'each member runs'));
+  const pids = members.map(({name}) => procNumberOf(must(real.pidOf(name), 'each member runs')));
   const targets = members.map(({name}) => ({
     session: connect(real.urls(name).clientUrl).on('error', () => undefined), // its streams get the same error
     token: site?.tokenFor(name),

@@ -63,6 +63,7 @@ func unknown(_ *rand.Rand, folder string) {
 	say(syscall.SetsockoptInt(socket, syscall.SOL_SOCKET, syscall.SO_RCVLOWAT, 10))
 	_, err := net.ListenPacket("udp4", "127.0.0.1:0")
 	say(err)
+	say(syscall.Bind(socket, &syscall.SockaddrInet4{Addr: [4]byte{192, 0, 2, 1}, Port: 80}))
 	_, err = syscall.Socket(syscall.AF_PACKET, syscall.SOCK_RAW, 0)
 	say(err)
 	const collapseRange = 8
