@@ -65,6 +65,8 @@ export async function diagnoseCommand(typed: readonly string[], given: DiagnoseG
       `${words.join(' ') || STANDARD_INPUT.name}: is empty; etcd logs to standard error, so add 2>&1 to the command that prints the log`,
     );
   const seen = text === undefined ? read : withQuotedParts(read, {source: MESSAGE, number: 1, text}, wanted);
+  if (text !== undefined && !/\s/.test(text) && seen.phrases.size === 0)
+    throw new InputError(`${text}: no such file; check the path, or give the whole message in quotes`);
   const evidence = release === undefined ? seen : {...seen, releases: [release]};
   const diagnosis = diagnosisOf(evidence, fittingCauses(evidence, signatures));
   console.log(given.json === true ? JSON.stringify(diagnosis, undefined, 2) : diagnosisLines(diagnosis).join('\n'));

@@ -83,6 +83,7 @@ test('the reason for an exit comes before the slowness around it', async () => {
 
 test.each([
   [() => [join(root, 'missing.log')], {}, 'no such file'],
+  [() => ['missing'], {}, 'no such file'],
   [() => [saved('')], {}, 'is empty'],
   [() => [saved(Buffer.alloc(4096))], {}, 'neither text nor gzip'],
   [() => ['a message'], {release: '3.5'}, 'with its patch'],

@@ -43,7 +43,12 @@ export async function questionOf(
   if (given.by === 'restoring') return restoreQuestion(given, configs, live);
   const {from, to} = given;
   const was = releases(given.was === 'none' ? undefined : given.was, '--was');
-  if (to === undefined || (from === undefined && (given.dataDir ?? given.snapshot) === undefined))
+  const lacksFrom = from === undefined && (given.dataDir ?? given.snapshot) === undefined;
+  if (lacksFrom && to !== undefined && configs.length > 0)
+    throw new InputError(
+      'upgrade: the configuration does not show the release with its patch; add --from 3.5.9, as `etcd --version` prints it',
+    );
+  if (to === undefined || lacksFrom)
     throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.18');
   for (const {release, option} of [...releases(from, given.path === undefined ? '--from' : '--path'), ...was])
     requirePatch(release, option);

@@ -13,6 +13,7 @@ import type {ImageChange} from './image-change.ts';
 import {imageChangeOf} from './image-change.ts';
 import type {ConfigSetting, MemberConfig, Source} from './member-config.ts';
 import {configsOf} from './read-config.ts';
+import {freeName, harmedIn, isReferred, renaming, withNewReferences} from './references.ts';
 import type {Remark} from './rules.ts';
 import {countingSettings, isOn, readingOf, usesFile} from './rules.ts';
 import {HIDDEN} from './secrets.ts';
@@ -31,6 +32,8 @@ export interface SettingChange extends Remark {
   readonly by: readonly string[];
   /** The protection that a member loses without the change, although it starts. */
   readonly loses?: string;
+  /** The variable stays under this name, because other settings take their values from it. */
+  readonly renamedTo?: string;
 }
 
 /** A setting with which a member exits or loses a protection. Flags of a command line are not here: the simulation shows what they do. */
@@ -55,6 +58,8 @@ export interface ChangedConfig {
   readonly awakened: readonly ConfigSetting[];
   /** Changes that the diff lacks, because their place in the text is not known: `add --max-learners=2`. */
   readonly byHand: readonly string[];
+  /** Settings that should stay as they are, and that the diff would change. */
+  readonly harmed: readonly ConfigSetting[];
   readonly image: ImageChange;
   /** JSON has no text of a file. */
   readonly toJSON: () => object;
@@ -91,17 +96,12 @@ export function changedConfig(config: MemberConfig, change: WantedChange): Chang
   if (remarks.some(({message}) => message !== undefined && message === conflict?.message))
     forms.delete(`${conflict?.name}`);
   // Releases disagree about an empty mode.
-  if (
-    remarks.some(
-      ({setting}) =>
-        counting.includes(setting) &&
-        (setting.name === MODE
-          ? setting.value === ''
-          : setting.name === 'auto-compaction-retention' && setting.name in old.flags),
-    ) &&
-    !(MODE in next.flags)
-  )
-    forms.set(MODE, [{name: MODE, text: 'periodic'}]);
+  const concernsMode = ({setting}: Remark): boolean =>
+    counting.includes(setting) &&
+    (setting.name === MODE
+      ? setting.value === ''
+      : setting.name === 'auto-compaction-retention' && setting.name in old.flags);
+  if (remarks.some(concernsMode) && !(MODE in next.flags)) forms.set(MODE, [{name: MODE, text: 'periodic'}]);
   const kept = [...forms].filter(([name]) => !removed.includes(name));
   const wanted = {...flagsWith(kept.flatMap(([, all]) => all)), ...added};
   const formsFor = (setting: ConfigSetting) => {
@@ -130,7 +130,8 @@ export function changedConfig(config: MemberConfig, change: WantedChange): Chang
       writer.write(name, value, origin ?? outdated.find((one) => formsFor(one).some((form) => form.name === name)));
   }
   const name = from === to ? config.image?.name : (image.name ?? config.choices.targetImage);
-  const {changed, diffs} = withTexts(config, writer.finish(imageEdit(config, image.name)), name);
+  const used = outdated.filter((one) => isReferred(one, config) && formsFor(one).length === 0);
+  const {changed, diffs, byHand, renamed, harmed} = rewritten(writer, image.name, name, used);
   const changes = remarks.map((remark): SettingChange => {
     const {source, name, value} = remark.setting;
     const by = formsFor(remark.setting)
@@ -142,7 +143,8 @@ export function changedConfig(config: MemberConfig, change: WantedChange): Chang
       isOn(value) &&
       !formsFor(remark.setting).some((form) => next.flags[form.name]?.includes(form.text));
     const loses = isLost ? PROTECTIONS.find(([pattern]) => pattern.test(`${name}=${value}`))?.[1] : undefined;
-    return {...remark, by, ...(loses === undefined ? {} : {loses})};
+    const newName = renamed.includes(remark.setting) ? {renamedTo: freeName(remark.setting)} : {};
+    return {...remark, by, ...(loses === undefined ? {} : {loses}), ...newName};
   });
   const shown = {
     from,
@@ -155,10 +157,29 @@ export function changedConfig(config: MemberConfig, change: WantedChange): Chang
     awakened: old.remarks
       .map(({setting}) => setting)
       .filter((one) => one.name in next.flags && next.remarks.every(({setting}) => setting !== one)),
-    byHand: writer.byHand,
+    byHand,
+    harmed,
     image,
   };
   return {...shown, config: changed, text: changed.text, toJSON: () => ({path: config.path, ...shown})};
+}
+
+/** The changed files. The variables of `used` are renamed if their removal would change another setting. */
+function rewritten(
+  writer: Writer,
+  newImage: string | undefined,
+  image: string | undefined,
+  used: readonly ConfigSetting[],
+) {
+  const {config, outdated} = writer;
+  const attempt = (renamed: readonly ConfigSetting[]) => {
+    const {texts, byHand} = writer.finish(imageEdit(config, newImage), renamed);
+    const result = withTexts(config, texts, image);
+    return {...result, byHand, renamed, harmed: harmedIn(result.changed, config.settings, outdated)};
+  };
+  const plain = attempt([]);
+  const needsNames = used.length > 0 && (plain.harmed.length > 0 || used.some(({span}) => span === undefined));
+  return needsNames ? attempt(used) : plain;
 }
 
 /** `image`: the name that it has afterwards, because the operator changes by hand what no edit has reached. */
@@ -204,10 +225,10 @@ function needsOtherType({setting: {name, value, type}, effect}: Remark, release:
 
 /** Collects the edits of all files. Outdated settings that nothing replaces are removed at the end. */
 class Writer {
-  readonly byHand: string[] = [];
-  private readonly config: MemberConfig;
+  private readonly byHand: string[] = [];
+  readonly config: MemberConfig;
   private readonly release: string;
-  private readonly outdated: readonly ConfigSetting[];
+  readonly outdated: readonly ConfigSetting[];
   private readonly replaced = new Set<ConfigSetting>();
   private readonly edits: (Edit & {readonly path: string})[] = [];
 
@@ -227,19 +248,22 @@ class Writer {
     this.edits.push({path: origin.path, ...replacement(this.textOf(origin), origin, origin.span, setting)});
   }
 
-  /** The new text of each file. */
-  finish(image: Edit | undefined): string[] {
+  /** The new text of each file. `renamed`: outdated variables that get another name instead. */
+  finish(image: Edit | undefined, renamed: readonly ConfigSetting[]): {texts: string[]; byHand: string[]} {
+    const [edits, byHand] = [[...this.edits], [...this.byHand]];
     for (const setting of this.outdated.filter((one) => !this.replaced.has(one))) {
-      if (setting.span === undefined) this.byHand.push(`remove ${setting.written}`);
-      else this.edits.push({path: setting.path, ...removal(this.textOf(setting), setting.span)});
+      const {path, span, written} = setting;
+      const stays = renamed.includes(setting);
+      if (span === undefined) byHand.push(stays ? `rename ${written} to ${freeName(setting)}` : `remove ${written}`);
+      else if (stays) edits.push({path, ...renaming(this.textOf(setting), setting, span)});
+      else edits.push({path, ...removal(this.textOf(setting), span)});
     }
-    if (image !== undefined) this.edits.push({path: this.config.image?.path ?? this.config.path, ...image});
-    return this.config.files.map(({path, text}) =>
-      edited(
-        text,
-        this.edits.filter((edit) => edit.path === path),
-      ),
-    );
+    if (image !== undefined) edits.push({path: this.config.image?.path ?? this.config.path, ...image});
+    const texts = this.config.files.map((file) => {
+      const own = edits.filter(({path}) => path === file.path);
+      return withNewReferences({...file, text: edited(file.text, own)}, renamed);
+    });
+    return {texts, byHand};
   }
 
   private add(setting: NewSetting, origin: ConfigSetting | undefined): void {

@@ -12,7 +12,7 @@ import {wordsOf} from './words.ts';
 export function argumentsAt(words: readonly Word[]): number {
   const isProgram = ({text}: Word, i: number): boolean =>
     /^(?:[^=]*\/|[-@+!]*)etcd(?:\.exe)?$/.test(text) &&
-    /^(?:[-$`]|grpc-proxy$|gateway$)/.test(words[i + 1]?.text ?? '-') &&
+    /^(?:\s*-|[$`]|grpc-proxy$|gateway$)/.test(words[i + 1]?.text ?? '-') &&
     !/^(?:--(?:name|user|hostname)|-[uCvw]?|.*:)$/.test(words[i - 1]?.text ?? '') &&
     (i < words.length - 1 || !isOnlyPath(text, words.slice(0, i))) &&
     !words.slice(0, i).some((word) => NO_STARTERS.test(word.text));
@@ -86,6 +86,10 @@ function noteOtherWord(word: Word, before: ConfigSetting | undefined, around: Su
   const {text} = word;
   if (text === 'grpc-proxy' || text === 'gateway')
     throw new InputError(`${placeOf(word)}: etcd ${text} is no member; give the configuration of a member`);
+  if (/^\s+-/.test(text))
+    throw new InputError(
+      `${placeOf(word)}: a flag begins with a space, which etcd rejects; remove the backslashes, which continue no line in YAML`,
+    );
   if (!isUnknown(text))
     throw new InputError(
       `${placeOf(word)}: the word after ${before?.written ?? 'etcd'} is no flag; write each flag as --name=value`,

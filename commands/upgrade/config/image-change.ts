@@ -9,7 +9,7 @@ import type {KnownImage} from './images.ts';
 import {imageOf, isOfBitnami, repositoryOf, UNKNOWN_IMAGE} from './images.ts';
 import type {ConfigSetting, MemberConfig, SideCommand, Unread} from './member-config.ts';
 import {placeOf} from './member-config.ts';
-import type {RestartProblem} from './restart-problems.ts';
+import {DATA_MUST_SURVIVE, type RestartProblem} from './restart-problems.ts';
 import {countingSettings, isOwnSetting} from './rules.ts';
 import {BUILT_INS, lacksRequest, programOf} from './side-commands.ts';
 
@@ -103,11 +103,12 @@ class ImageJudge {
     const isSet = settings.some(({name}) => name === 'data-dir');
     if (!isSet && (before['data-dir'] === undefined || after['data-dir'] === undefined))
       this.open.add('where it keeps the data');
+    // What was not read can name the data directory, and advice from a guess would lead a member away from its data.
+    const mayBeSet = config.unread.some(({key, flag}) => key === undefined && flag === undefined);
     const unsimulated = Object.keys(after).filter((name) => flagNamed(name) !== undefined && !isOwnSetting(name));
     for (const name of unsimulated) this.open.add(`what its value of --${name} does`);
     const lost = Object.entries(before).flatMap(([name, value]) => {
-      // Data that is on no volume is a problem of its own.
-      const isNeeded = name !== 'data-dir' || (after[name] !== undefined && !config.losesData);
+      const isNeeded = name !== 'data-dir' || (after[name] !== undefined && !mayBeSet);
       const isLost = value !== undefined && value !== after[name] && flagNamed(name) !== undefined;
       return isLost && isNeeded ? [[name, value] as const] : [];
     });
@@ -121,7 +122,8 @@ class ImageJudge {
       return {};
     }
     const advice = `Set ${lost.map((one) => written(...one)).join(' ')} first: ${what}`;
-    this.problems.set('data-dir', {condition: undefined, what, advice});
+    const condition = config.losesData && hasData && lost.length === 1 ? DATA_MUST_SURVIVE : undefined;
+    this.problems.set('data-dir', {condition, what, advice});
     return Object.fromEntries(lost);
   }
 

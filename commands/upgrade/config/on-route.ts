@@ -12,7 +12,7 @@ import type {ChangedConfig, ConfigProblem, SettingChange} from './changed-config
 import {changedConfig} from './changed-config.ts';
 import type {MemberConfig} from './member-config.ts';
 import {placeOf} from './member-config.ts';
-import {problemsOfUses, restartProblemsOf} from './restart-problems.ts';
+import {problemsOfDiffs, problemsOfUrls, problemsOfUses, restartProblemsOf} from './restart-problems.ts';
 import {readingOf, usesFile} from './rules.ts';
 
 /** One change for each release after the first. */
@@ -95,6 +95,8 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
   const restartProblems = [
     ...[...ofImages.values()].flatMap((same) => same.slice(0, 1)),
     ...restartProblemsOf(configs, upgrade.flags),
+    ...problemsOfUrls(configs, releases),
+    ...problemsOfDiffs(configChanges.flatMap(({harmed}) => harmed)),
     ...problemsOfUses(upgrade.flags, releases, answer.facts?.v2KeyCount !== undefined),
     ...(answer.restartProblems ?? []),
   ];

@@ -10,7 +10,7 @@ import {assigned, unquoted} from './words.ts';
 const LINE =
   /^[ \t]*(?:[#;].*|(export[ \t]+)?([A-Za-z_]\w*)[ \t]*([=:])[ \t]*((?:"(?:\\[\s\S]|[^"\\])*"|'[^']*'|\\[\s\S]|[ \t]+(?=[^\s#])|[^\s\\])*).*|([A-Za-z_]\w*)[ \t]*$|(\S.*))/dgm;
 
-/** systemd skips a line with `export`. For Docker, a name alone takes the value of the user's shell, and Compose also accepts `NAME: value`. */
+/** systemd skips a line with `export`, or without an assignment. For Docker, a name alone takes the value of the user's shell, and Compose also accepts `NAME: value`. */
 type Reader = 'any' | 'systemd' | 'docker' | 'compose';
 
 /** The variables of an environment file. */
@@ -21,8 +21,9 @@ export function environmentOf(file: ConfigFile, reader: Reader = 'any'): Variabl
     const line = lineAt(text, match.index);
     if (alone !== undefined && (reader === 'docker' || reader === 'compose'))
       return [{name: alone, text: `\${${alone}}`, path, line, span: undefined, file}];
-    if ((alone ?? other) !== undefined || (sign === ':' && reader !== 'compose'))
-      throw new InputError(`${placeOf({path, line})}: write it as NAME=value, or remove it`);
+    const isOther = (alone ?? other) !== undefined || (sign === ':' && reader !== 'compose');
+    if (isOther && reader === 'systemd') return [];
+    if (isOther) throw new InputError(`${placeOf({path, line})}: write it as NAME=value, or remove it`);
     const [start, end] = [match.indices?.[2]?.[0], match.indices?.[4]?.[1]];
     if (name === undefined || start === undefined || end === undefined) return [];
     if (exported !== undefined && reader === 'systemd') return [];

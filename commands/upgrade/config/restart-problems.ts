@@ -1,9 +1,12 @@
 // commands/upgrade/config/restart-problems.ts: what must be repaired before any member restarts, whatever the
 // releases are. That needs no simulation.
+import {isIP} from 'node:net';
+import {switchesOf} from '../../../server-core/release/ledger/change.ts';
+import {START_CHANGES} from '../../../server-core/release/ledger/start.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import type {UserFlags} from '../flags.ts';
-import type {MemberConfig} from './member-config.ts';
-import {isOn} from './rules.ts';
+import {type ConfigSetting, type MemberConfig, placeOf} from './member-config.ts';
+import {countingSettings, isOn} from './rules.ts';
 
 export interface RestartProblem {
   /** Undefined: for every cluster. */
@@ -15,6 +18,8 @@ export interface RestartProblem {
   readonly needsOtherFile?: true;
 }
 
+export const DATA_MUST_SURVIVE = 'the data must survive the upgrade';
+
 export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserFlags): RestartProblem[] {
   const hasPeers = configs.length > 1 || new Set(flags['initial-cluster']?.match(/[^,=]+(?==)/g)).size > 1;
   const forced: RestartProblem = {
@@ -23,13 +28,47 @@ export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserF
     advice: 'Remove --force-new-cluster first, or a member that restarts becomes a cluster of one',
   };
   const lost: RestartProblem = {
-    condition: 'the data must survive the upgrade',
+    condition: DATA_MUST_SURVIVE,
     what: 'the data directory is on no volume that outlasts the container',
     advice: 'Move the data directory to a volume first, or each new container begins without data',
   };
   return [
     ...(isOn(flags['force-new-cluster'] ?? '') ? [forced] : []),
     ...(configs.some(({losesData}) => losesData) ? [lost] : []),
+  ];
+}
+
+/** Runs have their own addresses, so they cannot show this. etcd: checkBindURLs, checkHostURLs. */
+export function problemsOfUrls(configs: readonly MemberConfig[], releases: readonly string[]): RestartProblem[] {
+  const faultOf = ({name, value}: ConfigSetting, release: string): string | undefined => {
+    const hosts = value.split(',').flatMap((url) => /^\s*https?:\/\/(.*):\d+\s*$/.exec(url)?.[1] ?? []);
+    const {rejectsHostInListenUrl, rejectsUrlWithoutHost} = switchesOf(START_CHANGES, release);
+    const isAddress = (host: string): boolean => host === 'localhost' || isIP(host.replace(/^\[|\]$/g, '')) !== 0;
+    if (name.startsWith('listen-'))
+      return rejectsHostInListenUrl && !hosts.every(isAddress) ? 'an IP address' : undefined;
+    return name.includes('advertise-') && rejectsUrlWithoutHost && hosts.includes('') ? 'a host' : undefined;
+  };
+  const known = configs.flatMap(({settings}) => countingSettings(settings)).filter(({isUnknown}) => isUnknown !== true);
+  return known.flatMap((setting): RestartProblem[] => {
+    const release = releases.find((one) => faultOf(setting, one) !== undefined);
+    if (release === undefined) return [];
+    const what = `${release} does not start unless each URL of ${setting.written} has ${faultOf(setting, release)}`;
+    return [{condition: undefined, what, advice: `Correct ${placeOf(setting)} first: ${what}`, needsOtherFile: true}];
+  });
+}
+
+/** `harmed`: settings that a diff would change although they should stay. */
+export function problemsOfDiffs(harmed: readonly ConfigSetting[]): RestartProblem[] {
+  if (harmed.length === 0) return [];
+  const names = [...new Set(harmed.map(({written}) => written))].join(' ');
+  const what = `the necessary changes would also change ${names}`;
+  return [
+    {
+      condition: undefined,
+      what,
+      advice: `Write the values of ${names} out first, and ask again: ${what}`,
+      needsOtherFile: true,
+    },
   ];
 }
 

@@ -203,3 +203,47 @@ describe('images', () => {
     expect(ask(file, {images: given('/usr/bin/etcd')}).safety).toBe('not-safe');
   });
 });
+
+describe('a plan keeps what it does not mean to change', () => {
+  const UNIT = `[Service]
+EnvironmentFile=/etc/etcd/env
+ExecStart=/usr/bin/etcd --name=\${ETCD_NAME} --data-dir=\${ETCD_DATA_DIR}/one
+`;
+
+  test('a variable that a flag uses is renamed, and not removed', () => {
+    const env = 'ETCD_NAME=a\nETCD_DATA_DIR=/d\nThese words are no assignment\n';
+    const {safety, text, configChanges} = ask({'etcd.service': UNIT, env}, {from: '3.3.25', to: '3.4.23'});
+    expect([safety, text]).toEqual(['not-safe', expect.stringContaining('Rename ETCD_NAME to ARG_ETCD_NAME')]);
+    expect(configChanges[0].config.settings.map(({written, value}) => `${written}=${value}`)).toEqual([
+      '--name=a',
+      '--data-dir=/d/one',
+    ]);
+  });
+
+  test('the place of the data is kept also while it is on no volume', () => {
+    const file = JSON.stringify({services: {e: {image: BITNAMI}}});
+    expect(ask(file, {targetImage: 'quay.io/coreos/etcd:v3.5.33'}).text).toContain('ETCD_DATA_DIR=/bitnami/etcd/data');
+  });
+
+  test('a script that is not here leads to no advice about the data directory', () => {
+    const file = service({
+      image: 'quay.io/coreos/etcd:v3.4.15',
+      command: '/start-etcd.sh',
+      volumes: ['d:/d', './s:/start-etcd.sh'],
+    });
+    const {safety, text} = ask(file, {from: '3.4.15', to: '3.5.33'});
+    expect([safety, text]).toEqual(['undecided', expect.not.stringContaining('Set ')]);
+  });
+
+  test('backslashes in a YAML string are named', () => {
+    expect(() => ask(service({command: 'etcd \\ --data-dir /d'}))).toThrow('remove the backslashes');
+  });
+
+  test.each([
+    ['--listen-peer-urls https://:2380', '3.3.25 does not start unless each URL of --listen-peer-urls has an IP'],
+    ['--advertise-client-urls https://:2379', '3.4.23 does not start unless each URL of --advertise-client-urls has a'],
+  ])('%s is not green', (flag, reason) => {
+    const {safety, text} = ask(`etcd --data-dir /d ${flag}`, {from: '3.3.25', to: '3.4.23'});
+    expect([safety, text.replace(/","\s*/g, ' ')]).toEqual(['not-safe', expect.stringContaining(reason)]);
+  });
+});

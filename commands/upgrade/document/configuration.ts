@@ -26,7 +26,8 @@ const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   'command-line': 'a command line',
 };
 
-function fixOf({by, setting: {written}}: SettingChange): string {
+function fixOf({by, renamedTo, setting: {written}}: SettingChange): string {
+  if (renamedTo !== undefined) return `rename ${written} to ${renamedTo}`;
   if (by.length === 0) return `remove ${written}`;
   const settings = listed(by.map((one) => `\`${one}\``));
   return by.some((one) => one.split(/[=:]/)[0] === written)
@@ -87,8 +88,10 @@ function placeIn({path, written}: ConfigSetting, configs: readonly MemberConfig[
 
 /** Members with the same setting share one item. */
 function changeItems(changes: readonly ChangedConfig[], configs: readonly MemberConfig[]): string[] {
-  const use = ({by}: SettingChange): string =>
-    by.length === 0 ? 'Remove it' : `Use ${listed(by.map((one) => `\`${one}\``))}`;
+  const use = ({by, renamedTo}: SettingChange): string => {
+    if (renamedTo !== undefined) return `Rename it to ${renamedTo}, also where it is used`;
+    return by.length === 0 ? 'Remove it' : `Use ${listed(by.map((one) => `\`${one}\``))}`;
+  };
   const all = changes.flatMap(({from, to, rejected, warned, ignored, awakened}) => [
     ...[...rejected, ...warned, ...ignored].map((one) => ({
       setting: one.setting,
