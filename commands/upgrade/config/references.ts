@@ -9,7 +9,7 @@ export const freeName = ({written}: ConfigSetting): string => `ARG_${written}`;
 const referenceTo = ({written}: ConfigSetting, {form}: ConfigFile): RegExp =>
   new RegExp(`(?<=\\$${form === 'compose' ? '\\$' : ''}[{(]?)${written.replace(/\W/g, '\\$&')}\\b`, 'g');
 
-export const isReferred = (setting: ConfigSetting, {files}: MemberConfig): boolean =>
+export const isReferred = (setting: ConfigSetting, {files}: Pick<MemberConfig, 'files'>): boolean =>
   setting.source === 'variable' && files.some((file) => referenceTo(setting, file).test(file.text));
 
 /** Of the place that sets it. */

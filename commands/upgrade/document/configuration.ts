@@ -8,6 +8,7 @@ import type {UpgradeAnswer} from '../answer.ts';
 import type {ChangedConfig, SettingChange} from '../config/changed-config.ts';
 import type {ConfigSetting, MemberConfig} from '../config/member-config.ts';
 import {placeOf} from '../config/member-config.ts';
+import {isReferred} from '../config/references.ts';
 import {isOn, isOwnSetting, readingOf, usesFile} from '../config/rules.ts';
 import type {Problem} from '../solve.ts';
 import type {AnswerSection} from './document.ts';
@@ -115,7 +116,9 @@ function readItems({path, form, files, settings}: MemberConfig, release: string)
   const unused = readingOf(settings, release).remarks.map(({setting}) => setting);
   const turnedOff = unused.filter(({source}) => source !== 'key' && usesFile(settings));
   const foreign = unused.filter((one) => !turnedOff.includes(one) && flagNamed(one.name) === undefined);
-  const unknown = unused.filter((one) => !turnedOff.includes(one) && !foreign.includes(one));
+  const unknown = unused.filter(
+    (one) => !turnedOff.includes(one) && !foreign.includes(one) && !isReferred(one, {files}),
+  );
   const own = settings.filter(({name, isUnknown}) => isUnknown === true && isOwnSetting(name));
   const names = (some: readonly ConfigSetting[]): string => [...new Set(some.map(({written}) => written))].join(' ');
   return [
