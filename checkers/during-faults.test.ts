@@ -60,6 +60,14 @@ describe('a put during the alarm NOSPACE', () => {
     expect(judge({calls})).toEqual([]);
   });
 
+  test('is reported unless a step of the operator can have disarmed it', () => {
+    const step = (second, kind) => ({kind: 'note', atUs: us(second), about: {kind: 'step', step: {kind}}});
+    const judgeWith = (...timeline) => judge({calls: [list(3, 'nospace')], timeline});
+    expect(judgeWith(step(1, 'disarm-alarms'), step(2, 'call'), step(4, 'wait-healthy'))).toEqual([]);
+    expect(judgeWith(step(4, 'disarm-alarms'))).toEqual([]);
+    expect(judgeWith(step(1, 'disarm-alarms'), step(2, 'raise-alarm'), step(6, 'disarm-alarms'))).toEqual(FOUND);
+  });
+
   test('is reported before a CORRUPT alarm, and from 3.6 on also after it', () => {
     const judgeWith = (second, release) =>
       judge({calls: [list(3, 'nospace'), list(second, 'nospace', 'corrupt')], timeline: [start(0, 'm1', release)]});

@@ -51,14 +51,39 @@ function spansWithoutSpace(evidence: AlarmEvidence): Span[] {
   });
   const disarmedUs = (alarmChanges ?? []).flatMap(({isRaised, atUs}) => (isRaised ? [] : [atUs]));
   const replacedUs = replacedFromUs(alarmCalls, evidence);
+  const unseen = alarmChanges === undefined ? unrecordedDisarming(evidence) : [];
   return alarmCalls.flatMap((call) => {
     const {callUs, returnUs} = call;
     if (returnUs === undefined || call.request['action'] === 'deactivate' || !alarmsIn(call).includes('nospace'))
       return [];
     const later = disarming.filter((one) => one.outcome.kind !== 'ok' || (one.returnUs ?? callUs) >= callUs);
-    const untilUs = Math.min(replacedUs, ...later.map((one) => one.callUs), ...disarmedUs.filter((us) => us >= callUs));
+    const untilUs = Math.min(
+      replacedUs,
+      ...later.map((one) => one.callUs),
+      ...disarmedUs.filter((us) => us >= callUs),
+      ...unseen.flatMap((span) => (span.untilUs >= callUs ? [span.fromUs] : [])),
+    );
     return untilUs <= returnUs ? [] : [{fromUs: returnUs, untilUs}];
   });
+}
+
+/** When the operator or a fault may have disarmed an alarm. Their requests are in no history, only in the log. */
+function unrecordedDisarming({timeline = []}: AlarmEvidence): Span[] {
+  // Calls run beside the steps.
+  const steps = timeline.flatMap((event) =>
+    event.kind === 'note' && event.about?.kind === 'step' && event.about.step.kind !== 'call'
+      ? [{atUs: event.atUs, kind: event.about.step.kind}]
+      : [],
+  );
+  const FOR_EVER = Number.POSITIVE_INFINITY;
+  return [
+    ...steps.flatMap(({atUs, kind}, i) =>
+      kind === 'disarm-alarms' ? [{fromUs: atUs, untilUs: steps[i + 1]?.atUs ?? FOR_EVER}] : [],
+    ),
+    ...timeline.flatMap((event) =>
+      event.kind === 'fault' && event.fault === 'fill-quota' ? [{fromUs: event.atUs, untilUs: FOR_EVER}] : [],
+    ),
+  ];
 }
 
 /** Up to 3.5, a CORRUPT alarm that is disarmed ends the effect of all others (0da0cf479). Infinite: that cannot have happened. */
