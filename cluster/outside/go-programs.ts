@@ -13,10 +13,12 @@ import {needsBinary} from '../binary/program-file.ts';
 import {TLS_PORT} from '../binary/program-tls.ts';
 import type {UserProcess} from '../binary/user-process.ts';
 import type {CallId, FaultedProgram, Replicas} from '../evidence/program-activity.ts';
+import {isOfEarlierVersion} from '../faults/operator-calls.ts';
 import type {ClusterPort, Signal} from '../port.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import type {GateTap} from './gate.ts';
 import type {OutsideHistory} from './history.ts';
+import {REQUEST_LIMIT, RequestLimit} from './request-limit.ts';
 import {withRootPassword} from './root-password.ts';
 import {watchProgram} from './watch-program.ts';
 
@@ -65,6 +67,10 @@ export class GoPrograms implements FaultedProgram, Replicas {
   private readonly connections = new Map<number, {readonly of: UserProcess; readonly to: ProgramConnection}>();
   /** The processes that must not fail. */
   private readonly judged = new Set<UserProcess>();
+  private readonly limits = new WeakMap<UserProcess, RequestLimit>();
+  /** Those that their limit has paused once, and those that have SIGSTOP now. */
+  private readonly slowed = new WeakSet<UserProcess>();
+  private readonly stopped = new WeakSet<UserProcess>();
   private connectionCount = 0;
   /** The one in the record: the first that has failed, or else the last that has started. */
   private shown: {readonly process: UserProcess; readonly endedUs?: number} | undefined;
@@ -153,6 +159,8 @@ export class GoPrograms implements FaultedProgram, Replicas {
     const {machine, process} = running;
     // What it does while it shuts down is no recovery, and no failure to recover.
     if (signal === 'SIGTERM') this.endRules(running);
+    if (signal === 'SIGSTOP') this.stopped.add(running);
+    if (signal === 'SIGCONT') this.stopped.delete(running);
     if (signal === 'SIGTERM') process.terminate();
     else if (signal === 'SIGSTOP') machine.pause();
     else if (signal === 'SIGCONT') machine.resume();
@@ -208,6 +216,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
     const connection: ProgramConnection = new ProgramConnection(socket, {
       sent: (payload) => {
         if (isRequest(payload)) this.callCount++;
+        this.limit(process);
         compared?.sent(payload);
         recorded.sent(c, member, payload);
         watcher.sent(c, member, payload);
@@ -230,6 +239,23 @@ export class GoPrograms implements FaultedProgram, Replicas {
     });
     connections.set(c, {of: process, to: connection});
     return connection;
+  }
+
+  private limit(process: UserProcess): void {
+    const {port, limits, slowed} = this;
+    const limit = limits.get(process) ?? new RequestLimit();
+    limits.set(process, limit);
+    if (isOfEarlierVersion({port}) || !limit.isExceeded(port.nowUs())) return;
+    const rate = REQUEST_LIMIT.perSecond.toLocaleString('en');
+    if (!slowed.has(process)) process.say(`it keeps sending more than ${rate} messages a second, and is slowed down`);
+    slowed.add(process);
+    // In events of their own, because the caller is one of its system calls.
+    port.at(port.nowUs(), () => {
+      if (!process.ended.ready()) process.machine.pause();
+    });
+    port.at(port.nowUs() + REQUEST_LIMIT.pauseUs, () => {
+      if (!process.ended.ready() && !this.stopped.has(process)) process.machine.resume();
+    });
   }
 
   private endRules(process: UserProcess): void {
