@@ -81,7 +81,14 @@ interface Failure {
   readonly untilUs: number;
 }
 
-const OF_CLIENTS: readonly Input['do'][] = ['open-gate', 'outside', 'open-client', 'mark', 'end-program'];
+const OF_CLIENTS: readonly Input['do'][] = [
+  'open-gate',
+  'outside',
+  'open-client',
+  'mark',
+  'follow-process',
+  'end-program',
+];
 
 /** The smallest first. */
 function* candidates(

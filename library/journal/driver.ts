@@ -435,6 +435,7 @@ export class Driver {
       this.openGate().apply(input);
     },
     mark: ({do: kind, ...mark}) => this.port.recorder.event(noteOf(this.port.nowUs(), PROGRAM, {kind, ...mark})),
+    'follow-process': ({process, hasEnded}) => this.port.machines?.clients.rules.followed(process, hasEnded),
     'end-program': ({program}) => {
       this.port.recorder.program = {...program, endedUs: this.port.nowUs()};
     },

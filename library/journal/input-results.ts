@@ -70,6 +70,7 @@ export interface Results {
   'open-gate': Gate;
   outside: undefined;
   mark: undefined;
+  'follow-process': undefined;
   'end-program': undefined;
   probe: Probe;
 }

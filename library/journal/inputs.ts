@@ -127,6 +127,8 @@ export type Input =
   | {readonly do: 'outside'; readonly input: OutsideInput}
   /** The user's test marks this moment. */
   | {readonly do: 'mark'; readonly text: string; readonly isFailure?: true}
+  /** A process of the user's command has connected for the first time, or has ended. */
+  | {readonly do: 'follow-process'; readonly process: number; readonly hasEnded: boolean}
   /** The command around which the cluster is served has ended. */
   | {readonly do: 'end-program'; readonly program: Omit<ProgramLog, 'endedUs'>}
   /** The demand for progress at the end of the run. */

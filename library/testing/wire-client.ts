@@ -48,11 +48,12 @@ export class WireClients {
     if (output.kind === 'frame') this.lines[output.c]?.take(output.payload);
   };
 
-  connect(member: string, commonName?: string): WireLine {
+  connect(member: string, commonName?: string, process?: number): WireLine {
     const c = this.lines.length;
     const line = new WireLine(c, this.apply, this.time);
     this.lines.push(line);
-    this.apply({t: 'connect', c, member, listener: 'client', ...(commonName === undefined ? {} : {commonName})});
+    const known = {...(commonName === undefined ? {} : {commonName}), ...(process === undefined ? {} : {process})};
+    this.apply({t: 'connect', c, member, listener: 'client', ...known});
     return line;
   }
 

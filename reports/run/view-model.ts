@@ -33,7 +33,10 @@ const FINDING_COUNT_MAX = 200;
 function shownPlan(plan: RunRecord['plan']): RunRecord['plan'] {
   const {served, journal} = plan;
   if (served === undefined || !Array.isArray(journal)) return plan;
-  return {...plan, journal: journal.filter((entry) => !['outside', 'end-program'].includes(entry?.input?.do))};
+  return {
+    ...plan,
+    journal: journal.filter((entry) => !['outside', 'follow-process', 'end-program'].includes(entry?.input?.do)),
+  };
 }
 
 /** The view of a record. Texts are cut at `limits`, those of operations in a finding at FULL_TEXT. */

@@ -47,6 +47,24 @@ describe('a compacted watch', () => {
     expect(found).toEqual(rules);
   });
 
+  test.each([
+    ['goes on without a connection', false, ['watch-not-recovered']],
+    ['ends', true, []],
+  ])('in a process that then %s', async (_, ends, rules) => {
+    const found = await warned(async (other, cluster, clients) => {
+      const follow = (hasEnded) => cluster.driver.perform({do: 'follow-process', process: 7, hasEnded});
+      follow(false);
+      await compactAfterWrites(other);
+      const line = clients.connect('m1', undefined, 7);
+      watch(line, 2);
+      await cluster.sleep('1s');
+      line.close();
+      if (ends) follow(true);
+      await cluster.sleep('25s');
+    });
+    expect(found).toEqual(rules);
+  });
+
   test('is no mistake if the run ends before the client has had time', async () => {
     const found = await warned(async (line, cluster) => {
       await compactAfterWrites(line);

@@ -20,6 +20,8 @@ export class ProgramRules {
   private readonly operations: () => readonly Operation[];
   private readonly byProcess = new Recent<number, ClientCalls>();
   private readonly byConnection = new Map<number, ClientCalls>();
+  /** The processes outside the simulation whose end will be told. */
+  private readonly living = new Set<number>();
 
   /** `operations`: of all clients, as far as they are recorded. */
   constructor(nowUs: () => number, operations: () => readonly Operation[]) {
@@ -63,11 +65,18 @@ export class ProgramRules {
   closed(c: number): void {
     const client = this.byConnection.get(c)?.client;
     this.byConnection.delete(c);
-    if (client !== undefined && --client.connectionCount === 0 && client.name === undefined)
-      client.endedUs = this.nowUs();
+    if (client === undefined || --client.connectionCount > 0 || client.name !== undefined) return;
+    // As long as nothing else is known, a process without a connection counts as ended.
+    if (![...this.living].some((process) => this.byProcess.get(process)?.client === client))
+      client.endedUs ??= this.nowUs();
   }
 
-  /** A Go program has ended, or is asked to. */
+  followed(process: number, hasEnded: boolean): void {
+    if (!hasEnded) this.living.add(process);
+    else if (this.living.delete(process)) this.ended(process);
+  }
+
+  /** A process has ended, or is asked to. */
   ended(process: number): void {
     const client = this.byProcess.get(process)?.client;
     if (client !== undefined) client.endedUs ??= this.nowUs();

@@ -40,6 +40,7 @@ import {type FirstState, firstStateOf} from './first-state.ts';
 import {KeptInputs} from './kept-inputs.ts';
 import {MemberPorts, reachable} from './member-ports.ts';
 import {PacedTime} from './paced-time.ts';
+import {ProcessEnds} from './process-ends.ts';
 import {ServedEvents} from './served-events.ts';
 import type {ServedProgram} from './served-program.ts';
 import {SigningKeys} from './signing-keys.ts';
@@ -174,6 +175,9 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
   private readonly parts: Parts;
   private readonly events: ServedEvents;
   private isOpen = false;
+  private readonly processEnds = new ProcessEnds((process, hasEnded) =>
+    this.time.soon(() => this.driver.perform({do: 'follow-process', process, hasEnded})),
+  );
   private markedUs = 0;
   private closed: Promise<api.ServedRun> | undefined;
 
@@ -216,7 +220,11 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       if (output.kind === 'pause') this.command?.setPaused(output.isPaused);
       else front.take(keys.outward(output));
     });
-    front.processOf = (socket) => this.command?.ownerOf(socket);
+    front.processOf = (socket) => {
+      const pid = this.command?.ownerOf(socket);
+      if (pid !== undefined) this.processEnds.follow(pid);
+      return pid;
+    };
     for (const member of this.members) await ports.open(member.name, plainFlags(member));
     this.isOpen = true;
     this.parts.journal.flush();
@@ -371,6 +379,7 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
 
   private async end(): Promise<api.ServedRun> {
     const {time, port, parts} = this;
+    this.processEnds.close();
     if (time.ownFailure === undefined) {
       this.calm();
       this.markProgress();
