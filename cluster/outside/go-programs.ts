@@ -246,7 +246,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
     const limit = limits.get(process) ?? new RequestLimit();
     limits.set(process, limit);
     if (isOfEarlierVersion({port}) || !limit.isExceeded(port.nowUs())) return;
-    const rate = REQUEST_LIMIT.perSecond.toLocaleString('en');
+    const rate = REQUEST_LIMIT.perSecond;
     if (!slowed.has(process)) process.say(`it keeps sending more than ${rate} messages a second, and is slowed down`);
     slowed.add(process);
     // In events of their own, because the caller is one of its system calls.

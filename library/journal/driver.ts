@@ -13,7 +13,6 @@ import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import {flipBit} from '../../cluster/operator/damaged-data.ts';
-import type {Endpoint} from '../../cluster/operator/health.ts';
 import {waitDowngradeReady, waitHealthy, waitServing} from '../../cluster/operator/health.ts';
 import {Gate, OUTSIDE_HOST} from '../../cluster/outside/gate.ts';
 import {GoPrograms} from '../../cluster/outside/go-programs.ts';
@@ -48,6 +47,7 @@ import type {TrafficMode} from '../run/traffic.ts';
 import {startTraffic} from '../run/traffic.ts';
 import {peerRequest} from '../run/unsimulated.ts';
 import {Watch} from '../run/watch.ts';
+import {expectedEndpoints} from './expected-endpoints.ts';
 import type {Results} from './input-results.ts';
 import type {Input, JournalEntry, Releases} from './inputs.ts';
 import {type ToolResult, toolEnded} from './offline-tool.ts';
@@ -58,8 +58,6 @@ const LOOK_EVERY_US = 20_000;
 const CHANGE_US_MAX = 30_000_000;
 /** Room for the inputs that start the cluster and open clients: a case with as many requests as the limit says must run. */
 const SETUP_COUNT = 100;
-/** As a flag or a variable, for whichever release. */
-const ENABLE_V2 = /enable[-_]v2$/i;
 const CLEANUPS = /^(cancel-|end-fault|set-traffic|signal-client)/;
 const NOTHING = new Uint8Array();
 
@@ -479,15 +477,7 @@ export class Driver {
   }
 
   private serving(releases: Releases, limitUs: number) {
-    const endpoints = Object.entries(releases).map(
-      ([name, release]): Endpoint => ({
-        name,
-        release,
-        version: this.port.versionOf(release),
-        isVoter: true,
-        servesV2: Object.keys(this.specs.get(name)?.flags ?? {}).some((flag) => ENABLE_V2.test(flag)),
-      }),
-    );
+    const endpoints = expectedEndpoints(this.port, releases, this.specs);
     return {endpoints, isGuest: true, limitUs, everyUs: LOOK_EVERY_US};
   }
 

@@ -103,7 +103,8 @@ export function spreadFaults(
     if ((waiting.get(times) ?? 0) > total) return [];
     const isUnderLock = 'at' in fault && fault.at.startsWith('locked-');
     const afterHits = random.between(1, Math.min(total, isUnderLock ? fault.afterHits : HITS_MAX));
-    if (activeUs < SHORT_US || total === times.length)
+    // At the start, no replica holds a lock yet.
+    if ((activeUs < SHORT_US || total === times.length) && fault.target.who !== 'lock-holder')
       return [{...fault, atUs: 0, durationUs: fault.durationUs + firstUs + activeUs, afterHits}];
     return [{...fault, atUs: inTurnUs}];
   });

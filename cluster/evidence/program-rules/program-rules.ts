@@ -86,9 +86,12 @@ export class ProgramRules {
     if (this.byProcess.size === 0) return [];
     const outages = new Outages(timeline);
     const counts = new Map<string, number>();
+    // Several watches of one key can have the same fate.
+    const said = new Set<string>();
     return [...this.byProcess.values()]
       .flatMap((calls) => calls.judge(outages))
       .sort((a, b) => (a.atUs ?? 0) - (b.atUs ?? 0))
+      .filter(({message}) => !said.has(message) && said.add(message))
       .filter(({rule}) => (counts.set(rule, (counts.get(rule) ?? 0) + 1).get(rule) ?? 0) <= FINDINGS_OF_RULE_MAX);
   }
 }
