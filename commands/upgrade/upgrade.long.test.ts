@@ -187,7 +187,7 @@ test('from 3.3 to 3.4 a member can be added, but no learner', async () => {
 
 test('a workaround does not change the past of the cluster', () => {
   const route = ['3.4.23', '3.5.16', '3.6.18'].map((release) => ({release}));
-  const [first] = alternativesFrom('3.5.16', route, 2);
+  const [first] = alternativesFrom({now: '3.5.16', flags: {}}, route, 2);
   expect(first?.advice).toBe('Upgrade to 3.5.37 first');
   expect(first?.route.map(({release}) => release)).toEqual(['3.4.23', '3.5.16', '3.5.37', '3.6.18']);
 });

@@ -167,8 +167,10 @@ export class HealthApi {
   }
 
   private *readReason(isSerializable: boolean): Fiber<string | undefined> {
-    if (!this.behaviours.healthReadsV3) this.env.trace.act('17009');
-    if (!this.behaviours.healthReadsV3) return (yield* this.readsV2()) ? undefined : 'QGET ERROR';
+    const {healthReadsV3, healthUsesV2Api} = this.behaviours;
+    if (!healthReadsV3) this.env.trace.act('17009');
+    if (healthUsesV2Api) this.env.trace.act('20809');
+    if (!healthReadsV3 || healthUsesV2Api) return (yield* this.readsV2()) ? undefined : 'QGET ERROR';
     const failed = yield* this.read(isSerializable);
     return failed === undefined ? undefined : `RANGE ERROR:${failed}`;
   }

@@ -54,9 +54,8 @@ export class HttpPages {
     this.gateway = {env, release: config.release, connect};
     this.behaviours = healthBehaviours(config.release);
     this.v2 = config.enableV2 ? new V2Api(new EtcdV2Server(env, config, server)) : undefined;
-    this.health = new HealthApi(env, server, this.behaviours);
-    const healthReadsV3 = this.behaviours.healthReadsV3 && !this.behaviours.healthUsesV2Api;
-    const ofV2 = {...this.behaviours, healthReadsV3, hasProbes: false};
+    this.health = new HealthApi(env, server, {...this.behaviours, healthUsesV2Api: false});
+    const ofV2 = {...this.behaviours, hasProbes: false};
     this.clientHealth = config.enableV2 ? new HealthApi(env, server, ofV2, this.health.counts) : this.health;
   }
 

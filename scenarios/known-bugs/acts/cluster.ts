@@ -66,6 +66,11 @@ export const CLUSTER_ACTS: ActRules = {
     say: ({member}) =>
       `${member} checks its health with a v2 read, which leaves an entry in the log on which 3.6 does not start`,
   },
+  20809: {
+    keepsData: true,
+    say: ({member}) =>
+      `${member} has the v2 API, and so answers a health probe with a v2 read, which leaves an entry in the log on which 3.6 does not start`,
+  },
   17081: {
     say: ({member, peer}) =>
       `${member} passes a message to raft that is addressed to ${peer}, which had its address before`,
