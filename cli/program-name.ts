@@ -24,6 +24,7 @@ const COMMANDS = [
   'errata',
   'explain',
   'bug-report',
+  'diagnose',
   'completion',
   'demo',
   'pull-request',

@@ -13,7 +13,7 @@ export function addDiagnose(program: Command, exits: Exits): void {
     .option('--reproduce <cause>', 'provoke an ordinary cause on real binaries, and save and diagnose their logs')
     .addOption(binaryOption('for --reproduce: the etcd to run'))
     .option('--out <dir>', 'for --reproduce: the folder for the logs (default: etcdsim-out)')
-    .addHelpText('after', '\nExample: journalctl -u etcd | etcdsim diagnose')
+    .addHelpText('after', '\nExample: etcdsim diagnose etcd.log\nFrom systemd: journalctl -u etcd | etcdsim diagnose')
     .action(
       exits(async (logs: string[], given) => (await import('./diagnose-command.ts')).diagnoseCommand(logs, given)),
     );
