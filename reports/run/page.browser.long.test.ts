@@ -1,5 +1,5 @@
 // The pages of runs and campaigns in a browser: no errors, and all controls work.
-import {expect, test} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import type {RunRecord} from '../../history/run-record.ts';
 import {linkExplanation, renderRunPage} from '../bundle.ts';
 import {inChromium} from '../testing/browser.ts';
@@ -109,8 +109,8 @@ inChromium((browser) => {
 
   test('a click on a member shows its state at that time', async () => {
     await upgrade();
-    const lane = await browser.page.locator('.members .member').nth(2).boundingBox();
-    if (lane === null) throw new Error('m3 has a lane');
+    // A lane that is being drawn again has no box.
+    const lane = await vi.waitUntil(() => browser.page.locator('.members .member').nth(2).boundingBox(), 30_000);
     await browser.page.mouse.click(lane.x + (lane.width * 7.5) / 9, lane.y + 12);
     await expect.poll(selected).toMatch(/m3 · 7\.\d+ s.*follower.*last log index10.*commit index9.*release3\.5\.19/);
     expect(await selected()).toContain('m2 voter, m3 voter, m4 learner');
