@@ -6,6 +6,7 @@ import {hostname} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../input-error.ts';
+import {processExists} from './process-exists.ts';
 import {writeWhole} from './write-file.ts';
 
 const LOCK_FILE = /^\.lock-[0-9a-f-]+$/;
@@ -71,11 +72,7 @@ function isAlive({pid, started}: Holder): boolean {
     // A killed process stays in the table until its parent has read its exit code.
     return status?.started === started && status.state !== 'Z';
   }
-  try {
-    return process.kill(pid, 0);
-  } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
+  return processExists(pid);
 }
 
 /** Waits for a change, because the clock of the other machine can differ. */

@@ -3,6 +3,7 @@
 // Source: etcd documentation, Maintenance, space quota; etcd: apply.go, applierV3Capped.
 import type {LoggedCall} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {isNoteAbout} from '../../history/notes.ts';
 import type {KvStep} from '../../history/operation.ts';
 import {MINOR_3_6, parseMinor} from '../cluster/versions.ts';
 import type {RunEvidence} from '../run-evidence.ts';
@@ -71,7 +72,7 @@ function spansWithoutSpace(evidence: AlarmEvidence): Span[] {
 function unrecordedDisarming({timeline = []}: AlarmEvidence): Span[] {
   // Calls run beside the steps.
   const steps = timeline.flatMap((event) =>
-    event.kind === 'note' && event.about?.kind === 'step' && event.about.step.kind !== 'call'
+    isNoteAbout(event, 'step') && event.about.step.kind !== 'call'
       ? [{atUs: event.atUs, kind: event.about.step.kind}]
       : [],
   );

@@ -68,7 +68,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
   /** The processes that must not fail. */
   private readonly judged = new Set<UserProcess>();
   private readonly limits = new WeakMap<UserProcess, RequestLimit>();
-  /** Those that their limit has paused once, and those that have SIGSTOP now. */
+  /** The processes whose output already says that they are slowed down, and those that SIGSTOP has stopped. */
   private readonly slowed = new WeakSet<UserProcess>();
   private readonly stopped = new WeakSet<UserProcess>();
   private connectionCount = 0;

@@ -13,7 +13,7 @@ import {changedKeyIn, recentWritesTo} from './writes.ts';
 const READ_AFTER_WATCH_US = 5 * SECOND_US;
 /** A client that reads so often has replaced its watch by polling. */
 const POLL_COUNT = 2;
-/** So many reads, each at once after the last, are a loop that has lost its way to wait. */
+/** So many reads in a row, with shorter pauses than this, are a busy loop and not polling. */
 const SPIN = {count: 500, pauseUs: 20_000};
 
 /** The client has seen these keys as they were at this revision. */

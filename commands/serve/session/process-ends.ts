@@ -1,15 +1,8 @@
 // commands/serve/session/process-ends.ts: tells when the processes of the user's command end. A process without a
 // connection may have ended, or may have given up etcd for good, and only the second is a mistake.
+import {processExists} from '../../../base/host/process-exists.ts';
 
 const LOOK_EVERY_MS = 200;
-
-function isAlive(pid: number): boolean {
-  try {
-    return process.kill(pid, 0);
-  } catch {
-    return false;
-  }
-}
 
 export class ProcessEnds {
   private readonly tell: (process: number, hasEnded: boolean) => void;
@@ -31,7 +24,7 @@ export class ProcessEnds {
 
   private look(): void {
     for (const pid of this.running) {
-      if (isAlive(pid)) continue;
+      if (processExists(pid)) continue;
       this.running.delete(pid);
       this.tell(pid, true);
     }

@@ -3,7 +3,9 @@
 import type {Edit} from './edit.ts';
 import type {ConfigFile, ConfigSetting, MemberConfig, Span} from './member-config.ts';
 
-export const freeName = ({written}: ConfigSetting): string => `ARG_${written}`;
+const PREFIX = 'ARG_';
+
+export const freeName = ({written}: ConfigSetting): string => `${PREFIX}${written}`;
 
 /** In a Compose file, a single `$` means a variable of the host. */
 const referenceTo = ({written}: ConfigSetting, {form}: ConfigFile): RegExp =>
@@ -33,7 +35,7 @@ export function harmedIn(
       (one) =>
         one.source === source &&
         one.written === written &&
-        (one.value === value || (isUnknown === true && one.value.replaceAll('ARG_', '') === value)),
+        (one.value === value || (isUnknown === true && one.value.replaceAll(PREFIX, '') === value)),
     );
   return before.filter((one) => !outdated.includes(one) && !isKept(one));
 }
