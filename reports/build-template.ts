@@ -13,7 +13,7 @@ const TEMPLATES = {
   campaign: {entry: 'campaign.html', file: 'campaign-template.html'},
   upgrade: {entry: 'upgrade/index.html', file: 'upgrade-template.html'},
   story: {entry: 'story/index.html', file: 'story-template.html'},
-  'both-builds': {entry: 'both-builds/index.html', file: 'both-builds-template.html'},
+  baseline: {entry: 'baseline/index.html', file: 'baseline-template.html'},
 } as const;
 export type TemplateName = keyof typeof TEMPLATES;
 

@@ -5,7 +5,7 @@
 import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import type {RunRecord} from '../history/run-record.ts';
-import {type BothBuilds, bothBuildsText, headline} from './both-builds/both-builds.ts';
+import {type BaselinePage, baselinePageText, headline} from './baseline/baseline-page.ts';
 import type {TemplateName} from './build-template.ts';
 import type {CampaignReport} from './campaign/campaign-report.ts';
 import {finalLines} from './campaign/terminal.ts';
@@ -23,7 +23,7 @@ const SHIPPED: Readonly<Record<TemplateName, string>> = {
   campaign: 'campaign-template.html',
   upgrade: 'upgrade-template.html',
   story: 'story-template.html',
-  'both-builds': 'both-builds-template.html',
+  baseline: 'baseline-template.html',
 };
 
 /** The page of one run. Its commands are written for `place`. Without `steps` it has no messages between members. */
@@ -50,11 +50,11 @@ export const renderUpgradePage = async (page: UpgradePage, text: string): Promis
   fillTemplate(await template('upgrade'), {title: `etcd ${page.path}: ${page.verdict}`, data: page, text});
 
 /** The page of one run on the tested build and on the baseline. It links to the campaign's page, one folder up. */
-export const renderBothBuildsPage = async (page: BothBuilds): Promise<string> =>
-  fillTemplate(await template('both-builds'), {
+export const renderBaselinePage = async (page: BaselinePage): Promise<string> =>
+  fillTemplate(await template('baseline'), {
     title: `etcdsim: ${headline(page)}`,
     data: page,
-    text: bothBuildsText(page),
+    text: baselinePageText(page),
   });
 
 /** The built page of this name, without its data. */

@@ -1,9 +1,9 @@
 // cli/campaign/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
 
 import {must} from '../../base/assert.ts';
-import type {Change} from '../../cluster/binary/change.ts';
-import {type BuildComparison, changeOf, compareBuilds} from '../../cluster/binary/changed-functions.ts';
-import type {FileDiff} from '../../cluster/binary/source-diff.ts';
+import type {Change} from '../../baseline/change/change.ts';
+import {type BuildComparison, changeOf, compareBuilds} from '../../baseline/change/changed-functions.ts';
+import type {FileDiff} from '../../baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../commands/campaign/spec.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';

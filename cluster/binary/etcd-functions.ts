@@ -4,9 +4,9 @@ import type {Build} from '../../history/overrides.ts';
 import type {StackFrame} from '../../history/timeline.ts';
 import {type CodeObserver, type CountedPlace, Coverage} from '../../sim/linux/coverage.ts';
 import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux/go-table.ts';
+import {nameOfLine} from '../../sim/linux/stall-places.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {locateBuild, sha256Of} from './build-file.ts';
-import {type Change, nameOfLine} from './change.ts';
 import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
 import {isOutsideMembers} from './outside-members.ts';
 
@@ -89,11 +89,17 @@ export interface Covered {
   readonly executesChange?: boolean | undefined;
 }
 
+/** Lines of the binary with this hash, whose executions are counted. */
+interface CountedLines {
+  readonly sha256: string;
+  readonly lines: readonly {readonly file: string; readonly line: number; readonly addresses: readonly number[]}[];
+}
+
 /** `counted`: the functions whose calls are counted. Undefined: no coverage is wanted. */
 export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
-  diff?: Change['diff'],
+  diff?: CountedLines,
   knownBlocks?: BlockHashes,
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};

@@ -6,7 +6,7 @@ import {createHash} from 'node:crypto';
 import {z} from 'zod';
 import {must} from '../../base/assert.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
-import {CHANGE_FIELDS} from '../../cluster/binary/change.ts';
+import {CHANGE_FIELDS} from '../../baseline/change/change.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 

@@ -2,8 +2,8 @@
 // job summary has no files next to it.
 
 import {printable} from '../../base/printable.ts';
+import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
 import {counted, grouped} from '../format.ts';
-import {changeAdvice, changeCounts} from './baseline-words.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {missedRanges, missedText} from './coverage-rows.ts';
 import {

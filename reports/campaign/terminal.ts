@@ -1,8 +1,8 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
 
 import {printable} from '../../base/printable.ts';
+import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
 import {counted, grouped} from '../format.ts';
-import {changeAdvice, changeCounts} from './baseline-words.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
 import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, trustRows} from './words.ts';
 
@@ -49,7 +49,7 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     .map(logLine);
 }
 
-const bothBuildsLines = (path: string | undefined, folder: string, indent: string): string[] =>
+const baselinePageLines = (path: string | undefined, folder: string, indent: string): string[] =>
   path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];
 
 function causeLines(cause: ReportedCause, report: CampaignReport, margin: number, folder: string): string[] {
@@ -62,7 +62,7 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
     `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
     ...(text === '' ? [] : [`${indent}${text}`]),
     ...(events.length === 0 ? [] : ['', ...events.map((line) => `${indent}${line}`.trimEnd()), '']),
-    ...bothBuildsLines(cause.bothBuilds, folder, indent),
+    ...baselinePageLines(cause.bothBuilds, folder, indent),
     // The size is a comment, so that the whole line can be pasted.
     ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
     ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
@@ -73,7 +73,7 @@ function changeLines(change: ChangeSummary, folder: string): string[] {
   const kinds = change.differences.flatMap((one) => [
     `    ${one.text}`,
     `      ${changeAdvice(one)}`,
-    ...bothBuildsLines(one.bothBuilds, folder, '      '),
+    ...baselinePageLines(one.bothBuilds, folder, '      '),
   ]);
   return [`  ${changeCounts(change)}`, ...kinds];
 }

@@ -1,6 +1,6 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
-import {changeAdvice, changeCounts} from '../campaign/baseline-words.ts';
+import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
 import type {
   CampaignReport,
   ChangeSummary,

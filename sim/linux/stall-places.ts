@@ -36,6 +36,8 @@ export function ownLinesOf({table, own}: FunctionSpec): GoLines {
   return lines;
 }
 
+export const nameOfLine = ({file, line}: {readonly file: string; readonly line: number}): string => `${file}:${line}`;
+
 export function parseLine(name: string): {readonly path: string; readonly line: number} {
   const colon = name.lastIndexOf(':');
   return {path: name.slice(0, colon), line: Number(name.slice(colon + 1))};

@@ -4,7 +4,7 @@ import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
 import {namesIn, readText, writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {notCompared} from '../../../explain/baseline/compare-failure.ts';
+import {notCompared} from '../../../baseline/runs/compare-failure.ts';
 import type {Cure} from '../../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import {assertionOf, isDifference, signatureOf, symptomOf} from '../../../history/findings/same-failure.ts';
@@ -15,6 +15,8 @@ import {isFailing} from '../../../reports/campaign/failing.ts';
 import {counted} from '../../../reports/format.ts';
 import {replayLine, reproduceLine} from '../../../reports/reproduce.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
+import {Comparisons, decisive, isCompared} from '../baseline/comparisons.ts';
+import {type PagesOptions, PagesToShow} from '../baseline/pages-to-show.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {lineOf} from '../output/result-line.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
@@ -27,7 +29,6 @@ import {smallCaseOf} from '../state/replay.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
-import {Comparisons, decisive, isCompared} from './comparisons.ts';
 import {isOpen} from './entries.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
 import {runCountOf, writeFound} from './found.ts';
@@ -43,7 +44,6 @@ import {
 } from './groups.ts';
 import {keptRunOf, keptRunsOf} from './kept-runs.ts';
 import {fixesOf, isNameOfFinding, nameOfCure} from './names.ts';
-import {type PagesOptions, PagesToShow} from './pages-to-show.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
 export interface CausesOptions extends Pick<PagesOptions, 'changes'> {

@@ -1,11 +1,11 @@
 // commands/campaign/causes/describe.ts: a cause as the report shows it, in a user's words.
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import {notCompared} from '../../../explain/baseline/compare-failure.ts';
+import {notCompared} from '../../../baseline/runs/compare-failure.ts';
 import type {Cure, Diagnosis} from '../../../explain/cause/failure.ts';
 import {assertionOf} from '../../../history/findings/same-failure.ts';
 import {releasesIn} from '../../../library/file/release-range.ts';
-import {bothBuildsPath} from '../../../reports/both-builds/both-builds.ts';
+import {baselinePagePath} from '../../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../../reports/campaign/campaign-report.ts';
 import {isActive} from '../../../reports/campaign/failing.ts';
 import {dayText} from '../../../reports/campaign/words.ts';
@@ -171,7 +171,7 @@ export function reportedCause(
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
     comparison,
-    ...(isShown && {bothBuilds: bothBuildsPath(name)}),
+    ...(isShown && {bothBuilds: baselinePagePath(name)}),
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,

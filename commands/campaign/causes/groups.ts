@@ -24,11 +24,11 @@ export const findingNamesOf = ({counts}: Group): string[] => [...new Set(counts.
 
 export const symptomsOf = ({counts}: Group): string[] => [...new Set(counts.map(({like}) => symptomOf(like.finding)))];
 
-const TWIN_ORDER: readonly KeptRun['twinVerdict'][] = ['new', undefined, 'old'];
+const VERDICT_ORDER: readonly KeptRun['twinVerdict'][] = ['new', undefined, 'old'];
 
 /** Old ones last, so that they push no other out. Then those with a record first; the rest depends on no timing. */
 export const shortestFirst = (a: KeptRun, b: KeptRun): number =>
-  TWIN_ORDER.indexOf(a.twinVerdict) - TWIN_ORDER.indexOf(b.twinVerdict) ||
+  VERDICT_ORDER.indexOf(a.twinVerdict) - VERDICT_ORDER.indexOf(b.twinVerdict) ||
   Number(a.record === undefined) - Number(b.record === undefined) ||
   a.eventCount - b.eventCount ||
   a.seed - b.seed ||

@@ -5,7 +5,7 @@ import {dirname, join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
 import type {UserOutput} from '../../../base/host/user-output.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {type Compared, type CompareOptions, compareFailure} from '../../../explain/baseline/compare-failure.ts';
+import {type Compared, type CompareOptions, compareFailure} from '../../../baseline/runs/compare-failure.ts';
 import type {Diagnosis} from '../../../explain/cause/failure.ts';
 import type {FolderChoice} from '../../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../../explain/repeat/run-folder.ts';
@@ -19,6 +19,7 @@ import {modelLines} from '../../../reports/story/cause-text.ts';
 import type {Story} from '../../../reports/story/story.ts';
 import {isReduced} from '../../../reports/story/story.ts';
 import {eventLines, requestLines} from '../../../reports/story/story-text.ts';
+import {type ShowOptions, showBuilds} from '../baseline/show-builds.ts';
 import type {Job} from '../runs/job.ts';
 import {runJob} from '../runs/job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
@@ -27,7 +28,6 @@ import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
 import type {SavedExplanation, SmallCase} from './found.ts';
 import {nameOfCure} from './names.ts';
-import {type ShowOptions, showBuilds} from './show-builds.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
 export interface RunSource {

@@ -1,7 +1,8 @@
 // commands/campaign/guide/aim.ts: which calls of a run count for the aim of a campaign that has a diff.
 // A busy function can have a changed line that rarely runs, so the lines count, and not the function. But while one of
 // its changed lines has never run, the callers of the function are the best guess for reaching that line.
-import {type ChangedLine, nameOfLine} from '../../../cluster/binary/change.ts';
+import type {ChangedLine} from '../../../baseline/change/change.ts';
+import {nameOfLine} from '../../../sim/linux/stall-places.ts';
 
 type Calls = Readonly<Record<string, number>>;
 

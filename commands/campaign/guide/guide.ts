@@ -2,7 +2,7 @@
 // It is the same for the model and for binaries; only what a run can show differs.
 import {hashText} from '../../../base/digest.ts';
 import {Random} from '../../../base/random.ts';
-import {type Change, nameOfLine} from '../../../cluster/binary/change.ts';
+import type {Change} from '../../../baseline/change/change.ts';
 import {KnownBlocks} from '../../../cluster/binary/etcd-blocks.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
@@ -10,6 +10,7 @@ import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
 import {aimedPlan, variedPlan} from '../../../scenarios/search/mutate.ts';
+import {nameOfLine} from '../../../sim/linux/stall-places.ts';
 import type {Job, JobResult} from '../runs/job.ts';
 import {variedScript} from './vary-script.ts';
 

@@ -3,7 +3,7 @@
 import {copyFileSync, existsSync, readdirSync} from 'node:fs';
 import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
-import {BOTH_BUILDS_FOLDER} from '../../../reports/both-builds/both-builds.ts';
+import {BASELINE_PAGES_FOLDER} from '../../../reports/baseline/baseline-page.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {REPLAYS_FOLDER} from '../causes/campaign-causes.ts';
 import type {Found, Group, Replay} from '../causes/found.ts';
@@ -44,6 +44,6 @@ export function copyFound(shard: string, found: Found, out: string, explained: S
     if (failed === undefined || !copyFolder(shard, folder, out)) return replay;
     return {...replay, failed: {...failed, reproduce: withPaths(failed.reproduce, folder, out)}};
   });
-  const shown = copyFolder(shard, BOTH_BUILDS_FOLDER, out) ? found.shown : undefined;
+  const shown = copyFolder(shard, BASELINE_PAGES_FOLDER, out) ? found.shown : undefined;
   return {...found, causes, replays, shown};
 }

@@ -10,7 +10,7 @@ import {makeFolder} from '../../../base/host/write-file.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {CLAIM_FILE} from '../../../explain/repeat/run-folder.ts';
 import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
-import {BOTH_BUILDS_FOLDER} from '../../../reports/both-builds/both-builds.ts';
+import {BASELINE_PAGES_FOLDER} from '../../../reports/baseline/baseline-page.ts';
 import {COVER_PROFILE} from '../../../reports/campaign/cover-profile.ts';
 import {listed} from '../../../reports/format.ts';
 import type {Found} from '../causes/found.ts';
@@ -25,7 +25,7 @@ const OWN_NAMES = [
   'junit.xml',
   'summary.md',
   COVER_PROFILE,
-  BOTH_BUILDS_FOLDER,
+  BASELINE_PAGES_FOLDER,
   'causes',
   'causes.json',
   'replays',

@@ -1,11 +1,11 @@
 // commands/campaign/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
 
 import {createReadStream, existsSync} from 'node:fs';
+import type {SameSeedResult} from '../../../baseline/runs/same-seed.ts';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {decidingIdentity, type JobResult} from '../runs/job.ts';
-import type {TwinResult} from '../runs/twin-run.ts';
 import type {RunKey} from '../spec.ts';
 
 export const RESULTS_FILE = 'results.jsonl';
@@ -61,7 +61,7 @@ export interface ResultLine {
   /** Of a campaign with a baseline: it has executed changed code, or nobody knows which code has changed. */
   readonly executesChange?: boolean;
   /** If the baseline has made the same run. */
-  readonly twin?: TwinResult;
+  readonly twin?: SameSeedResult;
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

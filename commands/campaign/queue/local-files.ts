@@ -6,11 +6,11 @@ import {readFileSync} from 'node:fs';
 import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
+import type {BaselineChoice} from '../../../baseline/runs/same-seed.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
 import {type Build, binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
-import type {TwinChoice} from '../runs/twin-run.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import {isOwnBaseline} from '../spec.ts';
 
@@ -44,14 +44,14 @@ export async function checkedBinary(given: Binary): Promise<Binary & {readonly h
   return {release: given.release, path, hash: hashOfFile(path)};
 }
 
-/** Each twin costs a second run. A quarter of the time goes to them, unless they decide the verdict. */
-const TWIN_ONE_IN = 3;
+/** Each comparison costs a second run. A quarter of the time goes to them, unless they decide the verdict. */
+const PAIRED_ONE_IN = 3;
 
 /** Undefined: the campaign has none, or this machine lacks its file. */
-export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {}): TwinChoice | undefined {
+export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {}): BaselineChoice | undefined {
   const {baseline, limits} = spec;
   if (baseline === undefined || build === undefined) return undefined;
-  const oneIn = isOwnBaseline(spec) ? 0 : limits.sameBehaviour === true ? 1 : TWIN_ONE_IN;
+  const oneIn = isOwnBaseline(spec) ? 0 : limits.sameBehaviour === true ? 1 : PAIRED_ONE_IN;
   return {build, release: baseline.release, replaces: baseline.replaces, oneIn};
 }
 

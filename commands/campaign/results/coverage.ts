@@ -4,11 +4,11 @@ import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {unknownApiOf} from '../../../cluster/binary/api-schema.ts';
 import {locateBuild} from '../../../cluster/binary/build-file.ts';
-import {nameOfLine} from '../../../cluster/binary/change.ts';
 import {functionsOf, type KnownFunctions} from '../../../cluster/binary/etcd-functions.ts';
 import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
 import {buildsIn} from '../../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../../reports/campaign/campaign-report.ts';
+import {nameOfLine} from '../../../sim/linux/stall-places.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Tally} from './tally.ts';
 

@@ -6,13 +6,13 @@ import {type Identity, identityOf} from '../../../history/findings/same-failure.
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history/left-out.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {ReportedScenario} from '../../../reports/campaign/campaign-report.ts';
+import {ChangeTally} from '../baseline/change-tally.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
 import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
-import {ChangeTally} from './change-tally.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
 

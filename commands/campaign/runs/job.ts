@@ -6,7 +6,8 @@ import {must} from '../../../base/assert.ts';
 import {writeText} from '../../../base/host/files.ts';
 import {InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
-import type {Change} from '../../../cluster/binary/change.ts';
+import type {Change} from '../../../baseline/change/change.ts';
+import {type BaselineChoice, onBaselineToo, type SameSeedResult} from '../../../baseline/runs/same-seed.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
 import type {BlockHashes} from '../../../cluster/binary/etcd-blocks.ts';
 import {type Covered, withCoverage} from '../../../cluster/binary/etcd-functions.ts';
@@ -40,7 +41,6 @@ import {causeToAccept} from '../causes/attribute.ts';
 import {planWithCrash} from './crash-at-difference.ts';
 import {pairsOf} from './pairs.ts';
 import {situationCountsOf} from './situation-counts.ts';
-import {type TwinChoice, type TwinResult, twinOf} from './twin-run.ts';
 
 /** The run to make. Plain data, because it is sent to another thread. */
 export interface Job {
@@ -57,7 +57,7 @@ export interface Job {
   /** Other runs follow, so a binary or a tool that this one lacks must not end them. */
   readonly isOneOfMany?: boolean | undefined;
   /** The build before the change, which may make the same run. */
-  readonly baseline?: TwinChoice | undefined;
+  readonly baseline?: BaselineChoice | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
   /** With it, the calls of these functions are counted. */
@@ -98,7 +98,7 @@ export interface JobResult extends Covered {
   /** Where a binary has behaved differently from the model. They do not change the verdict; absent: none. */
   readonly differences?: readonly Finding[] | undefined;
   /** If the baseline has made the same run. */
-  readonly twin?: TwinResult | undefined;
+  readonly twin?: SameSeedResult | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
@@ -174,7 +174,7 @@ export async function runJob(job: Job): Promise<JobResult> {
     // If no changed code is known, as with another Go, any run may show the change.
     const executesChange = covered.executesChange ?? true;
     const own = view && {record: {...run, scenario: job.caseFile ?? run.scenario}, view};
-    const twin = own && job.baseline && (await twinOf(own, job.baseline, executesChange));
+    const twin = own && job.baseline && (await onBaselineToo(own, job.baseline, executesChange));
     if (twin === 'both-fail-at-start') {
       const thrown = `it fails at its start on both builds: ${decidingFinding(run).message}`;
       return resultWithoutRun(job, finding(CANNOT_RUN, {thrown}), seconds());

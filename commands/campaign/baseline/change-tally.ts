@@ -1,0 +1,63 @@
+// commands/campaign/baseline/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
+// order in which they arrive.
+
+import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {baselinePagePath} from '../../../reports/baseline/baseline-page.ts';
+import type {ChangedBehaviour, ChangeSummary} from '../../../reports/campaign/campaign-report.ts';
+import {nameOfChange, nameOfFinding} from '../causes/names.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+
+interface Kind {
+  readonly runCount: number;
+  /** The shortest run. */
+  readonly line: ResultLine;
+}
+
+const isShorter = (a: ResultLine, b: ResultLine): boolean =>
+  ((a.eventCount ?? 0) - (b.eventCount ?? 0) || (a.run < b.run ? -1 : 1)) < 0;
+
+export class ChangeTally {
+  private readonly counts = {executedCount: 0, identicalCount: 0, timingCount: 0};
+  private readonly kinds = new Map<string, Kind>();
+
+  add(line: ResultLine): void {
+    const {verdict, twin, executesChange} = line;
+    const {effect, difference} = twin ?? {};
+    // A run that differs from the model is made on the baseline even if it has not executed the change.
+    if (verdict !== 'ok' || !(executesChange === true || effect === 'behaviour')) return;
+    this.counts.executedCount++;
+    if (effect === 'identical' || effect === 'timing') this.counts[`${effect}Count`]++;
+    if (effect !== 'behaviour' || difference === undefined) return;
+    // If the model contradicts it too, it is a cause, and one line accepts both.
+    const cause = line.differences?.find((one) => twin?.verdicts?.[signatureOf(one)] === 'new');
+    const name = cause === undefined ? nameOfChange(difference.kind) : nameOfFinding(cause, keyOfLine(line).scenario);
+    const {runCount = 0, line: before = line} = this.kinds.get(name) ?? {};
+    this.kinds.set(name, {runCount: runCount + 1, line: isShorter(line, before) ? line : before});
+  }
+
+  /** The shortest run of each kind so far, by its name. */
+  get examples(): [name: string, line: ResultLine][] {
+    return [...this.kinds].map(([name, {line}]) => [name, line]);
+  }
+
+  /** `shown`: the names that have a page with both builds. */
+  summary(accepted: AcceptedFailures, shown: readonly string[] = []): ChangeSummary {
+    const differences = [...this.kinds].map(([name, {runCount, line}]): ChangedBehaviour => {
+      const {scenario, seed} = keyOfLine(line);
+      const example = {scenario, seed, command: line.reproduce};
+      return {
+        name,
+        text: line.twin?.difference?.text ?? '',
+        runCount,
+        example,
+        ...(shown.includes(name) && {bothBuilds: baselinePagePath(name)}),
+        isAccepted: accepted.hasCause(name),
+      };
+    });
+    return {
+      ...this.counts,
+      differences: differences.sort((a, b) => b.runCount - a.runCount || (a.name < b.name ? -1 : 1)),
+    };
+  }
+}

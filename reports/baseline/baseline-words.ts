@@ -1,0 +1,48 @@
+// reports/baseline/baseline-words.ts: the sentences about the comparison with the baseline: of a cause, and of the runs that pass.
+
+import type {BaselineComparison, ChangedBehaviour, ChangeSummary} from '../campaign/campaign-report.ts';
+import {counted, duration, grouped} from '../format.ts';
+
+/** Sentences, without the last full stop. */
+export function comparisonText(comparison: BaselineComparison): string {
+  const {verdict, seedCount, failedCount, baselineFailedCount, pValue, level, why, fromUs = 0, difference} = comparison;
+  if (seedCount === 0) return `Not compared with the baseline: ${why}`;
+  if (comparison.isSameSeed === true) {
+    if (verdict === 'old') return 'With the same seed, the baseline fails in the same way';
+    const first = difference === undefined ? '' : `. The first difference is ${difference}`;
+    return `With the same seed, the baseline makes the same run until this build goes wrong${first}`;
+  }
+  const counts =
+    `${fromUs === 0 ? 'This' : `From ${duration(fromUs)} on, this`} build fails with ${failedCount} of ` +
+    `${counted(seedCount, 'new seed')}, and the baseline with ${baselineFailedCount === 0 ? 'none' : baselineFailedCount}`;
+  if (verdict === 'old') return `${counts}, in the same way`;
+  if (verdict === 'undecided') return `${counts}. That can be chance${why === undefined ? '' : `, and ${why}`}`;
+  if (pValue === undefined || level === undefined) return counts;
+  const p = pValue < 0.0001 ? '< 0.0001' : `= ${pValue.toFixed(4)}`;
+  return `${counts} (p ${p}, significant at the level of ${Math.round(level * 100)} %)`;
+}
+
+/** For a commit message, the text of a pull request, or the accept file. */
+export const acceptLine = (name: string): string => `Etcdsim-Accept: ${name}`;
+
+/** What the change does to runs that pass. The kinds of difference follow it. */
+export function changeCounts({executedCount, identicalCount, timingCount, differences}: ChangeSummary): string {
+  const differingCount = differences.reduce((sum, {runCount}) => sum + runCount, 0);
+  const comparedCount = identicalCount + timingCount + differingCount;
+  const executed = `${counted(executedCount, 'passing run')} executed your change`;
+  if (comparedCount === 0) return `${executed}${executedCount === 0 ? '' : ', and none of them ran on the baseline'}.`;
+  return [
+    `${executed}${comparedCount < executedCount ? `, and ${grouped(comparedCount)} of them ran on the baseline too` : ''}.`,
+    `${counted(identicalCount, 'is', 'are')} identical on the baseline.`,
+    ...(timingCount === 0 ? [] : [`${counted(timingCount, 'differs', 'differ')} only in timing.`]),
+    ...(differingCount === 0 ? [] : [`In ${grouped(differingCount)}, the first difference is:`]),
+  ].join(' ');
+}
+
+/** Where to see one kind of difference, and how to accept it. */
+export function changeAdvice({name, runCount, example, isAccepted}: ChangedBehaviour): string {
+  const runs = `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
+  return isAccepted
+    ? `${runs} It is accepted.`
+    : `${runs} If it is intended, accept it with the line '${acceptLine(name)}'.`;
+}
