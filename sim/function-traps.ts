@@ -1,5 +1,6 @@
 // sim/function-traps.ts: faults that wait for a real program to reach a function. They belong to the machine, so they
 // also act in the next process, for example while it recovers.
+import type {Waitable} from '../env/fiber.ts';
 
 /** One line of a stack of Go. */
 export interface GoFrame {
@@ -42,8 +43,10 @@ export interface StallTrap {
   placed(count: number | undefined): void;
   /** Before that time, goroutines pass the place. */
   restsUntilUs(place: string): number;
-  /** Returns how long the goroutine stalls. */
-  reached(place: string, stack: () => GoFrame[]): number;
+  /** True: the goroutine continues this time, which leaves no trace in the run. A place can have several addresses. */
+  passes?(place: string, address: number): boolean;
+  /** Returns how many microseconds the goroutine stalls, or what it waits for. */
+  reached(place: string, stack: () => GoFrame[]): number | Waitable<unknown>;
 }
 
 export class FunctionTraps {

@@ -9,7 +9,7 @@ import {type ClientFaultKind, type FaultSettings, isClientFaultKind, planSetting
 
 const us = whole(0, TIME_US_MAX);
 const targetCount = whole(1, 99);
-const memberName = z.string().regex(/^m[1-9]\d?$/);
+export const memberName = z.string().regex(/^m[1-9]\d?$/);
 
 /**
  * The members that a fault hits; resolved when it starts, at random where there is a choice. A fault of the next leader starts soon after

@@ -43,7 +43,7 @@ const dataFile = setting(z.enum(DATA_ROLES), 'wal');
 const count = setting(whole(1, 1_000_000), 1);
 const odds = setting(whole(1, 1_000_000_000), 1);
 const pick = setting(whole(0, 1_000_000_000), 0);
-const sourceLine = z.string().regex(/^.+\.go:[1-9]\d*$/, 'write a line as file.go:12');
+export const sourceLine = z.string().regex(/^.+\.go:[1-9]\d*$/, 'write a line as file.go:12');
 
 /** The moment of the program for which a fault waits, and how many such moments it counts. */
 const moment = <const Names extends readonly [ProgramMoment, ...ProgramMoment[]]>(...names: Names) => ({

@@ -57,7 +57,7 @@ export class Nemesis {
   /** Ends all active faults, and starts no more. */
   heal(): void {
     this.schedule.stop();
-    for (const lift of [...this.active.keys()]) lift();
+    this.lift();
     const {port} = this.options;
     const {pending} = this.schedule;
     const due = [...pending].filter(({atUs, when}) => when !== undefined && atUs <= port.nowUs());
@@ -71,7 +71,12 @@ export class Nemesis {
     if (lateCount > 0) noteIdleFault(port, `${lateCount} would start after the phase with faults`);
   }
 
-  private begin(fault: Fault, targets: readonly string[]): void {
+  /** Ends all active faults. */
+  lift(): void {
+    for (const lift of [...this.active.keys()]) lift();
+  }
+
+  begin(fault: Fault, targets: readonly string[]): void {
     const {port} = this.options;
     const {recorder, trace} = port;
     const {step} = this.schedule;

@@ -270,8 +270,8 @@ export class Operator {
     return wrong === undefined ? undefined : {kind: 'wrong-result', wrong};
   }
 
-  /** A step that is part of another one. */
-  private *perform(env: Env, step: Step): Fiber<Outcome> {
+  /** A step that is part of another one, or of an experiment. */
+  *perform(env: Env, step: Step): Fiber<Outcome> {
     return yield* this.carryOut(env, step, yield* this.announce(env, step, true));
   }
 

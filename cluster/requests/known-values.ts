@@ -35,13 +35,40 @@ export function namesMember(request: Plain | undefined): boolean {
 
 export class KnownValues {
   private readonly port: Pick<ClusterPort, 'recorder'>;
-  private readonly bindings = emptyBindings();
+  private bindings = emptyBindings();
   private readonly shared: Shared = {headRevision: 1, compactedRevision: 0, authEnabled: false, v2Index: 0};
   private readonly members: {readonly peerUrl: string}[] = [];
+  private pinned: Pick<Shared, 'headRevision' | 'compactedRevision'> | undefined;
   private readonly passwords = new Map<string, string>();
 
   constructor(port: Pick<ClusterPort, 'recorder'>) {
     this.port = port;
+  }
+
+  /** From now on, references count from these revisions, so a request is the same whatever comes before it. */
+  pin(revisions: Pick<Shared, 'headRevision' | 'compactedRevision'>): void {
+    this.pinned = revisions;
+  }
+
+  get headRevision(): number {
+    return this.shared.headRevision;
+  }
+
+  /** The ids of the members that were there first, in the order of their names. */
+  get memberIds(): readonly string[] {
+    return this.bindings.memberIds;
+  }
+
+  /** Only the members, the token of root and the count of numbered texts stay. */
+  forget(): void {
+    const {memberIds, tokens, numberedCount} = this.bindings;
+    this.bindings = {
+      ...emptyBindings(),
+      memberIds,
+      numberedCount,
+      tokens: new Map([...tokens].filter(([name]) => name === 'root')),
+    };
+    this.pinned = undefined;
   }
 
   get hasMembers(): boolean {
@@ -53,7 +80,7 @@ export class KnownValues {
     const codec = sharedCodec();
     const rpc = codec.rpc(name);
     const method = rpc.path as Method;
-    const plain = resolve(given, bindings, shared, {members}) as Fields;
+    const plain = resolve(given, bindings, {...shared, ...this.pinned}, {members}) as Fields;
     // A request can take effect without a response, so these count from now on.
     const revision = Number(plain['revision']);
     if (name === 'KV/Compact' && revision <= shared.headRevision)

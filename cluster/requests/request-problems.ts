@@ -24,7 +24,7 @@ const hint = (name: string, known: readonly string[]): string => {
   return known.length === 0 ? 'it has none' : `use ${known.join(', ')}`;
 };
 
-function callProblems(call: PlannedCall, at: string): Problem[] {
+export function callProblems(call: PlannedCall, at: string): Problem[] {
   if (!('rpc' in call)) return [];
   const codec = sharedCodec();
   if (!codec.names.includes(call.rpc))

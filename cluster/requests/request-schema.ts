@@ -24,7 +24,7 @@ const bind = z.strictObject({
   slot: z.union([slot, z.string()]),
 });
 
-const callSchema = z.discriminatedUnion('op', [
+export const callSchema = z.discriminatedUnion('op', [
   z
     .strictObject({
       op: z.literal('call'),

@@ -20,13 +20,22 @@ export interface RequesterOptions {
   readonly isHealed: () => boolean;
 }
 
+export interface Answer {
+  /** Undefined: there was no connection, or no end in time. */
+  readonly end: CallEnd | {readonly kind: 'complete'} | undefined;
+  /** Of an RPC with a stream of responses. */
+  readonly messages?: readonly object[];
+  /** Decodes the reply. */
+  readonly fields?: () => Fields;
+}
+
 const keyOf = ({rpc, stream}: CallOf<'send' | 'read' | 'close'>): string => `${rpc} ${stream}`;
 
 export class Requester {
   private readonly env: Env;
   private readonly options: RequesterOptions;
   private readonly links: MemberLinks;
-  private readonly known: KnownValues;
+  readonly known: KnownValues;
   /** The streams whose client reads slowly. */
   private readonly slow: ClientStream[] = [];
   /** What cancels each call that may wait for other clients. */
@@ -74,18 +83,40 @@ export class Requester {
 
   /** One call. Like clientv3, it gets a new token if necessary. Returns what decodes the response; undefined: it has failed. */
   *ask(call: CallOf<'call'>, member: string): Fiber<(() => Fields) | undefined> {
+    return (yield* this.answer(call, member)).fields;
+  }
+
+  /** Without `logsIn`, the caller keeps a token that has become invalid. */
+  *answer(call: CallOf<'call'>, member: string, logsIn = true): Fiber<Answer> {
     const {known} = this;
-    for (let mayLogIn = call.rpc !== 'Auth/Authenticate'; ; mayLogIn = false) {
+    for (let mayLogIn = logsIn && call.rpc !== 'Auth/Authenticate'; ; mayLogIn = false) {
       const link = yield* this.links.connected(member);
-      if (link === undefined) return undefined;
+      if (link === undefined) return {end: undefined};
       const prepared = known.prepare(call);
       const isUnary = RPCS[prepared.method].kind === 'unary';
-      const end = yield* isUnary ? this.unary(call, prepared, link) : this.readAll(call, prepared, link);
-      if (end?.kind === 'reply') return known.learn(call, prepared.method, end.response);
+      const answer = isUnary
+        ? {end: yield* this.unary(call, prepared, link)}
+        : yield* this.readAll(call, prepared, link);
+      const {end} = answer;
+      if (end?.kind === 'reply') return {end, fields: known.learn(call, prepared.method, end.response)};
       const needsToken = mayLogIn && end?.kind === 'failure' && NEEDS_TOKEN.test(end.error.message);
       const login = needsToken ? known.loginFor(call) : undefined;
-      if (login === undefined || (yield* this.ask(login, member)) === undefined) return undefined;
+      if (login === undefined || (yield* this.ask(login, member)) === undefined) return answer;
     }
+  }
+
+  /** Sends one message. Returns its stream; undefined: the member has taken no connection. */
+  *post(call: CallOf<'send'>, member: string): Fiber<ClientStream | undefined> {
+    const link = yield* this.links.connected(member);
+    return link && this.send(call, link);
+  }
+
+  /** Undefined: the member has not answered. */
+  *get(path: string, member: string): Fiber<CallEnd | undefined> {
+    const sent = (yield* this.links.connected(member))?.endpoint.http('GET', path);
+    if (sent === undefined) return undefined;
+    const outcome = yield* select(this.env, {end: sent.end, late: after(this.env.clock, this.options.timeoutUs)});
+    return outcome.kind === 'end' ? outcome.value : undefined;
   }
 
   private *call(call: CallOf<'call'>, member: string): Fiber<void> {
@@ -116,18 +147,23 @@ export class Requester {
     call: CallOf<'call'>,
     {method, request, metadata}: PreparedCall,
     {endpoint}: MemberLink,
-  ): Fiber<CallEnd | undefined> {
+  ): Fiber<Answer> {
     const stream = endpoint.openStream(method, metadata);
-    if (stream === undefined) return undefined;
+    if (stream === undefined) return {end: undefined};
+    const messages: object[] = [];
     stream.send(request);
     stream.halfClose();
     const late = this.deadlineOf(call);
     for (;;) {
       const next = yield* select(this.env, {event: stream.receive, late});
-      if (next.kind === 'event' && next.value.kind === 'message') continue;
+      if (next.kind === 'event' && next.value.kind === 'message') {
+        messages.push(next.value.message);
+        continue;
+      }
       stream.cancel();
-      const error = next.kind === 'event' && next.value.kind === 'end' ? next.value.failure : undefined;
-      return error && {kind: 'failure', error};
+      if (next.kind === 'late' || next.value.kind !== 'end') return {end: undefined, messages};
+      const {failure: error} = next.value;
+      return {end: error === undefined ? {kind: 'complete'} : {kind: 'failure', error}, messages};
     }
   }
 
@@ -135,18 +171,19 @@ export class Requester {
     return after(this.env.clock, timeoutUs);
   }
 
-  private send(call: CallOf<'send'>, {endpoint, streams}: MemberLink): void {
+  private send(call: CallOf<'send'>, {endpoint, streams}: MemberLink): ClientStream | undefined {
     const {method, request, metadata} = this.known.prepare(call);
     const takesMany = RPCS[method].kind === 'bidirectional';
     const open = streams.get(keyOf(call));
-    if (takesMany && open !== undefined && !hasEnded(open) && open.send(request)) return;
+    if (takesMany && open !== undefined && !hasEnded(open) && open.send(request)) return open;
     open?.cancel();
     const stream = endpoint.openStream(method, metadata, call.windowBytes);
-    if (stream === undefined) return;
+    if (stream === undefined) return undefined;
     streams.set(keyOf(call), stream);
     if (call.windowBytes !== undefined) this.slow.push(stream);
     stream.send(request);
     if (!takesMany) stream.halfClose();
+    return stream;
   }
 
   private close(call: CallOf<'close'>, member: string): void {

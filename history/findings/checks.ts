@@ -26,6 +26,20 @@ const CHECKS = {
     source: 'The model of the release',
     isBroad: true,
   },
+  'baseline-outcomes': {
+    ...NO_GUARANTEE,
+    title: 'The build does what *the baseline never does*',
+    guarantee: 'the same actions have only outcomes that they also have on the baseline',
+    source: 'The build before the change',
+    isBroad: true,
+  },
+  'sequential-outcomes': {
+    ...NO_GUARANTEE,
+    title: 'Two overlapping actions act *as in neither of their orders*',
+    guarantee: 'an operation takes effect at one moment between its call and its response',
+    source: 'etcd API guarantees',
+    isBroad: true,
+  },
   program: {
     ...NO_GUARANTEE,
     title: 'Your program *failed*',

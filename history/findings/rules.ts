@@ -6,6 +6,7 @@ import {AUTH_RULES} from './rules/auth.ts';
 import {CLUSTER_RULES} from './rules/cluster.ts';
 import {END_OF_RUN_RULES} from './rules/end-of-run.ts';
 import {EXIT_RULES} from './rules/exits.ts';
+import {EXPERIMENT_RULES} from './rules/experiment.ts';
 import {HISTORY_RULES} from './rules/history.ts';
 import {KEY_RULES} from './rules/keys.ts';
 import {LEASE_RULES} from './rules/lease.ts';
@@ -43,6 +44,7 @@ export const RULES = {
   ...MIGRATION_RULES,
   ...MODEL_RULES,
   ...PROGRAM_TRAFFIC_RULES,
+  ...EXPERIMENT_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

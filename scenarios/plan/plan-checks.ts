@@ -2,6 +2,7 @@
 // those are correct, so that all mistakes of a plan are reported at once.
 
 import {InputError} from '../../base/input-error.ts';
+import {experimentProblems} from '../../cluster/experiments/experiment-schema.ts';
 import {faultProblems} from '../../cluster/faults/fault-problems.ts';
 import {requestProblems} from '../../cluster/requests/request-problems.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
@@ -32,6 +33,7 @@ export function settingProblems(plan: Partial<Plan>): Problem[] {
   if (history !== undefined) problems.push(...historyProblems({history, cluster}));
   if (faults !== undefined) problems.push(...faultProblems(faults), ...bootstrapProblems({cluster, faults, steps}));
   if (plan.requests !== undefined) problems.push(...requestProblems(plan.requests));
+  if (plan.experiments !== undefined) problems.push(...experimentProblems(plan.experiments));
   if (steps !== undefined) {
     problems.push(...flagProblems({cluster, steps}));
     const ofSteps = stepProblems(initialNames({cluster}), steps);

@@ -6,6 +6,7 @@
 import {z} from 'zod';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {LIMITS} from '../../base/limits.ts';
+import {experimentsSchema} from '../../cluster/experiments/experiment-schema.ts';
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
 import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
@@ -96,6 +97,11 @@ export const planSchema = z.strictObject({
     .max(LIMITS.planRequests.value)
     .optional()
     .describe('groups of single requests, each with its time and its target'),
+  experiments: experimentsSchema
+    .optional()
+    .describe(
+      'short experiments, one after the other, each on an emptied cluster; the clients wait until they are done',
+    ),
   subset: z
     .array(z.string())
     .optional()

@@ -7,6 +7,7 @@ import {Digest} from '../../base/digest.ts';
 import {judgeRun, lostWritesNow} from '../../cluster/end/judge.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import type {ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {LoggedLine, StacksRequest} from '../../cluster/model/simulated-options.ts';
@@ -59,6 +60,7 @@ export interface RunOptions extends RunOrigin {
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
   readonly transcript?: Transcript;
+  readonly experiments?: ExperimentsObserver;
   /** Receives the world at the end of the run, and may keep it. Without it, the next run uses the pages of the disks. */
   readonly inspect?: (world: World) => void;
   readonly stacks?: StacksRequest;
@@ -126,7 +128,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
 }
 
 function begin(port: SimulatedCluster, plan: Plan, options: RunOptions) {
-  const run = new Run(plan, port, options.comparison);
+  const run = new Run(plan, port, options.comparison, options.experiments);
   // The discovery service is a member of the model, which a binary cannot reach.
   const bootstrap = port.model === undefined ? 'static' : plan.cluster.bootstrap;
   if (bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);

@@ -5,6 +5,8 @@ import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
 import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/end/run-end.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
+import {stepsIn} from '../../cluster/experiments/experiment-schema.ts';
+import {Experimenter, type ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import {Nemesis} from '../../cluster/faults/nemesis.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import {Members} from '../../cluster/members/members.ts';
@@ -48,6 +50,7 @@ export class Run implements EndingRun {
   readonly nemesis: Nemesis;
   readonly operator: Operator;
   private readonly requests: PlannedRequests | undefined;
+  private readonly experimenter: Experimenter | undefined;
   readonly testers: TesterPrograms;
   readonly liveness: Liveness;
   readonly end: RunEnd;
@@ -59,8 +62,9 @@ export class Run implements EndingRun {
   /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
   private readonly startUsMax: number;
 
-  constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison) {
+  constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison, observer?: ExperimentsObserver) {
     this.plan = plan;
+    this.isPaused = plan.experiments !== undefined;
     this.port = port;
     port.recorder.hasExemptions = plan.exemptions !== false;
     this.startUsMax = initialCheckUsMax(plan);
@@ -69,7 +73,7 @@ export class Run implements EndingRun {
     this.members = new Members({
       port,
       names,
-      joining: joiningNames(plan.steps, names),
+      joining: joiningNames([...plan.steps, ...stepsIn(plan.experiments)], names),
       release: cluster.release,
       specOf: (member) => this.specOf(member, names),
       ended: ({name}, {how, message}, isExplained) => port.inside?.recording.ended(name, how, message, isExplained),
@@ -136,6 +140,9 @@ export class Run implements EndingRun {
         runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.engine.clock)}),
       comparison,
     });
+    const {experiments} = plan;
+    const {members, nemesis, operator} = this;
+    this.experimenter = experiments && new Experimenter(experiments, {port, members, nemesis, operator}, observer);
   }
 
   private specOf(member: Member, names: readonly string[]): StartSpec {
@@ -205,12 +212,18 @@ export class Run implements EndingRun {
   get watched(): Finding[] {
     const {liveness, members, operator, port, testers} = this;
     const steps = operator.findings.map((finding) => liveness.explainStep(finding));
-    return [...testers.findings, ...members.findings, ...port.observed, ...steps];
+    return [
+      ...testers.findings,
+      ...members.findings,
+      ...port.observed,
+      ...steps,
+      ...(this.experimenter?.findings ?? []),
+    ];
   }
 
   /** Since when there was no fault; undefined: they were not over. What steps do shows in the cluster's log itself. */
   get calmFromUs(): number | undefined {
-    if (this.plan.faults.length === 0) return 0;
+    if (this.plan.faults.length === 0 && this.experimenter === undefined) return 0;
     const {healedUs} = this.liveness;
     return healedUs > 0 ? healedUs : undefined;
   }
@@ -228,10 +241,10 @@ export class Run implements EndingRun {
     members.startAll();
     nemesis.start(plan.faults);
     this.requests?.start();
-    const operating = plan.steps.length === 0 ? undefined : this.startOperator();
+    const operating = [plan.steps.length === 0 ? undefined : this.startOperator(), this.experimenter?.start()];
     const {program} = this;
     if (!(program === undefined ? yield* this.underFaults() : yield* program.underFaults(plan.safetyUs))) return;
-    while (operating?.isAlive === true) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
+    while (operating.some((one) => one?.isAlive === true)) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
     yield* this.end.phases();
   }
 

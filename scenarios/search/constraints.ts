@@ -241,17 +241,24 @@ function constraintsOf(facts: Facts): Constraint[] {
   );
 }
 
-/** The plan without what the table forbids. */
-export function constrained(plan: Plan): Plan {
-  const facts = factsOf(plan);
+/** Returns the call, another one in its place, or undefined. `rpcs`: all that the run sends. */
+export function callFilter(plan: Plan, rpcs: ReadonlySet<string>): (call: PlannedCall) => PlannedCall | undefined {
+  const facts = {...factsOf(plan), rpcs};
   const rows = constraintsOf(facts);
-  const allowed = (call: PlannedCall): PlannedCall | undefined =>
+  return (call) =>
     isApiCall(call)
       ? rows.reduce<ApiCall | undefined>(
           (one, row) => (one && row.call ? row.call(one, one.request ?? {}, facts) : one),
           call,
         )
       : call;
+}
+
+/** The plan without what the table forbids. */
+export function constrained(plan: Plan): Plan {
+  const facts = factsOf(plan);
+  const rows = constraintsOf(facts);
+  const allowed = callFilter(plan, facts.rpcs);
   const groups = (plan.requests ?? []).map((group) => ({
     ...group,
     calls: group.calls.flatMap((call) => allowed(call) ?? []),

@@ -1,6 +1,6 @@
 // sim/linux/inner-stalls.ts: the stalls inside the functions of one process: which places are armed or rest, and the way
 // of a goroutine from a place into its stall and back (x86-64/preemption.ts).
-import {Deadline, type Fiber} from '../../env/fiber.ts';
+import {Deadline, type Fiber, type Waitable} from '../../env/fiber.ts';
 import type {StallTrap} from '../function-traps.ts';
 import {framesOf} from './go-table.ts';
 import {type StallPlace, stallPlacesOf} from './stall-places.ts';
@@ -18,7 +18,8 @@ interface Site extends StallPlace {
 
 interface Preempted {
   readonly name: string;
-  readonly stallUs: number;
+  /** Microseconds, or what ends the stall. */
+  readonly length: number | Waitable<unknown>;
   isInSyscall: boolean;
 }
 
@@ -61,8 +62,9 @@ export class InnerStalls {
     const {preemption} = this;
     if (preemption === undefined || !this.awaits(address)) return undefined;
     const {tracee} = this.process;
+    const site = this.armed.get(address)?.find((one) => !this.passes(one, address));
+    if (site === undefined && this.preempted.size === 0) return undefined;
     const regs = tracee.getRegs(thread.tid);
-    const site = this.armed.get(address)?.[0];
     if (site !== undefined) return this.preempt(thread, site, regs, preemption);
     const goroutine = getWord(regs, REG.goroutine);
     const preempted = this.preempted.get(goroutine);
@@ -77,6 +79,17 @@ export class InnerStalls {
     return 'passed';
   }
 
+  private passes(site: Site, address: number): boolean {
+    const {name, trap} = site;
+    if (trap.passes?.(name, address) !== true) return false;
+    const untilUs = trap.restsUntilUs(name);
+    if (untilUs > this.process.machine.kernel.nowUs) {
+      this.disarm(site);
+      this.rest(site, untilUs);
+    }
+    return true;
+  }
+
   private preempt(thread: Thread, site: Site, regs: Int32Array, preemption: Preemption): 'passed' | undefined {
     const {machine, spec, tracee} = this.process;
     const {name, trap} = site;
@@ -85,18 +98,18 @@ export class InnerStalls {
       this.rest(site, machine.kernel.nowUs + RETRY_US);
       return undefined;
     }
-    const stallUs = trap.reached(name, () => framesOf(spec.path, thread.stack()));
+    const length = trap.reached(name, () => framesOf(spec.path, thread.stack()));
     this.rest(site, trap.restsUntilUs(name));
-    this.preempted.set(getWord(regs, REG.goroutine), {name, stallUs, isInSyscall: false});
+    this.preempted.set(getWord(regs, REG.goroutine), {name, length, isInSyscall: false});
     if (this.preempted.size === 1) preemption.resumes.forEach(this.refresh);
     callFunction(tracee, thread.tid, preemption.preempt, getWord(regs, REG.programCounter));
     return 'passed';
   }
 
-  private *stall({name, stallUs}: Preempted, leave: () => void): Fiber<void> {
+  private *stall({name, length}: Preempted, leave: () => void): Fiber<void> {
     const {clock, digest, env} = this.process;
     digest.text(name);
-    const end = new Deadline(env.clock, clock.nowUs + stallUs);
+    const end = typeof length === 'number' ? new Deadline(env.clock, clock.nowUs + length) : length;
     while (!end.ready()) yield end;
     leave();
   }
@@ -116,6 +129,7 @@ export class InnerStalls {
   }
 
   private rest(site: Site, untilUs: number): void {
+    if (untilUs === Number.POSITIVE_INFINITY) return;
     site.fromUs = untilUs;
     this.resting.splice(this.resting.findLastIndex(({fromUs}) => fromUs > untilUs) + 1, 0, site);
   }

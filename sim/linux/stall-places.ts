@@ -15,6 +15,7 @@ export interface StallPlace {
 type Functions = FunctionSpec['own'];
 
 const knownLocks = new WeakMap<Functions, readonly StallPlace[]>();
+const knownPlaces = new WeakMap<Functions, Map<string, StallPlace>>();
 const knownLines = new WeakMap<Functions, GoLines>();
 
 function locksOf({table, own}: FunctionSpec): readonly StallPlace[] {
@@ -65,7 +66,11 @@ function addressesOfLine(functions: FunctionSpec, name: string): number[] {
 /** Lines without code are left out. */
 export function stallPlacesOf(functions: FunctionSpec, at: StallTrap['at']): readonly StallPlace[] {
   if (at === 'locks') return locksOf(functions);
-  return [...new Set(at)]
-    .map((name) => ({name, addresses: addressesOfLine(functions, name)}))
-    .filter(({addresses}) => addresses.length > 0);
+  const known = knownPlaces.get(functions.own) ?? new Map<string, StallPlace>();
+  knownPlaces.set(functions.own, known);
+  return [...new Set(at)].flatMap((name) => {
+    const place = known.get(name) ?? {name, addresses: addressesOfLine(functions, name)};
+    known.set(name, place);
+    return place.addresses.length > 0 ? [place] : [];
+  });
 }

@@ -23,7 +23,7 @@ export interface Wishes {
 }
 
 /** Sizes on which no guarantee depends. Undefined is etcd's default. */
-const SMALL_FLAGS: Readonly<Record<string, readonly (string | undefined)[]>> = {
+export const SMALL_FLAGS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'compaction-batch-limit': ['1', '2', '10', undefined],
   'compaction-sleep-interval': ['1ms', '50ms', undefined],
   'backend-batch-interval': ['10ms', '1s', undefined, undefined],
@@ -31,7 +31,7 @@ const SMALL_FLAGS: Readonly<Record<string, readonly (string | undefined)[]>> = {
 };
 
 /** The same for sizes that have no flag. Only builds with symbols take them. */
-const GO_VARIABLES: Readonly<Record<string, readonly number[]>> = {
+export const GO_VARIABLES: Readonly<Record<string, readonly number[]>> = {
   'mvcc.chanBufLen': [1, 4],
   'mvcc.watchBatchMaxRevs': [10, 30],
   'mvcc.restoreChunkKeys': [2, 10],

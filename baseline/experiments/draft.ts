@@ -1,0 +1,105 @@
+// baseline/experiments/draft.ts: an experiment as the search thinks of it: a place, the actions, and perhaps a hold. The past that
+// the actions need, the looks and the cluster follow from them.
+import {disturbs, type Experiment, type Hold, type Move} from '../../cluster/experiments/experiment-schema.ts';
+import {type Action, onAll, renamed, SETTLE, type Subject} from './actions/action.ts';
+import {PASTS, STANDING_WATCH} from './actions/histories.ts';
+import {looksAt} from './actions/looks.ts';
+import type {Setting} from './settings.ts';
+
+export interface Site {
+  readonly memberCount: 1 | 3;
+  /** It gets the requests. m1 leads. */
+  readonly member: 'm1' | 'm2';
+  readonly setting: Setting;
+}
+
+export interface Draft {
+  readonly site: Site;
+  /** They decide what exists, and what is looked at. */
+  readonly actions: readonly Action[];
+  readonly moves: readonly Move[];
+  readonly hold?: Hold | undefined;
+  /** `none`: only the lines that it reaches matter. `restart`: also after a restart of all members. */
+  readonly looks?: 'none' | 'restart' | undefined;
+  /** The first restart or snapshot of a member differs from later ones. */
+  readonly isAlone?: boolean | undefined;
+}
+
+export const subjectsOf = ({actions}: Pick<Draft, 'actions'>): Set<Subject> =>
+  new Set(['keys', ...actions.flatMap(({subjects}) => subjects)]);
+
+export const isEvent = ({moves, kind}: Action): boolean =>
+  moves.some(disturbs) || kind === 'time' || kind === 'snapshot';
+
+export const needsOwnCluster = ({isAlone, actions}: Draft): boolean =>
+  isAlone === true || actions.some(({usesUpCluster}) => usesUpCluster === true);
+
+export function experimentOf(draft: Draft): Experiment {
+  const {site, moves, hold, looks} = draft;
+  const subjects = subjectsOf(draft);
+  const past = Object.entries(PASTS).flatMap(([subject, own]) => (subjects.has(subject as Subject) ? own : []));
+  return {
+    member: site.member,
+    past: [...past, moves.some(disturbs) ? onAll(STANDING_WATCH) : STANDING_WATCH],
+    moves: [...moves],
+    looks: looks === 'none' ? [] : looksAt(subjects, looks === 'restart'),
+    ...(hold && {hold}),
+  };
+}
+
+/** Roughly the CPU milliseconds of one, on one build. It only orders experiments, and divides them into parts. */
+export function costOf(draft: Draft): number {
+  const {site, moves, looks} = draft;
+  const subjects = subjectsOf(draft);
+  const plain = 20 + 8 * (subjects.size - 1) + (subjects.has('users') ? 25 : 0) + 2 * moves.length;
+  const seconds = moves.reduce((sum, move) => sum + (move.do === 'wait' ? move.us / 1e6 : 0), 0);
+  const starts = moves.filter((move) => move.do === 'heal').length + (looks === 'restart' ? site.memberCount : 0);
+  return (plain + 4 * seconds + (needsOwnCluster(draft) ? 200 : 0)) * (site.memberCount === 1 ? 1 : 2.5) + 130 * starts;
+}
+
+/** One move of an action meets a whole other action. */
+export interface Pair extends Pick<Draft, 'site' | 'looks'> {
+  readonly first: Action;
+  /** The index of that move. */
+  readonly at: number;
+  /** Undefined: only what etcd does in the background. */
+  readonly second: Action | undefined;
+}
+
+export type Place = Pick<Hold, 'line' | 'member' | 'hit'>;
+
+function movesOfSecond({first, second}: Pair): Move[] {
+  const taken = new Set(first.moves.map(({name}) => name));
+  return renamed(second?.moves ?? [], (name) => (taken.has(name) ? `${name}, again` : name));
+}
+
+function draftOf(pair: Pair, middle: readonly Move[]): Draft {
+  const {site, looks, first, at, second} = pair;
+  const moves = [...first.moves.slice(0, at), ...middle, ...first.moves.slice(at + 1)];
+  return {site, looks, actions: second === undefined ? [first] : [first, second], moves};
+}
+
+export const heldMoveOf = ({first, at}: Pair): Move => first.moves[at] as Move;
+
+/** A member that the second action takes down stays down until the held code has gone on. */
+export function held(pair: Pair, place: Place): Draft {
+  const others = movesOfSecond(pair);
+  const lasting = others.at(-1)?.do === 'heal' ? 1 + Number(pair.second?.kind === 'restart') : 0;
+  const hold = {...place, move: pair.at, during: others.length - lasting};
+  return {...draftOf(pair, [heldMoveOf(pair), ...others]), hold};
+}
+
+/** Where the move of the first action can take effect: after so many moves of the second. The two ends come first. */
+export function positionsOf({second}: Pair): number[] {
+  const count = second?.moves.length ?? 0;
+  return [...new Set([0, count, ...Array(count).keys()])];
+}
+
+/** Without a hold. `position` undefined: the move has had no effect at all. `isHurried`: nothing settles between the two. */
+export function inOrder(pair: Pair, position: number | undefined, isHurried = false): Draft {
+  const others = movesOfSecond(pair);
+  if (position === undefined) return draftOf(pair, others);
+  const gap = (side: readonly Move[]): Move[] => (isHurried || side.length === 0 ? [] : [SETTLE]);
+  const [before, after] = [others.slice(0, position), others.slice(position)];
+  return draftOf(pair, [...before, ...gap(before), heldMoveOf(pair), ...gap(after), ...after]);
+}

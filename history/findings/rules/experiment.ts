@@ -1,0 +1,22 @@
+// history/findings/rules/experiment.ts: the rules for outcomes of experiments that other experiments have ruled out.
+import {type Names, rule} from '../rule.ts';
+
+/**
+ * `what`: the actions and their outcome. `otherwise`: what the other experiments have shown. `expectation` names the
+ * function with the hold, or else the response and its field, so it groups findings.
+ */
+type Unexpected = Names<'what' | 'otherwise' | 'expectation'>;
+
+const say = ({what, otherwise}: Unexpected): string => `${what} ${otherwise}`;
+
+export const EXPERIMENT_RULES = {
+  'experiments-not-made': rule<object>(
+    'liveness',
+    () => 'no experiment was made, because the new cluster did not take a put and a compaction',
+  ),
+  /** With a hold or a fault. */
+  'new-outcome': rule('baseline-outcomes', say),
+  /** With neither, so the author may have meant it. */
+  'changed-outcome': rule('baseline-outcomes', say),
+  'outcome-of-no-order': rule('sequential-outcomes', say),
+};
