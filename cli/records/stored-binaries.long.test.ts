@@ -1,6 +1,6 @@
-// What 0.3.0 stored about runs on a binary, Debian's 3.3.25, opens whole and replays.
+// What the releases from 0.3.0 on stored about runs on a binary, Debian's 3.3.25, opens whole and replays.
 import {execFileSync} from 'node:child_process';
-import {readdirSync} from 'node:fs';
+import {appendFileSync, cpSync, readdirSync, symlinkSync} from 'node:fs';
 import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
@@ -14,6 +14,8 @@ import {contentsOf, etcdsim, jsonIn, STORED_OF_BINARIES, unpackArchive, unpackSt
 
 vi.setConfig({testTimeout: 600_000});
 const folder = findRealBinaries().get('3.3.25');
+const VERSIONS = ['0.3.0', '0.4.0'];
+const OLD_CAUSE = {name: 'case-wrong-step-2', scenarios: [{runCount: 4}]};
 const current = findCurrentBinaries().get('3.6.18');
 
 /** That etcd is linked dynamically, and a digest is promised only with the C library of the recording. */
@@ -26,18 +28,25 @@ function hasRecordedCLibrary(): boolean {
   return false;
 }
 
-test('a campaign with a baseline is read whole, and its merge has the same cause and runs', async () => {
-  const at = unpackArchive('0.3.0/campaign-of-binary.tar');
-  expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
-  expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
-  expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
-  expect(readStoredPlans(at('state'))).toHaveLength(5);
-  expect(readStoredPlans(at('state'))).toMatchObject(jsonIn(at('state/plans.json')).plans);
-  const {stdout} = await etcdsim('campaign', 'merge', at('campaign'), '--out', at('out'), '--json');
-  expect(JSON.parse(stdout).causes).toMatchObject([{name: 'case-wrong-step-2', scenarios: [{runCount: 4}]}]);
-  expect(resultsIn(at('out'))).toEqual(resultsIn(at('campaign')));
-  expect(readdirSync(at('out/runs'))).toEqual(readdirSync(at('campaign/runs')));
-});
+test.each([
+  ['0.3.0/campaign-of-binary.tar', 5, [OLD_CAUSE]],
+  ['0.4.0/campaign-of-binary.tar', 5, [OLD_CAUSE]],
+  ['0.4.0/campaign-of-change.tar', 2, []],
+])(
+  '%s has a baseline, is read whole, and its merge has the same causes and runs',
+  async (archive, planCount, causes) => {
+    const at = unpackArchive(archive);
+    expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
+    expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
+    expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
+    expect(readStoredPlans(at('state'))).toHaveLength(planCount);
+    expect(readStoredPlans(at('state'))).toMatchObject(jsonIn(at('state/plans.json')).plans);
+    const {stdout} = await etcdsim('campaign', 'merge', at('campaign'), '--out', at('out'), '--json');
+    expect(JSON.parse(stdout).causes).toMatchObject(causes);
+    expect(resultsIn(at('out'))).toEqual(resultsIn(at('campaign')));
+    if (causes.length > 0) expect(readdirSync(at('out/runs'))).toEqual(readdirSync(at('campaign/runs')));
+  },
+);
 
 describe.runIf(folder !== undefined)('with that binary', () => {
   beforeEach(
@@ -49,7 +58,7 @@ describe.runIf(folder !== undefined)('with that binary', () => {
 
   test.each([
     ...STORED_OF_BINARIES.map((name) => [name, name]),
-    ['0.3.0/binary-served-journal.jsonl', '0.3.0/binary-served-run.json'],
+    ...VERSIONS.map((version) => [`${version}/binary-served-journal.jsonl`, `${version}/binary-served-run.json`]),
   ])('%s is replayed with its digest', async (name, recordName) => {
     const at = unpackStored();
     const {digest, verdict, operations} = jsonIn(at(recordName));
@@ -66,11 +75,56 @@ describe.runIf(folder !== undefined)('with that binary', () => {
   });
 });
 
-test.runIf(current !== undefined)('the plan of `clients`, which is for 3.6, runs with a program', async () => {
-  const plan = ['0.3.0/plan-clients.json', '--seed', '1', '--set', 'cluster.release=3.6.18', '--binary', current];
-  const args = ['run', ...plan, '--no-explain', '--json', '--', join(current, 'etcdctl'), 'get', 'a'];
-  const {stdout, stderr} = await startEtcdsim(args, unpackStored()('.')).end();
-  expect(stdout, stderr).not.toBe('');
-  // One request is over before the first fault.
-  expect(JSON.parse(stdout)).toMatchObject({program: {exitCode: 0}, findings: [{rule: 'program-without-faults'}]});
+// The stored paths of binaries begin with /proc/self/cwd.
+describe.runIf(folder !== undefined)('with that binary in its stored place', () => {
+  test('the files that were named to 0.4.0 need not be named again', async () => {
+    const at = unpackArchive('0.4.0/named-files.tar');
+    symlinkSync(folder, at('3.3.25'));
+    const replay = (state: string) =>
+      startEtcdsim(['replay', '../0.4.0/program-run.json', '--json'], at('.'), {XDG_STATE_HOME: at(state)}).end();
+    expect(await replay('empty')).toMatchObject({code: 2, stderr: expect.stringContaining('named only by the record')});
+    const {code, stdout, stderr} = await replay('.');
+    expect(code, stderr).toBe(1);
+    expect(JSON.parse(stdout).program).toMatchObject({
+      exitCode: jsonIn(at('../0.4.0/program-run.json')).program.exitCode,
+    });
+  });
+
+  test('the next campaign of a change takes the state of 0.4.0, and keeps its results', async () => {
+    const at = unpackArchive('0.4.0/campaign-of-change.tar');
+    symlinkSync(folder, at('3.3.25'));
+    cpSync(folder, at('3.3.25b'), {recursive: true, dereference: true});
+    appendFileSync(at('3.3.25b/etcd'), '\n');
+    const [results, plans] = [resultsIn(at('campaign')), readStoredPlans(at('state'))];
+    const earlier = jsonIn(at('campaign/campaign.json')).startedAt.slice(0, 19).replaceAll(':', '-');
+    const runs = 'healthy --members 1 --for 2s --binary ./3.3.25b --baseline ./3.3.25 --seeds 4..4';
+    const args = `campaign ${runs} --id night-5 --jobs 1 --out campaign --state state`.split(' ');
+    const {code, stdout, stderr} = await startEtcdsim(args, at('.'), {XDG_STATE_HOME: at('named')}).end();
+    expect(code, stdout + stderr).toBe(0);
+    expect(readState(at('state')).nights.map(({id}) => id)).toEqual(['night-4', 'night-5']);
+    expect(readStoredPlans(at('state')).map(({plan}) => plan)).toEqual(
+      expect.arrayContaining(plans.map(({plan}) => plan)),
+    );
+    expect(resultsIn(at(`campaign/earlier/${earlier}`))).toEqual(results);
+  });
 });
+
+test.runIf(current !== undefined).each(VERSIONS)(
+  'the plan of `clients` of %s, which is for 3.6, runs with a program',
+  async (version) => {
+    const plan = [
+      `${version}/plan-clients.json`,
+      '--seed',
+      '1',
+      '--set',
+      'cluster.release=3.6.18',
+      '--binary',
+      current,
+    ];
+    const args = ['run', ...plan, '--no-explain', '--json', '--', join(current, 'etcdctl'), 'get', 'a'];
+    const {stdout, stderr} = await startEtcdsim(args, unpackStored()('.')).end();
+    expect(stdout, stderr).not.toBe('');
+    // One request is over before the first fault.
+    expect(JSON.parse(stdout)).toMatchObject({program: {exitCode: 0}, findings: [{rule: 'program-without-faults'}]});
+  },
+);

@@ -1,4 +1,4 @@
-// What 0.2.0 and 0.3.0 stored besides single runs opens whole: the folders and states of campaigns, a queue, and a journal.
+// What the releases from 0.2.0 on stored besides single runs opens whole: the folders and states of campaigns, a queue, and a journal.
 import {execFileSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -14,14 +14,17 @@ import {PostgresServer} from '../../commands/campaign/queue/testing/postgres-ser
 import {SPEC_SCHEMA} from '../../commands/campaign/spec.ts';
 import {readState} from '../../commands/campaign/state/state.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import {programName} from '../program-name.ts';
 import {resultsIn} from '../testing/campaigns.ts';
 import {contentsOf, etcdsim, jsonIn, STORED_NAMES, unpackArchive, unpackStored} from '../testing/stored.ts';
 
 const programs = findPostgres();
+const VERSIONS = ['0.2.0', '0.3.0', '0.4.0'];
 
 test.each([
   ['0.2.0/campaign.tar', '14370', 1],
   ['0.3.0/campaign.tar', '14370', 1],
+  ['0.4.0/campaign.tar', '14370', 1],
   ['0.2.0/campaign-of-case.tar', 'case-wrong-step-2', 2],
 ])('%s is read whole, and its merge has the same cause and runs', async (archive, name, runCount) => {
   const at = unpackArchive(archive);
@@ -45,7 +48,7 @@ test.each([
   expect(readState(at('state'))).toMatchObject(state);
 });
 
-test.each(['0.2.0', '0.3.0'])(
+test.each(VERSIONS)(
   'the next campaigns replay the cause of the state of %s: it is open, and then resolved by a later release',
   async (version) => {
     const at = unpackArchive(`${version}/campaign.tar`);
@@ -77,7 +80,7 @@ test.each(['0.2.0', '0.3.0'])(
   },
 );
 
-test.each(STORED_NAMES.filter((name) => /^0\.[23]\.0\/(.*-run|small)\.json$/.test(name)))(
+test.each(STORED_NAMES.filter((name) => /^0\.\d+\.0\/(.*-run|small)\.json$/.test(name)))(
   '%s is replayed with its digest',
   async (name) => {
     const at = unpackStored();
@@ -86,7 +89,7 @@ test.each(STORED_NAMES.filter((name) => /^0\.[23]\.0\/(.*-run|small)\.json$/.tes
   },
 );
 
-test.each(['0.2.0', '0.3.0'])('the journal of a killed server gives the run that %s made of it', async (version) => {
+test.each(VERSIONS)('the journal of a killed server gives the run that %s made of it', async (version) => {
   const at = unpackStored();
   const {digest, operations} = jsonIn(at(`${version}/served-run.json`));
   const {stdout} = await etcdsim('replay', at(`${version}/served-journal.jsonl`), '--json');
@@ -96,11 +99,19 @@ test.each(['0.2.0', '0.3.0'])('the journal of a killed server gives the run that
 test.each([
   ['0.2.0', '--history fresh --flags=--max-wals=7 --plan'],
   ['0.3.0', '--cluster-history fresh --was none --steps'],
+  ['0.4.0', '--cluster-history fresh --was none --steps'],
 ])('the same question about an upgrade has the answer and steps of %s', async (version, options) => {
   const {safety, problems, recommended, steps} = jsonIn(unpackStored()(`${version}/upgrade.json`));
   const question = `--from 3.4.20 --to 3.4.23 --members 1 --use plain ${options} --json`;
   const {stdout} = await etcdsim('upgrade', ...question.split(' '));
   expect(JSON.parse(stdout)).toMatchObject({safety, problems, recommended, steps});
+});
+
+test('the same message has the diagnosis of 0.4.0', async () => {
+  const {stdout} = await etcdsim('diagnose', 'mvcc: database space exceeded', '--json');
+  // The package was started with npx.
+  const stored = readFileSync(unpackStored()('0.4.0/diagnose.json'), 'utf8').replaceAll('npx etcdsim', programName());
+  expect(JSON.parse(stdout)).toMatchObject(JSON.parse(stored));
 });
 
 test.skipIf(programs === undefined)('the dump of a queue has all its results, and serves a new campaign', async () => {

@@ -8,7 +8,7 @@ import {etcdsim, jsonIn, STORED_NAMES, STORED_OF_BINARIES, unpackStored} from '.
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect(RECORDS).toHaveLength(18));
+test('all stored records are tested', () => expect([RECORDS.length, STORED_OF_BINARIES.length]).toEqual([24, 9]));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();

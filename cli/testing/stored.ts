@@ -17,8 +17,8 @@ const ALL_NAMES = readdirSync(STORED).flatMap((format) =>
 );
 
 /** The records that need a binary for a replay. */
-export const STORED_OF_BINARIES = ['binary-failing', 'binary-served', 'case', 'program'].map(
-  (name) => `0.3.0/${name}-run.json`,
+export const STORED_OF_BINARIES = ALL_NAMES.filter((name) =>
+  /^0\.[34]\.0\/(binary-failing|binary-served|case|program|service)-run\.json$/.test(name),
 );
 
 /** All other files. */
