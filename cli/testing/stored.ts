@@ -29,8 +29,15 @@ export function unpackStored(): (name: string) => string {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-stored-'));
   onTestFinished(() => rmSync(folder, {recursive: true, force: true}));
   for (const format of readdirSync(STORED)) mkdirSync(join(folder, format));
-  for (const name of ALL_NAMES) writeFileSync(join(folder, name), gunzipSync(readFileSync(join(STORED, `${name}.gz`))));
-  return (name) => join(folder, name);
+  const unpack = (name: string): void =>
+    writeFileSync(join(folder, name), gunzipSync(readFileSync(join(STORED, `${name}.gz`))));
+  // The archive of data directories has 400 MB, so an archive is written only for a test that asks for its path.
+  const archives = new Set(ALL_NAMES.filter((name) => name.endsWith('.tar')));
+  for (const name of ALL_NAMES) if (!archives.has(name)) unpack(name);
+  return (name) => {
+    if (archives.delete(name)) unpack(name);
+    return join(folder, name);
+  };
 }
 
 /** Returns the function that gives a path in the unpacked archive. The stored files are in `..`. */
