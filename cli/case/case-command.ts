@@ -15,7 +15,7 @@ import {buildsIn} from '../../history/overrides.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/file/bisect.ts';
 import {isAsExpected} from '../../library/file/bisect.ts';
-import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
+import {describeReleases, isInRange} from '../../library/file/release-range.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
@@ -113,13 +113,11 @@ function noteOn(
   {brokenIn, brokenAs}: Case['options'],
 ): string {
   if (brokenIn === undefined || (outcome.verdict === 'unknown' && notSimulated === undefined)) return '';
-  const broken = releasesIn(brokenIn, 'brokenIn');
+  const isBroken = (release: string): boolean => isInRange(release, brokenIn, 'brokenIn');
   const isOther = outcome.verdict === 'violation' && !isAnnounced;
   const said = [
-    ...(isOther && releases.every((one) => broken.includes(one)) ? [] : [`brokenIn says ${brokenIn}`]),
-    ...(isOther && releases.some((one) => broken.includes(one))
-      ? [`another failure than brokenAs: ${printable(String(brokenAs))}`]
-      : []),
+    ...(isOther && releases.every(isBroken) ? [] : [`brokenIn says ${brokenIn}`]),
+    ...(isOther && releases.some(isBroken) ? [`another failure than brokenAs: ${printable(String(brokenAs))}`] : []),
   ].join('; ');
   if (notSimulated === undefined) return isAnnounced ? '' : pc.red(`   <- ${said}`);
   return isAnnounced

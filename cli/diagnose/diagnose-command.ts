@@ -7,7 +7,7 @@ import {evidenceIn, withQuotedParts} from '../../commands/diagnose/evidence.ts';
 import {fileSource, type LogSource} from '../../commands/diagnose/log-source.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
-import {parseRelease} from '../../server-core/release/release.ts';
+import {numbersOf, parseRelease} from '../../server-core/release/release.ts';
 import {normalizeRelease} from '../../server-core/release/released.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {diagnosisLines, diagnosisOf} from './diagnosis.ts';
@@ -41,7 +41,7 @@ function messageIn(words: readonly string[]): string | undefined {
 
 function releaseOf(text: string): string {
   const release = normalizeRelease(text);
-  if (parseRelease(release) !== undefined) return release;
+  if (parseRelease(numbersOf(release)) !== undefined) return release;
   throw new InputError(`--release ${text}: give it with its patch, as in 3.5.16; \`etcd --version\` prints it`);
 }
 

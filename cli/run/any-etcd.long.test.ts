@@ -66,6 +66,13 @@ describe.runIf(current !== undefined && unlisted !== undefined)('a binary that i
     expect([status, stdout]).toEqual([0, expect.stringContaining('etcd 3.7.5, 3.7.5+build2')]);
   });
 
+  test('can be named to a served cluster', () => {
+    const args = ['serve', '--binary', unlisted, '--members', '1', '--out', 'served'];
+    const input = 'restart m1 3.7.99\nhealthy\nquit\n';
+    const {status, stdout, stderr} = spawnSync(PROGRAM, args, {cwd, input, encoding: 'utf8'});
+    expect([status, stdout + stderr]).toEqual([0, expect.stringContaining('restart m1 3.7.99')]);
+  });
+
   test('equals the model in compare', () => {
     const {status, stdout} = etcdsim('compare', '--binary', unlisted, '--members', '1', '--seed', '1', '--ops', '100');
     expect([status, stdout]).toEqual([0, expect.stringContaining('3.7.99')]);

@@ -276,7 +276,9 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
 
 /** Throws InputError if the initial members of the case have a release without a robustness report. */
 async function requireReportableCase(name: string, chosen: string | undefined): Promise<void> {
-  const release = chosen ?? releaseOn(await namedCase(name), MODEL);
+  // A chosen release was checked before, and may be that of a binary.
+  if (chosen !== undefined) return requireReportable([chosen], 'the case');
+  const release = releaseOn(await namedCase(name), MODEL);
   const texts = typeof release === 'string' ? [release] : Object.values(release);
   const releases = texts.map((text) => releaseNamed(text, `${name}: release`, 'v2-and-v3'));
   requireReportable(releases, 'the case');

@@ -31,7 +31,7 @@ import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
-import {minorOf, parseRelease} from '../../server-core/release/release.ts';
+import {minorOf, numbersOf, parseRelease} from '../../server-core/release/release.ts';
 import {
   ERR_COMPACTED,
   ERR_DOWNGRADE_IN_PROCESS,
@@ -277,7 +277,7 @@ export class ClusterChanges {
 
   *downgrade(env: Env, {action, to, refused}: DowngradeRequest): Fiber<Outcome> {
     const request = downgradeRequest.make({action, version: action === 'cancel' ? '' : to});
-    const target = parseRelease(to) === undefined ? to : minorOf(to);
+    const target = parseRelease(numbersOf(to)) === undefined ? to : minorOf(to);
     const {user} = this.options;
     const method = '/etcdserverpb.Maintenance/Downgrade';
     const whenDone = DOWNGRADE_ERRORS_WHEN_DONE[action];

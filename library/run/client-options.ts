@@ -1,8 +1,9 @@
 // library/run/client-options.ts: the options of `cluster.client()`, as the model of clientv3 takes them.
 import {InputError} from '../../base/input-error.ts';
+import type {Engine} from '../../history/engine.ts';
 import type {ClientOptions} from '../api/cluster.ts';
 import type {Duration} from '../api/duration.ts';
-import {releaseNamed} from '../file/release-range.ts';
+import {releaseInCase} from '../file/release-range.ts';
 import type {ConnectionOptions} from './connection.ts';
 import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
@@ -26,17 +27,17 @@ const NAMES: Readonly<Record<keyof ConnectionOptions, keyof ClientOptions>> = {
 export const CLIENT_OPTIONS: readonly string[] = [...Object.values(NAMES), 'password', 'requireLeader'];
 
 /** Throws InputError, and NeedsSimulation. */
-export function connectionOf(options: ClientOptions, endpoints: readonly string[], isReal: boolean): ConnectionOptions {
+export function connectionOf(options: ClientOptions, endpoints: readonly string[], engine: Engine): ConnectionOptions {
   checkNames(options, CLIENT_OPTIONS, 'client');
   const {name, password = '', token, timeout = REQUEST_TIMEOUT, release} = options;
   const {dialTimeout, keepAlive, autoSyncInterval} = options;
   // In real time, the member list has URLs that are not those of the relays.
-  if (isReal && autoSyncInterval !== undefined)
+  if (engine.clock === 'real' && autoSyncInterval !== undefined)
     throw new NeedsSimulation('client: autoSyncInterval needs the simulation');
   return {
     endpoints,
     requestTimeoutUs: toUs(timeout, 'timeout'),
-    ...(release === undefined ? {} : {release: releaseNamed(release, 'release')}),
+    ...(release === undefined ? {} : {release: releaseInCase(release, engine)}),
     ...(token === undefined ? {} : {token}),
     ...(name === undefined ? {} : {user: {name: toByteString(name), password: toByteString(password)}}),
     ...(dialTimeout === undefined ? {} : {dialTimeoutUs: positiveUs(dialTimeout, 'dialTimeout')}),

@@ -161,7 +161,7 @@ export class Cluster implements api.Cluster {
   client(options: api.ClientOptions = {}): Client {
     const {members = this.members, requireLeader} = options;
     const endpoints = members.map(({name}) => clientAddress(name));
-    const connection = connectionOf(options, endpoints, this.world === 'real');
+    const connection = connectionOf(options, endpoints, this.port.engine);
     return openClient(this.driver, connection, requireLeader === undefined ? {} : {requireLeader});
   }
 
@@ -303,7 +303,7 @@ export class Cluster implements api.Cluster {
   program(name: string, run: ProgramBody): Program {
     const {driver} = this;
     const endpoints = this.members.map(({name}) => clientAddress(name));
-    const options = connectionOf({}, endpoints, this.world === 'real');
+    const options = connectionOf({}, endpoints, this.port.engine);
     const program = new Program(name, {cluster: this, random: this.setup.random}, driver, options, run);
     this.programs.push(program);
     return program;

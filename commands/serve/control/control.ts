@@ -9,6 +9,7 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {addMember, promoteMember, removeMember} from '../../../cluster/operator/procedures.ts';
 import {MEMBERS_MAX} from '../../../cluster/setup/limits.ts';
+import {namedReleasesOf} from '../../../history/engine.ts';
 import type {Context} from '../../../library/api/cluster.ts';
 import type {Duration} from '../../../library/api/duration.ts';
 import {checkCaseFile} from '../../../library/file/case-file.ts';
@@ -142,13 +143,13 @@ export class Control {
       case 'heal':
         return this.heal();
       case 'upgrade':
-        return this.upgrade(releaseNamed(first, 'upgrade'));
+        return this.upgrade(this.releaseNamed(first, 'upgrade'));
       case 'add':
         return this.add(first === 'learner');
       case 'chaos':
         return this.chaosOf(first, second);
       default: {
-        const release = second === undefined ? undefined : releaseNamed(second, verb);
+        const release = second === undefined ? undefined : this.releaseNamed(second, verb);
         const members = await this.machines.named(first);
         await this.onMembers(verb, members, release);
         // A client can have promoted it before, so only the result is certain.
@@ -234,6 +235,10 @@ export class Control {
   private get oldestRelease(): string {
     const releases = this.cluster.members.map(({release}) => release);
     return releases.reduce((a, b) => (compareReleases(releaseOf(a), releaseOf(b)) <= 0 ? a : b));
+  }
+
+  private releaseNamed(text: string, verb: string): string {
+    return releaseNamed(text, verb, 'v3', namedReleasesOf(this.cluster.port.engine));
   }
 
   private async upgrade(release: string): Promise<string> {
