@@ -183,9 +183,13 @@ const statisticsLines = (tally: Tally): string[] => [
   `${counted(tally.pairs.size, 'pair')} of coverage points reached`,
 ];
 
-function skippedCaseLines({skipped}: Tally): string[] {
-  if (isVerbose() || skipped.size === 0) return skippedLines(skipped).map((line) => `skipped ${line}`);
-  return [`${counted(skipped.size, 'case was', 'cases were')} skipped (--verbose says why).`];
+function skippedCaseLines({skipped, mistaken}: Tally): string[] {
+  const shown = new Map([...skipped].filter(([name]) => isVerbose() || mistaken.has(name)));
+  const otherCount = skipped.size - shown.size;
+  return [
+    ...skippedLines(shown).map((line) => `skipped ${line}`),
+    ...(otherCount === 0 ? [] : [`${counted(otherCount, 'case was', 'cases were')} skipped (--verbose says why).`]),
+  ];
 }
 
 function partialText({scenarios}: Tally, outcome: Outcome): string {

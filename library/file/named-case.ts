@@ -11,16 +11,26 @@ export const SHIPPED_CASES_FOLDER = fileURLToPath(new URL('scenarios/cases', ROO
 
 const isShipped = (file: string): boolean => dirname(file) === SHIPPED_CASES_FOLDER;
 
+/** `name`: a path, perhaps with the number of a case. Undefined: there is no such file. */
+function fileOf(name: string): string | undefined {
+  const path = name.replace(/#\d+$/, '');
+  return existsSync(path) ? realpathSync(path) : undefined;
+}
+
+/** Does this case come with etcdsim? */
+export function isShippedCase(name: string): boolean {
+  const file = fileOf(name);
+  return file !== undefined && isShipped(file);
+}
+
 /** `path`: of a file that exists. */
 export function rememberCase(path: string): void {
   const file = realpathSync(path);
   if (!isShipped(file)) rememberNamed(file, file);
 }
 
-/** `name`: a path, perhaps with the number of a case. False also if there is no such file. */
+/** False also if there is no such file. */
 export function isNamedCase(name: string): boolean {
-  const path = name.replace(/#\d+$/, '');
-  if (!existsSync(path)) return false;
-  const file = realpathSync(path);
-  return isShipped(file) || namedPaths(file).length > 0;
+  const file = fileOf(name);
+  return file !== undefined && (isShipped(file) || namedPaths(file).length > 0);
 }

@@ -1,6 +1,6 @@
 // library/run/simulate.ts: runs a case once: starts the cluster, runs the case's code, judges everything that happened.
 
-import {InputError, MissingProgram} from '../../base/input-error.ts';
+import {HostLimit, InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
@@ -262,7 +262,7 @@ async function runIn(
 }
 
 const canFinishAfter = (mistake: InputError): boolean =>
-  !(mistake instanceof LimitExceeded || mistake instanceof ForeignCall || mistake instanceof MissingProgram);
+  ![LimitExceeded, ForeignCall, MissingProgram, HostLimit].some((kind) => mistake instanceof kind);
 
 /** A flag that the release does not have is a mistake in the case. */
 async function bootstrap(cluster: Cluster): Promise<void> {

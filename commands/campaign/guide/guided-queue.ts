@@ -13,7 +13,7 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {folderOfRun} from '../output/result-store.ts';
 import {jobOf, type LocalFiles} from '../queue/local-files.ts';
 import type {Block} from '../queue/queue.ts';
-import {CANNOT_RUN, type Job, type JobResult} from '../runs/job.ts';
+import {isWithoutRun, type Job, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {Aim} from './aim.ts';
@@ -164,7 +164,7 @@ export class GuidedQueue {
     const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
     for (const name of replaced) this.lanes.shares.forget(name);
     const own = this.lanes.named(lane);
-    own.learn({couldRun: line.rule !== CANNOT_RUN});
+    own.learn({couldRun: !isWithoutRun(line.rule)});
     // Each shipped case has its own needs.
     if (lane !== CASES_LANE && own.cannotRun) this.lanes.shares.remove(lane);
     const {known} = own;

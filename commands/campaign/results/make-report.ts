@@ -134,8 +134,8 @@ export function makeReport(input: ReportInput): CampaignReport {
 /** A scenario of which only some seeds could not run is tested, and gets a warning. */
 function skippedOf(spec: Manifest['spec'], tally: Tally): Pick<CampaignReport, 'skipped' | 'untested'> {
   const lacking = [...tally.skipped].filter(([name]) => !hasRun(name, tally));
-  const ofCases = new Map(lacking.filter(([name]) => isCasePath(name)));
-  const found = lacking.filter(([name]) => !isCasePath(name)).map(([scenario, why]) => ({scenario, why}));
+  const ofCases = new Map(lacking.filter(([name]) => isCasePath(name) && !tally.mistaken.has(name)));
+  const found = lacking.filter(([name]) => !ofCases.has(name)).map(([scenario, why]) => ({scenario, why}));
   const untested = [...(spec.untested ?? []), ...found];
   return {
     skipped: ofCases.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(ofCases)],

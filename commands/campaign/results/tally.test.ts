@@ -5,7 +5,7 @@ import type {VerdictKind} from '../../../history/verdict.ts';
 import {junitXml} from '../../../reports/campaign/junit.ts';
 import {firstLine} from '../../../reports/campaign/words.ts';
 import {lineOf} from '../output/result-line.ts';
-import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
+import {CANNOT_RUN, CASE_MISTAKE, type JobResult} from '../runs/job.ts';
 import {fakeFile, fakeResults, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {CampaignResults} from './campaign-results.ts';
 import {Tally} from './tally.ts';
@@ -86,4 +86,18 @@ test('a shipped case that cannot run is skipped with its reason; one that the us
   };
   expect(reportWith({takesTurns: true})).toMatchObject({outcome: 'passed', skipped: ['a: no binary of 3.6']});
   expect(reportWith({})).toMatchObject({outcome: 'undecided', skipped: undefined});
+});
+
+test('a shipped case with a mistake is named as not tested, whatever its other seeds lack, and the campaign passes', () => {
+  const {options} = fakeResults(['swarm']);
+  const targets = [{scenario: 'swarm'}, {scenario: 'a.case.ts', takesTurns: true as const}];
+  const results = new CampaignResults({...options, spec: {...options.spec, targets}});
+  const ended = [finding(CASE_MISTAKE, {thrown: 'a wrong option'}), finding(CANNOT_RUN, {thrown: 'no binary of 3.6'})];
+  const ofCase = ended.map((one, at) => ({...result('a.case.ts', at + 1, 'unknown'), findings: [one]}));
+  for (const one of [result('swarm', 1, 'ok'), ...ofCase]) results.add(lineOf(one), {result: one});
+  expect(reportOf(results)).toMatchObject({
+    outcome: 'passed',
+    skipped: undefined,
+    untested: [{scenario: 'a.case.ts', why: 'a wrong option'}],
+  });
 });

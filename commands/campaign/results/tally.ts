@@ -10,7 +10,7 @@ import {ChangeTally} from '../baseline/change-tally.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
-import {CANNOT_RUN, type JobResult} from '../runs/job.ts';
+import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 
@@ -81,6 +81,8 @@ export class Tally {
   readonly change = new ChangeTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
+  /** Those of them that are skipped for a mistake of ours, which must not pass for the usual lack of a binary or a flag. */
+  readonly mistaken = new Set<string>();
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
@@ -99,14 +101,18 @@ export class Tally {
   /** Such a line is no run. A case that the user has named is never skipped: its verdict is `unknown`. */
   isSkipped(line: ResultLine): boolean {
     const {scenario} = keyOfLine(line);
-    return line.rule === CANNOT_RUN && (this.inTurns.has(scenario) || !isCasePath(scenario));
+    return isWithoutRun(line.rule) && (this.inTurns.has(scenario) || !isCasePath(scenario));
   }
 
   add(line: ResultLine, details?: RunDetails): void {
     const {scenario, seed} = keyOfLine(line);
     const row = this.rows.get(scenario);
     if (row === undefined) return;
-    if (this.isSkipped(line)) return void this.skipped.set(scenario, line.message ?? '');
+    if (this.isSkipped(line)) {
+      if (line.rule === CASE_MISTAKE) this.mistaken.add(scenario);
+      else if (this.mistaken.has(scenario)) return;
+      return void this.skipped.set(scenario, line.message ?? '');
+    }
     const {verdict, releases = []} = line;
     row.runCount++;
     row.seconds += line.seconds;

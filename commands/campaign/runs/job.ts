@@ -4,7 +4,7 @@
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {writeText} from '../../../base/host/files.ts';
-import {InputError, MissingProgram} from '../../../base/input-error.ts';
+import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {Change} from '../../../baseline/change/change.ts';
 import {type BaselineChoice, onBaselineToo, type SameSeedResult} from '../../../baseline/runs/same-seed.ts';
@@ -30,6 +30,7 @@ import type {Repeated, RunRecord} from '../../../history/run-record.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
 import {verdictOf} from '../../../history/verdict.ts';
 import {failureLines as linesOfFailure, PlacedMistake} from '../../../library/file/failure-lines.ts';
+import {isShippedCase} from '../../../library/file/named-case.ts';
 import {isCasePath, runCaseFile} from '../../../library/file/run-file.ts';
 import {readCasePlan} from '../../../library/journal/record.ts';
 import {renderRunPage} from '../../../reports/bundle.ts';
@@ -150,6 +151,12 @@ export interface JobResult extends Covered {
 /** The rule of a run that needs something which its members do not have. Its message says what. */
 export const CANNOT_RUN = 'case-needs-simulation';
 
+/** The rule of a run that a mistake in its case has ended. Only a shipped case has such a result; that of a user throws. */
+export const CASE_MISTAKE = 'case-mistake';
+
+/** Does a result with this rule say nothing about etcd, because there was no whole run? */
+export const isWithoutRun = (rule: string | undefined): boolean => rule === CANNOT_RUN || rule === CASE_MISTAKE;
+
 /** A message can contain keys and values of any size. The record has all of it. */
 const MESSAGE_LENGTH_MAX = 2_000;
 
@@ -161,7 +168,7 @@ const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => 
   ),
 ];
 
-/** Runs the job in this thread. Rejects only with an InputError: then the case has a mistake, or the plan of this seed cannot be changed as requested. */
+/** Runs the job in this thread. Rejects only with an InputError: then the user's case has a mistake, or the plan of this seed cannot be changed as requested. */
 export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
@@ -169,8 +176,9 @@ export async function runJob(job: Job): Promise<JobResult> {
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
     const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job.knownBlocks);
     const {run, view, otherDigest, failureLines} = made;
-    if (run.verdict === 'unknown' && run.findings.some(({rule}) => rule === 'case-mistake'))
-      throw mistakeIn(run, job, failureLines);
+    const mistake = run.verdict === 'unknown' ? run.findings.find(({rule}) => rule === CASE_MISTAKE) : undefined;
+    if (mistake !== undefined && hasShippedCase(job)) return resultOfOurMistake(job, mistake, seconds());
+    if (mistake !== undefined) throw mistakeIn(run, job, mistake, failureLines);
     // If no changed code is known, as with another Go, any run may show the change.
     const executesChange = covered.executesChange ?? true;
     const own = view && {record: {...run, scenario: job.caseFile ?? run.scenario}, view};
@@ -219,9 +227,26 @@ export async function runJob(job: Job): Promise<JobResult> {
   } catch (error) {
     if (error instanceof MissingProgram && job.isOneOfMany === true)
       return resultWithoutRun(job, finding(CANNOT_RUN, {thrown: error.message}), seconds());
-    if (error instanceof InputError) throw error;
-    return failedResult(job, error, seconds());
+    if (!(error instanceof InputError)) return failedResult(job, error, seconds());
+    // A single run keeps its error, which may as well be about an option that the user gave for this case.
+    const isOfUser = job.isOneOfMany !== true || error instanceof HostLimit || error instanceof FileNotNamed;
+    if (isOfUser || !hasShippedCase(job)) throw error;
+    return resultOfOurMistake(job, error, seconds());
   }
+}
+
+const hasShippedCase = ({scenario, caseFile = scenario}: Job): boolean =>
+  isCasePath(scenario) && isShippedCase(caseFile);
+
+/** The user cannot correct a shipped case, so its mistake must not end their job as bad input. */
+function resultOfOurMistake(
+  job: Job,
+  {message, source}: Pick<Finding, 'message' | 'source'>,
+  seconds: number,
+): JobResult {
+  const place = source === undefined ? '' : ` at ${source}`;
+  const thrown = `etcdsim's own case has a mistake${place}, which says nothing about etcd: ${message}`;
+  return resultWithoutRun(job, finding(CASE_MISTAKE, {thrown}), seconds);
 }
 
 /** The result of a job that threw an exception, or whose thread crashed. */
@@ -329,8 +354,12 @@ async function runOnceOrTwice(job: Job): Promise<MadeRun> {
  * The error for a run that ended with a mistake in the case. The record is saved, because a TypeError can be the first
  * sign of a response that the user did not expect.
  */
-function mistakeIn(made: RunRecord, {commands}: Job, failureLines: readonly string[] = []): InputError {
-  const message = made.findings.find(({rule}) => rule === 'case-mistake')?.message;
+function mistakeIn(
+  made: RunRecord,
+  {commands}: Job,
+  {message}: Finding,
+  failureLines: readonly string[] = [],
+): InputError {
   const lines = failureLines.length > 0 ? [...failureLines] : [`${made.scenario}: ${message}`];
   lines.push(`This is an error in the case (seed ${made.seed}). The checks of etcdsim found no violation.`);
   if (commands !== undefined) {
