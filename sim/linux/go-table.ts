@@ -130,11 +130,15 @@ export class GoTable {
     const indexAt = this.reader(tree?.indexes ?? 0);
     return (address) => {
       const frames: GoFrame[] = [];
+      let inner = Number.POSITIVE_INFINITY;
       for (let pc: number | undefined = address - outer.address; pc !== undefined; ) {
         const number = fileAt(pc);
         const index: number = indexAt(pc);
+        // A caller comes before its callee in the tree. In some `init` functions, Go 1.26 gives calls the parent
+        // address 0, which is inlined code itself, and following that would never end.
         const inlined: InlinedCall | undefined =
-          tree === undefined || index < 0 ? undefined : this.inlined(tree.offset, index);
+          tree === undefined || index < 0 || index >= inner ? undefined : this.inlined(tree.offset, index);
+        inner = index;
         const place = number < 0 ? {file: '', line: 0} : {file: this.fileOf(outer, number), line: lineAt(pc)};
         frames.push({name: inlined === undefined ? outer.name : shortName(inlined.fullName), ...place});
         pc = inlined?.parentPc;
