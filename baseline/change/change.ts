@@ -18,6 +18,8 @@ export const CHANGE_FIELDS = {
   changed: z.array(z.string()),
   /** How many more functions differ only in offsets. */
   movedCount: z.number().optional(),
+  /** So much differs that the search is not aimed: `changed` is empty, and there is no `diff`. */
+  isTooDifferent: z.literal(true).optional(),
   /** Present if a diff was given. `sha256`: the binary that has these addresses. */
   diff: z.object({sha256: z.string(), lines: z.array(LINE), warnings: z.array(z.string())}).optional(),
 };

@@ -18,6 +18,13 @@ export type BuildComparison =
   /** Another compiler changes nearly all functions. */
   | {readonly kind: 'other-go'; readonly go: string; readonly baselineGo: string};
 
+/**
+ * Every run executes many of so many functions, so they cannot tell runs apart, and counting their calls only costs
+ * time. 3.6.18 and 3.7.5 differ in 4,700.
+ */
+const AIMED_MAX = 1_000;
+const TOO_DIFFERENT: Change = {changed: [], isTooDifferent: true};
+
 const SAME_CODE =
   'The changed lines have the same machine code in both builds. Unless the diff only changes names or texts, it is not the difference between these builds.';
 
@@ -44,7 +51,8 @@ export function compareBuilds(build: Build, baseline: Build): BuildComparison {
 
 /**
  * What the search is aimed at. A diff does not replace the machine code, because the lines of a constant or of go.mod
- * have no code, and change functions elsewhere. Throws InputError if a file is missing.
+ * have no code, and change functions elsewhere. For the same reason, its few lines are no aim if a new Go or library has
+ * changed everything else too. Throws InputError if a file is missing.
  */
 export function changeOf(
   {build, baseline}: {readonly build: Build; readonly baseline: Build},
@@ -52,17 +60,20 @@ export function changeOf(
   diff?: readonly FileDiff[],
 ): Change {
   const {edited, moved} = compared.kind === 'compared' ? compared : {edited: [], moved: []};
+  if (compared.kind === 'other-go' || edited.length > AIMED_MAX) return TOO_DIFFERENT;
   const differing = new Set([...edited, ...moved]);
   const after = diff && tableOf(locateBuild(build));
   const placed = diff && after && placeDiff(diff, {before: tableOf(locateBuild(baseline)), after}, differing);
   const {lines = [], functions = [], warnings = ['The table of lines in the binary cannot be read.']} = placed ?? {};
-  const isSameCode = compared.kind !== 'other-go' && lines.length > 0 && !functions.some((name) => differing.has(name));
+  const isSameCode = lines.length > 0 && !functions.some((name) => differing.has(name));
   const doubts = isSameCode ? [SAME_CODE] : [];
   const first = new Set([...functions, ...edited]);
   const rest = moved.filter((name) => !first.has(name));
+  // An edit can look like a moved offset, so those functions are better than no aim.
+  const changed = first.size > 0 ? [...first] : rest;
+  if (changed.length > AIMED_MAX) return TOO_DIFFERENT;
   return {
-    // An edit can look like a moved offset, so those functions are better than no aim.
-    changed: first.size > 0 ? [...first] : rest,
+    changed,
     ...(first.size > 0 && rest.length > 0 ? {movedCount: rest.length} : {}),
     ...(diff === undefined ? {} : {diff: {sha256: build.sha256, lines, warnings: [...warnings, ...doubts]}}),
   };

@@ -1,10 +1,11 @@
 // A campaign against a baseline: only a failure that the baseline lacks fails the job.
-import {chmodSync, mkdirSync, rmSync, writeFileSync} from 'node:fs';
+import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {compareFailure} from '../../baseline/runs/compare-failure.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {readManifest} from '../../commands/campaign/output/manifest.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
@@ -104,3 +105,15 @@ test.runIf(real.size > 0)(
     expect(comparison).toMatchObject({verdict: 'new', seedCount: 5, failedCount: 5, baselineFailedCount: 0});
   },
 );
+
+test.runIf(current.size > 1)('two minors are compared in a small heap, and the campaign is not aimed', async () => {
+  const builds = ['--binary', current.get('3.6.18'), '--baseline', current.get('3.7.5')];
+  writeFileSync(join(cwd, 'minors.diff'), '--- a/server/main.go\n+++ b/server/main.go\n@@ -1 +1 @@\n-a()\n+b()\n');
+  const runs = 'healthy --members 1 --for 1s --seeds 1..1 --jobs 1 --diff minors.diff --out minors'.split(' ');
+  const env = {NODE_OPTIONS: '--max-old-space-size=500'};
+  const {code, stdout, stderr} = await startEtcdsim(['campaign', ...runs, ...builds], cwd, env).end();
+  expect([code, stdout.replace(/\s+/g, ' ')], stderr).toEqual([0, expect.stringContaining('too much to aim at')]);
+  const baseline = readManifest(join(cwd, 'minors'))?.spec.baseline;
+  expect([baseline?.changed, baseline?.diff]).toEqual([[], undefined]);
+  expect(readFileSync(join(cwd, 'minors/summary.md'), 'utf8')).toContain('the search was not aimed');
+});

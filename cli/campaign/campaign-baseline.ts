@@ -35,25 +35,26 @@ export function baselineOf(
   const inSpec = {build: {sha256, version, ...(commit !== undefined && {commit})}, release, replaces, ...change};
   const lacked = missingRestoreTool(replaces, tested) === undefined ? missingRestoreTool(release, build) : undefined;
   const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
-  const aim = change.changed.length === 0 ? ', so the search is not aimed' : '';
-  const difference = `${named(tested)}; ${differenceText(compared, build, aim)}`;
+  const difference = `${named(tested)}; ${differenceText(compared, build, change)}`;
   return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool]};
 }
 
-function differenceText(compared: BuildComparison, baseline: Build, aim: string): string {
+function differenceText(compared: BuildComparison, baseline: Build, change: Change): string {
+  const aim = change.changed.length === 0 ? ', so the search is not aimed' : '';
   if (compared.kind === 'same-file') return `the baseline is the same file${aim}. Did both paths get the same commit?`;
   if (compared.kind === 'other-go')
     return (
       `it was built with ${compared.go} and the baseline with ${compared.baselineGo}, so their functions cannot be ` +
-      `compared${aim.replace('so', 'and')}. Build both with the same Go`
+      'compared, and the search is not aimed. Unless that is your change, build both with the same Go'
     );
   const {edited, moved} = compared;
   const from = `from the baseline, ${named(baseline)}`;
   const differ = ({length}: readonly string[]): string => counted(length, 'function differs', 'functions differ');
   if (edited.length + moved.length === 0) return `no function differs ${from}${aim}`;
-  if (edited.length === 0) return `${differ(moved)} ${from}, but only in offsets`;
+  const tooMany = change.isTooDifferent === true ? `. That is too much to aim at${aim}` : '';
+  if (edited.length === 0) return `${differ(moved)} ${from}, but only in offsets${tooMany}`;
   const others = moved.length === 0 ? '' : `; in ${counted(moved.length, 'other')}, only offsets have moved`;
-  return `${differ(edited)} ${from}${others}`;
+  return `${differ(edited)} ${from}${others}${tooMany}`;
 }
 
 function diffNotes({diff}: Change): string[] {

@@ -225,6 +225,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
         : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
     return `The cause ${name} stays open: ${why}.`;
   });
+  if (file.spec.baseline?.isTooDifferent === true)
+    warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
