@@ -37,13 +37,14 @@ export function preemptionOf(table: GoTable): Preemption | undefined {
   return {preempt: preempt.address, resumes, enterSyscall: enter.address, exitSyscall: exit.address};
 }
 
+export const isAtomic = (code: Buffer, {at, opcode, operand}: Instruction): boolean =>
+  code[at] === LOCK_PREFIX || (EXCHANGES.includes(opcode) && operand !== 'register');
+
 /** The addresses of a function's operations on locks and channels. An inlined lock is an atomic instruction. */
 export function synchronizationsIn(table: GoTable, one: GoFunction): number[] {
   const code = table.codeOf(one);
-  const isAtomic = ({at, opcode, operand}: Instruction): boolean =>
-    code[at] === LOCK_PREFIX || (EXCHANGES.includes(opcode) && operand !== 'register');
   return (decode(code) ?? [])
-    .filter((instruction) => isAtomic(instruction) || LOCK_OR_CHANNEL.test(calleeOf(table, one, instruction)))
+    .filter((instruction) => isAtomic(code, instruction) || LOCK_OR_CHANNEL.test(calleeOf(table, one, instruction)))
     .map(({at}) => one.address + at);
 }
 

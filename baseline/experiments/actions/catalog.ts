@@ -1,0 +1,111 @@
+// baseline/experiments/actions/catalog.ts: all actions that a cluster can have, and which of them are worth meeting first.
+import {missingRestoreTool} from '../../../scenarios/plan/setup-problem.ts';
+import {isEvent, type Site} from '../draft.ts';
+import type {Side} from '../lab.ts';
+import type {Action, Subject} from './action.ts';
+import {eventActions} from './events.ts';
+import {requestActions} from './requests.ts';
+import {stepActions} from './steps.ts';
+import {wideActions} from './wide-requests.ts';
+
+/** Together they change and observe every key in every way. */
+const MEETING_ALL_KEYS = [
+  'a put of each key',
+  'a deletion of each key',
+  'a read',
+  'a watch of each key',
+  'a watch of each key from an old revision',
+  'a compaction with physical',
+  'the revocation of a lease',
+];
+const AROUND_KEYS: readonly Subject[] = ['keys', 'history', 'watches', 'leases', 'locks'];
+/** Higher than any rank of the systematic part. */
+export const UNRELATED = 9;
+
+let ofRequests: readonly Action[] | undefined;
+
+export function allRequests(): readonly Action[] {
+  if (ofRequests !== undefined) return ofRequests;
+  const single = requestActions();
+  ofRequests = [...wideActions(single), ...single];
+  return ofRequests;
+}
+
+export class Catalog {
+  private readonly sides: readonly Side[];
+  private readonly bySite = new Map<string, readonly Action[]>();
+
+  /** `sides`: the build first. */
+  constructor(sides: readonly Side[]) {
+    this.sides = sides;
+  }
+
+  at({memberCount, member}: Pick<Site, 'memberCount' | 'member'>): readonly Action[] {
+    const key = `${memberCount} ${member}`;
+    const canRestore = (): boolean =>
+      this.sides.every(({release, build}) => missingRestoreTool(release, build) === undefined);
+    const actions = this.bySite.get(key) ?? [
+      ...allRequests().filter(({needsPeers}) => memberCount > 1 || needsPeers !== true),
+      ...eventActions(memberCount, member),
+      ...stepActions({release: this.sides[0]?.release ?? '', memberCount}).filter(
+        ({kind}) => kind !== 'snapshot-restore' || canRestore(),
+      ),
+    ];
+    this.bySite.set(key, actions);
+    return actions;
+  }
+}
+
+/** One action with the usual change of each kind that concerns the subject, so that one restart or snapshot meets them all. */
+export function changesOf(subject: Subject): Action {
+  const own = allRequests().filter(
+    (one) =>
+      one.rank === 0 &&
+      one.subjects.includes(subject) &&
+      one.isRead !== true &&
+      one.usesUpCluster !== true &&
+      !isEvent(one),
+  );
+  // After a removal, the other changes would meet nothing.
+  const kept = own.filter(
+    ({kind, name}) => !/Delete|Remove|Revoke|Snapshot|Defragment/.test(kind) && !/delet/.test(name),
+  );
+  return {
+    name: `each change of ${subject}`,
+    kind: subject,
+    subjects: [subject],
+    moves: kept.flatMap(({moves}) => moves),
+    rank: 0,
+  };
+}
+
+/** Does the action end the process of this member? */
+const takesDown = ({moves}: Action, member: string): boolean =>
+  moves.some(
+    (move) =>
+      (move.do === 'fault' &&
+        ['kill', 'power-off'].includes(move.fault.kind) &&
+        (move.fault.target.who !== 'named' || move.fault.target.names.includes(member))) ||
+      (move.do === 'step' && move.step.kind === 'stop' && move.step.member === member),
+  );
+
+/** How soon `second` should meet `first`, which is held on `member`. 0: at once. */
+export function rankOfMeeting(first: Action, second: Action, member: string): number {
+  if (isEvent(second)) {
+    if (second.usesUpCluster === true || second.kind === 'snapshot' || second.kind === 'time') return 2 + second.rank;
+    // What the held code has half done is on the disk after the next commit.
+    const isSharpest = takesDown(second, member)
+      ? second.kind === 'kill' && second.moves[0]?.do === 'wait'
+      : !second.subjects.includes('short leases') && second.moves[0]?.do !== 'wait';
+    return 2 * second.rank + Number(!isSharpest);
+  }
+  const meetsAllKeys = MEETING_ALL_KEYS.includes(second.name);
+  if (isEvent(first)) return meetsAllKeys ? 1 : second.rank === 0 && second.isRead !== true ? 3 : UNRELATED;
+  const isAroundKeys = (one: Action): boolean => one.subjects.every((subject) => AROUND_KEYS.includes(subject));
+  if (meetsAllKeys) return isAroundKeys(first) ? 0 : 1;
+  if (second === first) return Number(first.isRead === true);
+  const isOfSubject = second.subjects.some((subject) => subject !== 'keys' && first.subjects.includes(subject));
+  if (isOfSubject) return 2 * second.rank + Number(second.isRead === true);
+  if (second.rank > 0 || second.subjects.includes('locks')) return UNRELATED;
+  return (isAroundKeys(first) && isAroundKeys(second) ? 1 : 3) + Number(second.isRead === true);
+}

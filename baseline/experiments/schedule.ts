@@ -1,0 +1,295 @@
+// baseline/experiments/schedule.ts: the systematic part of the search: which experiments are made, and in which order. Surveys of
+// ever more expensive clusters alternate with the best experiments that they have led to.
+// Guarantee: it is a function of the two builds and the change, so all threads, shards and workers have the same parts.
+import {groupBy} from '../../base/group-by.ts';
+import type {Change} from '../change/change.ts';
+import type {Action} from './actions/action.ts';
+import {Catalog, rankOfMeeting} from './actions/catalog.ts';
+import {isEvent, type Site} from './draft.ts';
+import type {Lab} from './lab.ts';
+import {type Lead, Leads} from './leads.ts';
+import {approachesTo, isAimedAt, type Line, placesOf} from './places.ts';
+import type {Setting} from './settings.ts';
+import {narrowed, type Settings, settingsOf} from './settings-search.ts';
+import {draftsOfEach, type Reach, survey} from './survey.ts';
+import {costOfUnit, distinctPlaces, RANK_MAX, type Unit, unitsOfPairs, unitsOfRecovery, usualSeconds} from './units.ts';
+
+/** About four CPU seconds, in the units of costOf(). */
+const PART_COST = 4_000;
+const NARROWING_TRIALS = 14;
+/** If more actions than this reach the change, it is on a common path, and their variants can wait. */
+const VARIANTS_AT_ONCE = 80;
+const ONE: Site = {memberCount: 1, member: 'm1', setting: []};
+const THREE: Site = {memberCount: 3, member: 'm2', setting: []};
+/** The leads that get the other actions held around them. */
+const REVERSED_MAX = 2;
+
+export interface Part {
+  readonly units: readonly Unit[];
+  /** What was known when it was planned. */
+  readonly reaches: readonly Reach[];
+  readonly places: ReadonlyMap<string, Line>;
+  /** All units that were planned by then, with those of earlier and later parts. */
+  readonly planned: readonly Unit[];
+  /** No further survey follows, so `planned` is complete. */
+  readonly isPlanComplete: boolean;
+}
+
+const isUsual = ({rank, isRead}: Action): boolean => rank === 0 || isRead === true;
+
+export class Schedule {
+  readonly catalog: Catalog;
+  /** False: nothing is known to have changed, so all locks and channels count. */
+  readonly isAimed: boolean;
+  private readonly build: Lab;
+  private readonly baseline: Lab | undefined;
+  private readonly change: Change | undefined;
+  private places: ReadonlyMap<string, Line>;
+  private reaches: readonly Reach[] = [];
+  private planned: readonly Unit[] = [];
+  private waiting: Unit[] = [];
+  private isPlanComplete = false;
+  private readonly leads: Leads;
+  private readonly neighbours = new Leads((line) => !isAimedAt(line));
+  private readonly chosen: Lead[] = [];
+  private readonly parts: Part[] = [];
+  private readonly rest: Iterator<Part>;
+
+  constructor(build: Lab, baseline: Lab | undefined, change: Change | undefined) {
+    this.build = build;
+    this.baseline = baseline;
+    this.change = change;
+    this.catalog = new Catalog([build.side, ...(baseline === undefined ? [] : [baseline.side])]);
+    this.places = placesOf(build.side.build, change);
+    this.isAimed = [...this.places.values()].some(isAimedAt);
+    this.leads = new Leads((line) => !this.isAimed || isAimedAt(line));
+    this.rest = this.allParts();
+  }
+
+  /** Makes the surveys that come before it. Undefined: the systematic part has fewer. */
+  part(index: number): Part | undefined {
+    while (this.parts.length <= index) {
+      const next = this.rest.next();
+      if (next.done === true) return undefined;
+      this.parts.push(next.value);
+    }
+    return this.parts[index];
+  }
+
+  /** Only after part() has returned undefined. */
+  get all(): readonly Part[] {
+    return this.parts;
+  }
+
+  private *allParts(): Generator<Part> {
+    this.plan(this.surveyOf(ONE, isUsual));
+    this.plan(this.surveyOf(ONE, (action) => !isUsual(action) && !isEvent(action) && this.isOfReachedKind(action)));
+    yield* this.take(0);
+    // Code that one member runs mostly differs on three only in what can happen meanwhile.
+    this.plan(
+      this.surveyOf(THREE, (action) =>
+        this.lacksFunctions
+          ? isUsual(action)
+          : this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
+      ),
+    );
+    yield* this.take(0);
+    const settings = settingsOf(this.build, this.baseline, this.change);
+    this.planSettings([...settings.mentioned, ...settings.groups], ONE);
+    yield* this.take(this.lacksFunctions ? 0 : 1);
+    this.planUnreached(settings);
+    this.isPlanComplete = true;
+    yield* this.take(RANK_MAX);
+    // A part says that the plan is complete, so there must be one after the last survey.
+    if (this.parts.at(-1)?.isPlanComplete !== true) yield this.partOf([]);
+  }
+
+  private partOf(units: readonly Unit[]): Part {
+    const {reaches, places, planned, isPlanComplete} = this;
+    return {units, reaches, places, planned, isPlanComplete};
+  }
+
+  private *take(rankMax: number): Generator<Part> {
+    const priced = this.waiting.filter(({rank}) => rank <= rankMax).map((unit) => ({unit, cost: costOfUnit(unit)}));
+    this.waiting = this.waiting.filter(({rank}) => rank > rankMax);
+    const priceOf = ({unit, cost}: (typeof priced)[number]): number =>
+      cost / (unit.sequences.length + unit.places.length);
+    priced.sort(
+      (a, b) => a.unit.rank - b.unit.rank || Math.floor(Math.log2(priceOf(a))) - Math.floor(Math.log2(priceOf(b))),
+    );
+    while (priced.length > 0) {
+      let count = 0;
+      for (let cost = 0; cost < PART_COST && count < priced.length; count++) cost += priced[count]?.cost ?? 0;
+      yield this.partOf(priced.splice(0, count).map(({unit}) => unit));
+    }
+  }
+
+  private get unreached(): Line[] {
+    const reached = new Set(this.reaches.flatMap(({lines}) => lines.map(({line}) => line)));
+    return [...this.places.values()].filter(
+      ({name, distance}) => (distance === 'changed' || !this.isAimed) && !reached.has(name),
+    );
+  }
+
+  private get lacksLines(): boolean {
+    return this.unreached.length > 0;
+  }
+
+  /** The changed functions of which no line was reached. */
+  private get unreachedFunctions(): Set<string> {
+    const reached = new Set(this.reaches.flatMap(({lines}) => lines.map(({line}) => this.places.get(line)?.function)));
+    return new Set(this.unreached.map((line) => line.function).filter((name) => !reached.has(name)));
+  }
+
+  private get lacksFunctions(): boolean {
+    return this.unreachedFunctions.size > 0;
+  }
+
+  private reachesChange = ({lines}: Reach): boolean =>
+    !this.isAimed ||
+    lines.some(
+      ({line}) => this.places.get(line)?.distance === 'changed' || this.places.get(line)?.distance === 'function',
+    );
+
+  private isOfReachedKind({kind}: Action): boolean {
+    return this.reaches.some((reach) => reach.action.kind === kind && this.reachesChange(reach));
+  }
+
+  private isLead({name}: Action): boolean {
+    return this.chosen.some(({reach}) => reach.action.name === name);
+  }
+
+  private surveyOf(site: Site, isWanted: (action: Action) => boolean): Reach[] {
+    return survey(this.build, site, this.catalog.at(site).filter(isWanted), [...this.places.keys()]);
+  }
+
+  /** Plans the experiments for what a survey has found. `least`: the rank of those at lines that were reached before. */
+  private plan(found: readonly Reach[], least = 0): void {
+    const {catalog, places} = this;
+    const unreached = new Set(this.unreached.map(({name}) => name));
+    const aimed = found.filter(this.reachesChange);
+    this.reaches = [...this.reaches, ...found];
+    const leads = this.leads.choose(
+      aimed,
+      places,
+      this.isAimed ? {rankMax: 2, countMax: 5} : {rankMax: 0, countMax: 0},
+    );
+    const units = [
+      ...this.unitsOfEach(aimed, (reach) => (reach.lines.some(({line}) => unreached.has(line)) ? 0 : least)),
+      ...leads.flatMap((lead) => {
+        const {reach, rank, rankOf} = lead;
+        const own = distinctPlaces(reach, places).map((place) => ({
+          ...place,
+          rank: (this.isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
+        }));
+        return [...unitsOfPairs(reach, own, usualSeconds(reach, catalog)), ...unitsOfRecovery(reach, rank, catalog)];
+      }),
+      ...this.reversed(found, leads),
+    ].filter(({rank, sequences}) => rank <= RANK_MAX && sequences.length > 0);
+    this.chosen.push(...leads);
+    this.planned = [...this.planned, ...units];
+    this.waiting.push(...units);
+  }
+
+  /** Each action alone, because the values of its fields can matter even where its path is the same. */
+  private unitsOfEach(reaches: readonly Reach[], rankOf: (reach: Reach) => number): Unit[] {
+    const [first] = reaches;
+    const byAction = groupBy(reaches, ({action}) => action.name);
+    const actions = [...byAction.values()].map(([reach]) => (reach as Reach).action);
+    return (first === undefined ? [] : draftsOfEach(first.site, actions)).map((draft) => {
+      const own = draft.actions.flatMap(({name}) => byAction.get(name) ?? []);
+      const lines = [...new Set(own.flatMap((reach) => reach.lines.map(({line}) => line)))];
+      const isVariant =
+        draft.actions.every(({rank, isRead}) => rank > 0 && isRead !== true) && byAction.size > VARIANTS_AT_ONCE;
+      return {rank: Math.min(...own.map(rankOf)) + Number(isVariant), sequences: [draft], lines, places: []};
+    });
+  }
+
+  /** The changed code can also be what must wait: other actions are held near it, and it runs meanwhile. */
+  private reversed(found: readonly Reach[], leads: readonly Lead[]): Unit[] {
+    const seconds = leads.filter(({rank, reach}) => rank === 0 && !isEvent(reach.action)).slice(0, REVERSED_MAX);
+    if (!this.isAimed || seconds.length === 0) return [];
+    const others = this.neighbours.choose(
+      found.filter(({action}) => !isEvent(action)),
+      this.places,
+      {rankMax: 0, countMax: 0},
+    );
+    return others.flatMap(({reach, rankOf}) => {
+      const own = distinctPlaces(reach, this.places)
+        .filter(({alike}) => alike.some((name) => rankOf(name) === 0 && !isAimedAt(this.places.get(name) as Line)))
+        .map((place) => ({...place, rank: Math.max(1, place.rank - 1)}));
+      return unitsOfPairs(reach, own, (member) =>
+        seconds.map(
+          ({reach: {action}}) => [action, Number(rankOfMeeting(action, reach.action, member) > RANK_MAX)] as const,
+        ),
+      );
+    });
+  }
+
+  private planSettings(settings: readonly Setting[], base: Site): void {
+    for (const setting of settings) {
+      const site = {...base, setting};
+      const unreached = new Set(this.unreached.map(({name}) => name));
+      const isWanted = (action: Action): boolean =>
+        this.isLead(action) ||
+        (isUsual(action) &&
+          (this.lacksFunctions || (this.lacksLines && (isEvent(action) || this.isOfReachedKind(action)))));
+      const found = this.surveyOf(site, isWanted);
+      const newsOf = ({lines}: Reach): string[] => lines.map(({line}) => line).filter((name) => unreached.has(name));
+      const [best] = found.toSorted((a, b) => newsOf(b).length - newsOf(a).length);
+      if (best !== undefined && newsOf(best).length > 0 && setting.length > 1 && this.isAimed) {
+        // Other options add noise to the outcomes, and a reader wants to know the one that matters.
+        const reachWith = (smaller: Setting, actions: readonly Action[]): Reach[] =>
+          survey(this.build, {...base, setting: smaller}, actions, [...this.places.keys()]);
+        const isEnough = (smaller: Setting): boolean =>
+          new Set(reachWith(smaller, [best.action]).flatMap(newsOf)).size >= new Set(newsOf(best)).size;
+        const news = [...new Set(found.filter((reach) => newsOf(reach).length > 0).map(({action}) => action))];
+        this.plan(
+          reachWith(narrowed(setting, isEnough, NARROWING_TRIALS), [
+            best.action,
+            ...news.filter((one) => one !== best.action).slice(0, VARIANTS_AT_ONCE / 4),
+          ]),
+        );
+      }
+      this.plan(found, 1);
+    }
+  }
+
+  /** Rarer actions and settings, and then the way to the errors whose handling has changed. */
+  private planUnreached({mentioned, groups, limits}: Settings): void {
+    if (!this.lacksLines) return;
+    const {lacksFunctions} = this;
+    const isOfEvents = lacksFunctions || this.chosen.some(({reach}) => isEvent(reach.action));
+    const isNew = (action: Action): boolean =>
+      !isUsual(action) && (isEvent(action) ? isOfEvents : lacksFunctions && !this.isOfReachedKind(action));
+    this.plan(this.surveyOf(ONE, isNew), 2);
+    if (isOfEvents && this.lacksLines)
+      this.plan(
+        this.surveyOf(
+          THREE,
+          (action) => isNew(action) && isEvent(action) && (action.rank === 1 || action.usesUpCluster === true),
+        ),
+        2,
+      );
+    if (this.lacksFunctions) this.planSettings([...mentioned, ...groups], THREE);
+    if (this.lacksLines) this.planLimits(limits);
+    if (!this.isAimed) return;
+    const approaches = approachesTo(this.build.side.build, this.unreachedFunctions, this.places).filter(
+      ({name}) => this.places.get(name)?.distance !== 'changed',
+    );
+    if (approaches.length === 0) return;
+    this.places = new Map([...this.places, ...approaches.map((line) => [line.name, line] as const)]);
+    for (const site of [ONE, THREE]) this.plan(this.surveyOf(site, isUsual), 1);
+  }
+
+  private planLimits(limits: readonly Setting[]): void {
+    for (const setting of limits) {
+      const unreached = new Set(this.unreached.map(({name}) => name));
+      const found = this.surveyOf(
+        {...ONE, setting},
+        (action) => this.isLead(action) || /each key$|100 kB\)$/.test(action.name),
+      );
+      if (found.some(({lines}) => lines.some(({line}) => unreached.has(line)))) this.plan(found, 2);
+    }
+  }
+}

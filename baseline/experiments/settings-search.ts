@@ -1,0 +1,72 @@
+// baseline/experiments/settings-search.ts: chooses settings as actions are chosen: by the changed lines that they reach. A start
+// for each of a hundred options would take too long, so they are tried in groups, which are halved until only the right ones are left.
+import {partsByHalves, withoutPart} from '../../base/halves.ts';
+import type {Change} from '../change/change.ts';
+import {SETTLE} from './actions/action.ts';
+import type {Lab} from './lab.ts';
+import {packagesOf} from './places.ts';
+import {type Option, optionsOf, type Setting, takes} from './settings.ts';
+import {SURVEY_SEED} from './survey.ts';
+
+export interface Settings {
+  /** The options that the change adds or mentions. */
+  readonly mentioned: readonly Setting[];
+  /** Nearly all options at once: without timers, and with them. */
+  readonly groups: readonly Setting[];
+  /** Each limit alone. */
+  readonly limits: readonly Setting[];
+}
+
+const MENTIONED_MAX = 4;
+const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z]/g, '');
+
+/** `--max-learners` is MaxLearners in the code, and `mvcc.chanBufLen` is chanBufLen. */
+function isMentioned({name}: Option, {changed = [], diff}: Partial<Change>): boolean {
+  const word = lettersOf(name.replace(/^experimental-|^\w+\.(?:default)?/, ''));
+  return [...changed, ...(diff?.lines ?? []).map(({text = ''}) => text)].some((text) => lettersOf(text).includes(word));
+}
+
+/** The options with which a member starts and serves. If only the baseline does, that is for an experiment to show. */
+function usable(setting: Setting, build: Lab, baseline: Lab | undefined): Setting {
+  if (setting.length === 0) return setting;
+  const lab = baseline !== undefined && setting.every((option) => takes(option, baseline.side)) ? baseline : build;
+  const site = {memberCount: 1, member: 'm1', setting} as const;
+  const {outcome, obstacle} = lab.alone({site, actions: [], moves: [SETTLE]}, {seed: SURVEY_SEED});
+  const results = Object.values(outcome);
+  if (obstacle === undefined && results.length > 0 && !results.some((text) => text.includes('"error"'))) return setting;
+  if (setting.length === 1) return [];
+  const middle = setting.length >> 1;
+  return [setting.slice(0, middle), setting.slice(middle)].flatMap((half) => usable(half, build, baseline));
+}
+
+export function settingsOf(build: Lab, baseline: Lab | undefined, change: Change | undefined): Settings {
+  const all = optionsOf(build.side.build, packagesOf(build.side.build));
+  // A flag can have several other values.
+  const options = all.filter((option) => all.find(({name}) => name === option.name) === option);
+  const isNew = (option: Option): boolean => baseline !== undefined && !takes(option, baseline.side);
+  const named = all.filter((option) => isNew(option) || isMentioned(option, change ?? {})).slice(0, MENTIONED_MAX);
+  const plain = options.filter(({isTimer, isLimit}) => isTimer !== true && isLimit !== true);
+  const timed = options.filter(({of, isTimer, value}) => isTimer === true || (of === 'gate' && value === 'true'));
+  const checked = (settings: readonly Setting[]): Setting[] =>
+    settings.map((setting) => usable(setting, build, baseline)).filter(({length}) => length > 0);
+  return {
+    mentioned: checked([
+      ...(named.length > 1 ? [named.filter(({isLimit}) => isLimit !== true)] : []),
+      ...named.map((option) => [option]),
+    ]),
+    groups: checked([plain, timed]),
+    limits: all.filter((option) => option.isLimit === true && !named.includes(option)).map((option) => [option]),
+  };
+}
+
+/** A part of the setting with which `holds` is still true. `trialsMax` limits the starts. */
+export function narrowed(setting: Setting, holds: (smaller: Setting) => boolean, trialsMax: number): Setting {
+  let best = setting;
+  let count = 0;
+  for (const part of partsByHalves(() => best.length, {isOnePass: true, isOver: () => count >= trialsMax})) {
+    const smaller = withoutPart(best, part);
+    count++;
+    if (holds(smaller)) best = smaller;
+  }
+  return best;
+}
