@@ -22,6 +22,7 @@ import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn, mainFinding} from './cause/failure.ts';
 import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
 import {explainCase} from './explain-case.ts';
+import {explainExperiment} from './explain-experiment.ts';
 import {explainServedProgram} from './explain-served-program.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
@@ -71,7 +72,9 @@ async function explainPlanRun(
     // A pull request waits for this, and its author already has both builds side by side.
     const budget = new Budget(reduced === undefined && changed === undefined ? events : events / 2);
     const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
-    const explained = await explainRun(run, {command, limits});
+    const experiment = [{...run, ...reduced}, run].find(({plan}) => plan.experiments !== undefined);
+    const explained =
+      experiment === undefined ? await explainRun(run, {command, limits}) : explainExperiment(experiment, command);
     const warning = takeErrorWarning();
     if (warning !== undefined) {
       progress.clear();

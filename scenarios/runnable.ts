@@ -15,6 +15,8 @@ const SEEDS_TRIED = 30;
 
 /** Throws InputError if the plan has a release whose binary was not given, or that the model does not know. */
 export function requireBinaries(plan: Plan, engine: Engine): void {
+  if (plan.experiments !== undefined && !offers(engine, 'functions'))
+    throw new InputError('experiments: they are only for a binary on the virtual clock; add --binary PATH');
   const [flag] = Object.keys(plan.cluster.binaryFlags ?? {});
   if (flag !== undefined && !offers(engine, 'functions'))
     throw new InputError(`cluster.binaryFlags: ${flag} is only for a binary on the virtual clock; add --binary PATH`);

@@ -2,6 +2,7 @@
 import type * as fc from 'fast-check';
 import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
+import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
 import type {Engine} from '../history/engine.ts';
 import type {Plan} from './plan/plan.ts';
 
@@ -69,6 +70,10 @@ export const scenario = (definition: Omit<Scenario, 'plans'>): Scenario =>
 export function findScenario(scenarios: readonly Scenario[], name: string): Scenario {
   const found = scenarios.find((candidate) => candidate.name === name);
   if (found !== undefined) return found;
+  if (name === EXPERIMENTS)
+    throw new InputError(
+      'experiments are no single run: use etcdsim campaign experiments --binary PATH, or replay a record',
+    );
   const names = scenarios.map((candidate) => candidate.name);
   const near = similarNames(name, names, 3);
   const hint = name.toLowerCase().endsWith('.json')

@@ -84,7 +84,7 @@ function tell(name: string, got: unknown, expected: unknown): Told {
   };
 }
 
-function situationOf({draft, pair}: Confirmed): string {
+function situationOf({draft, pair}: Pick<Confirmed, 'draft' | 'pair'>): string {
   const {site, hold, actions, moves} = draft;
   const where = site.setting.length === 0 ? '' : `With ${nameOfSetting(site.setting)}: `;
   if (hold === undefined || pair === undefined) {
@@ -110,7 +110,7 @@ function kindOfMove(name: string, moves: readonly Move[]): string {
   return call !== undefined && 'rpc' in call ? call.rpc : name.replace(/^stream \d+ of /, '');
 }
 
-export function unexpectedOf(confirmed: Confirmed, hasBaseline: boolean): Unexpected {
+export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: boolean): Unexpected {
   const {draft, result, novelty, others, baselineLineCount} = confirmed;
   const names = Object.keys(novelty);
   const [problem] = result.problems.filter((one) => names.includes(`${PROBLEM}${signatureOf(one)}`));
@@ -134,8 +134,9 @@ export function unexpectedOf(confirmed: Confirmed, hasBaseline: boolean): Unexpe
         ? `, without a hold${holds}`
         : `, in either order${holds}`;
   const isQuiet = draft.hold === undefined && !draft.moves.some(disturbs) && draft.looks !== 'restart';
+  const hangs = Object.values(novelty).some((text) => text.includes(HANGS));
   return {
-    rule: hasBaseline ? (isQuiet ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
+    rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
     expectation: (draft.hold && result.stack?.[0]?.name) ?? kind,
     what: capitalized(`${situationOf(confirmed)} ${told.map(({got}) => got).join(', and ')}.`),

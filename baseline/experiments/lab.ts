@@ -3,13 +3,12 @@
 import {must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Experiment, Move} from '../../cluster/experiments/experiment-schema.ts';
+import {EXPERIMENTS, type Experiment, type Move} from '../../cluster/experiments/experiment-schema.ts';
 import type {Made} from '../../cluster/experiments/experimenter.ts';
 import type {ReachedLine} from '../../cluster/experiments/line-traps.ts';
 import type {Outcome} from '../../cluster/experiments/outcome.ts';
 import {onBuilds} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import type {Build} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {withBinaryFlags} from '../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
@@ -22,8 +21,7 @@ import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
 import {type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
 import {clusterFieldsOf, nameOfSetting, TIMER_US} from './settings.ts';
-
-export const EXPERIMENTS = 'experiments';
+import type {LabOptions, Side} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
 const BATCH_MAX = 120;
@@ -31,11 +29,6 @@ const BATCH_MAX = 120;
 const ELECTION_TICKS = 5;
 /** Each experiment compacts, so what the table forbids together with that is never sent. */
 const USED_RPCS = ['KV/Compact'];
-
-export interface Side {
-  readonly build: Build;
-  readonly release: string;
-}
 
 export interface Result {
   /** Empty if the run has ended during it. */
@@ -55,11 +48,6 @@ export interface RunOptions {
   readonly lines?: readonly string[];
   /** The rest is not made, and has no result. */
   readonly isEnough?: (outcome: Outcome) => boolean;
-}
-
-export interface LabOptions {
-  readonly hasExemptions: boolean;
-  readonly plant?: string | undefined;
 }
 
 const hasUsers = (draft: Draft): boolean => subjectsOf(draft).has('users');

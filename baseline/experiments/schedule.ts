@@ -6,12 +6,13 @@ import type {Change} from '../change/change.ts';
 import type {Action} from './actions/action.ts';
 import {Catalog, rankOfMeeting} from './actions/catalog.ts';
 import {isEvent, type Site} from './draft.ts';
-import type {Lab} from './lab.ts';
+import {Lab} from './lab.ts';
 import {type Lead, Leads} from './leads.ts';
 import {approachesTo, isAimedAt, type Line, placesOf} from './places.ts';
 import type {Setting} from './settings.ts';
 import {narrowed, type Settings, settingsOf} from './settings-search.ts';
 import {draftsOfEach, type Reach, survey} from './survey.ts';
+import type {Subject} from './task.ts';
 import {costOfUnit, distinctPlaces, RANK_MAX, type Unit, unitsOfPairs, unitsOfRecovery, usualSeconds} from './units.ts';
 
 /** About four CPU seconds, in the units of costOf(). */
@@ -292,4 +293,22 @@ export class Schedule {
       if (found.some(({lines}) => lines.some(({line}) => unreached.has(line)))) this.plan(found, 2);
     }
   }
+}
+
+/** The surveys take many seconds, and give the same result each time. */
+let kept: {readonly key: string; readonly schedule: Schedule} | undefined;
+
+export function scheduleOf({build, baseline, change, hasExemptions, plant}: Subject): Schedule {
+  const task = {build, baseline, change, hasExemptions, plant};
+  const key = JSON.stringify(task);
+  if (kept?.key !== key)
+    kept = {
+      key,
+      schedule: new Schedule(
+        new Lab(task.build, task),
+        task.baseline && new Lab(task.baseline, {...task, plant: undefined}),
+        task.change,
+      ),
+    };
+  return kept.schedule;
 }

@@ -1,4 +1,6 @@
 // baseline/experiments/tried.ts: what one part has tried, as plain data for the line of its run. The report adds these up.
+import type {Unexpected} from '../../cluster/experiments/experiment-schema.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import type {Made, Suspect} from './judge.ts';
 import type {Part} from './schedule.ts';
 import {nameOfSetting} from './settings.ts';
@@ -13,7 +15,17 @@ export interface TriedLine {
   readonly plannedCount: number;
 }
 
+/** A finding with its record. */
+export interface Shown {
+  readonly record: RunRecord;
+  readonly unexpected: Unexpected;
+  /** Where a reviewer would put it: `file.go:12`. */
+  readonly line: string | undefined;
+}
+
 export interface Tried {
+  /** Of the part, over all shards and nights. */
+  readonly index: number;
   /** Its place in the systematic search; absent: it was drawn. */
   readonly number?: number | undefined;
   /** Present once the last systematic part is known. */
@@ -31,13 +43,19 @@ export interface Tried {
   readonly old?: readonly string[] | undefined;
   /** Why some clusters could not be set up. */
   readonly obstacles?: readonly string[] | undefined;
+  /** What the record of the part shows. */
+  readonly comment?: {readonly text: string; readonly line?: string | undefined} | undefined;
+  /** Behaviour that differs without a hold or a fault. `kind`: the call and its field. */
+  readonly changes?: readonly {readonly kind: string; readonly text: string}[] | undefined;
   /** Only in the first part after a survey: all that is planned so far. */
   readonly plan?:
     | {readonly plannedCount: number; readonly isComplete: boolean; readonly lines: Readonly<Record<string, TriedLine>>}
     | undefined;
 }
 
-export interface TriedInput extends Pick<Tried, 'number' | 'partCount'> {
+export interface TriedInput extends Pick<Tried, 'index' | 'number' | 'partCount'> {
+  readonly shown: Shown | undefined;
+  readonly changed: readonly Shown[];
   readonly known: Part;
   readonly isFirstOfSurvey: boolean;
   readonly made: readonly Made[];
@@ -80,7 +98,11 @@ function planOf({places, reaches, planned, isPlanComplete}: Part): NonNullable<T
   return {plannedCount: experiments.length, isComplete: isPlanComplete, lines: Object.fromEntries(lines)};
 }
 
-export function triedIn({number, partCount, known, isFirstOfSurvey, made, unexamined, old}: TriedInput): Tried {
+export const textOf = ({unexpected: {what, otherwise}}: Shown): string =>
+  `${what} ${otherwise}`.trim().replace(/\.$/, '');
+
+export function triedIn(input: TriedInput): Tried {
+  const {index, number, partCount, known, isFirstOfSurvey, made, unexamined, old, shown, changed} = input;
   const isChanged = (line: string): boolean => known.places.get(line)?.distance === 'changed';
   const open = new Set(unexamined.map(({result}) => result));
   const all = made.flatMap(({unit, sequences, holds}) =>
@@ -95,6 +117,7 @@ export function triedIn({number, partCount, known, isFirstOfSurvey, made, unexam
   const isSurveyed = (line: string): boolean => known.reaches.some(({lines}) => lines.some((one) => one.line === line));
   const some = <T>(items: Iterable<T>): T[] | undefined => ([...items].length === 0 ? undefined : [...new Set(items)]);
   return {
+    index,
     number,
     partCount,
     madeCount: judged.length,
@@ -104,6 +127,8 @@ export function triedIn({number, partCount, known, isFirstOfSurvey, made, unexam
     unexaminedCount: open.size || undefined,
     old: some(old),
     obstacles: some(all.flatMap(({result}) => result.obstacle ?? [])),
+    comment: shown && {text: textOf(shown), line: shown.line},
+    changes: some(changed.map((one) => ({kind: one.unexpected.expectation, text: textOf(one)}))),
     plan: isFirstOfSurvey ? planOf(known) : undefined,
   };
 }

@@ -22,9 +22,9 @@ import {jobOf} from '../../commands/campaign/queue/local-files.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../commands/campaign/results/campaign-results.ts';
-import type {RunKey} from '../../commands/campaign/spec.ts';
-import {isGuided} from '../../commands/campaign/spec.ts';
-import {readState} from '../../commands/campaign/state/state.ts';
+import type {CampaignSpec, RunKey} from '../../commands/campaign/spec.ts';
+import {isGuided, isPart, lastBuildOf} from '../../commands/campaign/spec.ts';
+import {firstPartOf, readState} from '../../commands/campaign/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../commands/campaign/state/stored-plans.ts';
 import {Stopper} from '../../commands/campaign/stopper.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
@@ -90,12 +90,21 @@ export async function campaignCommand(
       makeFolder(out);
       return lockFolder(out);
     });
-    const claimed = await writing(out, () => claimCampaignFolder(out, wanted.specFor));
+    const claimed = await writing(out, () =>
+      claimCampaignFolder(out, (id) => withEarlier(wanted.specFor(id), earlier)),
+    );
     return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs}, given, queue);
   } finally {
     release?.();
     await queue?.close();
   }
+}
+
+/** Experiments need both on every machine that makes them. */
+function withEarlier(spec: CampaignSpec, {state, accepted}: Pick<ResultsOptions, 'state' | 'accepted'>): CampaignSpec {
+  if (!spec.targets.some(({scenario}) => isPart(spec, scenario))) return spec;
+  const firstPart = spec.baseline === undefined ? firstPartOf(state, spec.id, lastBuildOf(spec)) : 0;
+  return {...spec, limits: {...spec.limits, accepted: [...accepted.names], firstPart}};
 }
 
 /** A folder that takes no file at the start is a mistake in the input. */

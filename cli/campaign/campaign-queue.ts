@@ -29,12 +29,13 @@ export async function connectQueue(address: Address, warn: (line: string) => voi
 }
 
 /** Without workers, the campaign makes no run. */
-export function workerLine({shown}: Address, {cases, binaries, targets}: CampaignSpec): string {
+export function workerLine({shown}: Address, {cases, binaries, targets, baseline}: CampaignSpec): string {
   // Each worker has the shipped cases.
   const shipped = inTurnsOf({targets});
   const code = cases
     .filter(({name, text}) => text === undefined && !shipped.includes(name))
     .map(({name}) => shellWord(name));
-  const etcd = binaries.map(({release}) => `--etcd ${release}=PATH`);
+  const ofBuilds = baseline === undefined ? [] : ['--binary PATH --baseline PATH'];
+  const etcd = [...binaries.map(({release}) => `--etcd ${release}=PATH`), ...ofBuilds];
   return `on each machine, run: ${[programName(), 'worker', ...code, '--queue', shellWord(shown), ...etcd].join(' ')}`;
 }

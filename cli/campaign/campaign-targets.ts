@@ -3,11 +3,12 @@
 import {relative, sep} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import {InputError, SetupProblem} from '../../base/input-error.ts';
+import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../commands/campaign/all.ts';
 import {hashOfFile} from '../../commands/campaign/queue/local-files.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
-import {engineOf, releasesWithBinary} from '../../history/engine.ts';
-import {type PlanOverride, planFileIn} from '../../history/overrides.ts';
+import {type CampaignSpec, isPart} from '../../commands/campaign/spec.ts';
+import {clientOf, engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
+import {type PlanOverride, planFileIn, settingsIn} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
@@ -52,11 +53,14 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   const shipped = given.includes('all') ? await shippedFits(choice) : {fits: [], notes: []};
   const named = given.flatMap((name) => {
     if (name === 'all')
-      return allInOrder(
-        shipped.fits.map(({scenario}) => scenario),
-        engineOf(choice),
-      );
-    return isOwnPlan ? [name] : [findScenario(ALL_SCENARIOS, name).name];
+      return [
+        ...(offers(engineOf(choice), 'functions') ? [EXPERIMENTS] : []),
+        ...allInOrder(
+          shipped.fits.map(({scenario}) => scenario),
+          engineOf(choice),
+        ),
+      ];
+    return isOwnPlan || name === EXPERIMENTS ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
   const own = [...new Set(names.filter(isCasePath).map(fromHere))];
   const cases = (await Promise.all(own.map((path) => caseNames(path, console.error)))).flat();
@@ -109,7 +113,20 @@ export const fromHere = (path: string): string => relative('.', path).replaceAll
 
 const defaultReleases = (): string[] => PLAYABLE_MINORS.slice(-MAINTAINED_MINORS).map((minor) => newestOf(minor));
 
+/** Throws InputError. */
+function requireExperiments(overrides: readonly PlanOverride[]): void {
+  const engine = engineOf({overrides});
+  if (!offers(engine, 'functions'))
+    throw new InputError('experiments need a real etcd on the virtual clock: add --binary PATH');
+  if (clientOf(engine) !== undefined || settingsIn(overrides).some(({path}) => path !== 'exemptions'))
+    throw new InputError(
+      'experiments choose their own clusters and requests: leave out --members, --for, --set and a program',
+    );
+}
+
 function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): Fit {
+  if (isPart({overrides: [...overrides]}, scenario))
+    return fitOf(scenario, [releases.at(-1)], () => requireExperiments(overrides));
   const etcd = releasesWithBinary(engineOf({overrides}));
   const check = (release: string | undefined): void =>
     requireRunnable(scenario, [...overrides, ...releaseOverride(release)]);

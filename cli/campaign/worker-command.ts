@@ -15,7 +15,7 @@ import {codeName} from '../../explain/repeat/code-commit.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {counted, grouped} from '../../reports/format.ts';
 import {EXIT_OK} from '../exit-code.ts';
-import {useBinaries} from '../options/binary-option.ts';
+import {buildsAt, useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseBinary, parseTimeLimitMs} from '../options/values.ts';
 import {pauseBusy} from '../output/busy.ts';
@@ -25,6 +25,7 @@ export interface WorkerArguments {
   readonly queue: Address;
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
+  readonly baseline?: string;
   readonly jobs: string;
   readonly wait: string;
 }
@@ -77,11 +78,13 @@ export async function workerCommand(cases: readonly string[], given: WorkerArgum
   }
 }
 
-async function ownFiles(cases: readonly string[], {etcd, binary = []}: WorkerArguments): Promise<OwnFiles> {
+async function ownFiles(cases: readonly string[], {etcd, binary = [], baseline}: WorkerArguments): Promise<OwnFiles> {
+  const [before] = baseline === undefined ? [] : await buildsAt([baseline], '--baseline');
   const builds = Object.values(buildsIn(await useBinaries(binary)) ?? {});
   const binaries = await Promise.all(etcd.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
   const byHash = (paths: readonly string[]) => new Map(paths.map((path) => [hashOfFile(path), path]));
   return {
+    baseline: before?.[1],
     cases: byHash([...shippedCaseFiles(), ...withShippedCases(cases).map((name) => name.replace(/#\d+$/, ''))]),
     binaries: byHash([...binaries.map(({path}) => path), ...builds.map(({file}) => file)]),
   };

@@ -17,6 +17,7 @@ export function addWorker(program: Command, exits: Exits): void {
     .argument('[case...]', 'the cases with code that the campaign has; they are matched by their contents')
     .addOption(queueOption('the database of the campaign').makeOptionMandatory())
     .addOption(binaryOption('an etcd that the campaign runs on the virtual clock'))
+    .option('--baseline <path>', 'the baseline of the campaign, which its experiments need')
     .option('--etcd <release=path>', 'an etcd that the campaign runs in real time; may be repeated', collect, [])
     .addOption(jobsOption('all cores, or 1 for real binaries'))
     .option('--wait <duration>', 'end if no campaign is running for this time', '5m')

@@ -10,6 +10,9 @@ import {HOUR_US, whole} from '../setup/limits.ts';
 import type {Problem} from '../setup/problems.ts';
 import {type Step, stepSchema} from '../steps/steps.ts';
 
+/** Their name among the scenarios of a campaign. */
+export const EXPERIMENTS = 'experiments';
+
 const MOVES_MAX = 10_000;
 
 /** A noun phrase, such as `a put`. The outcome has the result of the move under this name. */

@@ -7,8 +7,9 @@ import {z} from 'zod';
 import {must} from '../../base/assert.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {CHANGE_FIELDS} from '../../baseline/change/change.ts';
+import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {engineOf, offers} from '../../history/engine.ts';
-import {buildsIn} from '../../history/overrides.ts';
+import {buildsIn, planFileIn} from '../../history/overrides.ts';
 
 const whole = z.number().int().min(0);
 
@@ -58,6 +59,10 @@ export const SPEC_SCHEMA = z.object({
     requireAll: z.boolean().optional(),
     /** Any behaviour that differs from the baseline fails the job. */
     sameBehaviour: z.boolean().optional(),
+    /** The names in the accept file, because an accepted finding must not end a part of the experiments. */
+    accepted: z.array(z.string()).optional(),
+    /** The part of the experiments that the first seed makes, if earlier campaigns have made some. */
+    firstPart: whole.optional(),
   }),
 });
 
@@ -82,6 +87,14 @@ export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true ||
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: CampaignSpec): boolean =>
   baseline !== undefined && buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
+
+/** Its SHA-256; empty: there is none. */
+export const lastBuildOf = ({overrides}: CampaignSpec): string =>
+  Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
+
+/** Is it a part of the experiments? A plan of the user can have that name too. */
+export const isPart = ({overrides}: Pick<CampaignSpec, 'overrides'>, scenario: string): boolean =>
+  scenario === EXPERIMENTS && planFileIn(overrides) === undefined;
 
 /** The scenarios and cases, each once. */
 export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [

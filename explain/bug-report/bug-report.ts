@@ -1,6 +1,7 @@
 // explain/bug-report/bug-report.ts: the minimal reproduction of a failure as a report for etcd's maintainers: Markdown
 // with commands, and a Go test. If neither can show the failure, the report says why and gives the replay.
 
+import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {Transcript} from '../../cluster/members/transcript.ts';
 import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -8,6 +9,7 @@ import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {replayLine} from '../../reports/reproduce.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {transcriptOf} from '../script/transcript-of.ts';
 import {faultWords} from '../story/words.ts';
@@ -38,6 +40,14 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const title = titleOf(finding);
   const environment = environmentOf(record, transcript, engine);
   const parts = {finding, environment, recordName, replay: replayLine({program: 'npx etcdsim', record: recordName})};
+  const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
+  if (experiments !== undefined) {
+    const stack = record.timeline.flatMap((one) =>
+      one.kind === 'note' && one.about?.kind === 'stalls' ? one.about.places.flatMap((place) => place.stack ?? []) : [],
+    );
+    const obstacle = 'There is no Go test, because the report lists the steps of an experiment.';
+    return {title, obstacle, markdown: markdownReport({...parts, reproduction: {experiments, stack}})};
+  }
   const known = obstacleIn(record, transcript, finding);
   const script = known === undefined ? failingScript(record, transcript, finding) : undefined;
   if (script === undefined) {

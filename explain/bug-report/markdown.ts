@@ -1,11 +1,14 @@
 // explain/bug-report/markdown.ts: the text of a bug report, in the order of etcd's form for issues. All that comes from
 // the run stands in code spans and blocks, so none of it can become markup.
 
+import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
+import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, variableOf} from '../script/script.ts';
+import {listedMoves} from '../story/listed-requests.ts';
 import {type Fact, pathText} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
 import type {Result} from './play-script.ts';
@@ -20,6 +23,8 @@ export interface ReportParts {
   readonly recordName: string;
   readonly reproduction:
     | {readonly script: FailingScript; readonly shell: string; readonly testFile: string; readonly testCommand: string}
+    /** `stack`: of the goroutine that is held. */
+    | {readonly experiments: Experiments; readonly stack: readonly GoFrame[]}
     /** Why there are no commands, as a sentence of our own. */
     | {readonly obstacle: string};
 }
@@ -73,6 +78,17 @@ export const titleOf = (finding: Finding): string =>
     ? `Unexpected result in ${finding.expectation.replaceAll(/[^\w/. ]/g, ' ')}`
     : guaranteeOf(finding).title;
 
+function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): string[] {
+  const steps = ['Do this on a new cluster, one step after the other:', block(listedMoves(experiments, false))];
+  const [hold] = experiments.list.flatMap((one) => one.hold ?? []);
+  if (hold === undefined) return steps;
+  return [
+    'It needs a goroutine that stands still. Put a failpoint or a sleep directly before this line, and let it act only where the steps say HOLD:',
+    block([hold.line, ...stack.map(({name, file, line}) => `  ${name}  ${file}:${line}`)]),
+    ...steps,
+  ];
+}
+
 export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
   const {rule, source} = guaranteeOf(finding);
   const isPromised = finding.check !== 'model' && finding.check !== 'expectation';
@@ -87,10 +103,14 @@ export function markdownReport({finding, environment, replay, recordName, reprod
       ...['## How to reproduce it', ...steps, ...replayed],
       ...['## Version and configuration', block(environment)],
     ].join('\n\n')}\n`;
-  if ('obstacle' in reproduction)
-    return sections([], isPromised ? guarantee : [`Expected, although etcd does not promise it: ${rule}.`], [
-      reproduction.obstacle,
-    ]);
+  const promise = isPromised ? guarantee : [`Expected, although etcd does not promise it: ${rule}.`];
+  if ('obstacle' in reproduction) return sections([], promise, [reproduction.obstacle]);
+  if ('experiments' in reproduction) {
+    const {experiments, stack} = reproduction;
+    const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
+    const happened = comments.filter((what) => !finding.message.includes(what)).map((what) => block([what]));
+    return sections(happened, promise, experimentSteps(experiments, stack));
+  }
   const {script, shell, testFile, testCommand} = reproduction;
   const {actions, expected, got, failedCount, runCount, needsFixes} = script;
   const asserted = expected.kind === 'ok' ? expected.facts : [];

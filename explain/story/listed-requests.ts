@@ -1,12 +1,14 @@
 // explain/story/listed-requests.ts: the requests that a plan lists, in lines for people.
 
+import type {Experiments, Move} from '../../cluster/experiments/experiment-schema.ts';
 import {fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Reference} from '../../cluster/generator/call-sequence.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {ApiCall, PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
-import {counted} from '../../reports/format.ts';
+import {counted, listed} from '../../reports/format.ts';
 
 const LINES_MAX = 40;
+const NAMES_MAX = 4;
 const TEXT_LENGTH_MAX = 60;
 
 const msText = (us: number): string => `${us / 1_000} ms`;
@@ -97,6 +99,38 @@ function momentText({atUs, when, repeats}: RequestGroup): string {
   const awaited = [label && `the step ${label}`, state && `${repeats ? 'each' : 'the first'} "${state}"`];
   const what = awaited.filter((one) => one !== undefined).join(' and ');
   return `from ${time} on, ${afterUs > 0 ? `${msText(afterUs)} after` : 'at'} ${what}`;
+}
+
+function moveLines(move: Move, to: string): string[] {
+  if (move.do !== 'requests') return [move.name];
+  const member = move.member === 'all' ? 'each member' : (move.member ?? to);
+  const repeated = move.everyUs === undefined ? '' : `, every ${msText(move.everyUs)} in the background`;
+  return [`${move.name}, to ${member}${repeated}:`, ...move.calls.map((call) => `  ${callText(call)}`)];
+}
+
+/** All that an experiment does, in its order. `isShort`: the past and the final reads only by their names. */
+export function listedMoves({opening, list}: Experiments, isShort: boolean): string[] {
+  return list.flatMap(({member, past, moves, looks, hold}) => {
+    const linesOf = (some: readonly Move[]): string[] => some.flatMap((move) => moveLines(move, member));
+    const around = (title: string, some: readonly Move[]): string[] => {
+      if (some.length === 0) return [];
+      const names = some.filter((move) => move.do !== 'wait').map(({name}) => name);
+      const more = names.length > NAMES_MAX ? [`${names.length - NAMES_MAX} more`] : [];
+      return isShort
+        ? [`${title}: ${listed([...names.slice(0, NAMES_MAX), ...more])}`]
+        : [`${title}:`, ...linesOf(some).map((line) => `  ${line}`)];
+    };
+    const own = moves.flatMap((move, at) => [
+      ...linesOf([move]),
+      ...(at === hold?.move
+        ? [
+            `HOLD the goroutine of ${hold.member} that reaches ${hold.line}${hold.hit > 1 ? `, at pass ${hold.hit}` : ''}`,
+          ]
+        : []),
+      ...(hold !== undefined && at === hold.move + hold.during ? ['RELEASE that goroutine'] : []),
+    ]);
+    return [...around('before', [...opening, ...past]), ...own, ...around('afterwards', looks)];
+  });
 }
 
 /** A line for each group, and below it an indented one for each call. */

@@ -26,8 +26,19 @@ export function comparisonText(comparison: BaselineComparison): string {
 export const acceptLine = (name: string): string => `Etcdsim-Accept: ${name}`;
 
 /** What the change does to runs that pass. The kinds of difference follow it. */
-export function changeCounts({executedCount, identicalCount, timingCount, differences}: ChangeSummary): string {
-  const differingCount = differences.reduce((sum, {runCount}) => sum + runCount, 0);
+export function changeCounts(change: ChangeSummary): string {
+  const hasOthers = change.differences.some(({isOfExperiment}) => isOfExperiment === true);
+  if (!hasOthers) return runCounts(change);
+  const runs =
+    change.executedCount === 0
+      ? ''
+      : `${runCounts(change).replace(/, the first difference is:$/, ', a result differs.')} `;
+  return `${runs}Your change behaves differently from the baseline:`;
+}
+
+function runCounts({executedCount, identicalCount, timingCount, differences}: ChangeSummary): string {
+  const ofRuns = differences.filter(({isOfExperiment}) => isOfExperiment !== true);
+  const differingCount = ofRuns.reduce((sum, {runCount}) => sum + runCount, 0);
   const comparedCount = identicalCount + timingCount + differingCount;
   const executed = `${counted(executedCount, 'passing run')} executed your change`;
   if (comparedCount === 0) return `${executed}${executedCount === 0 ? '' : ', and none of them ran on the baseline'}.`;
@@ -40,8 +51,11 @@ export function changeCounts({executedCount, identicalCount, timingCount, differ
 }
 
 /** Where to see one kind of difference, and how to accept it. */
-export function changeAdvice({name, runCount, example, isAccepted}: ChangedBehaviour): string {
-  const runs = `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
+export function changeAdvice({name, runCount, example, isAccepted, isOfExperiment}: ChangedBehaviour): string {
+  const runs =
+    isOfExperiment === true
+      ? `An experiment has shown it, with seed ${example.seed}.`
+      : `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
   return isAccepted
     ? `${runs} It is accepted.`
     : `${runs} If it is intended, accept it with the line '${acceptLine(name)}'.`;

@@ -16,7 +16,8 @@ interface Annotation {
   readonly title: string;
   readonly lines: readonly string[];
   /** GitHub shows it at these lines of the pull request. */
-  readonly range?: MissedRange;
+  readonly range?: Pick<MissedRange, 'file' | 'first' | 'last'> | undefined;
+  readonly isOfMissedLines?: boolean;
 }
 
 /** The commands, without line ends. */
@@ -31,7 +32,7 @@ export function annotationLines(report: CampaignReport): string[] {
     const own = all.filter((one) => one.level === level);
     if (own.length <= KEPT_MAX) return own;
     const rest = own.slice(KEPT_MAX - 1);
-    const placeCount = rest.filter(({range}) => range !== undefined).length;
+    const placeCount = rest.filter(({isOfMissedLines}) => isOfMissedLines === true).length;
     const title = [
       ...(rest.length === placeCount ? [] : [`${counted(rest.length - placeCount, 'cause')} more`]),
       ...(placeCount === 0 ? [] : [`changed lines never ran in ${counted(placeCount, 'more place')}`]),
@@ -48,7 +49,15 @@ const missedAnnotation = (range: MissedRange): Annotation => ({
   title: 'Changed code that never ran',
   lines: [`No run executed this part of ${range.function}, so the campaign says nothing about it.`],
   range,
+  isOfMissedLines: true,
 });
+
+/** Only the diff tells the path of a file in the repository. */
+function rangeOf({experiment}: ReportedCause, {trust}: CampaignReport): Annotation['range'] {
+  const [, file = '', line] = /^(.*):(\d+)$/.exec(experiment?.line ?? '') ?? [];
+  const isInDiff = trust.changedLines?.lines.some((one) => one.file === file) === true;
+  return isInDiff ? {file, first: Number(line), last: Number(line)} : undefined;
+}
 
 function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation {
   const share = shareText(cause, report);
@@ -57,6 +66,7 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
     level: isFailing(cause, report) ? 'error' : ['open', 'undecided'].includes(tagOf(cause)) ? 'warning' : 'notice',
     title: `${statusWord(cause, report)} ${cause.name}`,
     lines: lines.filter((line) => line !== ''),
+    range: rangeOf(cause, report),
   };
 }
 

@@ -29,6 +29,15 @@ export interface BaselineComparison {
   readonly why?: string | undefined;
   /** The campaign has not come to the end of the comparison. */
   readonly isUnfinished?: boolean | undefined;
+  /** More runs have not decided it, and this experiment with the requests of the failed run has. */
+  readonly experiment?: ExperimentComment | undefined;
+}
+
+export interface ExperimentComment {
+  /** Sentences, without the last full stop. */
+  readonly text: string;
+  /** `file.go:12`. The path is that of the diff, if the file is in it. */
+  readonly line?: string | undefined;
 }
 
 /** One run, for a list of examples. */
@@ -65,6 +74,8 @@ export interface ReportedCause {
   readonly isDifference?: boolean | undefined;
   /** Present if the campaign has a baseline, unless the cause is accepted or resolved. */
   readonly comparison?: BaselineComparison | undefined;
+  /** If an experiment has found it. */
+  readonly experiment?: ExperimentComment | undefined;
   /** Of one that the baseline is not shown to have: the page with one of its runs on both builds. */
   readonly bothBuilds?: string | undefined;
   /** Real members failed. Their runs cannot be repeated, so no explanation will come. */
@@ -148,6 +159,37 @@ export interface ChangedLines {
   readonly warnings: readonly string[];
 }
 
+export interface TriedLine {
+  /** `file.go:12` */
+  readonly name: string;
+  readonly function: string;
+  /** Some of the actions that reach it, and how many do. */
+  readonly actions: readonly string[];
+  readonly actionCount: number;
+  readonly plannedCount: number;
+  readonly madeCount: number;
+}
+
+export interface ExperimentsSummary {
+  /** Of the systematic search. Until its plan is complete, later surveys add to it. */
+  readonly madeCount: number;
+  readonly plannedCount?: number | undefined;
+  readonly isPlanComplete: boolean;
+  readonly hasEnded: boolean;
+  /** Earlier campaigns have made its first part. */
+  readonly isContinued?: boolean | undefined;
+  /** Planned holds that met no goroutine. */
+  readonly missedCount: number;
+  /** Further experiments, with random pasts and arguments. */
+  readonly drawnCount: number;
+  /** Outcomes that were odd, and for which there was no time. */
+  readonly unexaminedCount: number;
+  /** The changed ones. */
+  readonly lines: readonly TriedLine[];
+  /** Why some clusters could not be set up. */
+  readonly obstacles: readonly string[];
+}
+
 /** What says whether the outcome can be trusted. An absent part does not apply to this command. */
 export interface Trust {
   /** `failure`: what the binary did in place of showing the defect. */
@@ -159,6 +201,7 @@ export interface Trust {
         readonly failure?: string | undefined;
       }
     | undefined;
+  readonly experiments?: ExperimentsSummary | undefined;
   /** Of --min-runs. */
   readonly runsMin?: number | undefined;
   /** Small cases of earlier nights. Those that neither pass nor fail could not be replayed. */
@@ -197,6 +240,8 @@ export interface ChangedBehaviour {
   readonly text: string;
   readonly runCount: number;
   readonly example: ReportedRun;
+  /** The example is a part of the experiments, so it is none of the runs that are counted beside it. */
+  readonly isOfExperiment?: boolean | undefined;
   /** The page with one of these runs on both builds. */
   readonly bothBuilds?: string | undefined;
   readonly isAccepted: boolean;

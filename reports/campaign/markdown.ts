@@ -3,6 +3,7 @@
 
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {missedRanges, missedText} from './coverage-rows.ts';
@@ -34,6 +35,7 @@ export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES
     nightsTable(report),
     trustTable(report),
     missedLines(report),
+    experimentLines(report),
     scenarioTable(report),
   ].filter((part) => part !== '');
   const causes = sortedCauses(report).map((cause) => causePart(cause, report));
@@ -94,11 +96,18 @@ function trustTable(report: CampaignReport): string {
 }
 
 function missedLines({trust}: CampaignReport): string {
-  const all = missedRanges(trust.changedLines?.lines ?? []).map(missedText);
+  return foldedList('Changed lines that never ran', missedRanges(trust.changedLines?.lines ?? []).map(missedText));
+}
+
+function experimentLines({trust: {experiments}}: CampaignReport): string {
+  return experiments === undefined ? '' : foldedList('Experiments at the changed lines', triedLines(experiments));
+}
+
+function foldedList(title: string, all: readonly string[]): string {
   if (all.length === 0) return '';
   const more = all.length > RANGES_SHOWN ? [`and ${grouped(all.length - RANGES_SHOWN)} more: see index.html`] : [];
   const list = codeBlock([...all.slice(0, RANGES_SHOWN), ...more], 'text');
-  return `\n<details><summary>Changed lines that never ran</summary>\n${list}\n</details>\n`;
+  return `\n<details><summary>${title}</summary>\n${list}\n</details>\n`;
 }
 
 function scenarioTable({scenarios}: CampaignReport): string {

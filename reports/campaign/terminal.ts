@@ -2,14 +2,17 @@
 
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
-import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, trustRows} from './words.ts';
+import {isFailing} from './failing.ts';
+import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
 
 /** The column in which the numbers of runs end. */
 const WIDTH = 82;
 const SCENARIOS_NAMED = 6;
 const UNDECIDED_SHOWN = 3;
+const TRIED_SHOWN = 20;
 
 /** Users' text as one line of a log. GitHub takes `::` at the start of a line, and `##[` anywhere, for a command. */
 export const logLine = (text: string): string =>
@@ -22,7 +25,10 @@ const logCommand = (command: string): string => command.replaceAll('##[', "#''#[
 
 /** The lines, without line ends. `page`: the path of index.html for the reader. */
 export function finalLines(report: CampaignReport, page?: string): string[] {
-  const causes = sortedCauses(report);
+  const all = sortedCauses(report);
+  // They are not the author's, and would push the rest off the screen. The page and the job summary have them whole.
+  const old = all.filter((cause) => tagOf(cause) === 'old' && !isFailing(cause, report));
+  const causes = all.filter((cause) => !old.includes(cause));
   const margin = Math.max(0, ...causes.map((cause) => statusWord(cause, report).length)) + 2;
   // Every campaign misses some situations; the page lists them.
   const doubts = trustRows(report).filter(
@@ -33,9 +39,11 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const parts = [
     [firstLine(report)],
     causes.flatMap((cause) => causeLines(cause, report, margin, folder)),
+    old.map((cause) => `  OLD  ${cause.name}, in ${counted(runCountOf(cause), 'run')}: the baseline has it too`),
     report.change === undefined ? [] : changeLines(report.change, folder),
     [
       ...doubts.map(({label, text}) => `  ${label}: ${text}`),
+      ...experimentLines(report),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
         `  ${scenario} seed ${seed}: ${message}`,
         ...(command === undefined ? [] : [`    ${logCommand(command)}`]),
@@ -76,6 +84,15 @@ function changeLines(change: ChangeSummary, folder: string): string[] {
     ...baselinePageLines(one.bothBuilds, folder, '      '),
   ]);
   return [`  ${changeCounts(change)}`, ...kinds];
+}
+
+/** After a failure, the reader wants that and no table. */
+function experimentLines({outcome, trust: {experiments}}: CampaignReport): string[] {
+  const all = experiments === undefined || outcome === 'failed' ? [] : triedLines(experiments);
+  const more = all.length > TRIED_SHOWN ? [`and ${grouped(all.length - TRIED_SHOWN)} more: see the report`] : [];
+  return all.length === 0
+    ? []
+    : ['  experiments at the changed lines:', ...[...all.slice(0, TRIED_SHOWN), ...more].map((line) => `    ${line}`)];
 }
 
 function runsText({scenarios}: CampaignReport): string {

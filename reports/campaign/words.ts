@@ -3,6 +3,7 @@
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
+import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
@@ -32,16 +33,21 @@ export const runCountOf = ({scenarios}: ReportedCause, scenario?: string): numbe
 const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[] =>
   causes.filter(({comparison}) => comparison?.verdict === verdict);
 
+const hasReachedChange = ({trust}: CampaignReport): boolean =>
+  trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
+
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
 export function reasonText(report: CampaignReport): string {
   const {scenarios, skipped = [], untested = []} = report;
+  const {experiments} = report.trust;
   const idleCount = idleScenarios(report).length;
   return [
     outcomeText(report),
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
-    ...(report.outcome === 'passed' && report.change?.executedCount === 0
+    ...(report.outcome === 'passed' && report.change?.executedCount === 0 && !hasReachedChange(report)
       ? ['no passing run executed your change']
       : []),
+    ...(report.outcome === 'passed' && report.baseline !== undefined && experiments ? [endText(experiments)] : []),
     ...remainingCauses(report),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
@@ -172,7 +178,7 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
   const {status, detail, firstSeen, isExplained, comparison} = cause;
   const isGone = status === 'resolved';
   return [
-    comparison && comparisonText(comparison),
+    cause.experiment?.text ?? (comparison && comparisonText(comparison)),
     detail,
     knownBugText(cause),
     cause.binary?.model.join(' '),
@@ -265,6 +271,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     },
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
+    ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,

@@ -1,7 +1,7 @@
 // baseline/experiments/actions/catalog.ts: all actions that a cluster can have, and which of them are worth meeting first.
 import {missingRestoreTool} from '../../../scenarios/plan/setup-problem.ts';
 import {isEvent, type Site} from '../draft.ts';
-import type {Side} from '../lab.ts';
+import type {Side} from '../task.ts';
 import type {Action, Subject} from './action.ts';
 import {eventActions} from './events.ts';
 import {requestActions} from './requests.ts';

@@ -10,7 +10,8 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 
 interface Kind {
   readonly runCount: number;
-  /** The shortest run. */
+  /** Of the shortest run. */
+  readonly text: string;
   readonly line: ResultLine;
 }
 
@@ -24,6 +25,15 @@ export class ChangeTally {
   add(line: ResultLine): void {
     const {verdict, twin, executesChange} = line;
     const {effect, difference} = twin ?? {};
+    if (line.experiments !== undefined) {
+      const {changes = [], comment} = line.experiments;
+      for (const {kind, text} of changes) {
+        // The record of a part shows only one of them.
+        const {reproduce: _, ...plain} = line;
+        this.count(nameOfChange(kind), text, text === comment?.text ? line : plain);
+      }
+      return;
+    }
     // A run that differs from the model is made on the baseline even if it has not executed the change.
     if (verdict !== 'ok' || !(executesChange === true || effect === 'behaviour')) return;
     this.counts.executedCount++;
@@ -32,23 +42,29 @@ export class ChangeTally {
     // If the model contradicts it too, it is a cause, and one line accepts both.
     const cause = line.differences?.find((one) => twin?.verdicts?.[signatureOf(one)] === 'new');
     const name = cause === undefined ? nameOfChange(difference.kind) : nameOfFinding(cause, keyOfLine(line).scenario);
-    const {runCount = 0, line: before = line} = this.kinds.get(name) ?? {};
-    this.kinds.set(name, {runCount: runCount + 1, line: isShorter(line, before) ? line : before});
+    this.count(name, difference.text, line);
   }
 
-  /** The shortest run of each kind so far, by its name. */
+  private count(name: string, text: string, line: ResultLine): void {
+    const before = this.kinds.get(name);
+    const shortest = before === undefined || isShorter(line, before.line) ? {text, line} : before;
+    this.kinds.set(name, {...shortest, runCount: (before?.runCount ?? 0) + 1});
+  }
+
+  /** The shortest run of each kind so far, by its name. An experiment needs no page with both builds. */
   get examples(): [name: string, line: ResultLine][] {
-    return [...this.kinds].map(([name, {line}]) => [name, line]);
+    return [...this.kinds].flatMap(([name, {line}]) => (line.experiments === undefined ? [[name, line]] : []));
   }
 
   /** `shown`: the names that have a page with both builds. */
   summary(accepted: AcceptedFailures, shown: readonly string[] = []): ChangeSummary {
-    const differences = [...this.kinds].map(([name, {runCount, line}]): ChangedBehaviour => {
+    const differences = [...this.kinds].map(([name, {runCount, text, line}]): ChangedBehaviour => {
       const {scenario, seed} = keyOfLine(line);
       const example = {scenario, seed, command: line.reproduce};
       return {
         name,
-        text: line.twin?.difference?.text ?? '',
+        text,
+        ...(line.experiments !== undefined && {isOfExperiment: true}),
         runCount,
         example,
         ...(shown.includes(name) && {bothBuilds: baselinePagePath(name)}),

@@ -76,6 +76,10 @@ export class Comparisons {
     else group.comparison = found?.verdict === 'undecided' ? {...found, isUnfinished: true} : undefined;
   }
 
+  hasBegun(group: Group): boolean {
+    return this.tried.has(group);
+  }
+
   isRunning(group: Group): boolean {
     return this.running.has(group);
   }

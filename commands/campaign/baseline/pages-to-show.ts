@@ -66,6 +66,7 @@ export class PagesToShow {
       const {name, comparison, runs} = group;
       if (this.pages.has(name) || comparison === undefined || comparison.verdict === 'old' || !isWanted(group))
         continue;
+      if (runs.some(({experiment}) => experiment !== undefined) || comparison.experiment !== undefined) continue;
       const withVerdict = (verdict: KeptRun['twinVerdict']) => runs.filter(({twinVerdict}) => twinVerdict === verdict);
       for (const one of [...withVerdict('new'), decidedBy(group), ...withVerdict(undefined)]) {
         const run = one && sourceOf(one);

@@ -20,7 +20,7 @@ import {type PagesOptions, PagesToShow} from '../baseline/pages-to-show.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {lineOf} from '../output/result-line.ts';
 import type {LocalFiles} from '../queue/local-files.ts';
-import {baselineOf, jobOf} from '../queue/local-files.ts';
+import {baselineOf, jobOf, subjectOf} from '../queue/local-files.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
@@ -312,8 +312,12 @@ export class CampaignCauses {
       const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
+      const subject = this.comparisons.hasBegun(group) ? undefined : subjectOf(spec, local ?? {});
       this.comparisons.start(group, run, isQuick);
-      return [{kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs}, run];
+      return [
+        {kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs, subject},
+        run,
+      ];
     }
     return undefined;
   }

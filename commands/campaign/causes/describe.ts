@@ -88,6 +88,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
   const finding = likes[0]?.finding;
   const said =
     cure === undefined &&
+    likes.every(({experiment}) => experiment === undefined) &&
     finding &&
     (isDifferenceEntry(entry) ? finding.message : (assertionOf(finding) ?? finding.error));
   const lengthMax = isDifferenceEntry(entry) ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
@@ -151,6 +152,7 @@ export function reportedCause(
   const isDifference = isDifferenceEntry(entry);
   const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
   const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
+  const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
   const explain =
     first?.record === undefined || isReal || isDifference
@@ -171,6 +173,7 @@ export function reportedCause(
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
     comparison,
+    ...(experiment && {experiment}),
     ...(isShown && {bothBuilds: baselinePagePath(name)}),
     isReal,
     scenarios,

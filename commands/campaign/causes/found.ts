@@ -23,6 +23,9 @@ const findingSchema = z
   .looseObject({rule: z.string(), check: z.string(), message: z.string(), kind: z.literal('violation')})
   .transform((finding) => finding as Finding);
 
+/** What an experiment has shown, and the line of Go at which a reviewer would say so. */
+const experiment = z.object({text: z.string(), line: z.string().optional()});
+
 const keptRun = z.object({
   scenario: z.string(),
   release: z.string().optional(),
@@ -49,6 +52,7 @@ const keptRun = z.object({
   /** When the builds parted in that run, and the first result that differs. */
   partedUs: count.optional(),
   difference: z.string().optional(),
+  experiment: experiment.optional(),
 });
 
 /** Runs that differ in nothing that a report shows. */
@@ -91,6 +95,7 @@ const comparison = z.object({
   level: z.number().optional(),
   why: z.string().optional(),
   isUnfinished: z.boolean().optional(),
+  experiment: experiment.optional(),
 });
 
 const group = z.object({

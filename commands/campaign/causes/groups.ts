@@ -26,9 +26,10 @@ export const symptomsOf = ({counts}: Group): string[] => [...new Set(counts.map(
 
 const VERDICT_ORDER: readonly KeptRun['twinVerdict'][] = ['new', undefined, 'old'];
 
-/** Old ones last, so that they push no other out. Then those with a record first; the rest depends on no timing. */
+/** Old ones last, so that they push no other out. Then experiments, and those with a record; the rest depends on no timing. */
 export const shortestFirst = (a: KeptRun, b: KeptRun): number =>
   VERDICT_ORDER.indexOf(a.twinVerdict) - VERDICT_ORDER.indexOf(b.twinVerdict) ||
+  Number(a.experiment === undefined) - Number(b.experiment === undefined) ||
   Number(a.record === undefined) - Number(b.record === undefined) ||
   a.eventCount - b.eventCount ||
   a.seed - b.seed ||

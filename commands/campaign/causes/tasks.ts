@@ -5,8 +5,10 @@ import {dirname, join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
 import type {UserOutput} from '../../../base/host/user-output.ts';
 import {InputError} from '../../../base/input-error.ts';
+import type {Subject} from '../../../baseline/experiments/task.ts';
+import {textOf} from '../../../baseline/experiments/tried.ts';
 import {type Compared, type CompareOptions, compareFailure} from '../../../baseline/runs/compare-failure.ts';
-import type {Diagnosis} from '../../../explain/cause/failure.ts';
+import {type Diagnosis, mainFinding} from '../../../explain/cause/failure.ts';
 import type {FolderChoice} from '../../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../../explain/repeat/run-folder.ts';
 import {CAUSES_FOLDER, explainRecord, type Known} from '../../../explain/save-explanation.ts';
@@ -19,6 +21,7 @@ import {modelLines} from '../../../reports/story/cause-text.ts';
 import type {Story} from '../../../reports/story/story.ts';
 import {isReduced} from '../../../reports/story/story.ts';
 import {eventLines, requestLines} from '../../../reports/story/story-text.ts';
+import {parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {type ShowOptions, showBuilds} from '../baseline/show-builds.ts';
 import type {Job} from '../runs/job.ts';
 import {runJob} from '../runs/job.ts';
@@ -51,6 +54,8 @@ interface CompareTask extends CompareOptions {
   readonly run: RunSource;
   /** Of the cause. */
   readonly name: string;
+  /** Present: a failure that stays undecided is tried as experiments. */
+  readonly subject?: Subject | undefined;
 }
 
 interface ExplainTask extends Known {
@@ -110,13 +115,31 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
     if (task.kind === 'compare') {
       const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
       const about = own.length === 0 ? record : {...record, findings: own};
-      return {kind: 'compare', ...(await compareFailure(about, placeOf(task.run), task))};
+      const compared = await compareFailure(about, placeOf(task.run), task);
+      return {kind: 'compare', ...(await withExperiment(compared, about, task))};
     }
     return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
   } catch (error) {
     if (error instanceof InputError) return {kind: 'none', why: error.message};
     throw error;
   }
+}
+
+async function withExperiment(
+  compared: Compared,
+  record: RunRecord,
+  {subject, baseline}: CompareTask,
+): Promise<Compared> {
+  const finding = mainFinding(record);
+  if (compared.comparison.verdict !== 'undecided' || subject === undefined || finding === undefined) return compared;
+  const {experimentFor} = await import('../../../baseline/experiments/after-failure.ts');
+  const shown = await experimentFor({record, finding}, subject, baseline);
+  if (shown === undefined) return compared;
+  const text = `More seeds did not decide it, but an experiment with the same requests does. ${textOf(shown)}`;
+  const comparison = {...compared.comparison, verdict: 'new', experiment: {text, line: shown.line}} as const;
+  const reduced = {plan: parseRecordedPlan(shown.record.plan, 'an experiment'), seed: shown.record.seed};
+  // The explanation of a case runs its code, and takes no plan.
+  return isCasePlan(record.plan) ? {comparison} : {comparison, reduced};
 }
 
 const placeOf = ({record, scenario}: RunSource): string => record ?? `a run of ${scenario}`;

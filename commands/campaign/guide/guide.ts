@@ -76,6 +76,8 @@ const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
     one.callRate > best.callRate ? one : best,
   );
 
+const hasPlan = ({scenario, experiments}: Job): boolean => !isCasePath(scenario) && experiments === undefined;
+
 function addNew(known: Map<string, number>, names: readonly string[]): string[] {
   const added = [...new Set(names)].filter((name) => !known.has(name));
   for (const name of added) known.set(name, known.size);
@@ -107,7 +109,7 @@ export class Guide {
     const callCount = Object.values(calls).reduce((sum, count) => sum + count, 0);
     const isWorthKeeping = added.length + situationCount + blockCount + changed.length + callCount > 0;
     // Variations of a failed run would mostly fail in the same way.
-    if (isWorthKeeping && verdict === 'ok' && !isCasePath(job.scenario)) {
+    if (isWorthKeeping && verdict === 'ok' && hasPlan(job)) {
       const kept = {
         plan: planOf(job.scenario, job),
         functions: [...new Set([...changed, ...added.slice(-FUNCTIONS_MAX)])],
@@ -129,7 +131,7 @@ export class Guide {
 
   /** Undefined, for about half of the jobs: it runs the plan of its own seed. */
   vary(job: Job): Plan | undefined {
-    if (isCasePath(job.scenario)) return undefined;
+    if (!hasPlan(job)) return undefined;
     const random = Random.fromSeed(job.seed).stream(`guide ${job.scenario}`);
     const all = this.byScenario.get(job.scenario) ?? [];
     const aimed = all.filter(({callRate}) => callRate > 0);

@@ -163,6 +163,7 @@ export class GuidedQueue {
     const {functions = [], eventCount = 0, findings = [], situations = [], blocks = [], verdict} = line;
     const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
     for (const name of replaced) this.lanes.shares.forget(name);
+    this.lanes.learn(line, lane);
     const own = this.lanes.named(lane);
     own.learn({couldRun: !isWithoutRun(line.rule)});
     // Each shipped case has its own needs.

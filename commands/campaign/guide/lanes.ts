@@ -1,10 +1,14 @@
-// commands/campaign/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first the
-// cheap cases that execute the change, and then the scenarios by their shares.
+// commands/campaign/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first
+// experiments, then the cheap cases that execute the change, and then experiments in turns with the scenarios.
 import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
+import {EXPERIMENTS} from '../../../cluster/experiments/experiment-schema.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
-import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import type {ResultLine} from '../output/result-line.ts';
+import {isWithoutRun} from '../runs/job.ts';
+import {type CampaignSpec, isOwnBaseline, isPart, type RunKey, RunOrder} from '../spec.ts';
+import {ExperimentTurns} from './experiment-turns.ts';
 import {Lane} from './lane.ts';
 import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
 import {Shares} from './shares.ts';
@@ -43,17 +47,24 @@ export class Lanes {
   readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
   private readonly firstCases: RunKey[];
+  /** Absent: the campaign has no experiments, or no more. */
+  private turns: ExperimentTurns | undefined;
 
   constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
     const order = new RunOrder(spec);
     const callers = callersOf([...new Set(spec.baseline?.changed)]);
-    const anyWorkOf = (run: RunKey): number => (isCasePath(run.scenario) ? CASE_WORK : workOf(run));
+    const anyWorkOf = (run: RunKey): number =>
+      isCasePath(run.scenario) || isPart(spec, run.scenario) ? CASE_WORK : workOf(run);
     this.firstCases = casesForChange(spec, order, callers);
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
     for (const [name, targets] of byLane) {
       const plain = targets.map(({takesTurns: _, ...target}) => target);
       const lane = new Lane(order, plain, anyWorkOf, name === CASES_LANE ? this.firstCases : []);
       this.lanes.set(name, lane);
+      if (isPart(spec, name)) {
+        this.turns = new ExperimentTurns(spec.baseline !== undefined && !isOwnBaseline(spec));
+        continue;
+      }
       const changed = [...changedBy(name), ...(callers.get(name)?.functions ?? [])];
       const share = ALL_SCENARIOS.find((one) => one.name === name)?.share;
       this.shares.add(name, {guess: lane.nextWork, measured: measuredWorkOf(name), changed, share});
@@ -71,6 +82,24 @@ export class Lanes {
 
   /** Undefined: the campaign has no more runs. */
   take(): RunKey | undefined {
+    const part = this.turns?.isDue(this.shares.work) === true ? this.takePart() : undefined;
+    return part ?? this.takeLongRun() ?? this.takePart();
+  }
+
+  /** What a line says about the experiments. */
+  learn({experiments, rule}: ResultLine, lane: string): void {
+    if (experiments !== undefined) this.turns?.learn(experiments, this.shares.work);
+    else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns?.learn({partCount: 0}, this.shares.work);
+  }
+
+  private takePart(): RunKey | undefined {
+    const run = this.turns && this.named(EXPERIMENTS).take();
+    if (run === undefined) this.turns = undefined;
+    this.turns?.take();
+    return run;
+  }
+
+  private takeLongRun(): RunKey | undefined {
     const first = this.firstCases.shift();
     if (first !== undefined) return first;
     for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {

@@ -80,6 +80,11 @@ export class Shares {
     this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), share, functions: new Set(), calls, ...counts});
   }
 
+  /** Of all runs that have begun; expected, for those that have not ended. */
+  get work(): number {
+    return sumOf([...this.accounts.values()].map((account) => account.startedCount * workPerRun(account)));
+  }
+
   /** The calls of this function are no aim any more. */
   forget(name: string): void {
     for (const {calls} of this.accounts.values()) calls.delete(name);

@@ -1,6 +1,7 @@
 // commands/campaign/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
 
 import {createReadStream, existsSync} from 'node:fs';
+import type {Tried} from '../../../baseline/experiments/tried.ts';
 import type {SameSeedResult} from '../../../baseline/runs/same-seed.ts';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../../history/verdict.ts';
@@ -50,7 +51,7 @@ export interface ResultLine {
   readonly situations?: readonly string[];
   /** The same for blocks of a binary's code, as hashes. */
   readonly blocks?: readonly number[];
-  /** A worker of a queue has replaced the plan of the seed, so only the record has the plan. */
+  /** Only the record has the plan: it is an experiment, or a worker of a queue has replaced the plan of the seed. */
   readonly isVaried?: boolean;
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;
@@ -62,6 +63,8 @@ export interface ResultLine {
   readonly executesChange?: boolean;
   /** If the baseline has made the same run. */
   readonly twin?: SameSeedResult;
+  /** Of a part of the experiments. */
+  readonly experiments?: Tried;
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

@@ -6,13 +6,14 @@ import {readFileSync} from 'node:fs';
 import {must} from '../../../base/assert.ts';
 import {reasonOf} from '../../../base/host/file-failure.ts';
 import {InputError} from '../../../base/input-error.ts';
+import type {ExperimentsTask, Subject} from '../../../baseline/experiments/task.ts';
 import type {BaselineChoice} from '../../../baseline/runs/same-seed.ts';
 import {findEtcd} from '../../../cluster/binary/etcd-binary.ts';
-import {type Build, binaryOverride, buildOverridesIn} from '../../../history/overrides.ts';
+import {type Build, binaryOverride, buildOverridesIn, buildsIn} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Job} from '../runs/job.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
-import {isOwnBaseline} from '../spec.ts';
+import {isOwnBaseline, isPart} from '../spec.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -20,7 +21,7 @@ export interface LocalFiles {
   readonly cases?: Readonly<Record<string, string>>;
   /** By release; all that the campaign names. */
   readonly binaries?: Readonly<Record<string, string>>;
-  /** Only the coordinator runs it. */
+  /** A worker of a queue can lack it. */
   readonly baseline?: Build | undefined;
 }
 
@@ -55,6 +56,32 @@ export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {
   return {build, release: baseline.release, replaces: baseline.replaces, oneIn};
 }
 
+/** What the experiments test. Without a baseline, that is the `named` release, or else the last binary. */
+export function subjectOf(
+  {baseline: change, overrides, plant}: CampaignSpec,
+  local: LocalFiles,
+  named?: string,
+): Subject {
+  const builds = buildsIn(overrides) ?? {};
+  const release = change?.replaces ?? named ?? must(Object.keys(builds).at(-1), 'experiments have a binary');
+  return {
+    build: {release, build: must(builds[release], 'the release has a binary')},
+    baseline: change && local.baseline && {release: change.release, build: local.baseline},
+    change,
+    plant,
+    hasExemptions: !overrides.some(({path, value}) => path === 'exemptions' && value === false),
+  };
+}
+
+function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): ExperimentsTask {
+  const {limits, seeds, plant} = spec;
+  return {
+    ...subjectOf(spec, local, run.release),
+    index: (limits.firstPart ?? 0) + run.seed - seeds.first,
+    accepted: plant === undefined ? (limits.accepted ?? []) : [],
+  };
+}
+
 /** The job of a run. A failed one returns its record, and no page: its cause gets one. */
 export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {
   const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
@@ -74,6 +101,7 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
     hasNoPage: true,
     isOneOfMany: spec.targets.length > 1,
     baseline: baselineOf(spec, local),
+    ...(isPart(spec, scenario) && {experiments: experimentsOf(spec, {scenario, release, seed}, local)}),
   };
   return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

@@ -46,6 +46,7 @@ export class PlannedOrder {
     const {eventCount = 0, reached = [], pairs = [], functions = [], calls = {}} = line;
     const newCount = reached.length + pairs.length + functions.length;
     const news = {newCount, newFaultCount: 0, hasNewFailure: false};
+    this.lanes?.learn(line, keyOfLine(line).scenario);
     this.lanes?.shares.learn(this.lanes.nameOf(keyOfLine(line)), {work: eventCount, functions: [], calls, ...news});
   }
 }

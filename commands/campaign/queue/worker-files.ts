@@ -5,7 +5,7 @@ import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
 import {InputError} from '../../../base/input-error.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
-import {binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
+import {type Build, binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../spec.ts';
 import type {LocalFiles} from './local-files.ts';
@@ -14,6 +14,7 @@ import type {LocalFiles} from './local-files.ts';
 export interface OwnFiles {
   readonly cases: ReadonlyMap<string, string>;
   readonly binaries: ReadonlyMap<string, string>;
+  readonly baseline?: Build | undefined;
 }
 
 const DATA = /^\.(?:ya?ml|json)$/i;
@@ -55,9 +56,10 @@ export function acceptCampaign(
     );
   });
   const overrides = spec.overrides.map((override) => withOwnBuild(override, own));
+  const baseline = own.baseline?.sha256 === spec.baseline?.build.sha256 ? own.baseline : undefined;
   return {
     spec: {...spec, overrides},
-    local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries)},
+    local: {cases: Object.fromEntries(cases), binaries: Object.fromEntries(binaries), baseline},
   };
 }
 

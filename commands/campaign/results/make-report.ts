@@ -118,6 +118,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       coverage: coverageOf(spec, tally),
       untestedApi: untestedApiOf(spec),
       changedLines: changedLinesOf(spec, tally),
+      experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
       situations:
         engineOf(spec).program === 'model' && isSimulated
           ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}

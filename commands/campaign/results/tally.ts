@@ -7,6 +7,7 @@ import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {ReportedScenario} from '../../../reports/campaign/campaign-report.ts';
 import {ChangeTally} from '../baseline/change-tally.ts';
+import {ExperimentTally} from '../baseline/experiment-tally.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
@@ -79,6 +80,7 @@ export class Tally {
   /** The changed functions and lines that have run. */
   readonly called = new Set<string>();
   readonly change = new ChangeTally();
+  readonly experiments = new ExperimentTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   /** Those of them that are skipped for a mistake of ours, which must not pass for the usual lack of a binary or a flag. */
@@ -123,6 +125,10 @@ export class Tally {
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     this.change.add(line);
+    if (line.experiments !== undefined) {
+      this.experiments.add(line.experiments);
+      for (const name of this.experiments.executed) this.called.add(name);
+    }
     for (const {rule, message} of line.warnings ?? []) {
       const first = this.warned.get(rule) ?? {rule, message, run: `${scenario} seed ${seed}`, runCount: 0};
       this.warned.set(rule, {...first, runCount: first.runCount + 1});

@@ -7,6 +7,8 @@ import {writeText} from '../../../base/host/files.ts';
 import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {Change} from '../../../baseline/change/change.ts';
+import type {ExperimentsTask} from '../../../baseline/experiments/task.ts';
+import type {Tried} from '../../../baseline/experiments/tried.ts';
 import {type BaselineChoice, onBaselineToo, type SameSeedResult} from '../../../baseline/runs/same-seed.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
 import type {BlockHashes} from '../../../cluster/binary/etcd-blocks.ts';
@@ -59,6 +61,8 @@ export interface Job {
   readonly isOneOfMany?: boolean | undefined;
   /** The build before the change, which may make the same run. */
   readonly baseline?: BaselineChoice | undefined;
+  /** It makes these experiments, and no run of a plan. */
+  readonly experiments?: ExperimentsTask | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
   /** With it, the calls of these functions are counted. */
@@ -100,6 +104,8 @@ export interface JobResult extends Covered {
   readonly differences?: readonly Finding[] | undefined;
   /** If the baseline has made the same run. */
   readonly twin?: SameSeedResult | undefined;
+  /** Of a part of the experiments. */
+  readonly experiments?: Tried | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
@@ -173,6 +179,12 @@ export async function runJob(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {
+    if (job.experiments !== undefined) {
+      // Only here: other threads start sooner without the tables of the actions.
+      const {runPart} = await import('../baseline/experiment-job.ts');
+      const {scenario, seed, plant} = job;
+      return {scenario, seed, plant, marks: {}, ...runPart(job.experiments, seed), seconds: seconds()};
+    }
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
     const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job.knownBlocks);
     const {run, view, otherDigest, failureLines} = made;

@@ -9,6 +9,7 @@ import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
+import {lastBuildOf} from '../spec.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
 import {storePlans} from './stored-plans.ts';
@@ -32,6 +33,17 @@ export function nightOf({file, tally}: NightInput, entries: readonly Entry[]): S
     scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
     causes: Object.fromEntries(found.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))])),
     resolved: entries.filter(({status}) => status === 'resolved').map(({name}) => name),
+    ...cursorOf(file.spec, tally),
+  };
+}
+
+/** With a baseline, each campaign has another change, and begins with its lines. */
+function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNight, 'experiments'> {
+  const {firstPart = 0} = spec.limits;
+  const summary = experiments.summary(firstPart);
+  if (summary === undefined || spec.baseline !== undefined) return {};
+  return {
+    experiments: {nextPart: experiments.firstMissing(firstPart), hasEnded: summary.hasEnded, build: lastBuildOf(spec)},
   };
 }
 

@@ -54,6 +54,8 @@ const night = z.object({
   /** Failed runs by cause; 0: only its small case failed. */
   causes: z.record(nameSchema, count),
   resolved: z.array(nameSchema),
+  /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */
+  experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
 });
 
 const state = z.object({causes: z.array(earlierCause), nights: z.array(night)});
@@ -86,6 +88,12 @@ export function changeState(folder: string, change: (old: State) => State): void
 export function nightsBefore({nights}: State, id: string): readonly StoredNight[] {
   const at = nights.findIndex((one) => one.id === id);
   return at < 0 ? nights : nights.slice(0, at);
+}
+
+/** The part of the experiments with which this night begins. After their end, another build begins again. */
+export function firstPartOf(state: State, id: string, build: string): number {
+  const last = nightsBefore(state, id).findLast(({experiments}) => experiments !== undefined)?.experiments;
+  return last === undefined || (last.hasEnded && last.build !== build) ? 0 : last.nextPart;
 }
 
 export interface Past {
