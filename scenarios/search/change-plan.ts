@@ -1,15 +1,11 @@
 // scenarios/search/change-plan.ts: variations of a plan without listed requests, for guided campaigns. Its faults may
 // belong to a script, so most of them stay.
 import type {Random} from '../../base/random.ts';
-import {SECOND_US} from '../../base/time-units.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {FunctionFault} from '../../cluster/faults/function-fault.ts';
 import type {Plan} from '../plan/plan.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {validPlan} from '../plan/valid-plan.ts';
-import {drawFault} from './space/faults.ts';
-import {ALL, ANY_TARGETS, oneIn} from './space/scene.ts';
 
 /** Any member survives these at any time. Others are limited by the scenario that draws them, so they stay as they are. */
 const FREE_KINDS: ReadonlySet<Fault['kind']> = new Set<Fault['kind']>([
@@ -68,37 +64,4 @@ export function changedPlan(plan: Plan, other: Plan, random: Random): Plan | und
     if (valid !== undefined) return valid;
   }
   return undefined;
-}
-
-const STALL_COUNT = 10;
-const CRASH_COUNT = 2;
-const WHOLE_RUN_US = 120 * SECOND_US;
-/** By then the members have founded their cluster, and clients have something to lose. */
-const FIRST_US = 1_500_000;
-
-/** Without fsync, or with a disk that lies, a power cut loses what it may lose. */
-const survivesPowerCuts = ({cluster, faults}: Plan): boolean =>
-  !Object.keys(cluster.flags).some((name) => name.endsWith('unsafe-no-fsync')) &&
-  !faults.some(({kind}) => kind === 'bad-sectors' || kind === 'disk-error' || kind === 'ignored-directory-fsync');
-
-function functionFault(plan: Plan, functions: readonly string[], random: Random): FunctionFault {
-  const target = plan.cluster.memberCount === 1 ? ALL : random.pick(ANY_TARGETS);
-  const setting = {random, electionUs: SECOND_US, aim: {functions, lines: []}};
-  const fault = drawFault('function', target, setting) as FunctionFault;
-  // A named function may be called only once in a run, on any member.
-  if (functions.includes(fault.name) && oneIn(random, 2))
-    return {...fault, atUs: FIRST_US + random.below(SECOND_US), durationUs: WHOLE_RUN_US, target: ALL};
-  if (plan.steps.length > 0) return {...fault, atUs: FIRST_US, when: {step: random.pick(plan.steps).kind}};
-  return {...fault, atUs: FIRST_US + random.below(Math.max(1, plan.safetyUs - FIRST_US - SECOND_US))};
-}
-
-/** The plan with stalls and a few crashes at Go functions. Each of the groups is equally likely to get one. */
-export function withFunctionFaults(plan: Plan, groups: readonly (readonly string[])[], random: Random): Plan {
-  const drawn = Array.from({length: 2 * (STALL_COUNT + CRASH_COUNT)}, () =>
-    functionFault(plan, groups.length === 0 ? [] : random.pick(groups), random),
-  );
-  const stalls = drawn.filter(({how}) => how === 'stall').slice(0, STALL_COUNT);
-  const crashes = drawn.filter(({how}) => how === 'kill' || (how === 'power-off' && survivesPowerCuts(plan)));
-  const faults = [...plan.faults, ...stalls, ...crashes.slice(0, CRASH_COUNT)];
-  return {...plan, faults: faults.sort((a, b) => a.atUs - b.atUs)};
 }

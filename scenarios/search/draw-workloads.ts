@@ -6,7 +6,6 @@ import {JWT_FLAG, JWT_FLAGS} from '../../cluster/setup/token-key.ts';
 import type {WorkloadName} from '../../cluster/traffic/traffic-schema.ts';
 import {WORKLOAD_NAMES} from '../../cluster/traffic/traffic-schema.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
-import {maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import type {TrafficName} from '../../history/left-out.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MAINTENANCE_CHANGES} from '../../server-core/release/ledger/maintenance.ts';
@@ -98,25 +97,6 @@ export function withWorkloads(plan: Plan, seed: number): Plan {
   const workloads = {...plan.traffic.workloads, ...(fills ? counts : others)};
   const changed = {...plan, cluster: {...plan.cluster, flags}, traffic: {...plan.traffic, workloads}};
   return workloads.users === undefined ? changed : withTokens(changed, releases, random.stream('tokens'));
-}
-
-/** These keep the background goroutines of a member at work. */
-const BUSY_WORKLOADS: readonly WorkloadName[] = [
-  'compactors',
-  'maintainers',
-  'watchCrowds',
-  'leaseHolders',
-  'futureWatchers',
-];
-const BUSY_LACKED_ONE_IN = 3;
-
-/** For plans with faults at functions. A stall matters only if another goroutine does something in the meantime. */
-export function withBusyWorkloads(plan: Plan, random: Random): Plan {
-  // #20221 concerns every watch from a future revision.
-  const mayWatchAhead = maySend('progress-from-revision', releasesOf(plan), {hasExemptions: plan.exemptions !== false});
-  const drawn = BUSY_WORKLOADS.filter(() => random.below(BUSY_LACKED_ONE_IN) > 0);
-  const added = drawn.filter((name) => name !== 'futureWatchers' || mayWatchAhead).map((name) => [name, 1]);
-  return {...plan, traffic: {...plan.traffic, workloads: {...Object.fromEntries(added), ...plan.traffic.workloads}}};
 }
 
 /** For scenarios that choose their own clients: they stay, unless a release of the plan does not have their API. */

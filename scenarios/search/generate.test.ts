@@ -10,10 +10,9 @@ import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {planOf} from '../run-scenario.ts';
 import {avoidedTraffic, constrained} from './constraints.ts';
-import {aimedPlan, variedPlan} from './mutate.ts';
+import {variedPlan} from './mutate.ts';
 import {EPISODES} from './space/episodes.ts';
 import {FAULTS} from './space/faults.ts';
-import {NO_AIM} from './space/scene.ts';
 import {TOPICS} from './space/topics.ts';
 
 const BINARY = onBuilds({'3.7.5': {file: 'etcd', sha256: '0', version: '3.7.5', hasFailpoints: true}});
@@ -137,7 +136,7 @@ describe('constraints', () => {
 });
 
 describe('variations', () => {
-  const variation = (seed, aim = NO_AIM) => ({engine: BINARY, aim, random: Random.fromSeed(seed)});
+  const variation = (seed) => ({engine: BINARY, random: Random.fromSeed(seed)});
 
   test('are valid, keep the configuration and the users, and change the moves', () => {
     const hasUsers = ({requests}) => apiCallsOf(requests).some(({bind}) => bind?.slot === 'root');
@@ -148,14 +147,5 @@ describe('variations', () => {
     }
     const movesOf = ({faults, requests}) => JSON.stringify([faults, requests]);
     expect(varied.filter(([plan, other]) => movesOf(plan) !== movesOf(other)).length).toBeGreaterThan(16);
-  });
-
-  test('stall changed lines and functions, with requests during the stall', () => {
-    const aim = {functions: ['mvcc.changed'], lines: ['mvcc/store.go:7']};
-    const text = JSON.stringify(
-      [1, 2, 3, 4, 5, 6].map((seed) => aimedPlan({...plans[0], faults: [], requests: []}, variation(seed, aim))),
-    );
-    for (const part of ['"name":"mvcc.changed"', '"lines":["mvcc/store.go:7"]', '"state":"stalled"'])
-      expect(text).toContain(part);
   });
 });

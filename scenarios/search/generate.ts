@@ -22,7 +22,6 @@ import {
   isFault,
   later,
   type Move,
-  NO_AIM,
   named,
   oneIn,
   type Percents,
@@ -82,17 +81,13 @@ export const isSetUp = (move: Move): boolean =>
 
 const enablesAuth = ({requests = []}: Plan): boolean => requests.some(isSetUp);
 
-export function sceneOf(
-  plan: Plan,
-  swarm: Swarm,
-  {engine, aim, random}: Pick<Scene, 'engine' | 'aim' | 'random'>,
-): Scene {
+export function sceneOf(plan: Plan, swarm: Swarm, {engine, random}: Pick<Scene, 'engine' | 'random'>): Scene {
   const {memberCount, tickMs, electionTicks} = plan.cluster;
   const hasUsers = enablesAuth(plan);
   const features = {...commonFeatures(releasesOf(plan), memberCount, random.below(2)), largeValues: false};
   const topics = hasUsers ? [...swarm.topics, 'permissions' as const] : swarm.topics;
   const streamsRanges = releasesOf(plan).every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
-  const setting = {aim, random, electionUs: tickMs * electionTicks * 1_000};
+  const setting = {random, electionUs: tickMs * electionTicks * 1_000};
   return {
     ...setting,
     plan,
@@ -160,7 +155,7 @@ export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number):
   const bare = withFlags(configured(base, wishes, engine, random.stream('configuration')), lot, new Set());
   const requests = hasUsers ? [sent(firstMoveUs(bare), named('m1'), setUpUsers(random))] : [];
   const plan = {...bare, requests, subset: [...swarm.topics, ...swarm.faults, ...swarm.episodes]};
-  const scene = sceneOf(plan, swarm, {engine, aim: NO_AIM, random: random.stream('moves')});
+  const scene = sceneOf(plan, swarm, {engine, random: random.stream('moves')});
   return withMoves(plan, drawMoves(scene, swarm), engine);
 }
 

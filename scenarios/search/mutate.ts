@@ -6,16 +6,12 @@ import type {Engine} from '../../history/engine.ts';
 import {type Plan, parsePlan} from '../plan/plan.ts';
 import {validPlan} from '../plan/valid-plan.ts';
 import {drawMoves, episodeDrawer, firstMoveUs, isSetUp, sceneOf, swarmOf, withMoves} from './generate.ts';
-import {drawFault} from './space/faults.ts';
-import {type Aim, ALL, anyMember, anyScale, isFault, later, type Move, oneIn, type Scene} from './space/scene.ts';
-import {withAftermath} from './space/volleys.ts';
+import {anyScale, isFault, later, type Move, oneIn, type Scene} from './space/scene.ts';
 
 const EDITS_MAX = 4;
-const AIMED_FAULTS_MAX = 4;
 
 export interface Variation {
   readonly engine: Engine;
-  readonly aim: Aim;
   readonly random: Random;
 }
 
@@ -79,27 +75,8 @@ const EDITS: readonly Edit[] = [
   },
 ];
 
-/** Stalls and crashes in the code that the search aims at, and requests during each stall. */
-function aimedMoves(scene: Scene): Move[] {
-  const {random, aim} = scene;
-  const kinds = [
-    ...(aim.functions.length > 0 ? ['function' as const] : []),
-    ...(aim.lines.length > 0 ? ['stalls' as const] : []),
-  ];
-  if (kinds.length === 0) return [];
-  return Array.from({length: random.between(1, AIMED_FAULTS_MAX)}).flatMap(() => {
-    const fault = drawFault(random.pick(kinds), oneIn(random, 2) ? ALL : anyMember(scene), scene);
-    return later(anyTime(scene), withAftermath(scene, [fault]));
-  });
-}
-
 const valid = (plan: Plan, moves: readonly Move[], engine: Engine): Plan | undefined =>
   validPlan(withMoves({...plan, faults: [], requests: []}, moves, engine), parsePlan);
-
-/** The plan with faults at the aim. */
-export function aimedPlan(plan: Plan, variation: Variation): Plan | undefined {
-  return valid(plan, [...movesOf(plan), ...aimedMoves(sceneOf(plan, swarmOf(plan), variation))], variation.engine);
-}
 
 /**
  * Half of the variations keep only the configuration and the subset of the tables, which are what has mostly led to the

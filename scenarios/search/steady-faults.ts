@@ -9,7 +9,7 @@ import {between} from './draw.ts';
 import {anyDuration} from './space/disturbances.ts';
 import {DISTURBANCES, type DisturbanceName} from './space/episodes.ts';
 import {type DrawnFaultKind, drawFault, FAULTS, faultDrawer} from './space/faults.ts';
-import {ANY_TARGETS, type Drawn, type FaultScene, NO_AIM, type Percents, subsetOf} from './space/scene.ts';
+import {ANY_TARGETS, type Drawn, type FaultScene, type Percents, subsetOf} from './space/scene.ts';
 
 /** The percentage of runs that use each entry. Entries without one are not used. */
 export interface SteadyMix {
@@ -48,7 +48,7 @@ export function steadyFaults(mix: SteadyMix, lengthUs: number): fc.Arbitrary<Fau
     const kinds = someOf(FAULTS, random.stream('faults'), mix.faults ?? {});
     // A fault that waits for a state may never begin.
     const names = someOf(DISTURBANCES, random.stream('episodes'), mix.episodes, (name) => name !== 'fault in a state');
-    const setting = {random, electionUs: ELECTION_US, aim: NO_AIM, targets: mix.targets ?? ANY_TARGETS};
+    const setting = {random, electionUs: ELECTION_US, targets: mix.targets ?? ANY_TARGETS};
     const scene: FaultScene = {...setting, fault: faultDrawer(kinds, () => true, setting)};
     const episodes = names.map((name) => ({item: DISTURBANCES[name], weight: DISTURBANCES[name].weight}));
     const faults: Fault[] = [];
@@ -65,7 +65,7 @@ export function steadyFaults(mix: SteadyMix, lengthUs: number): fc.Arbitrary<Fau
 export function singleFault(kinds: readonly DrawnFaultKind[], target: Target, lengthUs: number): fc.Arbitrary<Fault> {
   return lots.map((lot) => {
     const random = Random.fromSeed(lot);
-    const setting = {random, electionUs: ELECTION_US, aim: NO_AIM};
+    const setting = {random, electionUs: ELECTION_US};
     const fault = drawFault(random.pick(kinds), target, setting, anyDuration(setting));
     return {...fault, atUs: random.between(MARGIN_US, lengthUs - MARGIN_US)};
   });

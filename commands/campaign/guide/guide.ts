@@ -9,10 +9,9 @@ import {choiceOf, planFileOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import {aimedPlan, variedPlan} from '../../../scenarios/search/mutate.ts';
-import {nameOfLine} from '../../../sim/linux/stall-places.ts';
+import {changedPlan} from '../../../scenarios/search/change-plan.ts';
+import {variedPlan} from '../../../scenarios/search/mutate.ts';
 import type {Job, JobResult} from '../runs/job.ts';
-import {variedScript} from './vary-script.ts';
 
 /**
  * A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at
@@ -23,15 +22,9 @@ export const GUIDE_AHEAD = 16;
 /** For each scenario; the oldest ones are replaced. */
 const KEPT_MAX = 200;
 const DRAWN_PARENT_COUNT = 3;
-/** A few functions are enough to aim at, and to say why a plan was kept. */
-const FUNCTIONS_MAX = 200;
-/** A stall at changed code has no exact counterpart in the baseline, so a failure with one takes longer to decide. */
-const AIMED_ONE_IN = 3;
 
 interface KeptPlan {
   readonly plan: Plan;
-  /** The Go functions that it was the first to reach, and the changed ones that it has reached. */
-  readonly functions: readonly string[];
   /** Calls of changed functions per event. */
   readonly callRate: number;
 }
@@ -91,12 +84,10 @@ export class Guide {
   private readonly blocks = new KnownBlocks();
   private readonly byScenario = new Map<string, readonly KeptPlan[]>();
   private readonly changed: ReadonlySet<string>;
-  private readonly lines: readonly string[];
 
   /** `change`: how the build differs from its baseline. */
   constructor(change?: Change) {
     this.changed = new Set(change?.changed);
-    this.lines = [...new Set(change?.diff?.lines.map(nameOfLine))];
   }
 
   /** Returns how many of its functions, blocks and situations are new. */
@@ -112,7 +103,6 @@ export class Guide {
     if (isWorthKeeping && verdict === 'ok' && hasPlan(job)) {
       const kept = {
         plan: planOf(job.scenario, job),
-        functions: [...new Set([...changed, ...added.slice(-FUNCTIONS_MAX)])],
         callRate: callCount / Math.max(1, eventCount),
       };
       this.byScenario.set(job.scenario, [...(this.byScenario.get(job.scenario) ?? []), kept].slice(-KEPT_MAX));
@@ -137,16 +127,10 @@ export class Guide {
     const aimed = all.filter(({callRate}) => callRate > 0);
     const isVaried = all.length > 0 && random.below(2) === 0;
     const parent = !isVaried ? undefined : aimed.length > 0 ? busiestOfSome(aimed, random) : random.pick(all);
-    const other = parent && random.pick(all).plan;
-    const functions = this.changed.size > 0 ? [...this.changed] : (parent?.functions ?? []);
-    const variation = {engine: engineOf(job), aim: {functions, lines: this.lines}, random};
-    if (parent !== undefined && other !== undefined && parent.plan.subset === undefined) {
-      const known = {changed: this.changed, reached: [...this.functions.keys()], own: parent.functions};
-      return variedScript(job, parent.plan, other, known, random);
-    }
-    const varied = parent && other && variedPlan(parent.plan, other, variation);
-    if (this.changed.size === 0 || random.below(AIMED_ONE_IN) > 0) return varied;
-    const plan = varied ?? planOf(job.scenario, job);
-    return plan.subset === undefined ? undefined : (aimedPlan(plan, variation) ?? varied);
+    if (parent === undefined) return undefined;
+    const other = random.pick(all).plan;
+    if (parent.plan.subset !== undefined) return variedPlan(parent.plan, other, {engine: engineOf(job), random});
+    // A script was written for its own faults, and on binaries each run is too expensive to try others.
+    return offers(engineOf(job), 'functions') ? undefined : changedPlan(parent.plan, other, random);
   }
 }

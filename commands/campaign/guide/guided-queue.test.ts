@@ -36,7 +36,7 @@ const functionsOf = ({scenario, seed}) => [
 
 /** `threads` runs are in progress, and the one that began last ends first. */
 function campaign(spec, count, options = {}) {
-  const {threads = 1, stored = [], earlier = [], callCounts = {'power-loss': 1}, more = {}} = options;
+  const {threads = 1, stored = [], earlier = [], callCounts = {'power-loss': 1}} = options;
   const queue = new GuidedQueue({spec, local: {}, out: 'out', stored});
   for (const line of earlier) queue.add(line);
   const runs = [];
@@ -50,13 +50,12 @@ function campaign(spec, count, options = {}) {
       const {scenario, seed} = one.run;
       const {counted = []} = queue.jobOf(one.run);
       const called = counted.length > 0 && scenario in callCounts ? {[CHANGED]: callCounts[scenario]} : {};
-      const functions = [...functionsOf(one.run), ...(more[scenario] ?? [])];
+      const functions = functionsOf(one.run);
       const fields = queue.fieldsOf(one.run, {
         verdict: 'ok',
         marks: {},
         functions,
-        calls: {...called, ...options.lineCalls?.[scenario]},
-        faulted: options.faultedIn?.(one.run),
+        calls: called,
         eventCount: WORK[scenario],
       });
       one.line = {run: `${scenario}/${seed}`, verdict: 'ok', seconds: 1, ...fields};
@@ -99,48 +98,22 @@ test('a scenario with a large share leaves a third of the work to the first runs
   const names = Array.from({length: 34}, () => {
     const name = shares.next();
     const calls = name === 'large' ? {[CHANGED]: 1} : {};
-    shares.learn(name, {work: 10_000, functions: [], newCount: 5, newFaultCount: 0, hasNewFailure: false, calls});
+    shares.learn(name, {work: 10_000, calls});
     return name;
   });
   const firstRuns = names.filter((name) => name !== 'large');
   expect([firstRuns[0], firstRuns.toSorted()]).toEqual(['other-7', others]);
 });
 
-test('the scenario that reaches a changed function gets most runs, with faults at that function', () => {
+test('the scenario that reaches a changed function gets most runs', () => {
   const later = campaign(specOf([CHANGED]), 100).slice(50);
   expect(countOf(later, 'power-loss')).toBeGreaterThan(40);
-  const aimed = later.filter(({plan}) => plan.faults.some(({kind, name}) => kind === 'function' && name === CHANGED));
-  expect(aimed.length).toBeGreaterThan(10);
   expect(countOf(campaign(specOf(), 100).slice(50), 'power-loss')).toBeLessThan(25);
 });
 
 test('of two scenarios that reach a changed function, the one that calls it more often gets more runs', () => {
   const later = campaign(specOf([CHANGED]), 100, {callCounts: {'power-loss': 1, healthy: 100}}).slice(50);
   expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'power-loss'));
-});
-
-test('a scenario that alone reaches many functions keeps a larger share', () => {
-  const more = {healthy: Array.from({length: 50}, (_, index) => `own.f${index}`)};
-  const later = campaign(specOf(), 150, {more}).slice(100);
-  expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'crash-restart'));
-});
-
-test('a scenario keeps a larger share as long as its faults act at new functions', () => {
-  const faultedIn = ({scenario, seed}) => [...'abcdefgh'].map((name) => (scenario === 'healthy' ? name + seed : name));
-  const later = campaign(specOf(), 100, {faultedIn}).slice(50);
-  expect(countOf(later, 'healthy')).toBeGreaterThan(3 * countOf(later, 'crash-restart'));
-});
-
-test.each([
-  ['crash-restart', [], true],
-  ['crash-restart', [{path: 'traffic.workloads', value: {}}], false],
-  ['random-requests', [], false],
-])('variations of %s with the settings %j get more workloads: %s', (scenario, settings, getsMore) => {
-  const overrides = [...specOf().overrides, ...settings];
-  const drawn = planOf(scenario, {seed: 1, overrides});
-  const varied = variationsOf(scenario, {...drawn, traffic: {...drawn.traffic, workloads: {}}}, overrides, 20);
-  expect(varied.length).toBeGreaterThan(0);
-  expect(varied.some(({traffic}) => traffic.workloads.maintainers > 0)).toBe(getsMore);
 });
 
 test('a scenario begins with the cheapest of its first plans', () => {
@@ -176,22 +149,6 @@ test('the shipped cases that execute a changed function run first, and only once
   expect([names[0], names.length, new Set(names).size]).toEqual([cases[1].scenario, 6, 6]);
 });
 
-test.each(['audit-keys', 'damaged-database'])(
-  '%s gets no more faults, because its steps need every answer',
-  (scenario) => {
-    const {overrides} = specOf();
-    expect(variationsOf(scenario, planOf(scenario, {seed: 1, overrides}), overrides, 10)).toEqual([]);
-  },
-);
-
-test('a plan that must have no faults gets none', () => {
-  const overrides = [buildOverride('3.4.23', {file: 'etcd', sha256: '0', version: '3.4.23'})];
-  const scenario = 'rare-setups';
-  const plans = Array.from({length: 30}, (_, seed) => planOf(scenario, {seed, overrides}));
-  const plan = plans.find(({cluster}) => cluster.bootstrap.includes('prox'));
-  expect(variationsOf(scenario, plan, overrides, 10)).toEqual([]);
-});
-
 test('the runs are the same with any number of threads, and if the campaign is continued', () => {
   const spec = specOf([CHANGED]);
   const runs = campaign(spec, 70);
@@ -218,12 +175,22 @@ test('the next night begins with the stored plan that reaches a changed function
   expect(plan).toEqual(first.find(({run}) => run.scenario === 'power-loss').plan);
 });
 
-test('with a diff, the scenario that reaches the changed line gets most runs, not the busiest caller of its function', () => {
-  const diff = {lines: [{file: 'wal/repair.go', line: 7, function: CHANGED}]};
-  const spec = {...specOf(), baseline: {changed: [CHANGED], diff}};
-  const callCounts = {'power-loss': 200, healthy: 1};
-  const unreached = campaign(spec, 100, {callCounts}).slice(50);
-  expect(countOf(unreached, 'power-loss')).toBeGreaterThan(35);
-  const reached = campaign(spec, 100, {callCounts, lineCalls: {healthy: {'wal/repair.go:7': 1}}}).slice(50);
-  expect(countOf(reached, 'healthy')).toBeGreaterThan(40);
+test.each([
+  ['with a baseline, experiments come first, and then get two thirds of the work', [CHANGED], 12, [18, 26]],
+  ['without one, they get a quarter', undefined, 0, [4, 9]],
+])('%s', (_, changed, firstCount, [least, most]) => {
+  const baseline = changed && {changed, replaces: '3.6.14', build: {sha256: '1'}};
+  const targets = ['experiments', 'healthy'].map((scenario) => ({scenario}));
+  const queue = new GuidedQueue({spec: {...specOf(), baseline, targets}, local: {}, out: 'out', stored: []});
+  const runs = Array.from({length: firstCount + 42}, () => {
+    const [run] = queue.take().runs;
+    const index = queue.jobOf(run).experiments?.index;
+    queue.add({run: `${run.scenario}/${run.seed}`, verdict: 'ok', seconds: 1, eventCount: 20_000});
+    return index;
+  });
+  const indexes = runs.filter((index) => index !== undefined);
+  expect(runs.indexOf(undefined)).toBe(firstCount);
+  expect(indexes).toEqual([...indexes.keys()]);
+  expect(indexes.length - firstCount).toBeGreaterThanOrEqual(least);
+  expect(indexes.length - firstCount).toBeLessThanOrEqual(most);
 });

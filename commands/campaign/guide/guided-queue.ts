@@ -5,7 +5,6 @@ import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, releasesWithBinary} from '../../../history/engine.ts';
-import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import {releasesOf} from '../../../scenarios/plan/plan.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
@@ -16,7 +15,6 @@ import type {Block} from '../queue/queue.ts';
 import {isWithoutRun, type Job, type JobResult} from '../runs/job.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
-import {Aim} from './aim.ts';
 import {guessedWork} from './guessed-work.ts';
 import {GUIDE_AHEAD, Guide, reachedBy} from './guide.ts';
 import {CASES_LANE, Lanes} from './lanes.ts';
@@ -48,15 +46,12 @@ export class GuidedQueue {
   private readonly options: GuidedOptions;
   private readonly order: RunOrder;
   private readonly changed: ReadonlySet<string>;
-  private readonly aim: Aim;
   private readonly guide: Guide;
   private readonly lanes: Lanes;
   /** The plans of the state that have not run yet, by lane. */
   private readonly stored: ReadonlyMap<string, StoredPlan[]>;
   private readonly open: Chosen[] = [];
   private readonly lines = new Map<number, ResultLine>();
-  private readonly faulted = new Set<string>();
-  private readonly signatures = new Set<string>();
   private learnedCount = 0;
 
   constructor(options: GuidedOptions) {
@@ -64,7 +59,6 @@ export class GuidedQueue {
     this.options = options;
     this.order = new RunOrder(spec);
     this.changed = new Set(spec.baseline?.changed);
-    this.aim = new Aim(spec.baseline?.diff?.lines ?? []);
     this.guide = new Guide(spec.baseline);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
@@ -160,9 +154,7 @@ export class GuidedQueue {
   }
 
   private learn({job, lane}: Chosen, line: ResultLine): void {
-    const {functions = [], eventCount = 0, findings = [], situations = [], blocks = [], verdict} = line;
-    const {calls, hasNewLine, replaced} = this.aim.learn(line.calls ?? {});
-    for (const name of replaced) this.lanes.shares.forget(name);
+    const {functions = [], eventCount = 0, calls = {}, situations = [], blocks = [], verdict} = line;
     this.lanes.learn(line, lane);
     const own = this.lanes.named(lane);
     own.learn({couldRun: !isWithoutRun(line.rule)});
@@ -170,16 +162,7 @@ export class GuidedQueue {
     if (lane !== CASES_LANE && own.cannotRun) this.lanes.shares.remove(lane);
     const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
-    const added = this.guide.learn(job, {verdict, eventCount, functions, situations, blocks, calls});
-    const signatureCount = this.signatures.size;
-    if (verdict === 'violation') for (const finding of findings) this.signatures.add(signatureOf(finding));
-    const hasNewFailure = this.signatures.size > signatureCount;
-    const firstFaulted = (line.faulted ?? []).filter((name) => !this.faulted.has(name));
-    for (const name of firstFaulted) this.faulted.add(name);
-    const news = {
-      newCount: added + Number(hasNewLine),
-      newFaultCount: firstFaulted.length,
-    };
-    this.lanes.shares.learn(lane, {work: eventCount, functions, ...news, hasNewFailure, calls});
+    this.guide.learn(job, {verdict, eventCount, functions, situations, blocks, calls});
+    this.lanes.shares.learn(lane, {work: eventCount, calls});
   }
 }

@@ -1,14 +1,12 @@
 // commands/campaign/guide/shares.ts: which scenario runs next in a guided campaign. Each gets a share of the work, counted in
-// events, so a cheap one runs early and often. The share grows with the functions that few others reach, with what its
-// latest runs have added or found, and with its calls of changed functions. This is weighted fair queueing.
+// events, so a cheap one runs early and often. The share grows with its calls of changed functions.
+// This is weighted fair queueing.
 // A scenario that has never run could not earn a share, so first runs have a part of the work for themselves.
 
 /** So even the longest scenario has its first run after a few runs of each other one. */
 const GUESS_MAX = 150_000;
 /** A run that has ended at once has still cost a start. */
 const WORK_MIN = 5_000;
-/** A failure is worth as much as this number of doublings of new functions. */
-const FAILURE_GAIN = 3;
 /** The part of the work that goes to the callers of changed functions. The rest is for effects at a distance. */
 const AIMED_PART = 0.85;
 /** While few scenarios have run, they divide this many shares. */
@@ -31,14 +29,6 @@ export interface Prior {
 export interface RunYield {
   /** Events. */
   readonly work: number;
-  /** Those that it has reached. It may omit what earlier runs of its scenario have. */
-  readonly functions: readonly string[];
-  /** How many functions, blocks and situations no earlier run has reached. */
-  readonly newCount: number;
-  /** At how many functions a fault has acted for the first time. */
-  readonly newFaultCount: number;
-  /** It failed in a way in which no earlier run has. */
-  readonly hasNewFailure: boolean;
   /** How often it has called each changed function, and reached each changed line. */
   readonly calls: Readonly<Record<string, number>>;
 }
@@ -48,13 +38,10 @@ interface Account {
   readonly share: number;
   /** Of its first run; expected, until that has ended. */
   firstWork: number;
-  readonly functions: Set<string>;
   readonly calls: Map<string, number>;
   startedCount: number;
   endedCount: number;
   work: number;
-  /** Recent runs count more. */
-  gain: number;
 }
 
 const sumOf = (values: Iterable<number>): number => [...values].reduce((sum, value) => sum + value, 0);
@@ -70,24 +57,16 @@ const callRateOf = ({calls, work, guess}: Account, name: string): number =>
 
 export class Shares {
   private readonly accounts = new Map<string, Account>();
-  /** For each function, the number of scenarios that reach it. */
-  private readonly reachCounts = new Map<string, number>();
-  private hasLearned = false;
 
   add(name: string, {guess, measured = guess, changed, share = 1}: Prior): void {
     const calls = new Map(changed.map((one) => [one, 1]));
-    const counts = {startedCount: 0, endedCount: 0, work: 0, firstWork: measured, gain: 0};
-    this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), share, functions: new Set(), calls, ...counts});
+    const counts = {startedCount: 0, endedCount: 0, work: 0, firstWork: measured};
+    this.accounts.set(name, {guess: Math.min(GUESS_MAX, guess), share, calls, ...counts});
   }
 
   /** Of all runs that have begun; expected, for those that have not ended. */
   get work(): number {
     return sumOf([...this.accounts.values()].map((account) => account.startedCount * workPerRun(account)));
-  }
-
-  /** The calls of this function are no aim any more. */
-  forget(name: string): void {
-    for (const {calls} of this.accounts.values()) calls.delete(name);
   }
 
   /** It has no more runs. */
@@ -98,9 +77,9 @@ export class Shares {
   /** The scenario that would have used the least of its share after one more run. Undefined: none is left. */
   next(): string | undefined {
     const informed = [...this.accounts.values()].filter(({endedCount, calls}) => endedCount + calls.size > 0);
-    const [breadths, aims] = [this.breadthsOf(informed), aimsOf(informed)];
+    const aims = aimsOf(informed);
     const all = [...this.accounts].map(([name, account]) => {
-      const shares = account.share * (1 + account.gain / 2) * (breadths.get(account) ?? 1) * (aims.get(account) ?? 1);
+      const shares = account.share * (aims.get(account) ?? 1);
       return {name, account, shares};
     });
     const untried = leastOf(
@@ -122,31 +101,13 @@ export class Shares {
     return first <= FIRST_RUNS_PART * (first + later);
   }
 
-  learn(name: string, {work, functions, newCount, newFaultCount, hasNewFailure, calls}: RunYield): void {
+  learn(name: string, {work, calls}: RunYield): void {
     const account = this.accounts.get(name);
     if (account === undefined) return;
-    // To the first run, everything is new.
-    const reached = this.hasLearned ? Math.log2(1 + newCount) : 0;
-    this.hasLearned = true;
     account.endedCount++;
     account.work += Math.max(WORK_MIN, work);
     if (account.endedCount === 1) account.firstWork = account.work;
-    // One request can reach dozens of new functions, but each new place of a fault is an experiment of its own.
-    account.gain = (account.gain + reached + newFaultCount + (hasNewFailure ? FAILURE_GAIN : 0)) / 2;
-    for (const one of functions.filter((other) => !account.functions.has(other))) {
-      account.functions.add(one);
-      this.reachCounts.set(one, (this.reachCounts.get(one) ?? 0) + 1);
-    }
     for (const [one, count] of Object.entries(calls)) account.calls.set(one, (account.calls.get(one) ?? 0) + count);
-  }
-
-  /** A factor of one on average, and of a half for a scenario that reaches only what all others do. */
-  private breadthsOf(informed: readonly Account[]): Map<Account, number> {
-    const ran = informed.filter(({endedCount}) => endedCount > 0);
-    const rarityOf = (name: string): number => Math.max(0, 1 / (this.reachCounts.get(name) ?? 1) - 1 / ran.length);
-    const values = new Map(ran.map((account) => [account, sumOf([...account.functions].map(rarityOf))]));
-    const mean = sumOf(values.values()) / ran.length;
-    return new Map([...values].map(([account, value]) => [account, mean === 0 ? 1 : (1 + value / mean) / 2]));
   }
 }
 

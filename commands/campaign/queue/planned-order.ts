@@ -41,12 +41,9 @@ export class PlannedOrder {
     return must(this.order.numberOf(run), 'it is a run of this shard');
   }
 
-  /** A line has only the marks, pairs and functions that were new to its worker. */
   learn(line: ResultLine): void {
-    const {eventCount = 0, reached = [], pairs = [], functions = [], calls = {}} = line;
-    const newCount = reached.length + pairs.length + functions.length;
-    const news = {newCount, newFaultCount: 0, hasNewFailure: false};
+    const {eventCount = 0, calls = {}} = line;
     this.lanes?.learn(line, keyOfLine(line).scenario);
-    this.lanes?.shares.learn(this.lanes.nameOf(keyOfLine(line)), {work: eventCount, functions: [], calls, ...news});
+    this.lanes?.shares.learn(this.lanes.nameOf(keyOfLine(line)), {work: eventCount, calls});
   }
 }

@@ -11,7 +11,7 @@ import {validPlan} from '../../../scenarios/plan/valid-plan.ts';
 const NEED_EVERY_ANSWER: readonly string[] = ['audit', 'damage-value', 'spend-revisions'];
 const DOWN_US = 100_000;
 
-export const needsEveryAnswer = ({steps}: Plan): boolean => steps.some(({kind}) => NEED_EVERY_ANSWER.includes(kind));
+const needsEveryAnswer = ({steps}: Plan): boolean => steps.some(({kind}) => NEED_EVERY_ANSWER.includes(kind));
 
 /** `record`: a run of a plan. Undefined: it has failed already, no stored state was wrong, or its plan takes no fault. */
 export function planWithCrash({verdict, differences = [], plan: recorded, timeline}: RunRecord): Plan | undefined {

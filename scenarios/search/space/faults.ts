@@ -58,13 +58,12 @@ const WINDOW_US = 300_000;
 const CRASHES = ['kill', 'kill', 'power-off'] as const;
 const MOMENTS = [LOG_MOMENT, LOG_MOMENT, LOG_MOMENT, ...Object.values(DISK_MOMENTS).flat()];
 
-/** A function that the search aims at, a line of the log, a call of the disk, or the first call of any of a random set. */
-function drawFunction({random, aim}: FaultSetting): Settings<'function'> {
-  const isAimed = aim.functions.length > 0 && oneIn(random, 2);
-  const name = isAimed ? random.pick(aim.functions) : oneIn(random, 3) ? '*' : random.pick(MOMENTS);
+/** A line of the log, a call of the disk, or the first call of any of a random set. */
+function drawFunction({random}: FaultSetting): Settings<'function'> {
+  const name = oneIn(random, 3) ? '*' : random.pick(MOMENTS);
   const crashes = oneIn(random, 3);
   return {
-    durationUs: isAimed ? 4 * WINDOW_US : WINDOW_US,
+    durationUs: WINDOW_US,
     name,
     how: crashes ? random.pick(CRASHES) : 'stall',
     afterHits: random.between(1, random.pick([1, 3, 10])),
@@ -75,14 +74,12 @@ function drawFunction({random, aim}: FaultSetting): Settings<'function'> {
   };
 }
 
-function drawStalls({random, aim}: FaultSetting): Settings<'stalls'> {
-  const place =
-    aim.lines.length > 0 && oneIn(random, 2) ? {at: 'lines' as const, lines: aim.lines} : {at: 'locks' as const};
+function drawStalls({random}: FaultSetting): Settings<'stalls'> {
   return {
     durationUs: anyScale(random, WINDOW_US, 4 * SECOND_US),
-    ...place,
+    at: 'locks',
     delayUs: random.pick([5_000, 20_000, 20_000, 150_000]),
-    oneIn: place.at === 'lines' ? random.pick([1, 2]) : random.pick([4, 16, 64]),
+    oneIn: random.pick([4, 16, 64]),
     pick: random.below(1_000_000),
   };
 }

@@ -10,19 +10,8 @@ export type Move = Fault | RequestGroup;
 
 export const isFault = (move: Move): move is Fault => 'kind' in move;
 
-/** The code that a search is meant to test most. */
-export interface Aim {
-  /** Changed Go functions, and others that a run was the first to reach. */
-  readonly functions: readonly string[];
-  /** Changed lines, as `file.go:12`. */
-  readonly lines: readonly string[];
-}
-
-export const NO_AIM: Aim = {functions: [], lines: []};
-
 /** What the settings of one fault are drawn from. */
 export interface FaultSetting {
-  readonly aim: Aim;
   readonly random: Random;
   readonly electionUs: number;
 }
