@@ -87,8 +87,12 @@ export function resultOf({payload}: Received): {readonly outcome: string; readon
   return {outcome: error === undefined ? 'the end of the stream' : plain(`${error.code}: ${error.message}`)};
 }
 
+const NO_RESPONSE = 'no response';
+
+export const lacksResponse = ({got, expected}: Mismatch): boolean => [got, expected].includes(show(NO_RESPONSE));
+
 export function mismatchOf(own: Received | undefined, other: Received | undefined): Mismatch | undefined {
-  const [got, expected] = [own, other].map((one) => (one === undefined ? {outcome: 'no response'} : resultOf(one)));
+  const [got, expected] = [own, other].map((one) => (one === undefined ? {outcome: NO_RESPONSE} : resultOf(one)));
   if (got?.outcome !== expected?.outcome) return mismatch('the result', got?.outcome, expected?.outcome);
   const onlyInOther = (): Mismatch | undefined => {
     const found = firstDifference(expected?.content, got?.content);

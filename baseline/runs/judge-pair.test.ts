@@ -119,6 +119,8 @@ test.each([
   ['behaviour', wrong, wrong],
   // A race within one microsecond, which other timing does not repeat.
   ['timing', wrong, right],
+  // The run has ended before the last response.
+  ['timing', right.slice(0, 2), right.slice(0, 2)],
 ])('the effect of a change is %s', async (kind, own, withOtherTiming) => {
   const twins = {onBuild: async () => ({view: view(withOtherTiming)}), onBaseline: async () => ({view: view(right)})};
   expect((await effectOf([run(view(own)), run(view(right))], twins)).kind).toBe(kind);

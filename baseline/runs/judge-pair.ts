@@ -12,6 +12,7 @@ import {
   differencesOf,
   isOfDatabase,
   isSameForClients,
+  lacksResponse,
   type PairDifference,
   partingOf,
   type Views,
@@ -108,7 +109,8 @@ export async function effectOf(pair: Pair, runs: PairedRuns): Promise<Effect> {
   // The next look at the databases may come when the members have long had other entries.
   const storedAtUs = difference === undefined && parting?.isAtDatabase ? parting.atUs + COMMIT_US : undefined;
   if (storedAtUs !== undefined) difference = differenceOf(await viewsWith({storedAtUs, untilUs: storedAtUs + 1}));
-  if (difference === undefined) return {kind: 'timing'};
+  // A fault or the client's timeout cuts off a response that is only late. Experiments find a request that hangs.
+  if (difference === undefined || lacksResponse(difference)) return {kind: 'timing'};
   const {kind, sinceUs, atUs} = difference;
   const fromUs = Math.max(0, Math.min(sinceUs, parting?.atUs ?? sinceUs) - 1);
   // A database is read again at the same time, whatever made the first run read it.
