@@ -82,10 +82,10 @@ function draftOf(pair: Pair, middle: readonly Move[]): Draft {
 export const heldMoveOf = ({first, at}: Pair): Move => first.moves[at] as Move;
 
 /** A member that the second action takes down stays down until the held code has gone on. */
-export function held(pair: Pair, place: Place): Draft {
+export function held(pair: Pair, {line, member, hit}: Place): Draft {
   const others = movesOfSecond(pair);
   const lasting = others.at(-1)?.do === 'heal' ? 1 + Number(pair.second?.kind === 'restart') : 0;
-  const hold = {...place, move: pair.at, during: others.length - lasting};
+  const hold = {line, member, hit, move: pair.at, during: others.length - lasting};
   return {...draftOf(pair, [heldMoveOf(pair), ...others]), hold};
 }
 

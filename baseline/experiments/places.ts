@@ -128,6 +128,22 @@ export function placesOf(build: Build, change: Change | undefined): Places {
   return byName([...near, ...locksIn(functions, others)]);
 }
 
+const OF_FILES =
+  /^os\.(?:[rR]ename|Remove|[rR]emoveAll|\(\*File\)\.(?:Sync|Truncate))$|^(?:fileutil|syscall)\.F(?:data)?sync$/;
+
+/** The lines that rename, remove, cut or sync a file. */
+export function diskLinesOf(build: Build): string[] {
+  const functions = functionSpecOf(locateBuild(build));
+  if (functions === undefined) return [];
+  return filesOf(functions)
+    .filter((file) => !IRRELEVANT.test(file) && !isOutsideMembers(file, ''))
+    .flatMap((file) =>
+      [...effectsOfLines(functions, file)]
+        .filter(([, effects]) => effects.some(({callee = ''}) => OF_FILES.test(callee)))
+        .map(([line]) => nameOfLine({file: shortPathOf(file), line})),
+    );
+}
+
 /** The lines of the functions that call one of these, or contain its code. A way to an error leads through them. */
 export function approachesTo(build: Build, names: ReadonlySet<string>, places: Places): Line[] {
   const functions = functionSpecOf(locateBuild(build));

@@ -5,6 +5,7 @@ import {groupBy} from '../../base/group-by.ts';
 import type {Change} from '../change/change.ts';
 import type {Action} from './actions/action.ts';
 import {Catalog, rankOfMeeting} from './actions/catalog.ts';
+import {isStart, unitsOfCrashes} from './crashes.ts';
 import {isEvent, type Site} from './draft.ts';
 import {Lab} from './lab.ts';
 import {type Lead, Leads} from './leads.ts';
@@ -13,7 +14,16 @@ import type {Setting} from './settings.ts';
 import {narrowed, type Settings, settingsOf} from './settings-search.ts';
 import {draftsOfEach, type Reach, survey} from './survey.ts';
 import type {Subject} from './task.ts';
-import {costOfUnit, distinctPlaces, RANK_MAX, type Unit, unitsOfPairs, unitsOfRecovery, usualSeconds} from './units.ts';
+import {
+  costOfUnit,
+  distinctPlaces,
+  RANK_MAX,
+  type Unit,
+  unitsOfErrors,
+  unitsOfPairs,
+  unitsOfRecovery,
+  usualSeconds,
+} from './units.ts';
 
 /** About four CPU seconds, in the units of costOf(). */
 const PART_COST = 4_000;
@@ -38,6 +48,9 @@ export interface Part {
 
 const isUsual = ({rank, isRead}: Action): boolean => rank === 0 || isRead === true;
 
+const pathOf = ({site, action, at, lines}: Reach): string =>
+  `${site.memberCount} ${action.name} ${at} ${[...new Set(lines.map(({line}) => line))].sort()}`;
+
 export class Schedule {
   readonly catalog: Catalog;
   /** False: nothing is known to have changed, so all locks and channels count. */
@@ -47,6 +60,7 @@ export class Schedule {
   private readonly change: Change | undefined;
   private places: ReadonlyMap<string, Line>;
   private reaches: readonly Reach[] = [];
+  private reachedKinds: ReadonlySet<string> = new Set();
   private planned: readonly Unit[] = [];
   private waiting: Unit[] = [];
   private isPlanComplete = false;
@@ -94,6 +108,8 @@ export class Schedule {
           : this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
       ),
     );
+    if (this.isAimed && this.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
+      this.add(unitsOfCrashes(this.build, this.catalog, [ONE, THREE]));
     yield* this.take(0);
     const settings = settingsOf(this.build, this.baseline, this.change);
     this.planSettings([...settings.mentioned, ...settings.groups], ONE);
@@ -146,14 +162,19 @@ export class Schedule {
     return this.unreachedFunctions.size > 0;
   }
 
-  private reachesChange = ({lines}: Reach): boolean =>
-    !this.isAimed ||
-    lines.some(
-      ({line}) => this.places.get(line)?.distance === 'changed' || this.places.get(line)?.distance === 'function',
-    );
+  /** Those that execute a changed line, or may lead to one that nothing has reached. */
+  private nearChange(reaches: readonly Reach[]): readonly Reach[] {
+    if (!this.isAimed) return reaches;
+    const changed = [...this.places.values()].filter(({distance}) => distance === 'changed');
+    const covered = new Set(changed.map((line) => line.function));
+    for (const line of this.unreached) covered.delete(line.function);
+    const counts = (line: Line | undefined): boolean =>
+      line?.distance === 'changed' || (line?.distance === 'function' && !covered.has(line.function));
+    return reaches.filter(({lines}) => lines.some(({line}) => counts(this.places.get(line))));
+  }
 
   private isOfReachedKind({kind}: Action): boolean {
-    return this.reaches.some((reach) => reach.action.kind === kind && this.reachesChange(reach));
+    return this.reachedKinds.has(kind);
   }
 
   private isLead({name}: Action): boolean {
@@ -168,8 +189,9 @@ export class Schedule {
   private plan(found: readonly Reach[], least = 0): void {
     const {catalog, places} = this;
     const unreached = new Set(this.unreached.map(({name}) => name));
-    const aimed = found.filter(this.reachesChange);
     this.reaches = [...this.reaches, ...found];
+    const aimed = this.nearChange(found);
+    this.reachedKinds = new Set(this.nearChange(this.reaches).map(({action}) => action.kind));
     const leads = this.leads.choose(
       aimed,
       places,
@@ -179,15 +201,25 @@ export class Schedule {
       ...this.unitsOfEach(aimed, (reach) => (reach.lines.some(({line}) => unreached.has(line)) ? 0 : least)),
       ...leads.flatMap((lead) => {
         const {reach, rank, rankOf} = lead;
+        // A setting that does not change the path seldom changes the races on it.
+        const delay = Number(this.chosen.some((other) => pathOf(other.reach) === pathOf(reach)));
         const own = distinctPlaces(reach, places).map((place) => ({
           ...place,
-          rank: (this.isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
+          rank: delay + (this.isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
         }));
-        return [...unitsOfPairs(reach, own, usualSeconds(reach, catalog)), ...unitsOfRecovery(reach, rank, catalog)];
+        return [
+          ...(rank === 0 && this.isAimed ? unitsOfErrors(reach, own, this.unreached, {places, catalog}) : []),
+          ...unitsOfPairs(reach, own, usualSeconds(reach, catalog)),
+          ...unitsOfRecovery(reach, rank + delay, catalog),
+        ];
       }),
       ...this.reversed(found, leads),
     ].filter(({rank, sequences}) => rank <= RANK_MAX && sequences.length > 0);
     this.chosen.push(...leads);
+    this.add(units);
+  }
+
+  private add(units: readonly Unit[]): void {
     this.planned = [...this.planned, ...units];
     this.waiting.push(...units);
   }
@@ -272,7 +304,7 @@ export class Schedule {
         ),
         2,
       );
-    if (this.lacksFunctions) this.planSettings([...mentioned, ...groups], THREE);
+    if (this.lacksLines) this.planSettings([...mentioned, ...groups], THREE);
     if (this.lacksLines) this.planLimits(limits);
     if (!this.isAimed) return;
     const approaches = approachesTo(this.build.side.build, this.unreachedFunctions, this.places).filter(

@@ -1,8 +1,9 @@
 // baseline/experiments/units.ts: the experiments that follow from a move that reaches the change. A unit has all that share their
 // comparison with the baseline, and a rank that says how soon it is worth making.
 import {groupBy} from '../../base/group-by.ts';
+import {parseLine} from '../../sim/linux/stall-places.ts';
 import {type Action, renamed, SETTLE, type Subject} from './actions/action.ts';
-import {type Catalog, changesOf, rankOfMeeting} from './actions/catalog.ts';
+import {type Catalog, changesOf, rankOfMeeting, takesDown} from './actions/catalog.ts';
 import {costOf, type Draft, held, inOrder, isEvent, type Pair, type Place, positionsOf, type Site} from './draft.ts';
 import {DISTANCES, type Line, type Places} from './places.ts';
 import type {Reach} from './survey.ts';
@@ -30,6 +31,7 @@ export interface RankedPlace extends HeldPlace {
 export const RANK_MAX = 3;
 /** So many holds of one pair have the same rank. */
 const PLACES_PER_RANK = {request: 10, event: 3} as const;
+const PLACES_BEFORE_ERROR = 3;
 const CHANGED_SUBJECTS: readonly Subject[] = ['keys', 'history', 'leases', 'users', 'members'];
 
 export const holdsOf = ({pair, places}: Unit): Draft[] =>
@@ -111,6 +113,40 @@ export function usualSeconds({site, action}: Reach, catalog: Catalog): Parameter
     [undefined, 0],
     ...catalog.at(site).map((second) => [second, rankOfMeeting(action, second, member)] as const),
   ];
+}
+
+/** The places just before a changed line that nothing has reached, each with the faults that can make a call fail there. */
+export function unitsOfErrors(
+  reach: Reach,
+  all: readonly RankedPlace[],
+  unreached: readonly Line[],
+  context: {readonly places: Places; readonly catalog: Catalog},
+): Unit[] {
+  const {places, catalog} = context;
+  const before = [...groupBy(unreached, (line) => line.function)].flatMap(([name, lines]) => {
+    const first = Math.min(...lines.map((line) => parseLine(line.name).line));
+    const earlier = all.filter(
+      ({line, hit}) => hit === 1 && places.get(line)?.function === name && parseLine(line).line < first,
+    );
+    return earlier.sort((a, b) => parseLine(a.line).line - parseLine(b.line).line).slice(-PLACES_BEFORE_ERROR);
+  });
+  const causesError = ({kind, moves}: Action): boolean =>
+    ['kill', 'partition', 'reset-connections'].includes(kind) &&
+    moves[0]?.do === 'fault' &&
+    moves.every((move) => move.do !== 'wait' || move === SETTLE);
+  const seconds = (member: string): (readonly [Action, number])[] =>
+    catalog
+      .at(reach.site)
+      .flatMap((one) =>
+        causesError(one) && one.rank < 2 && !takesDown(one, member)
+          ? [[one, Number(one.kind !== 'kill')] as const]
+          : [],
+      );
+  return unitsOfPairs(
+    reach,
+    before.map((place) => ({...place, rank: 0})),
+    seconds,
+  );
 }
 
 const sequenceUnit = (reach: Reach, rank: number, sequences: readonly Draft[]): Unit => ({

@@ -8,6 +8,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_ERROR, EXIT_INPUT} from '../../cli/exit-code.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {allInOrder} from '../../commands/campaign/all.ts';
 import {type Group, readFound} from '../../commands/campaign/causes/found.ts';
 import {RESULTS_FILE, readLines} from '../../commands/campaign/output/result-line.ts';
@@ -57,7 +58,7 @@ const LOOK_EVERY_MS = 1_000;
 /** `all` without the shipped cases, which were written for known bugs. */
 function scenariosFor(path: string): string[] {
   const engine = onBuilds(findBuilds([{path, place: path}]));
-  return allInOrder([], engine).filter((name) => {
+  const scenarios = allInOrder([], engine).filter((name) => {
     try {
       requireRunnable(name, overridesFor(engine));
       return true;
@@ -66,6 +67,7 @@ function scenariosFor(path: string): string[] {
       throw error;
     }
   });
+  return [EXPERIMENTS, ...scenarios];
 }
 
 function start({binary, baseline, options}: Search, {id, cpuSeconds, out}: SearchLimits): ChildProcess {

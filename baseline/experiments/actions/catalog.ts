@@ -80,7 +80,7 @@ export function changesOf(subject: Subject): Action {
 }
 
 /** Does the action end the process of this member? */
-const takesDown = ({moves}: Action, member: string): boolean =>
+export const takesDown = ({moves}: Action, member: string): boolean =>
   moves.some(
     (move) =>
       (move.do === 'fault' &&

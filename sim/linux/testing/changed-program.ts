@@ -1,6 +1,7 @@
 // sim/linux/testing/changed-program.ts: a defect in a Go program, without a compiler.
 import {readFileSync} from 'node:fs';
 import {GoTable} from '../go-table.ts';
+import {effectsIn} from '../x86-64/effects.ts';
 
 /** The file of a program in which a function begins with this machine code. */
 export function withCodeAt(path: string, name: string, code: readonly number[]): Buffer {
@@ -10,5 +11,19 @@ export function withCodeAt(path: string, name: string, code: readonly number[]):
   const offset = found && table.file.offsetOf(found.address);
   if (offset === undefined) throw new Error(`${path} has no function ${name}`);
   file.set(code, offset);
+  return file;
+}
+
+/** As long as a call. */
+const NO_OPERATION = [0x0f, 0x1f, 0x44, 0, 0];
+
+/** The file of a program in which a function lacks its calls of some others, such as those that lock and unlock. */
+export function withoutCalls(path: string, name: string, callee: RegExp): Buffer {
+  const file = readFileSync(path);
+  const table = new GoTable(file);
+  const found = table.functions.find((one) => one.name === name);
+  const calls = (found === undefined ? [] : effectsIn(table, found)).filter((one) => callee.test(one.callee ?? ''));
+  if (calls.length === 0) throw new Error(`${path}: ${name} has no such call`);
+  for (const {address} of calls) file.set(NO_OPERATION, table.file.offsetOf(address));
   return file;
 }

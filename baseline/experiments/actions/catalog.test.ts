@@ -1,0 +1,22 @@
+// The actions follow from the tables of the search, so a new RPC or fault needs no entry of its own.
+import {expect, test} from 'vitest';
+import {experimentProblems, experimentsSchema} from '../../../cluster/experiments/experiment-schema.ts';
+import {FAULTS} from '../../../scenarios/search/space/faults.ts';
+import {experimentOf} from '../draft.ts';
+import {Catalog} from './catalog.ts';
+
+const site = {memberCount: 3, member: 'm2', setting: []};
+const build = {file: 'etcd', sha256: '0', version: '3.6.14', tools: {etcdutl: {file: 'etcdutl', sha256: '1'}}};
+const actions = new Catalog([{release: '3.6.14', build}]).at(site);
+
+test('each fault of the search is an action, except those that a hold replaces', () => {
+  const lacking = Object.keys(FAULTS).filter((kind) => !actions.some((action) => action.kind === kind));
+  expect(lacking.sort()).toEqual(['failpoint', 'function', 'stalls']);
+});
+
+test('each action has its own name, and makes an experiment that a stored plan can have', () => {
+  expect(new Set(actions.map(({name}) => name)).size).toBe(actions.length);
+  const list = actions.map((action) => experimentOf({site, actions: [action], moves: action.moves}));
+  const stored = JSON.parse(JSON.stringify({opening: [], list}));
+  expect(experimentProblems(experimentsSchema.parse(stored))).toEqual([]);
+});

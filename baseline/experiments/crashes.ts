@@ -1,0 +1,41 @@
+// baseline/experiments/crashes.ts: the experiments for a change to code that runs at a start. It must cope with all that a crash can
+// leave, so a member is killed before each rename, removal and sync of the actions that write files.
+import type {Action} from './actions/action.ts';
+import type {Catalog} from './actions/catalog.ts';
+import type {Site} from './draft.ts';
+import type {Lab} from './lab.ts';
+import {diskLinesOf} from './places.ts';
+import {type Reach, survey} from './survey.ts';
+import {type Unit, unitsOfPairs} from './units.ts';
+
+export function isStart({action, at}: Reach): boolean {
+  const move = action.moves[at];
+  return move?.do === 'step' ? move.step.kind === 'start' : move?.do === 'heal' && action.moves.some(isCrash);
+}
+
+const isCrash = (move: Action['moves'][number]): boolean =>
+  move.do === 'fault' && ['kill', 'power-off'].includes(move.fault.kind);
+
+/** On three members, only what one alone cannot do. */
+const writesFiles = ({kind, rank, moves, usesUpCluster}: Action, {memberCount}: Site): boolean =>
+  rank === 0 &&
+  !moves.some(isCrash) &&
+  (memberCount === 1 ? /^snapshot$|Defragment|Compact/.test(kind) : kind === 'snapshot' && usesUpCluster === true);
+
+export function unitsOfCrashes(build: Lab, catalog: Catalog, sites: readonly Site[]): Unit[] {
+  const lines = diskLinesOf(build.side.build);
+  const seen = new Set<string>();
+  return sites.flatMap((site) => {
+    const actions = catalog.at(site);
+    const killsOf = (member: string): (readonly [Action, number])[] =>
+      actions.flatMap((one) => (one.name === `a kill of ${member} after the next commit` ? [[one, 0] as const] : []));
+    const wanted = actions.filter((action) => writesFiles(action, site));
+    return survey(build, site, wanted, lines).flatMap((reach) =>
+      reach.lines
+        .filter(({line}) => !seen.has(line) && seen.add(line))
+        .flatMap(({line, member}) => unitsOfPairs(reach, [{line, member, hit: 1, alike: [], rank: 0}], killsOf))
+        // Its sequences do not reach the change at the start that matters.
+        .map((unit) => ({...unit, sequences: unit.sequences.slice(0, 1), lines: []})),
+    );
+  });
+}

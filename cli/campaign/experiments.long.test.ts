@@ -1,0 +1,63 @@
+// Experiments on a real binary, in which a lock has been removed: from the campaign to the bug report.
+import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {afterAll, expect, test} from 'vitest';
+import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {withCodeAt, withoutCalls} from '../../sim/linux/testing/changed-program.ts';
+import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
+
+const cwd = newFolder();
+afterAll(() => rmSync(cwd, {recursive: true, force: true}));
+
+const current = findCurrentBinaries();
+const etcdsim = (...words) => startEtcdsim(words, cwd).end();
+const RETURN = [0xc3];
+const END = 'mvcc.(*watchableStoreTxnWrite).End';
+
+async function campaign(name, change) {
+  const etcd = join(current.get('3.6.18'), 'etcd');
+  mkdirSync(join(cwd, name));
+  const binary = join(name, 'etcd');
+  writeFileSync(join(cwd, binary), change(etcd));
+  chmodSync(join(cwd, binary), 0o755);
+  const folders = ['--out', `${name}-out`, '--state', `${name}-state`];
+  const words = ['experiments', '--seeds', '1..1', '--binary', binary, '--baseline', etcd, ...folders];
+  const {code, stdout} = await etcdsim('campaign', ...words, '--json');
+  return {code, report: JSON.parse(stdout), etcd};
+}
+
+test.each([
+  [['campaign', 'experiments'], 'add --binary PATH'],
+  [['run', 'experiments'], 'use etcdsim campaign experiments'],
+])('%j is rejected', async (words, message) => {
+  const {code, stderr} = await etcdsim(...words);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
+
+test.runIf(current.size > 0)(
+  'a missing lock is found by a hold, replays, and has a page and a bug report',
+  async () => {
+    const {code, report, etcd} = await campaign('race', (path) =>
+      withoutCalls(path, END, /^sync\.\(\*RWMutex\)\.(Unl|L)ock$/),
+    );
+    const [cause] = report.causes;
+    expect([code, cause.comparison.verdict]).toEqual([1, 'new']);
+    expect(cause.experiment.text).toMatch(/^While .* stands at \w+\.go:\d+, .* On the baseline that never happens/);
+    expect(readFileSync(join(cwd, 'race-out', cause.page), 'utf8')).toContain('HOLD the goroutine of m1');
+    const record = join('race-out', cause.small.path);
+    expect((await etcdsim('replay', record)).code).toBe(1);
+    expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
+    expect((await etcdsim('bug-report', record, '--out', 'report')).code).toBe(0);
+    const text = readFileSync(join(cwd, 'report', 'bug-report.md'), 'utf8');
+    expect(text).toMatch(new RegExp(`directly before this line[^]*${cause.experiment.line}[^]*RELEASE`));
+  },
+);
+
+test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
+  const {code, report} = await campaign('harmless', (path) => withCodeAt(path, 'txn.WarnOfExpensiveRequest', RETURN));
+  const {madeCount, plannedCount, hasEnded, lines} = report.trust.experiments;
+  expect([code, report.causes, hasEnded]).toEqual([0, [], false]);
+  expect(madeCount).toBeGreaterThan(20);
+  expect(plannedCount).toBeGreaterThan(madeCount);
+  expect(lines).toContainEqual(expect.objectContaining({actionCount: expect.toSatisfy((count) => count > 0)}));
+});
