@@ -69,7 +69,7 @@ test.runIf(current.size > 0)('a build that never syncs its WAL has a new failure
   const broken = build('no-sync', withCodeAt(etcd, 'fileutil.Fdatasync', RETURN_NIL));
   const {code, text} = await campaign('new', powerCut('3.6.18'), broken, etcd, '--stop-after', '1');
   expect([code, text]).toEqual([1, expect.stringContaining('FAILED 1 new cause')]);
-  expect(text).toMatch(/NEW .*This build fails with \d+ of \d+ new seeds, and the baseline with none|NEW .*same seed/i);
+  expect(text).toMatch(/NEW .*(new seeds, and the baseline with none|same seed|an experiment with the same requests)/i);
 });
 
 test.runIf(current.size > 0)('a wrong response is new by one run of the baseline, and has no other cause', async () => {

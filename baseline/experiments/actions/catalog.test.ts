@@ -3,11 +3,12 @@ import {expect, test} from 'vitest';
 import {experimentProblems, experimentsSchema} from '../../../cluster/experiments/experiment-schema.ts';
 import {FAULTS} from '../../../scenarios/search/space/faults.ts';
 import {experimentOf} from '../draft.ts';
-import {Catalog} from './catalog.ts';
+import {allRequests} from './catalog.ts';
+import {eventActions} from './events.ts';
+import {stepActions} from './steps.ts';
 
 const site = {memberCount: 3, member: 'm2', setting: []};
-const build = {file: 'etcd', sha256: '0', version: '3.6.14', tools: {etcdutl: {file: 'etcdutl', sha256: '1'}}};
-const actions = new Catalog([{release: '3.6.14', build}]).at(site);
+const actions = [...allRequests(), ...eventActions(3, 'm2'), ...stepActions({release: '3.6.14', memberCount: 3})];
 
 test('each fault of the search is an action, except those that a hold replaces', () => {
   const lacking = Object.keys(FAULTS).filter((kind) => !actions.some((action) => action.kind === kind));

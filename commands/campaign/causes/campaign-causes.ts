@@ -8,6 +8,7 @@ import {notCompared} from '../../../baseline/runs/compare-failure.ts';
 import type {Cure} from '../../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../../explain/save-explanation.ts';
 import {assertionOf, isDifference, signatureOf, symptomOf} from '../../../history/findings/same-failure.ts';
+import {buildsIn} from '../../../history/overrides.ts';
 import {decodeRunRecord} from '../../../history/record-text.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
 import type {FailOn} from '../../../reports/campaign/campaign-report.ts';
@@ -312,7 +313,7 @@ export class CampaignCauses {
       const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
-      const subject = this.comparisons.hasBegun(group) ? undefined : subjectOf(spec, local ?? {});
+      const subject = this.comparisons.hasBegun(group) || buildsIn(spec.overrides) === undefined ? undefined : subjectOf(spec, local ?? {});
       this.comparisons.start(group, run, isQuick);
       return [
         {kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs, subject},
