@@ -1,6 +1,7 @@
 // checkers/lease/leadership.ts: who led when, and when something happened that can delay the leader. Leases depend on both: only the leader lets
 // them expire, and a new leader gives all of them their time again. etcd: lessor.Promote.
 
+import {countWhile} from '../../base/count-while.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import {isNoteAbout, notesAbout} from '../../history/notes.ts';
 import {stalledPeriodsIn} from '../../history/stalls.ts';
@@ -39,7 +40,7 @@ export class Leadership {
   private readonly disturbances: readonly (Span & {readonly members: readonly string[]})[];
   /** Faults of members, each with the time that these need to recover. */
   private readonly faults: readonly (Span & {readonly members: readonly string[]})[];
-  /** Those of `disturbances` that can delay an expiry by more than the drift of a clock. */
+  /** Those of `disturbances` that can delay an expiry by more than the drift of a clock. See advancing(). */
   private readonly delays: readonly Span[];
   /** In releases with #15247. */
   readonly resumedLeaders: readonly ResumedLeader[];
@@ -57,7 +58,8 @@ export class Leadership {
     });
     const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf)];
     this.disturbances = [...ofEvents, ...ofCluster.map((span) => ({...span, members: []}))];
-    this.delays = [...timeline.flatMap((event) => (isClockFault(event) ? [] : disturbanceOf(event))), ...ofCluster];
+    const delaying = timeline.flatMap((event) => (isClockFault(event) ? [] : disturbanceOf(event)));
+    this.delays = advancing([...delaying, ...ofCluster]);
     const faults = [...timeline, ...stallsAsPauses(timeline)];
     this.faults = faults.flatMap((event) =>
       event.kind === 'fault' ? disturbanceOf(event).map((span) => ({...span, members: event.members})) : [],
@@ -145,8 +147,9 @@ export class Leadership {
   /** The first delay that overlaps this time and ends after its start, also among `more`; without an end if nothing is known. */
   nextDelay(fromUs: number, untilUs: number, more: readonly Span[] = []): Span | undefined {
     if (this.terms.length === 0) return {fromUs, untilUs: Number.POSITIVE_INFINITY};
-    let first: Span | undefined;
-    for (const span of [...this.delays, ...more]) {
+    const next = this.delays[countWhile(this.delays, (span) => span.untilUs <= fromUs)];
+    let first = next !== undefined && next.fromUs <= untilUs ? next : undefined;
+    for (const span of more) {
       if (span.untilUs <= fromUs || span.fromUs > untilUs) continue;
       if (first === undefined || span.fromUs < first.fromUs) first = span;
     }
@@ -166,6 +169,14 @@ export class Leadership {
 }
 
 const overlaps = (a: Span, b: Span): boolean => a.fromUs <= b.untilUs && a.untilUs >= b.fromUs;
+
+/** In the order of their starts, without those that end within an earlier one. So their ends are in order too. */
+function advancing(spans: readonly Span[]): Span[] {
+  const kept: Span[] = [];
+  for (const span of spans.toSorted((a, b) => a.fromUs - b.fromUs))
+    if (span.untilUs > (kept.at(-1)?.untilUs ?? Number.NEGATIVE_INFINITY)) kept.push(span);
+  return kept;
+}
 
 const isClockFault = (event: TimelineEvent): boolean => event.kind === 'fault' && event.fault === 'clock';
 

@@ -68,6 +68,8 @@ export class LeaseTimes {
   private aliveUs: ReadonlyMap<string, number> | undefined;
   /** Every read of a key needs it. */
   private readonly latestEnds = new Map<string, number>();
+  /** Every later grant of the same id needs it. */
+  private readonly earliestEnds = new Map<LeaseLog, number>();
   private readonly revocations = new Map<string, Operation[]>();
   /** From the end of a TTL until the revocation is applied, without faults. */
   private readonly revocationUs: number;
@@ -105,6 +107,12 @@ export class LeaseTimes {
 
   /** The first time at which the lease can end: when a client sends LeaseRevoke, or when its TTL is over. */
   earliestEndUs(log: LeaseLog): number {
+    const endUs = this.earliestEnds.get(log) ?? this.earliestEndOf(log);
+    this.earliestEnds.set(log, endUs);
+    return endUs;
+  }
+
+  private earliestEndOf(log: LeaseLog): number {
     const {lease, calledUs} = log;
     // A leader that was paused also answers renewals, of which its successor learns nothing.
     const renewals = log.renewals.filter(

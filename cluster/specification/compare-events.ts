@@ -1,5 +1,6 @@
 // cluster/specification/compare-events.ts: compares what each watch has received with the events of the model. A watch
 // may end at any time, so it must have received a beginning of them, and all up to each progress notification.
+import {countWhile} from '../../base/count-while.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import type {Event} from '../../server-core/etcdserverpb/types.ts';
@@ -84,25 +85,37 @@ export function compareEvents(
   const {release} = state.config;
   const start = startOf(watch);
   if (responses.length === 0 || start < 0 || (start <= firstRevision && firstRevision > 1)) return [];
-  const due = state.events.filter((event) => event.kv.modRevision >= start && isWatched(request, event));
+  const {events: all, compactions} = state;
+  // Only as many as the watch has received are looked at, because a run can have many short watches.
+  const dueFrom = (from: number): number => {
+    let at = from;
+    while (at < all.length && !isWatched(request, all[at] as Event)) at++;
+    return at;
+  };
+  let due = dueFrom(countWhile(all, ({kv}) => kv.modRevision < start));
   const {progressBeforeEvents} = watchBehaviours(release);
   let count = 0;
   const differenceIn = ({response, writtenIndex}: Received): Mismatch | undefined => {
     const {events, compactRevision, canceled, fragment, header} = response;
-    const compacted = state.compactions.filter(({index}) => index <= writtenIndex).map(({revision}) => revision);
-    if (compactRevision !== 0 && (compactRevision <= start || !compacted.includes(compactRevision)))
-      return mismatch('compactRevision', compactRevision, compacted.filter((revision) => revision > start).at(-1) ?? 0);
+    const compactionCount = countWhile(compactions, ({index}) => index <= writtenIndex);
+    const lastCompacted = compactions[compactionCount - 1]?.revision ?? 0;
+    if (compactRevision !== 0) {
+      const compacted = compactions.slice(0, compactionCount).map(({revision}) => revision);
+      if (compactRevision <= start || !compacted.includes(compactRevision))
+        return mismatch('compactRevision', compactRevision, compacted.findLast((revision) => revision > start) ?? 0);
+    }
     for (const event of events) {
-      const expected = due[count];
+      const expected = all[due];
+      due = dueFrom(due + 1);
       // A compaction can take the previous pair away before the event is sent.
-      const mayLackPrevKv = event.prevKv === undefined && event.kv.modRevision <= (compacted.at(-1) ?? 0);
+      const mayLackPrevKv = event.prevKv === undefined && event.kv.modRevision <= lastCompacted;
       const prevKv = request.prevKv && !mayLackPrevKv ? expected?.prevKv : undefined;
       const found = firstDifference(event, expected && {...expected, prevKv}, `events[${count++}]`);
       if (found !== undefined) return found;
     }
     const isProgress = events.length === 0 && !canceled && compactRevision === 0 && !progressBeforeEvents;
     const wholeTo = isProgress ? header?.revision : fragment ? 0 : events.at(-1)?.kv.modRevision;
-    const next = due[count];
+    const next = all[due];
     if (next === undefined || next.kv.modRevision > (wholeTo ?? 0)) return undefined;
     return mismatch(
       isProgress ? 'the event before a progress notification' : 'the rest of a revision',
