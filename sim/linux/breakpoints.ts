@@ -1,5 +1,6 @@
 // sim/linux/breakpoints.ts: the breakpoints of one process, for coverage and for faults at and inside functions.
 // Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
+import {groupBy} from '../../base/group-by.ts';
 import type {Fiber} from '../../env/fiber.ts';
 import {type FunctionTrap, LOG_MOMENT, type TrapAction} from '../function-traps.ts';
 import type {CoveredCode} from './coverage.ts';
@@ -8,7 +9,7 @@ import {InnerStalls} from './inner-stalls.ts';
 import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {act} from './trap-action.ts';
-import {BREAKPOINT_CODE, getWord, setWord} from './x86-64/abi.ts';
+import {BREAKPOINT_CODE, getWord, PAGE_BYTES, setWord} from './x86-64/abi.ts';
 import {type StallPoint, stallPointOf} from './x86-64/goroutine-stall.ts';
 import {breakpointAddress, callFunction, REG} from './x86-64/registers.ts';
 
@@ -35,6 +36,9 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   private readonly entering = new Map<Thread, Entering>();
   private traps: readonly FunctionTrap[] = [];
   private sites = new Map<number, Site[]>();
+  /** While traps are followed, their addresses are collected, because hundreds can change at once. */
+  private isCollecting = false;
+  private collected: number[] = [];
 
   constructor(process: Supervision, functions: FunctionSpec) {
     this.process = process;
@@ -60,10 +64,19 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   /** Before a thread runs. */
   followTraps(): void {
     const {machine, spec} = this.process;
+    const {armed} = machine.traps;
+    this.isCollecting = true;
     spec.coverage?.beforeRun?.(machine.kernel.nowUs);
     this.inner.follow();
-    const {armed} = machine.traps;
-    if (armed === this.traps) return;
+    if (armed !== this.traps) this.change(armed);
+    this.isCollecting = false;
+    if (this.collected.length === 0) return;
+    const byPage = groupBy(this.collected, (address) => address - (address % PAGE_BYTES));
+    this.collected = [];
+    for (const [page, addresses] of byPage) this.updatePage(page, addresses);
+  }
+
+  private change(armed: readonly FunctionTrap[]): void {
     const before = this.sites;
     this.traps = armed;
     this.sites = new Map();
@@ -141,9 +154,20 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   }
 
   private update(address: number): void {
-    this.write(
-      address,
-      this.isWanted(address) ? BREAKPOINT_CODE : this.table.file.read(address, BREAKPOINT_CODE.length),
-    );
+    if (this.isCollecting) this.collected.push(address);
+    else this.write(address, this.codeAt(address));
+  }
+
+  /** The page is read from the process, because it can have other changes. */
+  private updatePage(page: number, addresses: readonly number[]): void {
+    if (addresses.length === 1) return this.update(addresses[0] as number);
+    const before = this.process.tracee.peek(page, PAGE_BYTES);
+    const after = Buffer.from(before);
+    for (const address of addresses) after.set(this.codeAt(address), address - page);
+    if (!after.equals(before)) this.write(page, after);
+  }
+
+  private codeAt(address: number): Uint8Array {
+    return this.isWanted(address) ? BREAKPOINT_CODE : this.table.file.read(address, BREAKPOINT_CODE.length);
   }
 }

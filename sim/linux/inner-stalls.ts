@@ -1,5 +1,6 @@
 // sim/linux/inner-stalls.ts: the stalls inside the functions of one process: which places are armed or rest, and the way
 // of a goroutine from a place into its stall and back (x86-64/preemption.ts).
+import {countWhile} from '../../base/count-while.ts';
 import {Deadline, type Fiber, type Waitable} from '../../env/fiber.ts';
 import type {StallTrap} from '../function-traps.ts';
 import {framesOf} from './go-table.ts';
@@ -131,7 +132,8 @@ export class InnerStalls {
   private rest(site: Site, untilUs: number): void {
     if (untilUs === Number.POSITIVE_INFINITY) return;
     site.fromUs = untilUs;
-    this.resting.splice(this.resting.findLastIndex(({fromUs}) => fromUs > untilUs) + 1, 0, site);
+    const laterCount = countWhile(this.resting, ({fromUs}) => fromUs > untilUs);
+    this.resting.splice(laterCount, 0, site);
   }
 
   private arm(site: Site): void {
