@@ -33,6 +33,13 @@ export function namesMember(request: Plain | undefined): boolean {
   return kind === undefined ? Object.values(request).some(namesMember) : kind === 'member' || kind === 'url';
 }
 
+function hasReferences(value: Plain): boolean {
+  return typeof value === 'object' && value !== null && ('$' in value || Object.values(value).some(hasReferences));
+}
+
+/** Experiments send the same requests again and again. These have no references, so they are converted only once. */
+const constantRequests = new WeakMap<object, {readonly method: Method; readonly request: object}>();
+
 export class KnownValues {
   private readonly port: Pick<ClusterPort, 'recorder'>;
   private bindings = emptyBindings();
@@ -80,7 +87,8 @@ export class KnownValues {
     const codec = sharedCodec();
     const rpc = codec.rpc(name);
     const method = rpc.path as Method;
-    const plain = resolve(given, bindings, {...shared, ...this.pinned}, {members}) as Fields;
+    const constant = constantRequests.get(given);
+    const plain = (constant ? given : resolve(given, bindings, {...shared, ...this.pinned}, {members})) as Fields;
     // A request can take effect without a response, so these count from now on.
     const revision = Number(plain['revision']);
     if (name === 'KV/Compact' && revision <= shared.headRevision)
@@ -88,7 +96,10 @@ export class KnownValues {
     if (name === 'Auth/UserAdd' && plain['name'] === 'root')
       this.port.recorder.root ??= {name: 'root', password: textOf(plain['password'])};
     const metadata = {...metadataOf(as, bindings, shared), requiresLeader: requireLeader === true};
-    return {method, request: RPCS[method].request.decode(codec.encode(rpc, plain)), metadata};
+    if (constant?.method === method) return {method, request: constant.request, metadata};
+    const request = RPCS[method].request.decode(codec.encode(rpc, plain));
+    if (!hasReferences(given)) constantRequests.set(given, {method, request});
+    return {method, request, metadata};
   }
 
   /** Returns what decodes the response, which few callers need. */
