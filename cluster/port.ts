@@ -287,6 +287,11 @@ export interface ClusterView {
   databaseBytesMax(member: string): number;
   /** Have these members applied every committed entry? */
   isCaughtUp(members: readonly string[]): boolean;
+  /**
+   * For a view that asks members for their status. A sparing one does not ask those that have applied every entry, so
+   * leader() and isCaughtUp() can be out of date.
+   */
+  spareStatus?(isSparing: boolean): void;
 }
 
 /** The end of a run, as its record has it. */

@@ -113,6 +113,11 @@ export class BinaryView extends OutsideView {
     return must(this.watched.at(-1), 'there is always one');
   }
 
+  protected override writtenIndex(): number | undefined {
+    const {isLost, committed} = this.lineage;
+    return this.isObserved && !isLost ? committed.writtenIndex : undefined;
+  }
+
   private watchLineage(): void {
     const committed = new CommittedLog();
     const specification = new Specification(committed);

@@ -35,6 +35,11 @@ export class MemberRoles {
     this.known.delete(member);
   }
 
+  /** Does the log of its process show its role? */
+  isLogged(member: string): boolean {
+    return this.known.get(member)?.isLogged === true;
+  }
+
   /** A line that the member prints now. */
   logged(member: string, line: string): void {
     const [, id, verb, rest = ''] = RAFT_LINE.exec(line) ?? [];

@@ -126,4 +126,8 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
   isCaughtUp(members: readonly string[]): boolean {
     return this.view.isCaughtUp(members);
   }
+
+  spareStatus(isSparing: boolean): void {
+    this.view.spareStatus?.(isSparing);
+  }
 }

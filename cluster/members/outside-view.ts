@@ -54,7 +54,7 @@ export class OutsideView implements MembersView {
   constructor(cluster: SeenCluster, options: OutsideViewOptions) {
     this.cluster = cluster;
     this.options = options;
-    this.status = new StatusWatch(cluster);
+    this.status = new StatusWatch(cluster, () => this.writtenIndex());
   }
 
   get observed(): readonly Finding[] {
@@ -71,6 +71,11 @@ export class OutsideView implements MembersView {
 
   /** The writes that led the present cluster to these states, in the order of its log; undefined: not known. */
   protected writesBefore(_finalStates: readonly FinalState[]): readonly KvStep[] | undefined {
+    return undefined;
+  }
+
+  /** The highest index that any member of the present cluster has written; undefined: not known. */
+  protected writtenIndex(): number | undefined {
     return undefined;
   }
 
@@ -179,5 +184,9 @@ export class OutsideView implements MembersView {
   /** A status says nothing about a write whose response came later. */
   isCaughtUp(members: readonly string[]): boolean {
     return this.status.isCaughtUp(members, this.cluster.recorder.lastReturnUs);
+  }
+
+  spareStatus(isSparing: boolean): void {
+    this.status.isSparing = isSparing;
   }
 }

@@ -27,3 +27,17 @@ test('the snapshot of an earlier process does not count', () => {
   watch.forget('m2');
   expect(report()).toBe(false);
 });
+
+test('a sparing watch asks again unless the member has applied every entry and logs its role', () => {
+  const mayHaveNews = (writtenIndex, isLogged, member = 'm1') => {
+    const roles = {reported() {}, isLogged: () => isLogged};
+    const watch = new StatusWatch({nowUs: () => 0, recorder: {roles}}, () => writtenIndex);
+    watch.note('m1', 10, statusResponse.make({raftIndex: 50, raftAppliedIndex: 50}));
+    return watch.mayHaveNews(member);
+  };
+  expect(mayHaveNews(50, true)).toBe(false);
+  expect(mayHaveNews(51, true)).toBe(true);
+  expect(mayHaveNews(50, false)).toBe(true);
+  expect(mayHaveNews(undefined, true)).toBe(true);
+  expect(mayHaveNews(undefined, true, 'm2')).toBe(true);
+});

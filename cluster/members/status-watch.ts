@@ -1,5 +1,5 @@
 // cluster/members/status-watch.ts: who leads, and how far each member has applied its log, according to the members'
-// own status. It affects a run only by one small request to each member every 100 ms.
+// own status. It affects a run only by one small request to each member every 100 ms, or less often if it is sparing.
 
 import type {MemberId} from '../../base/ids.ts';
 import type {Env} from '../../env/env.ts';
@@ -33,7 +33,10 @@ interface Seen {
 }
 
 export class StatusWatch {
+  /** See ClusterView.spareStatus(). */
+  isSparing = false;
   private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
+  private readonly writtenIndex: () => number | undefined;
   private readonly seen = new Map<string, Seen>();
   private readonly databaseBytes = new Map<string, number>();
   /** The newest snapshot that each running process has installed. */
@@ -41,8 +44,10 @@ export class StatusWatch {
   /** The id that each member reported last. */
   private readonly ids = new Map<string, MemberId>();
 
-  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
+  /** `writtenIndex`: the highest index that any member has written; undefined: that is not known. */
+  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>, writtenIndex: () => number | undefined) {
     this.port = port;
+    this.writtenIndex = writtenIndex;
   }
 
   /** The process of a member has ended, so its status no longer holds. */
@@ -90,9 +95,16 @@ export class StatusWatch {
         const old = yield* v2StatusOf(env, member);
         if (old !== undefined && isRunning()) this.noteIndex(member, {...old, atUs, applied: old.index, isV2: true});
       }
-      yield* sleepUs(env.clock, INTERVAL_US);
+      do yield* sleepUs(env.clock, INTERVAL_US);
+      while (this.isSparing && isRunning() && !this.mayHaveNews(member));
     }
     client.close();
+  }
+
+  /** The comparison with the model needs each new applied index, and the checks of leases need the roles. */
+  private mayHaveNews(member: string): boolean {
+    const applied = this.seen.get(member)?.applied;
+    return applied === undefined || applied !== this.writtenIndex() || !this.port.recorder.roles.isLogged(member);
   }
 
   private note(member: string, atUs: number, status: StatusResponse): void {

@@ -243,8 +243,12 @@ export class Run implements EndingRun {
     this.requests?.start();
     const operating = [plan.steps.length === 0 ? undefined : this.startOperator(), this.experimenter?.start()];
     const {program} = this;
+    // Experiments name their members. Faults, groups of requests and programs can wait for a leader.
+    const needsLeader = plan.faults.length > 0 || this.requests !== undefined || program !== undefined;
+    port.spareStatus?.(this.experimenter !== undefined && !needsLeader);
     if (!(program === undefined ? yield* this.underFaults() : yield* program.underFaults(plan.safetyUs))) return;
     while (operating.some((one) => one?.isAlive === true)) if (!(yield {untilUs: port.nowUs() + LOOK_EVERY_US})) return;
+    port.spareStatus?.(false);
     yield* this.end.phases();
   }
 
