@@ -128,6 +128,7 @@ export class BinaryProgram implements MemberProgram {
       beforeRun: options.stacks && (() => this.dumpIfDue()),
       onOutput: runView && ((atUs, call) => runView.output(name, atUs, call)),
       isOneOfMany: given.initialCluster.length > MEMBERS_WITH_FULL_HEAP,
+      savesWakeUps: options.savesWakeUps,
       keepsAllCores: options.keepsAllCores,
       ignoresSyncs: options.defects?.acknowledgeBeforeFsync === true,
       output: (text) => {

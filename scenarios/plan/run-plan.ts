@@ -165,7 +165,7 @@ function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () 
 
 /** The simulated world of a plan. */
 function simulatedClusterOf(
-  {cluster, world, faults}: Plan,
+  {cluster, world, faults, experiments}: Plan,
   {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, engine, overrides}: RunOptions,
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
@@ -191,6 +191,8 @@ function simulatedClusterOf(
     disk: {syncUsMin: world.fsyncUsMin, syncUsMax, slowSyncUsMax: Math.max(50_000, syncUsMax)},
     walSegmentBytes: cluster.walSegmentBytes,
     goVariables: cluster.goVariables,
+    // Stored records of other plans must keep their digests.
+    savesWakeUps: experiments !== undefined,
     readsEverySync: cluster.readsEverySync,
     keyFiles: KEY_FILES,
     fixes,

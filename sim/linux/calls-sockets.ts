@@ -129,7 +129,10 @@ function giveEvents(thread: Thread, epoll: Epoll, into: number, countMax: number
  */
 function timeoutUsOf({process}: Thread, ms: number): number {
   const {nowUs, isSteady} = process.clock;
-  return isSteady ? process.tickBefore(nowUs + ms * 1_000) - nowUs : (ms + 1) * 1_000;
+  if (!isSteady) return (ms + 1) * 1_000;
+  // No timer is due at a tick before the timeout. But Go also asks for one millisecond if it wants less.
+  const addedUs = process.spec.savesWakeUps === true && ms > 1 ? 999 : 0;
+  return process.tickBefore(nowUs + ms * 1_000 + addedUs) - nowUs;
 }
 
 function* waitForEvents(thread: Thread, epoll: Epoll, into: number, countMax: number, ms: number): Fiber<number> {

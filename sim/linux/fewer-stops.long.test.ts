@@ -22,7 +22,7 @@ function build(files: Readonly<Record<string, string>>): string {
 }
 
 /** With `guardsSelects`, every call stops, and is read from the registers. */
-function run(path: string, seed: number, guardsSelects = false) {
+function run(path: string, seed: number, guardsSelects = false, savesWakeUps = false) {
   const world = new World({seed});
   let [output, hasEnded, stopCount] = ['', false, 0];
   world.onProcessEnd(() => {
@@ -32,6 +32,7 @@ function run(path: string, seed: number, guardsSelects = false) {
     path,
     argv: ['program'],
     guardsSelects,
+    savesWakeUps,
     beforeRun: () => stopCount++,
     output: (text) => {
       output += text;
@@ -51,6 +52,14 @@ describe.runIf(go !== undefined)('a small Go program', () => {
       expect(prepared).toMatchObject({output: stopping.output, digest: stopping.digest});
       expect(prepared.stopCount).toBeLessThan(stopping.stopCount / 2);
     }
+  });
+
+  test('that also holds if it saves wake-ups', () => {
+    const path = build({'main.go': readFileSync(join(import.meta.dirname, 'testing/echo.go'), 'utf8')});
+    const [prepared, stopping] = [run(path, 1, false, true), run(path, 1, true, true)];
+    expect(prepared.output).toMatch(/^(stored .*\n){3}$/);
+    expect(prepared).toMatchObject({output: stopping.output, digest: stopping.digest});
+    expect(prepared.stopCount).toBeLessThan(run(path, 1).stopCount);
   });
 
   test('its own assembly code cannot read the real time stamp counter', () => {

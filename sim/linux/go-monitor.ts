@@ -20,6 +20,7 @@ interface Thread {
 export class GoMonitor implements KernelEvent {
   readonly traceId: number;
   private readonly kernel: Kernel;
+  private readonly savesWakeUps: boolean;
   private sysmon: Thread | undefined;
   private isOversleeping = false;
   /** sysmon acts on a thread only if it finds it in the same call twice. */
@@ -28,8 +29,9 @@ export class GoMonitor implements KernelEvent {
   private readonly waiting: number[] = [];
   private callCount = 0;
 
-  constructor(kernel: Kernel) {
+  constructor(kernel: Kernel, savesWakeUps: boolean) {
     this.kernel = kernel;
+    this.savesWakeUps = savesWakeUps;
     this.traceId = kernel.nextTraceId();
   }
 
@@ -37,9 +39,21 @@ export class GoMonitor implements KernelEvent {
     return thread === this.sysmon;
   }
 
+  /** Will the next sleep of this thread take no time? Then the process can answer it by itself. */
+  skipsSleep(thread: object): boolean {
+    return this.savesWakeUps && this.quickPolls > 0 && thread === this.sysmon;
+  }
+
+  /** Returns the result of such a sleep. */
+  skipSleep(): number {
+    this.quickPolls--;
+    return 0;
+  }
+
   /** nanosleep of any thread. */
   *sleep(thread: Thread, us: number): Fiber<number> {
     if (us === POLL_US) this.sysmon ??= thread;
+    if (this.skipsSleep(thread)) return this.skipSleep();
     if (thread !== this.sysmon) {
       yield* thread.block(us);
     } else if (this.quickPolls > 0) {

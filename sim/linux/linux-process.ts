@@ -168,7 +168,7 @@ class SupervisedProcess implements Supervision {
     process.drawsByTime = isSteady;
     this.clock = new ProcessClock(env.clock, this.memory.clockPage, isSteady ? machine.entropy : undefined);
     this.tickPhaseUs = isSteady ? env.random.below(TICK_US) : 0;
-    this.monitor = new GoMonitor(machine.kernel);
+    this.monitor = new GoMonitor(machine.kernel, isSteady && spec.savesWakeUps === true);
     const output = new Output((text) => {
       this.digest.text(text);
       this.suspectedLimit ??= limitBehind(text);
@@ -232,7 +232,7 @@ class SupervisedProcess implements Supervision {
       if (isArmed || traps.stalls.length > 0) this.loadBreakpoints();
       this.breakpoints?.followTraps();
       clock.publish(isArmed && this.breakpoints === undefined);
-      if (!this.isFarAhead()) prepared?.allow();
+      if (!this.isFarAhead()) prepared?.allow(thread);
       const call = thread.continueWith(result);
       if (call === undefined) return;
       clock.collect();

@@ -40,10 +40,11 @@ export class PreparedCalls implements CallLog {
   }
 
   /** A thread is about to run. It may answer calls up to its next stop of any kind. */
-  allow(): void {
+  allow(thread: OtherThread): void {
     const {outdated} = this;
     for (let fd = outdated.pop(); fd !== undefined; fd = outdated.pop()) this.prepare(fd);
     this.shared.ints[PREPARED.room / 4] = LOG_ENTRIES;
+    this.shared.ints[PREPARED.skipsSleep / 4] = Number(this.process.monitor.skipsSleep(thread));
     this.isAllowed = true;
   }
 
@@ -80,6 +81,7 @@ export class PreparedCalls implements CallLog {
 
   private execute(call: number, first: number, third: number): number {
     if (call === NR.futex) return wakeFutex(this.process, first, third);
+    if (call === NR.nanosleep) return this.process.monitor.skipSleep();
     const descriptor = this.process.descriptors[first];
     if (descriptor instanceof OpenFile) return descriptor.position;
     const read = descriptor instanceof Socket ? descriptor.read(third) : E.BADF;

@@ -84,6 +84,8 @@ export interface LinuxSpec {
   readonly onOutput?: ((atUs: number, call: number) => void) | undefined;
   /** More than three processes run at once, so each gets less memory. */
   readonly isOneOfMany?: boolean | undefined;
+  /** Threads do not wake up only to sleep again (go-monitor.ts, calls-sockets.ts). That is faster, but another run. */
+  readonly savesWakeUps?: boolean | undefined;
   /** It only prints something and exits, so reading its table of functions to steady it would be wasted. */
   readonly isBrief?: boolean;
   /** It is about to end on its own. */

@@ -60,6 +60,14 @@ const answerWakeUp: readonly Line[] = [
   [0x45, 0x31, 0xc0],                              // xor  r8d, r8d
 ];
 
+// biome-ignore format: one instruction per line
+const answerSleep: readonly Line[] = [
+  [0x41, 0x83, 0x7b, PREPARED.skipsSleep, 0],      // cmp  dword [r11 + skipsSleep], 0
+  {jump: JUMP.ifEqual, to: 'stop'},
+  [0x45, 0x31, 0xc0],                              // xor  r8d, r8d
+  [0x45, 0x89, 0x43, PREPARED.skipsSleep],         // mov  [r11 + skipsSleep], r8d
+];
+
 /** The result is in r8. */
 // biome-ignore format: one instruction per line
 const log: readonly Line[] = [
@@ -79,4 +87,5 @@ const log: readonly Line[] = [
 export const ANSWER_CODE = {
   onDescriptor: [...mayAnswer, ...answerOnDescriptor, ...log],
   futex: [...mayAnswer, ...answerWakeUp, ...log],
+  sleep: [...mayAnswer, ...answerSleep, ...log],
 } as const;

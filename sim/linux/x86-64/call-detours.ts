@@ -40,7 +40,7 @@ const SITES: readonly Site[] = [
     post: POST_CODE.anyCall,
   },
   {names: ['runtime.futex'], before: setCall(NR.futex), answer: ANSWER_CODE.futex, post: POST_CODE.futex},
-  {names: ['runtime.usleep'], before: setCall(NR.nanosleep), answer: [], post: POST_CODE.sleep},
+  {names: ['runtime.usleep'], before: setCall(NR.nanosleep), answer: ANSWER_CODE.sleep, post: POST_CODE.sleep},
 ];
 
 interface Detours {

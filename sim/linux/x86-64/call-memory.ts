@@ -12,8 +12,8 @@ export const LOG_ENTRIES = 64;
 /** The most that a prepared read gives. */
 export const READ_BYTES = PAGE_BYTES;
 
-/** `room`: how many more calls the log takes. */
-export const PREPARED = {room: 112, log: 128, answers: PAGE_BYTES, reads: 2 * PAGE_BYTES} as const;
+/** `room`: how many more calls the log takes. `skipsSleep`: 1 if the next sleep takes no time. */
+export const PREPARED = {room: 112, skipsSleep: 120, log: 128, answers: PAGE_BYTES, reads: 2 * PAGE_BYTES} as const;
 
 /** `site`: the address at which the thread continues. Six arguments follow `call`. */
 export const MAILBOX = {state: 2304, site: 2312, result: 2320, call: 2328, arguments: 2336} as const;
