@@ -2,7 +2,7 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
-// So do kubeadm-route and large-databases, which need --releases FOLDER with FOLDER/RELEASE/etcd.
+// So do kubeadm-route and large-databases, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments, which need --binary PATH.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -18,6 +18,7 @@ import {againstReal} from './against-real.ts';
 import {binaryBenches} from './binaries.ts';
 import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
+import {experimentBenches} from './experiments.ts';
 import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
@@ -178,7 +179,13 @@ async function main(): Promise<void> {
   const others =
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000, values.quick)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
-  const ofBinary = values.binary === undefined ? [] : await binaryBenches(values.binary, values.quick);
+  const hasExperiments = values.only === 'experiments';
+  if (hasExperiments && values.binary === undefined) {
+    console.error('bench: experiments need a binary: add --binary PATH');
+    process.exitCode = 2;
+  }
+  const benchesOfBinary = hasExperiments ? experimentBenches : binaryBenches;
+  const ofBinary = values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
   const figures = [...ratios, ...ofBinary, ...ofUpgrade, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
