@@ -1,3 +1,5 @@
+// baseline/experiments/part-search.ts: makes some units of experiments, examines their odd outcomes, and keeps the findings with
+// their records.
 import type {Finding} from '../../history/findings/finding.ts';
 import {isDifference, signatureOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';

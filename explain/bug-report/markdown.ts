@@ -108,7 +108,8 @@ export function markdownReport({finding, environment, replay, recordName, reprod
   if ('experiments' in reproduction) {
     const {experiments, stack} = reproduction;
     const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
-    const happened = comments.filter((what) => !finding.message.includes(what)).map((what) => block([what]));
+    // The message of such a finding is the comment.
+    const happened = ['baseline-outcomes', 'sequential-outcomes'].includes(finding.check) ? [] : comments.map((what) => block([what]));
     return sections(happened, promise, experimentSteps(experiments, stack));
   }
   const {script, shell, testFile, testCommand} = reproduction;
