@@ -75,7 +75,15 @@ function movesOfSecond({first, second}: Pair): Move[] {
 
 function draftOf(pair: Pair, middle: readonly Move[]): Draft {
   const {site, looks, first, at, second} = pair;
-  const moves = [...first.moves.slice(0, at), ...middle, ...first.moves.slice(at + 1)];
+  // What a race leaves in a cache shows only if the same is asked again.
+  const again =
+    isEvent(first) || first.usesUpCluster === true ? [] : renamed([heldMoveOf(pair)], (name) => `${name}, afterwards`);
+  const moves = [
+    ...first.moves.slice(0, at),
+    ...middle,
+    ...first.moves.slice(at + 1),
+    ...again.flatMap((move) => [SETTLE, move]),
+  ];
   return {site, looks, actions: second === undefined ? [first] : [first, second], moves};
 }
 

@@ -98,7 +98,7 @@ export class Schedule {
 
   private *allParts(): Generator<Part> {
     this.plan(this.surveyOf(ONE, isUsual));
-    this.plan(this.surveyOf(ONE, (action) => !isUsual(action) && !isEvent(action) && this.isOfReachedKind(action)));
+    this.plan(this.surveyOf(ONE, (action) => this.isVariant(action)));
     yield* this.take(0);
     // Code that one member runs mostly differs on three only in what can happen meanwhile.
     this.plan(
@@ -108,17 +108,23 @@ export class Schedule {
           : this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
       ),
     );
+    const needsPeers = this.chosen.some(
+      ({rank, reach}) => rank === 0 && reach.site === THREE && !isEvent(reach.action),
+    );
+    if (this.isAimed && this.lacksLines && needsPeers)
+      this.plan(
+        this.surveyOf(THREE, (action) => this.isVariant(action)),
+        2,
+      );
     if (this.isAimed && this.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
       this.add(unitsOfCrashes(this.build, this.catalog, [ONE, THREE]));
     yield* this.take(0);
     const settings = settingsOf(this.build, this.baseline, this.change);
     this.planSettings([...settings.mentioned, ...settings.groups], ONE);
     yield* this.take(this.lacksFunctions ? 0 : 1);
-    this.planUnreached(settings);
+    yield* this.planUnreached(settings);
     this.isPlanComplete = true;
     yield* this.take(RANK_MAX);
-    // A part says that the plan is complete, so there must be one after the last survey.
-    if (this.parts.at(-1)?.isPlanComplete !== true) yield this.partOf([]);
   }
 
   private partOf(units: readonly Unit[]): Part {
@@ -126,6 +132,7 @@ export class Schedule {
     return {units, reaches, places, planned, isPlanComplete};
   }
 
+  /** At least one, so that the campaign hears of each survey, and can make long runs between two. */
   private *take(rankMax: number): Generator<Part> {
     const priced = this.waiting.filter(({rank}) => rank <= rankMax).map((unit) => ({unit, cost: costOfUnit(unit)}));
     this.waiting = this.waiting.filter(({rank}) => rank > rankMax);
@@ -134,11 +141,11 @@ export class Schedule {
     priced.sort(
       (a, b) => a.unit.rank - b.unit.rank || Math.floor(Math.log2(priceOf(a))) - Math.floor(Math.log2(priceOf(b))),
     );
-    while (priced.length > 0) {
+    do {
       let count = 0;
       for (let cost = 0; cost < PART_COST && count < priced.length; count++) cost += priced[count]?.cost ?? 0;
       yield this.partOf(priced.splice(0, count).map(({unit}) => unit));
-    }
+    } while (priced.length > 0);
   }
 
   private get unreached(): Line[] {
@@ -175,6 +182,10 @@ export class Schedule {
 
   private isOfReachedKind({kind}: Action): boolean {
     return this.reachedKinds.has(kind);
+  }
+
+  private isVariant(action: Action): boolean {
+    return !isUsual(action) && !isEvent(action) && this.isOfReachedKind(action);
   }
 
   private isLead({name}: Action): boolean {
@@ -289,7 +300,7 @@ export class Schedule {
   }
 
   /** Rarer actions and settings, and then the way to the errors whose handling has changed. */
-  private planUnreached({mentioned, groups, limits}: Settings): void {
+  private *planUnreached({mentioned, groups, limits}: Settings): Generator<Part> {
     if (!this.lacksLines) return;
     const {lacksFunctions} = this;
     const isOfEvents = lacksFunctions || this.chosen.some(({reach}) => isEvent(reach.action));
@@ -304,8 +315,11 @@ export class Schedule {
         ),
         2,
       );
+    yield* this.take(0);
     if (this.lacksLines) this.planSettings([...mentioned, ...groups], THREE);
+    yield* this.take(0);
     if (this.lacksLines) this.planLimits(limits);
+    yield* this.take(0);
     if (!this.isAimed) return;
     const approaches = approachesTo(this.build.side.build, this.unreachedFunctions, this.places).filter(
       ({name}) => this.places.get(name)?.distance !== 'changed',

@@ -32,6 +32,7 @@ export const RANK_MAX = 3;
 /** So many holds of one pair have the same rank. */
 const PLACES_PER_RANK = {request: 10, event: 3} as const;
 const PLACES_BEFORE_ERROR = 3;
+const FORMS_MAX = 5;
 const CHANGED_SUBJECTS: readonly Subject[] = ['keys', 'history', 'leases', 'users', 'members'];
 
 export const holdsOf = ({pair, places}: Unit): Draft[] =>
@@ -170,6 +171,34 @@ function around(site: Site, event: Action, inner: Action): Draft[] {
     .map((position) => ({site, actions: [event, inner], moves: [...moves.toSpliced(position, 0, ...own), SETTLE]}));
 }
 
+/** All moves of these actions, one after the other. */
+function chain(site: Site, actions: readonly Action[], looks?: Draft['looks']): Draft {
+  const moves = actions.flatMap((one, at) => [
+    ...renamed(one.moves, (name) => (at === 0 ? name : `${name} (action ${at + 1})`)),
+    SETTLE,
+  ]);
+  return {site, actions, moves, looks};
+}
+
+/** Code that remembers its last call meets each other form of its request before and after the usual one. */
+function unitsOfRepeats(reach: Reach, rank: number, catalog: Catalog): Unit[] {
+  const {site, action} = reach;
+  const forms = catalog
+    .at(site)
+    .filter(
+      (one) =>
+        one.kind === action.kind &&
+        one.isRead !== true &&
+        one.usesUpCluster !== true &&
+        !one.subjects.includes('users') === !action.subjects.includes('users'),
+    );
+  const others = forms.filter((one) => one !== action).slice(0, FORMS_MAX);
+  return [
+    sequenceUnit(reach, rank + 1, [chain(site, [action, ...others], 'restart')]),
+    ...others.map((other) => sequenceUnit(reach, rank + 1, [chain(site, [other, action], 'restart')])),
+  ];
+}
+
 /** Without a hold: what the move leaves must survive each recovery, and a recovery must keep what each change has left. */
 export function unitsOfRecovery(reach: Reach, rank: number, catalog: Catalog): Unit[] {
   const {site, action} = reach;
@@ -180,8 +209,13 @@ export function unitsOfRecovery(reach: Reach, rank: number, catalog: Catalog): U
     const singles = catalog
       .at(site)
       .filter((one) => one.rank === 0 && one.isRead !== true && !isEvent(one) && one.usesUpCluster !== true);
+    const time = catalog.at(site).filter((one) => one.kind === 'time' && one.rank === 0 && one !== action);
     return [
       alone,
+      // What a recovery has rebuilt must go on working: its timers, and each change.
+      ...[...time, ...CHANGED_SUBJECTS.map(changesOf)].map((later, at) =>
+        sequenceUnit(reach, rank + Number(at >= time.length), [chain(site, [action, later])]),
+      ),
       ...CHANGED_SUBJECTS.map((subject) => sequenceUnit(reach, rank, around(site, action, changesOf(subject)))),
       ...singles.map((inner) => sequenceUnit(reach, rank + RANK_MAX - 1, around(site, action, inner))),
     ];
@@ -196,5 +230,5 @@ export function unitsOfRecovery(reach: Reach, rank: number, catalog: Catalog): U
       .map((event) => sequenceUnit(reach, rank + 1 + event.rank + Number(one !== site), around(one, event, action))),
   );
   const restarted = sequenceUnit(reach, rank, [{site, actions: [action], moves: action.moves, looks: 'restart'}]);
-  return action.isRead === true ? [] : [restarted, ...recoveries];
+  return action.isRead === true ? [] : [restarted, ...unitsOfRepeats(reach, rank, catalog), ...recoveries];
 }

@@ -3,7 +3,7 @@ import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {withCodeAt, withoutCalls} from '../../sim/linux/testing/changed-program.ts';
+import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const cwd = newFolder();
@@ -11,7 +11,6 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
-const RETURN = [0xc3];
 const END = 'mvcc.(*watchableStoreTxnWrite).End';
 
 async function campaign(name, change) {
@@ -28,7 +27,7 @@ async function campaign(name, change) {
 
 test.each([
   [['campaign', 'experiments'], 'add --binary PATH'],
-  [['run', 'experiments'], 'use etcdsim campaign experiments'],
+  [['run', 'experiments'], 'campaign experiments --binary PATH'],
 ])('%j is rejected', async (words, message) => {
   const {code, stderr} = await etcdsim(...words);
   expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
@@ -49,12 +48,14 @@ test.runIf(current.size > 0)(
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
     expect((await etcdsim('bug-report', record, '--out', 'report')).code).toBe(0);
     const text = readFileSync(join(cwd, 'report', 'bug-report.md'), 'utf8');
-    expect(text).toMatch(new RegExp(`directly before this line[^]*${cause.experiment.line}[^]*RELEASE`));
+    expect(text).toMatch(/directly before this line[^]*?mvcc\/\w+\.go:\d+[^]*HOLD[^]*RELEASE/);
   },
 );
 
 test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
-  const {code, report} = await campaign('harmless', (path) => withCodeAt(path, 'txn.WarnOfExpensiveRequest', RETURN));
+  const {code, report} = await campaign('harmless', (path) =>
+    withoutCalls(path, 'mvcc.(*storeTxnWrite).put', /Trace\)\.Step$/),
+  );
   const {madeCount, plannedCount, hasEnded, lines} = report.trust.experiments;
   expect([code, report.causes, hasEnded]).toEqual([0, [], false]);
   expect(madeCount).toBeGreaterThan(20);

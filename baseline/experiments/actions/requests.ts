@@ -13,6 +13,7 @@ type Values = Readonly<Record<string, Plain | undefined>>;
 
 const none = undefined;
 const member = (index: number): Plain => reference({$: 'member', index});
+const bytes = (count: number): Plain => reference({$: 'repeat', text: 'x', count});
 const permission = (permType: string, keys: Fields = USUAL_KEYS): Fields => ({permType, ...keys});
 const [, OLD = 0, NEWER = 0] = REVISIONS;
 const OF_LEASES: Values = {
@@ -32,7 +33,7 @@ const VALUES: readonly (readonly [RegExp, Values])[] = [
   [/^(Put|DeleteRange)Request\.range_end/, {none, l: 'l'}],
   [/\.key$/, {a: 'a'}],
   [/\.range_end$/, {l: 'l', none}],
-  [/^PutRequest\.value/, {new: 'new', 'of 100 kB': reference({$: 'repeat', text: 'x', count: 100_000})}],
+  [/^PutRequest\.value/, {new: 'new', 'of 100 kB': bytes(100_000), 'of 1.4 MB': bytes(1_400_000)}],
   [/\.value$/, {new: 'new'}],
   [/\.lease$/, {none, ...OF_LEASES}],
   [/^LeaseGrantRequest\.ID/, {new: LEASES.unknown, 'of etcd': none, ...OF_LEASES}],
@@ -57,7 +58,7 @@ const VALUES: readonly (readonly [RegExp, Values])[] = [
   [/^Member\w+\.ID/, {'of a learner': LEARNERS.present, 'of a removed member': LEARNERS.removed}],
   [/^MemberAddRequest\.isLearner/, {true: true}],
   [/\.peerURLs$/, {new: peerUrls(31)['peerURLs'], other: peerUrls(32)['peerURLs']}],
-  [/\.memberID$/, {m1: member(0)}],
+  [/\.memberID$/, {m1: member(0), m2: member(1)}],
   [/^AlarmRequest\.action/, {ACTIVATE: 'ACTIVATE', DEACTIVATE: 'DEACTIVATE', GET: 'GET'}],
   [/^AlarmRequest\.alarm/, {NOSPACE: 'NOSPACE', CORRUPT: 'CORRUPT'}],
   [/\.targetID$/, {m3: member(2)}],

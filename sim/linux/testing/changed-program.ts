@@ -1,7 +1,7 @@
 // sim/linux/testing/changed-program.ts: a defect in a Go program, without a compiler.
 import {readFileSync} from 'node:fs';
 import {GoTable} from '../go-table.ts';
-import {effectsIn} from '../x86-64/effects.ts';
+import {decode} from '../x86-64/instructions.ts';
 
 /** The file of a program in which a function begins with this machine code. */
 export function withCodeAt(path: string, name: string, code: readonly number[]): Buffer {
@@ -22,8 +22,11 @@ export function withoutCalls(path: string, name: string, callee: RegExp): Buffer
   const file = readFileSync(path);
   const table = new GoTable(file);
   const found = table.functions.find((one) => one.name === name);
-  const calls = (found === undefined ? [] : effectsIn(table, found)).filter((one) => callee.test(one.callee ?? ''));
+  if (found === undefined) throw new Error(`${path} has no function ${name}`);
+  const calls = (decode(table.codeOf(found)) ?? []).filter(
+    ({kind, target = 0}) => kind === 'call' && callee.test(table.at(found.address + target)?.name ?? ''),
+  );
   if (calls.length === 0) throw new Error(`${path}: ${name} has no such call`);
-  for (const {address} of calls) file.set(NO_OPERATION, table.file.offsetOf(address));
+  for (const {at} of calls) file.set(NO_OPERATION, table.file.offsetOf(found.address + at));
   return file;
 }
