@@ -48,7 +48,7 @@ test.runIf(current.size > 0)(
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
     expect((await etcdsim('bug-report', record, '--out', 'report')).code).toBe(0);
     const text = readFileSync(join(cwd, 'report', 'bug-report.md'), 'utf8');
-    expect(text).toMatch(/directly before this line[^]*?mvcc\/\w+\.go:\d+[^]*HOLD[^]*RELEASE/);
+    expect(text).toMatch(/directly before this line.*?mvcc\/\w+\.go:\d+.*HOLD.*RELEASE/s);
   },
 );
 
