@@ -68,7 +68,7 @@ function optionsOfFlag(name: string, byDefault: string, description: string): Op
 }
 
 /** `help`: what `etcd --help` prints. It is written by hand, so `flags` can have more. */
-export function optionsInHelp(help: string, flags: readonly string[]): Option[] {
+function optionsInHelp(help: string, flags: readonly string[]): Option[] {
   const described = new Map(
     [...help.matchAll(/^ {2}--([\w-]+) *(.*)\n(.*)/gm)].map(([, name, value = '', text = '']) => [
       name,

@@ -51,7 +51,7 @@ function stepOfKeys(step: number): Move {
 
 export const WATCH_STREAM = 0;
 export const PASSWORD = 'pw';
-export const login = (name: string, password = PASSWORD): CallOf<'call'> => ({
+const login = (name: string, password = PASSWORD): CallOf<'call'> => ({
   ...call('Auth/Authenticate', {name, password}),
   as: 'nobody',
   bind: {kind: 'token', slot: name},

@@ -23,7 +23,7 @@ export interface Wishes {
 }
 
 /** Sizes on which no guarantee depends. Undefined is etcd's default. */
-export const SMALL_FLAGS: Readonly<Record<string, readonly (string | undefined)[]>> = {
+const SMALL_FLAGS: Readonly<Record<string, readonly (string | undefined)[]>> = {
   'compaction-batch-limit': ['1', '2', '10', undefined],
   'compaction-sleep-interval': ['1ms', '50ms', undefined],
   'backend-batch-interval': ['10ms', '1s', undefined, undefined],
