@@ -122,7 +122,6 @@ function watches(): Action[] {
       'a watch from each revision',
       ['watches'],
       [...REVISIONS, revisionAt('head', 1)].map((from) => watch(WATCH_STREAM, {start_revision: from})),
-      {rank: 1},
     ),
   ];
 }
