@@ -2,6 +2,7 @@
 import {must} from '../base/assert.ts';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {disturbs} from '../cluster/experiments/experiment-schema.ts';
+import {heldStacksOf} from '../cluster/experiments/line-traps.ts';
 import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {type Diagnosis, type FailedRun, isHidden, mainFinding} from './cause/failure.ts';
 import type {Explanation} from './explain.ts';
@@ -40,9 +41,14 @@ export function explainExperiment({plan, seed, engine, plant}: FailedRun, comman
   const comments = experiments.list.flatMap(({unexpected}) =>
     unexpected ? `${unexpected.what} ${unexpected.otherwise}` : [],
   );
+  const [stack] = heldStacksOf(record);
+  const found = story.events.findLast(({isBad}) => isBad);
+  const events = story.events.some((one) => one.stack !== undefined)
+    ? story.events
+    : story.events.map((one) => (one === found && stack !== undefined ? {...one, stack} : one));
   const why = comments.length === 0 ? story.why : [comments.join(' ')];
   return {
-    story: {...story, why, requests: listedMoves(experiments, true)},
+    story: {...story, why, events, requests: listedMoves(experiments, true)},
     failure,
     small: record,
     sample: {runs: 1, failing: [0]},

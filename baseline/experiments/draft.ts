@@ -19,6 +19,8 @@ export interface Draft {
   readonly actions: readonly Action[];
   readonly moves: readonly Move[];
   readonly hold?: Hold | undefined;
+  /** What a race leaves in a cache shows only if the same is asked again. That follows the reads, because it can repair the state. */
+  readonly again?: readonly Move[] | undefined;
   /** `none`: only the lines that it reaches matter. `restart`: also after a restart of all members. */
   readonly looks?: 'none' | 'restart' | undefined;
   /** The first restart or snapshot of a member differs from later ones. */
@@ -42,7 +44,7 @@ export function experimentOf(draft: Draft): Experiment {
     member: site.member,
     past: [...past, moves.some(disturbs) ? onAll(STANDING_WATCH) : STANDING_WATCH],
     moves: [...moves],
-    looks: looks === 'none' ? [] : looksAt(subjects, looks === 'restart'),
+    looks: looks === 'none' ? [] : looksAt(subjects, looks === 'restart', draft.again ?? []),
     ...(hold && {hold}),
   };
 }
@@ -75,16 +77,10 @@ function movesOfSecond({first, second}: Pair): Move[] {
 
 function draftOf(pair: Pair, middle: readonly Move[]): Draft {
   const {site, looks, first, at, second} = pair;
-  // What a race leaves in a cache shows only if the same is asked again.
-  const again =
-    isEvent(first) || first.usesUpCluster === true ? [] : renamed([heldMoveOf(pair)], (name) => `${name}, afterwards`);
-  const moves = [
-    ...first.moves.slice(0, at),
-    ...middle,
-    ...first.moves.slice(at + 1),
-    ...again.flatMap((move) => [SETTLE, move]),
-  ];
-  return {site, looks, actions: second === undefined ? [first] : [first, second], moves};
+  const moves = [...first.moves.slice(0, at), ...middle, ...first.moves.slice(at + 1)];
+  const isRepeated = !isEvent(first) && first.usesUpCluster !== true;
+  const again = isRepeated ? renamed([heldMoveOf(pair)], (name) => `${name}, afterwards`) : [];
+  return {site, looks, actions: second === undefined ? [first] : [first, second], moves, again};
 }
 
 export const heldMoveOf = ({first, at}: Pair): Move => first.moves[at] as Move;

@@ -25,6 +25,8 @@ import type {LabOptions, Side} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
 const BATCH_MAX = 120;
+/** Locks write without a response, and the check of a long history with many such writes takes longer than the run. */
+const LOCK_BATCH_MAX = 8;
 /** Short elections make the experiments with faults cheap, and a hold still fits between two heartbeats that count. */
 const ELECTION_TICKS = 5;
 /** Each experiment compacts, so what the table forbids together with that is never sent. */
@@ -51,9 +53,10 @@ export interface RunOptions {
 }
 
 const hasUsers = (draft: Draft): boolean => subjectsOf(draft).has('users');
+const hasLocks = (draft: Draft): boolean => subjectsOf(draft).has('locks');
 const needsSnapshots = ({actions}: Draft): boolean => actions.some((one) => one.needsSnapshots === true);
 const clusterOf = (draft: Draft): string =>
-  `${draft.site.memberCount} ${hasUsers(draft)} ${needsSnapshots(draft)} ${nameOfSetting(draft.site.setting)}`;
+  `${draft.site.memberCount} ${hasUsers(draft)} ${hasLocks(draft)} ${needsSnapshots(draft)} ${nameOfSetting(draft.site.setting)}`;
 
 export class Lab {
   readonly side: Side;
@@ -79,7 +82,7 @@ export class Lab {
     );
     for (const rest of [...shared.values(), ...drafts.filter(needsOwnCluster).map((draft) => [draft])]) {
       while (rest.length > 0) {
-        const made = this.runBatch(rest.slice(0, BATCH_MAX), options);
+        const made = this.runBatch(rest.slice(0, rest.some(hasLocks) ? LOCK_BATCH_MAX : BATCH_MAX), options);
         for (const result of made) results.set(rest.shift() as Draft, result);
         if (made.some(({outcome}) => options.isEnough?.(outcome) === true))
           return drafts.map((one) => results.get(one));

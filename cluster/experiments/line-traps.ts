@@ -1,6 +1,8 @@
 // cluster/experiments/line-traps.ts: notes which lines a move reaches, and holds a goroutine at one of them. Both count alike:
 // a line has been hit as often as the most frequent of its blocks.
+
 import {Promised} from '../../env/sync.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import type {GoFrame, StallTrap} from '../../sim/function-traps.ts';
 import type {Hold} from './experiment-schema.ts';
 
@@ -82,3 +84,9 @@ export class LineHold implements StallTrap {
     return this.released;
   }
 }
+
+/** The stack of each goroutine that the experiments of a run have held. */
+export const heldStacksOf = ({timeline}: Pick<RunRecord, 'timeline'>): (readonly GoFrame[])[] =>
+  timeline.flatMap((one) =>
+    one.kind === 'note' && one.about?.kind === 'stalls' ? one.about.places.map(({stack = []}) => stack) : [],
+  );

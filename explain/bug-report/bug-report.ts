@@ -2,6 +2,7 @@
 // with commands, and a Go test. If neither can show the failure, the report says why and gives the replay.
 
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {heldStacksOf} from '../../cluster/experiments/line-traps.ts';
 import {Transcript} from '../../cluster/members/transcript.ts';
 import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -42,9 +43,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const parts = {finding, environment, recordName, replay: replayLine({program: 'npx etcdsim', record: recordName})};
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
   if (experiments !== undefined) {
-    const stack = record.timeline.flatMap((one) =>
-      one.kind === 'note' && one.about?.kind === 'stalls' ? one.about.places.flatMap((place) => place.stack ?? []) : [],
-    );
+    const [stack = []] = heldStacksOf(record);
     const obstacle = 'There is no Go test, because the report lists the steps of an experiment.';
     return {title, obstacle, markdown: markdownReport({...parts, reproduction: {experiments, stack}})};
   }

@@ -66,9 +66,9 @@ const WRITES: Readonly<Partial<Record<Subject, readonly Move[]>>> = {
 const ofSubjects = (table: typeof READS, subjects: ReadonlySet<Subject>): Move[] =>
   Object.entries(table).flatMap(([subject, moves]) => (subjects.has(subject as Subject) ? moves : []));
 
-export function looksAt(subjects: ReadonlySet<Subject>, restarts: boolean): Move[] {
+export function looksAt(subjects: ReadonlySet<Subject>, restarts: boolean, repeated: readonly Move[]): Move[] {
   const reads = ofSubjects(READS, subjects);
   const unary = reads.filter((move) => move.do !== 'requests' || move.calls.every(({op}) => op === 'call'));
   const again = restarts ? [...powerCutOfAll(), ...renamed(unary, (name) => `${name} after a restart`)] : [];
-  return [...reads, ...again, ...ofSubjects(WRITES, subjects)];
+  return [...reads, ...again, ...repeated, ...ofSubjects(WRITES, subjects)];
 }
