@@ -121,6 +121,16 @@ export class Schedule {
     yield* this.take(0);
     const settings = settingsOf(this.build, this.baseline, this.change);
     this.planSettings([...settings.mentioned, ...settings.groups], ONE);
+    // A setting that has led to the change on one member is the best guess for three.
+    const needed = this.chosen.filter(({rank, reach}) => rank === 0 && reach.site.setting.length > 0);
+    for (const setting of new Set(this.isAimed ? needed.map(({reach}) => reach.site.setting) : []))
+      this.plan(
+        this.surveyOf(
+          {...THREE, setting},
+          (action) => this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
+        ),
+        1,
+      );
     yield* this.take(this.lacksFunctions ? 0 : 1);
     yield* this.planUnreached(settings);
     this.isPlanComplete = true;
