@@ -2,6 +2,7 @@
 // ever more expensive clusters alternate with the best experiments that they have led to.
 // Guarantee: it is a function of the two builds and the change, so all threads, shards and workers have the same parts.
 import {groupBy} from '../../base/group-by.ts';
+import {MissingProgram} from '../../base/input-error.ts';
 import type {Change} from '../change/change.ts';
 import type {Action} from './actions/action.ts';
 import {Catalog, rankOfMeeting} from './actions/catalog.ts';
@@ -76,6 +77,8 @@ export class Schedule {
     this.change = change;
     this.catalog = new Catalog([build.side, ...(baseline === undefined ? [] : [baseline.side])]);
     this.places = placesOf(build.side.build, change);
+    if (this.places.size === 0)
+      throw new MissingProgram('experiments need a binary that was built with Go 1.18 or later');
     this.isAimed = [...this.places.values()].some(isAimedAt);
     this.leads = new Leads((line) => !this.isAimed || isAimedAt(line));
     this.rest = this.allParts();

@@ -46,6 +46,12 @@ test.runIf(current.size > 0)(
     const record = join('race-out', cause.small.path);
     expect((await etcdsim('replay', record)).code).toBe(1);
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
+    const moved = readFileSync(join(cwd, record), 'utf8').replace(
+      /("line": ?")[^"]+/g,
+      '$1mvcc/kvstore_compaction.go:40',
+    );
+    writeFileSync(join(cwd, 'moved.json'), JSON.stringify(JSON.parse(moved).plan));
+    expect((await etcdsim('run', '--plan', 'moved.json', '--binary', etcd, '--seed', '1', '--bisect')).code).toBe(125);
     expect((await etcdsim('bug-report', record, '--out', 'report')).code).toBe(0);
     const text = readFileSync(join(cwd, 'report', 'bug-report.md'), 'utf8');
     expect(text).toMatch(/directly before this line.*?mvcc\/\w+\.go:\d+.*HOLD.*RELEASE/s);

@@ -93,7 +93,7 @@ export class Experimenter {
       const made: Made = {fromUs: port.nowUs(), outcome: undefined, stack: undefined, reached: []};
       this.observer?.made.push(made);
       made.outcome = yield* new Trial(hands, experiment, {revision, made, lines: this.observer?.lines ?? []}).make();
-      this.judge(experiment, made.outcome);
+      this.judge(experiment, made.outcome, made.stack);
       used = rpcsIn(allMovesOf(experiment));
       isReady = made.outcome[RECOVERY] === undefined && this.observer?.isEnough?.(made) !== true;
     }
@@ -111,9 +111,14 @@ export class Experimenter {
     return true;
   }
 
-  private judge({unexpected}: Experiment, outcome: Outcome): void {
+  private judge({hold, unexpected}: Experiment, outcome: Outcome, stack: Made['stack']): void {
     if (unexpected === undefined) return;
     const {rule, results, ...facts} = unexpected;
+    // On another build, a pass would otherwise look like a fix.
+    if (hold !== undefined && stack?.[0]?.name !== facts.expectation)
+      return void this.findings.push(
+        finding('hold-not-met', {line: hold.line, expectation: facts.expectation, ...this.cluster.port.place()}),
+      );
     const parts = Object.entries(results);
     if (parts.length > 0 && parts.every(([name, text]) => outcome[name] === text))
       this.findings.push(finding(rule, {...facts, ...this.cluster.port.place()}));

@@ -109,7 +109,9 @@ export function markdownReport({finding, environment, replay, recordName, reprod
     const {experiments, stack} = reproduction;
     const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
     // The message of such a finding is the comment.
-    const happened = ['baseline-outcomes', 'sequential-outcomes'].includes(finding.check) ? [] : comments.map((what) => block([what]));
+    const happened = ['baseline-outcomes', 'sequential-outcomes'].includes(finding.check)
+      ? []
+      : comments.map((what) => block([what]));
     return sections(happened, promise, experimentSteps(experiments, stack));
   }
   const {script, shell, testFile, testCommand} = reproduction;

@@ -313,7 +313,10 @@ export class CampaignCauses {
       const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
-      const subject = this.comparisons.hasBegun(group) || buildsIn(spec.overrides) === undefined ? undefined : subjectOf(spec, local ?? {});
+      const subject =
+        this.comparisons.hasBegun(group) || buildsIn(spec.overrides) === undefined
+          ? undefined
+          : subjectOf(spec, local ?? {});
       this.comparisons.start(group, run, isQuick);
       return [
         {kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs, subject},

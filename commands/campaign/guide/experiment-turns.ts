@@ -26,6 +26,10 @@ export class ExperimentTurns {
     return (takenCount - (end?.takenCount ?? 0) + 1) * PART_WORK <= (work - (end?.work ?? 0)) * RATIO.otherwise;
   }
 
+  get work(): number {
+    return this.takenCount * PART_WORK;
+  }
+
   take(): void {
     this.takenCount++;
   }

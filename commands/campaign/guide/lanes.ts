@@ -47,6 +47,7 @@ export class Lanes {
   readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
   private readonly firstCases: RunKey[];
+  private readonly needsEveryScenario: boolean;
   /** Absent: the campaign has no experiments, or no more. */
   private turns: ExperimentTurns | undefined;
 
@@ -55,6 +56,7 @@ export class Lanes {
     const callers = callersOf([...new Set(spec.baseline?.changed)]);
     const anyWorkOf = (run: RunKey): number =>
       isCasePath(run.scenario) || isPart(spec, run.scenario) ? CASE_WORK : workOf(run);
+    this.needsEveryScenario = spec.limits.requireAll ?? spec.limits.minRuns === undefined;
     this.firstCases = casesForChange(spec, order, callers);
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
     for (const [name, targets] of byLane) {
@@ -102,7 +104,9 @@ export class Lanes {
   private takeLongRun(): RunKey | undefined {
     const first = this.firstCases.shift();
     if (first !== undefined) return first;
-    for (let name = this.shares.next(); name !== undefined; name = this.shares.next()) {
+    // Otherwise, experiments would keep a campaign from passing that had time for every scenario without them.
+    const next = (): string | undefined => this.shares.next(this.needsEveryScenario ? this.turns?.work : 0);
+    for (let name = next(); name !== undefined; name = next()) {
       const run = this.named(name).take();
       if (run !== undefined) return run;
       this.shares.remove(name);

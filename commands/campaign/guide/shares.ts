@@ -74,8 +74,11 @@ export class Shares {
     this.accounts.delete(name);
   }
 
-  /** The scenario that would have used the least of its share after one more run. Undefined: none is left. */
-  next(): string | undefined {
+  /**
+   * The scenario that would have used the least of its share after one more run. Undefined: none is left.
+   * `otherWork`: what has gone to something else, and of which first runs must get their part too.
+   */
+  next(otherWork = 0): string | undefined {
     const informed = [...this.accounts.values()].filter(({endedCount, calls}) => endedCount + calls.size > 0);
     const aims = aimsOf(informed);
     const all = [...this.accounts].map(([name, account]) => {
@@ -87,18 +90,18 @@ export class Shares {
       ({account, shares}) => account.firstWork / shares,
     );
     const best =
-      untried !== undefined && this.hasRoomFor(untried.account)
+      untried !== undefined && this.hasRoomFor(untried.account, otherWork)
         ? untried
         : leastOf(all, ({account, shares}) => ((account.startedCount + 1) * workPerRun(account)) / shares);
     if (best !== undefined) best.account.startedCount++;
     return best?.name;
   }
 
-  private hasRoomFor(untried: Account): boolean {
+  private hasRoomFor(untried: Account, otherWork: number): boolean {
     const started = [...this.accounts.values()].filter(({startedCount}) => startedCount > 0);
     const first = sumOf(started.map(({firstWork}) => firstWork)) + untried.firstWork;
     const later = sumOf(started.map((account) => (account.startedCount - 1) * workPerRun(account)));
-    return first <= FIRST_RUNS_PART * (first + later);
+    return first <= FIRST_RUNS_PART * (first + later + otherWork);
   }
 
   learn(name: string, {work, calls}: RunYield): void {

@@ -7,6 +7,7 @@ const specOf = (more) => ({
   overrides: [],
   seeds: {first: 1, last: 100},
   shard: {index: 1, count: 1},
+  limits: {},
   ...more,
 });
 

@@ -14,6 +14,12 @@ export const EXPERIMENT_RULES = {
     'liveness',
     () => 'no experiment was made, because the new cluster did not take a put and a compaction',
   ),
+  'hold-not-met': rule<Names<'line' | 'expectation'>>(
+    'baseline-outcomes',
+    ({line, expectation}) =>
+      `no goroutine has reached ${line} in ${expectation}, so the experiment was not made; if that line has moved, change the hold in the plan`,
+    'unknown',
+  ),
   /** With a hold or a fault. */
   'new-outcome': rule('baseline-outcomes', say),
   /** With neither, so the author may have meant it. */
