@@ -10,7 +10,14 @@ test('each check that can find a violation names a guarantee of etcd', () => {
   const checks = new Set(Object.values(RULES).flatMap(({check, kind}) => (kind === 'violation' ? [check] : [])));
   expect(checks.size).toBeGreaterThan(40);
   // A record without findings names no guarantee, and neither does the user's program or a difference from the model.
-  expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual(['program', 'verdict', 'model']);
+  // Experiments compare a build with its baseline or with itself.
+  const ofExperiments = ['baseline-outcomes', 'sequential-outcomes'];
+  expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual([
+    'program',
+    'verdict',
+    'model',
+    ...ofExperiments,
+  ]);
 });
 
 test('no table of rules replaces a rule of another one', async () => {
