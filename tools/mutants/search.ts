@@ -17,6 +17,7 @@ import {type ProgramEnd, type ProgramOptions, runProgram} from './process.ts';
 const COPIED = [
   ...[
     'base',
+    'baseline',
     'bin',
     'checkers',
     'cli',
