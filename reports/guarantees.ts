@@ -37,3 +37,6 @@ export function guaranteeOf({check, rule, error}: Pick<Finding, 'check' | 'rule'
     isForClients: harm !== 'hidden',
   };
 }
+
+/** The model and the baseline only show what etcd does; neither is a promise. */
+export const isOnlyExpected = (check: string): boolean => check === 'model' || check === 'baseline-outcomes';

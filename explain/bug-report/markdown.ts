@@ -4,7 +4,7 @@
 import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
+import {guaranteeOf, isOnlyExpected} from '../../reports/guarantees.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, variableOf} from '../script/script.ts';
@@ -91,7 +91,7 @@ function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): s
 
 export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
   const {rule, source} = guaranteeOf(finding);
-  const isPromised = finding.check !== 'model' && finding.check !== 'expectation';
+  const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
   const guarantee = isPromised ? [`etcd guarantees: ${rule} (${source}).`] : [];
   const found = ['etcdsim has found it in this form:', block([finding.message])];
   const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];

@@ -2,6 +2,7 @@
 // guarantees, what makes it pass, the cause, what to do, where to continue.
 
 import {counted} from '../format.ts';
+import {isOnlyExpected} from '../guarantees.ts';
 import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
@@ -93,7 +94,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
           '',
           guarantee.check === 'expectation'
             ? OWN_ASSERTION
-            : guarantee.check === 'model'
+            : isOnlyExpected(guarantee.check)
               ? `Expected, although etcd does not promise it: ${guarantee.text}.`
               : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
         ];
