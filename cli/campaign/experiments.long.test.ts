@@ -60,7 +60,7 @@ test.runIf(current.size > 0)(
 
 test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
   const {code, report} = await campaign('harmless', (path) =>
-    withoutCalls(path, 'mvcc.(*storeTxnWrite).put', /Trace\)\.Step$/),
+    withoutCalls(path, 'mvcc.(*storeTxnWrite).put', /^zap\.\(\*Logger\)\.Error$/),
   );
   const {madeCount, plannedCount, hasEnded, lines} = report.trust.experiments;
   expect([code, report.causes, hasEnded]).toEqual([0, [], false]);
