@@ -6,13 +6,12 @@ import {timeOf} from '../runs/judge-pair.ts';
 import {type Baseline, PairedRuns} from '../runs/paired-runs.ts';
 import type {Action} from './actions/action.ts';
 import {rankOfMeeting} from './actions/catalog.ts';
-import {Judge} from './judge.ts';
-import {Lab} from './lab.ts';
+import {labsOf} from './lab.ts';
 import {PartSearch} from './part-search.ts';
-import {scheduleOf} from './schedule.ts';
+import {type Part, type Schedule, scheduleOf} from './schedule.ts';
 import type {Subject} from './task.ts';
 import type {Shown} from './tried.ts';
-import {costOfUnit, distinctPlaces, RANK_MAX, type Unit, unitsOfPairs} from './units.ts';
+import {distinctPlaces, RANK_MAX, takeUnits, type Unit, unitsOfPairs} from './units.ts';
 
 /** What happened earlier is more likely its past than its trigger. */
 const BEFORE_US = 2_000_000;
@@ -20,7 +19,7 @@ const BEFORE_US = 2_000_000;
 const ROUND_COST = 5_000;
 const ROUND_COUNT = 5;
 
-/** The RPCs, faults and steps shortly before the finding, the latest first. */
+/** The RPCs and faults shortly before the finding, the latest first. */
 async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseline): Promise<string[]> {
   const foundUs = timeOf(finding, record);
   const {view} = await new PairedRuns(record, baseline).onBuild();
@@ -32,19 +31,31 @@ async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseli
   return [...new Set(recent.sort((a, b) => b.atUs - a.atUs).map(({kind}) => kind))];
 }
 
-/** Undefined: none of them shows anything that the baseline cannot do. Throws InputError. */
+/** What the first surveys have found, up to the first one on three members if the run had several. */
+function surveyedFor(schedule: Schedule, {members}: RunRecord): Part | undefined {
+  for (let index = 0; ; index++) {
+    const part = schedule.part(index);
+    if (part === undefined || members.length === 1 || part.hasSurveyedPeers) return part;
+  }
+}
+
+/**
+ * Undefined: none of them breaks the same rule. What else they find says nothing about this failure, and the systematic
+ * search reports it. Throws InputError.
+ */
 export async function experimentFor(
   {record, finding}: {readonly record: RunRecord; readonly finding: Finding},
   subject: Subject,
   before: Baseline,
 ): Promise<Shown | undefined> {
-  const kinds = await kindsBefore(record, finding, before);
   const schedule = scheduleOf(subject);
-  const known = schedule.part(0);
-  if (known === undefined || !schedule.isAimed) return undefined;
-  const isRecent = ({kind, rank}: Action): boolean => rank === 0 && kinds.includes(kind);
-  const distanceOf = ({pair, rank}: Unit): number =>
-    rank * kinds.length + kinds.indexOf(pair?.first.kind ?? '') + kinds.indexOf(pair?.second?.kind ?? '');
+  const known = schedule.isAimed ? surveyedFor(schedule, record) : undefined;
+  if (known === undefined) return undefined;
+  const kinds = await kindsBefore(record, finding, before);
+  // The kind of a message on a stream follows the name of its RPC.
+  const ageOf = (action: Action | undefined): number => kinds.indexOf(action?.kind.replace(/ .*/, '') ?? '');
+  const isRecent = (action: Action): boolean => action.rank === 0 && ageOf(action) >= 0;
+  const distanceOf = ({pair, rank}: Unit): number => rank * kinds.length + ageOf(pair?.first) + ageOf(pair?.second);
   const units = known.reaches
     .filter(({action}) => isRecent(action))
     .flatMap((reach) => {
@@ -55,14 +66,10 @@ export async function experimentFor(
       );
     })
     .sort((a, b) => distanceOf(a) - distanceOf(b));
-  const build = new Lab(subject.build, subject);
-  const baseline = new Lab(before, {...subject, plant: undefined});
-  const judge = new Judge(build, baseline, known.places, record.seed);
-  const search = new PartSearch({build, baseline, judge, known, isAccepted: () => false});
-  for (let round = 0; round < ROUND_COUNT && search.found === undefined && units.length > 0; round++) {
-    let count = 0;
-    for (let cost = 0; cost < ROUND_COST && count < units.length; count++) cost += costOfUnit(units[count] as Unit);
-    search.make(units.splice(0, count), []);
-  }
+  const isOther = ({rule}: Finding): boolean => rule !== finding.rule;
+  const labs = labsOf({...subject, baseline: before});
+  const search = new PartSearch({...labs, seed: record.seed, known, isAccepted: isOther});
+  for (let round = 0; round < ROUND_COUNT && search.found === undefined && units.length > 0; round++)
+    search.make(takeUnits(units, ROUND_COST), []);
   return search.found;
 }

@@ -1,7 +1,7 @@
 // baseline/experiments/crashes.ts: the experiments for a change to code that runs at a start. It must cope with all that a crash can
 // leave, so a member is killed before each rename, removal and sync of the actions that write files.
 import type {Action} from './actions/action.ts';
-import type {Catalog} from './actions/catalog.ts';
+import {type Catalog, isCrash, killsAfterCommit, takesDown} from './actions/catalog.ts';
 import type {Site} from './draft.ts';
 import type {Lab} from './lab.ts';
 import {diskLinesOf} from './places.ts';
@@ -12,9 +12,6 @@ export function isStart({action, at}: Reach): boolean {
   const move = action.moves[at];
   return move?.do === 'step' ? move.step.kind === 'start' : move?.do === 'heal' && action.moves.some(isCrash);
 }
-
-const isCrash = (move: Action['moves'][number]): boolean =>
-  move.do === 'fault' && ['kill', 'power-off'].includes(move.fault.kind);
 
 /** On three members, only what one alone cannot do. */
 const writesFiles = ({kind, rank, moves, usesUpCluster}: Action, {memberCount}: Site): boolean =>
@@ -28,7 +25,9 @@ export function unitsOfCrashes(build: Lab, catalog: Catalog, sites: readonly Sit
   return sites.flatMap((site) => {
     const actions = catalog.at(site);
     const killsOf = (member: string): (readonly [Action, number])[] =>
-      actions.flatMap((one) => (one.name === `a kill of ${member} after the next commit` ? [[one, 0] as const] : []));
+      actions.flatMap((one) =>
+        killsAfterCommit(one) && one.rank < 2 && takesDown(one, member) ? [[one, 0] as const] : [],
+      );
     const wanted = actions.filter((action) => writesFiles(action, site));
     return survey(build, site, wanted, lines).flatMap((reach) =>
       reach.lines

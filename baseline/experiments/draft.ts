@@ -49,14 +49,19 @@ export function experimentOf(draft: Draft): Experiment {
   };
 }
 
-/** Roughly the CPU milliseconds of one, on one build. It only orders experiments, and divides them into parts. */
+const scaleOf = ({memberCount}: Site): number => (memberCount === 1 ? 1 : 2.5);
+
+/** Of a new cluster, with the checks at its end. */
+export const costOfStart = ({site}: Pick<Draft, 'site'>): number => 200 * scaleOf(site);
+
+/** Roughly the CPU milliseconds of one, on one build. It orders experiments, divides them into parts, and shares the time. */
 export function costOf(draft: Draft): number {
   const {site, moves, looks} = draft;
   const subjects = subjectsOf(draft);
   const plain = 20 + 8 * (subjects.size - 1) + (subjects.has('users') ? 25 : 0) + 2 * moves.length;
   const seconds = moves.reduce((sum, move) => sum + (move.do === 'wait' ? move.us / 1e6 : 0), 0);
   const starts = moves.filter((move) => move.do === 'heal').length + (looks === 'restart' ? site.memberCount : 0);
-  return (plain + 4 * seconds + (needsOwnCluster(draft) ? 200 : 0)) * (site.memberCount === 1 ? 1 : 2.5) + 130 * starts;
+  return (plain + 4 * seconds) * scaleOf(site) + 130 * starts + (needsOwnCluster(draft) ? costOfStart(draft) : 0);
 }
 
 /** One move of an action meets a whole other action. */

@@ -19,9 +19,9 @@ import {problemsOf, timeOf} from '../runs/judge-pair.ts';
 import {pause} from './actions/action.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
-import {type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
+import {costOf, costOfStart, type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
 import {clusterFieldsOf, nameOfSetting, TIMER_US} from './settings.ts';
-import type {LabOptions, Side} from './task.ts';
+import type {LabOptions, Side, Subject} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
 const BATCH_MAX = 120;
@@ -62,6 +62,8 @@ export class Lab {
   readonly side: Side;
   /** Of all its runs. */
   readonly totals = {experimentCount: 0, eventCount: 0, simulatedUs: 0, operationCount: 0};
+  /** Of all its experiments, in the units of costOf(). */
+  cost = 0;
   private readonly options: LabOptions;
   private readonly clusters = new Map<
     string,
@@ -142,6 +144,8 @@ export class Lab {
       if (!(error instanceof InputError)) throw error;
       return [{...nothing, obstacle: error.message}];
     }
+    const own = drafts.slice(0, Math.max(1, made.length));
+    this.cost += own.reduce((sum, draft) => sum + costOf({...draft, isAlone: false}), costOfStart(own[0] as Draft));
     const failure = record.findings.find(({kind}) => kind === 'error');
     const problems = problemsOf(record).map((finding) => {
       const atUs = timeOf(finding, record);
@@ -199,3 +203,14 @@ export class Lab {
     return {plan, allowed};
   }
 }
+
+export interface Labs {
+  readonly build: Lab;
+  readonly baseline: Lab | undefined;
+}
+
+/** A planted defect is only in the build. */
+export const labsOf = (subject: Subject): Labs => ({
+  build: new Lab(subject.build, subject),
+  baseline: subject.baseline && new Lab(subject.baseline, {...subject, plant: undefined}),
+});

@@ -6,8 +6,8 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {problemsOf} from '../runs/judge-pair.ts';
 import {unexpectedOf} from './comment.ts';
 import {type Draws, unitsFor} from './drawn.ts';
-import type {Confirmed, Judge, Made, Suspect} from './judge.ts';
-import type {Lab} from './lab.ts';
+import {type Confirmed, Judge, type Made, type Suspect} from './judge.ts';
+import type {Labs} from './lab.ts';
 import {type Novelty, shows} from './novelty.ts';
 import type {Part} from './schedule.ts';
 import {narrowed} from './settings-search.ts';
@@ -23,10 +23,8 @@ const NARROWING_TRIALS = 16;
 export const isOnlyChanged = (record: RunRecord): boolean =>
   problemsOf(record).every(({rule}) => rule === 'changed-outcome');
 
-interface SearchOptions {
-  readonly build: Lab;
-  readonly baseline: Lab | undefined;
-  readonly judge: Judge;
+interface SearchOptions extends Labs {
+  readonly seed: number;
   readonly known: Part;
   readonly isAccepted: (finding: Finding) => boolean;
 }
@@ -40,11 +38,12 @@ export class PartSearch {
   readonly changed: Shown[] = [];
   found: Shown | undefined;
   accepted: Shown | undefined;
-  private readonly options: SearchOptions;
+  private readonly options: SearchOptions & {readonly judge: Judge};
 
   constructor(options: SearchOptions) {
-    this.options = options;
-    this.old = options.judge.old;
+    const {build, baseline, known, seed} = options;
+    this.options = {...options, judge: new Judge(build, baseline, known.places, seed)};
+    this.old = this.options.judge.old;
   }
 
   make(units: readonly Unit[], lines: readonly string[]): Made[] {

@@ -5,8 +5,7 @@ import {Random} from '../../base/random.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Draws} from './drawn.ts';
-import {Judge} from './judge.ts';
-import {Lab} from './lab.ts';
+import {type Lab, labsOf} from './lab.ts';
 import {isOnlyChanged, PartSearch} from './part-search.ts';
 import {scheduleOf} from './schedule.ts';
 import {type ExperimentsTask, systematicCountBefore} from './task.ts';
@@ -28,15 +27,8 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   const systematic = schedule.part(number);
   const known = systematic ?? must(schedule.all.at(-1), 'there is a part');
   const isDrawn = systematic === undefined || number < systematicCountBefore(task.index);
-  const build = new Lab(task.build, task);
-  const baseline = task.baseline && new Lab(task.baseline, {...task, plant: undefined});
-  const search = new PartSearch({
-    build,
-    baseline,
-    judge: new Judge(build, baseline, known.places, seed),
-    isAccepted,
-    known,
-  });
+  const {build, baseline} = labsOf(task);
+  const search = new PartSearch({build, baseline, seed, isAccepted, known});
   if (isDrawn)
     search.draw(
       new Draws({...schedule, release: task.build.release, places: known.places, random: Random.fromSeed(seed)}),
@@ -46,7 +38,9 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   const place = {number: isDrawn ? undefined : number, partCount: isLast ? schedule.all.length : undefined};
   const isFirstOfSurvey = !isDrawn && schedule.part(number - 1)?.planned !== known.planned;
   const shown = search.found ?? search.changed[0] ?? search.accepted;
-  const tried = triedIn({...search, ...place, index: task.index, known, isFirstOfSurvey, shown});
+  const surveyCost = isDrawn ? 0 : known.surveyCost - (schedule.part(number - 1)?.surveyCost ?? 0);
+  const cost = Math.round(surveyCost + build.cost + (baseline?.cost ?? 0));
+  const tried = triedIn({...search, ...place, cost, index: task.index, known, isFirstOfSurvey, shown});
   const record = shown?.record;
   return {tried, record, hasChangedOnly: record !== undefined && isOnlyChanged(record), totals: build.totals};
 }

@@ -8,7 +8,7 @@ import type {Action} from './actions/action.ts';
 import {Catalog, rankOfMeeting} from './actions/catalog.ts';
 import {isStart, unitsOfCrashes} from './crashes.ts';
 import {isEvent, type Site} from './draft.ts';
-import {Lab} from './lab.ts';
+import {type Lab, type Labs, labsOf} from './lab.ts';
 import {type Lead, Leads} from './leads.ts';
 import {approachesTo, isAimedAt, type Line, placesOf} from './places.ts';
 import type {Setting} from './settings.ts';
@@ -19,6 +19,7 @@ import {
   costOfUnit,
   distinctPlaces,
   RANK_MAX,
+  takeUnits,
   type Unit,
   unitsOfErrors,
   unitsOfPairs,
@@ -45,6 +46,9 @@ export interface Part {
   readonly planned: readonly Unit[];
   /** No further survey follows, so `planned` is complete. */
   readonly isPlanComplete: boolean;
+  readonly hasSurveyedPeers: boolean;
+  /** Of all surveys so far. */
+  readonly surveyCost: number;
 }
 
 const isUsual = ({rank, isRead}: Action): boolean => rank === 0 || isRead === true;
@@ -65,13 +69,14 @@ export class Schedule {
   private planned: readonly Unit[] = [];
   private waiting: Unit[] = [];
   private isPlanComplete = false;
+  private hasSurveyedPeers = false;
   private readonly leads: Leads;
   private readonly neighbours = new Leads((line) => !isAimedAt(line));
   private readonly chosen: Lead[] = [];
   private readonly parts: Part[] = [];
   private readonly rest: Iterator<Part>;
 
-  constructor(build: Lab, baseline: Lab | undefined, change: Change | undefined) {
+  constructor({build, baseline}: Labs, change: Change | undefined) {
     this.build = build;
     this.baseline = baseline;
     this.change = change;
@@ -111,6 +116,7 @@ export class Schedule {
           : this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
       ),
     );
+    this.hasSurveyedPeers = true;
     const needsPeers = this.chosen.some(
       ({rank, reach}) => rank === 0 && reach.site === THREE && !isEvent(reach.action),
     );
@@ -141,8 +147,16 @@ export class Schedule {
   }
 
   private partOf(units: readonly Unit[]): Part {
-    const {reaches, places, planned, isPlanComplete} = this;
-    return {units, reaches, places, planned, isPlanComplete};
+    const {reaches, places, planned, isPlanComplete, hasSurveyedPeers} = this;
+    return {
+      units,
+      reaches,
+      places,
+      planned,
+      isPlanComplete,
+      hasSurveyedPeers,
+      surveyCost: this.build.cost + (this.baseline?.cost ?? 0),
+    };
   }
 
   /** At least one, so that the campaign hears of each survey, and can make long runs between two. */
@@ -154,11 +168,9 @@ export class Schedule {
     priced.sort(
       (a, b) => a.unit.rank - b.unit.rank || Math.floor(Math.log2(priceOf(a))) - Math.floor(Math.log2(priceOf(b))),
     );
-    do {
-      let count = 0;
-      for (let cost = 0; cost < PART_COST && count < priced.length; count++) cost += priced[count]?.cost ?? 0;
-      yield this.partOf(priced.splice(0, count).map(({unit}) => unit));
-    } while (priced.length > 0);
+    const units = priced.map(({unit}) => unit);
+    do yield this.partOf(takeUnits(units, PART_COST));
+    while (units.length > 0);
   }
 
   private get unreached(): Line[] {
@@ -360,14 +372,6 @@ let kept: {readonly key: string; readonly schedule: Schedule} | undefined;
 export function scheduleOf({build, baseline, change, hasExemptions, plant}: Subject): Schedule {
   const task = {build, baseline, change, hasExemptions, plant};
   const key = JSON.stringify(task);
-  if (kept?.key !== key)
-    kept = {
-      key,
-      schedule: new Schedule(
-        new Lab(task.build, task),
-        task.baseline && new Lab(task.baseline, {...task, plant: undefined}),
-        task.change,
-      ),
-    };
+  if (kept?.key !== key) kept = {key, schedule: new Schedule(labsOf(task), change)};
   return kept.schedule;
 }

@@ -30,6 +30,8 @@ export interface Tried {
   readonly number?: number | undefined;
   /** Present once the last systematic part is known. */
   readonly partCount?: number | undefined;
+  /** In the units of costOf(), with the surveys before it and the examination of odd outcomes. */
+  readonly cost?: number | undefined;
   /** Those whose outcome was judged. */
   readonly madeCount: number;
   /** By changed line. */
@@ -53,7 +55,7 @@ export interface Tried {
     | undefined;
 }
 
-export interface TriedInput extends Pick<Tried, 'index' | 'number' | 'partCount'> {
+export interface TriedInput extends Pick<Tried, 'index' | 'number' | 'partCount' | 'cost'> {
   readonly shown: Shown | undefined;
   readonly changed: readonly Shown[];
   readonly known: Part;
@@ -102,7 +104,7 @@ export const textOf = ({unexpected: {what, otherwise}}: Shown): string =>
   `${what} ${otherwise}`.trim().replace(/\.$/, '');
 
 export function triedIn(input: TriedInput): Tried {
-  const {index, number, partCount, known, isFirstOfSurvey, made, unexamined, old, shown, changed} = input;
+  const {index, number, partCount, cost, known, isFirstOfSurvey, made, unexamined, old, shown, changed} = input;
   const isChanged = (line: string): boolean => known.places.get(line)?.distance === 'changed';
   const open = new Set(unexamined.map(({result}) => result));
   const all = made.flatMap(({unit, sequences, holds}) =>
@@ -120,6 +122,7 @@ export function triedIn(input: TriedInput): Tried {
     index,
     number,
     partCount,
+    cost,
     madeCount: judged.length,
     made: Object.fromEntries([...countsOf(judged.map(({lines}) => lines))].filter(([line]) => isChanged(line))),
     alsoReached: some([...new Set(reached)].filter((line) => isChanged(line) && !isSurveyed(line))),

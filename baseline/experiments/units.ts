@@ -41,6 +41,13 @@ export const holdsOf = ({pair, places}: Unit): Draft[] =>
 export const costOfUnit = (unit: Unit): number =>
   [...unit.sequences, ...unit.sequences, ...holdsOf(unit)].reduce((sum, draft) => sum + costOf(draft), 0);
 
+/** Removes the first units, until they cost so much together. */
+export function takeUnits(units: Unit[], cost: number): Unit[] {
+  let count = 0;
+  for (let sum = 0; sum < cost && count < units.length; count++) sum += costOfUnit(units[count] as Unit);
+  return units.splice(0, count);
+}
+
 /**
  * One place for each run of lines between which nothing noticeable happens. A hold just after a changed line is as
  * good as one before it. Later hits of a line rank lower.

@@ -12,7 +12,7 @@ export function schemaFiles(): SourceFile[] {
   return [
     {path: 'docs/run-record.schema.json', text: text(runRecordSchema, 'output')},
     // Settings with a default may be absent from a plan.
-    {path: 'docs/plan.schema.json', text: text(planSchema, 'input')},
+    {path: 'docs/plan.schema.json', text: text(planSchema, 'input', 'ref')},
     {path: 'docs/case.schema.json', text: text(caseFileSchema, 'input', 'ref')},
   ];
 }

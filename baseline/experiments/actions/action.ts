@@ -16,6 +16,8 @@ export interface Action {
   /** 0: it stands for its kind, and meets every history. 1: another form. 2: a rare or expensive one. */
   readonly rank: 0 | 1 | 2;
   readonly isRead?: boolean;
+  /** Together, those with this mark change and observe every key in every way. */
+  readonly meetsAllKeys?: boolean;
   readonly needsPeers?: boolean;
   /** Members must take raft snapshots after a few entries. */
   readonly needsSnapshots?: boolean;

@@ -1,4 +1,5 @@
 // baseline/experiments/actions/catalog.ts: all actions that a cluster can have, and which of them are worth meeting first.
+import type {Move, MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
 import {missingRestoreTool} from '../../../scenarios/plan/setup-problem.ts';
 import {isEvent, type Site} from '../draft.ts';
 import type {Side} from '../task.ts';
@@ -8,16 +9,6 @@ import {requestActions} from './requests.ts';
 import {stepActions} from './steps.ts';
 import {wideActions} from './wide-requests.ts';
 
-/** Together they change and observe every key in every way. */
-const MEETING_ALL_KEYS = [
-  'a put of each key',
-  'a deletion of each key',
-  'a read',
-  'a watch of each key',
-  'a watch of each key from an old revision',
-  'a compaction with physical',
-  'the revocation of a lease',
-];
 const AROUND_KEYS: readonly Subject[] = ['keys', 'history', 'watches', 'leases', 'locks'];
 /** Higher than any rank of the systematic part. */
 export const UNRELATED = 9;
@@ -79,13 +70,17 @@ export function changesOf(subject: Subject): Action {
   };
 }
 
+export const isCrash = (move: Move): move is MoveOf<'fault'> =>
+  move.do === 'fault' && ['kill', 'power-off'].includes(move.fault.kind);
+
+/** What held code has half done is on the disk after the next commit. */
+export const killsAfterCommit = ({kind, moves}: Action): boolean => kind === 'kill' && moves[0]?.do === 'wait';
+
 /** Does the action end the process of this member? */
 export const takesDown = ({moves}: Action, member: string): boolean =>
   moves.some(
     (move) =>
-      (move.do === 'fault' &&
-        ['kill', 'power-off'].includes(move.fault.kind) &&
-        (move.fault.target.who !== 'named' || move.fault.target.names.includes(member))) ||
+      (isCrash(move) && (move.fault.target.who !== 'named' || move.fault.target.names.includes(member))) ||
       (move.do === 'step' && move.step.kind === 'stop' && move.step.member === member),
   );
 
@@ -93,13 +88,12 @@ export const takesDown = ({moves}: Action, member: string): boolean =>
 export function rankOfMeeting(first: Action, second: Action, member: string): number {
   if (isEvent(second)) {
     if (second.usesUpCluster === true || second.kind === 'snapshot' || second.kind === 'time') return 2 + second.rank;
-    // What the held code has half done is on the disk after the next commit.
     const isSharpest = takesDown(second, member)
-      ? second.kind === 'kill' && second.moves[0]?.do === 'wait'
+      ? killsAfterCommit(second)
       : !second.subjects.includes('short leases') && second.moves[0]?.do !== 'wait';
     return 2 * second.rank + Number(!isSharpest);
   }
-  const meetsAllKeys = MEETING_ALL_KEYS.includes(second.name);
+  const {meetsAllKeys = false} = second;
   if (isEvent(first)) return meetsAllKeys ? 1 : second.rank === 0 && second.isRead !== true ? 3 : UNRELATED;
   const isAroundKeys = (one: Action): boolean => one.subjects.every((subject) => AROUND_KEYS.includes(subject));
   if (meetsAllKeys) return isAroundKeys(first) ? 0 : 1;

@@ -112,6 +112,7 @@ const SUBJECTS: readonly (readonly [RegExp, readonly Subject[]])[] = [
 ];
 
 const READS = /Range(Stream)?$|List$|Get$|Status$|Hash(KV)?$|TimeToLive|Leases|\/Leader|^Health|Downgrade/;
+const OF_ALL_KEYS = ['KV/Range', 'Lease/LeaseRevoke'];
 /** Their fields are requests themselves; wide-requests.ts combines those. */
 const COMPOSED = 'KV/Txn';
 
@@ -185,6 +186,7 @@ export function requestActions(): Action[] {
         moves: [move],
         rank: words === '' ? 0 : 1,
         isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name),
+        meetsAllKeys: rpc.name === 'KV/Compact' ? 'physical' in request : words === '' && OF_ALL_KEYS.includes(kind),
         needsPeers: isTransfer,
         usesUpCluster: rpc.name === 'Auth/AuthDisable',
       };

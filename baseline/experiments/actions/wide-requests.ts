@@ -9,6 +9,7 @@ import {KEYS, LEASES, LIVE_KEYS, REVISIONS, txnOf, WATCH_STREAM} from './histori
 import {formsOf} from './requests.ts';
 
 const USER_STREAM = 2;
+const ALL_KEYS = {meetsAllKeys: true} as const;
 const PAGES = ['/health', '/livez', '/readyz', '/version', '/metrics'];
 const [FIRST = 0, SECOND = 0, THIRD = 0] = REVISIONS;
 
@@ -23,8 +24,8 @@ const eachKey = (field: string, request: Fields, keys = KEYS): PlannedCall[] => 
 ];
 
 const ofKeys = (): Action[] => [
-  action('a put of each key', ['keys'], eachKey('request_put', {value: 'each', prev_kv: true})),
-  action('a deletion of each key', ['keys'], eachKey('request_delete_range', {prev_kv: true})),
+  action('a put of each key', ['keys'], eachKey('request_put', {value: 'each', prev_kv: true}), ALL_KEYS),
+  action('a deletion of each key', ['keys'], eachKey('request_delete_range', {prev_kv: true}), ALL_KEYS),
   action('a put of each key with a lease', ['leases'], eachKey('request_put', {value: 'each', lease: LEASES.withKeys})),
   action(
     'a put of each key with ignore_lease',
@@ -111,8 +112,8 @@ function watches(): Action[] {
     [false, true].map((prev_kv) => ({filters: list, prev_kv, start_revision: FIRST})),
   );
   return [
-    action('a watch of each key', ['watches'], eachWatched({})),
-    action('a watch of each key from an old revision', ['watches'], eachWatched({start_revision: THIRD})),
+    action('a watch of each key', ['watches'], eachWatched({}), ALL_KEYS),
+    action('a watch of each key from an old revision', ['watches'], eachWatched({start_revision: THIRD}), ALL_KEYS),
     action(
       'a watch of the history with each option',
       ['watches'],
@@ -143,7 +144,7 @@ function ofUsers(actions: readonly Action[]): Action[] {
       const calls = one.moves.flatMap((move) => (move.do === 'requests' ? move.calls.filter(isApiCall) : []));
       const own = calls.map((sent) => ({...sent, as, ...(sent.op === 'send' && {stream: USER_STREAM})}));
       const rank = as === 'alice' && one.rank === 0 && /^KV\/(Put|Range)$|^Watch/.test(one.kind) ? 0 : 1;
-      return {...one, name, subjects: ['users'], moves: [requests(name, ...own)], rank};
+      return {...one, name, subjects: ['users'], moves: [requests(name, ...own)], rank, meetsAllKeys: false};
     }),
   );
 }

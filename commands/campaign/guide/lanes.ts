@@ -91,7 +91,7 @@ export class Lanes {
   /** What a line says about the experiments. */
   learn({experiments, rule}: ResultLine, lane: string): void {
     if (experiments !== undefined) this.turns?.learn(experiments, this.shares.work);
-    else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns?.learn({partCount: 0}, this.shares.work);
+    else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns = undefined;
   }
 
   private takePart(): RunKey | undefined {
