@@ -11,7 +11,8 @@ import {PartSearch} from './part-search.ts';
 import {type Part, type Schedule, scheduleOf} from './schedule.ts';
 import type {Subject} from './task.ts';
 import type {Shown} from './tried.ts';
-import {distinctPlaces, RANK_MAX, takeUnits, type Unit, unitsOfPairs} from './units.ts';
+import {distinctPlaces, RANK_MAX, unitsOfPairs} from './units.ts';
+import {Waiting} from './waiting.ts';
 
 /** What happened earlier is more likely its past than its trigger. */
 const BEFORE_US = 2_000_000;
@@ -19,8 +20,8 @@ const BEFORE_US = 2_000_000;
 const ROUND_COST = 5_000;
 const ROUND_COUNT = 5;
 
-/** The RPCs and faults shortly before the finding, the latest first. */
-async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseline): Promise<string[]> {
+/** The RPCs and faults shortly before the finding. */
+async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseline): Promise<Set<string>> {
   const foundUs = timeOf(finding, record);
   const {view} = await new PairedRuns(record, baseline).onBuild();
   const all = [
@@ -28,7 +29,7 @@ async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseli
     ...record.timeline.flatMap((event) => (event.kind === 'fault' ? [{kind: event.fault, atUs: event.atUs}] : [])),
   ];
   const recent = all.filter(({atUs}) => atUs <= foundUs && atUs >= foundUs - BEFORE_US);
-  return [...new Set(recent.sort((a, b) => b.atUs - a.atUs).map(({kind}) => kind))];
+  return new Set(recent.map(({kind}) => kind));
 }
 
 /** What the first surveys have found, up to the first one on three members if the run had several. */
@@ -53,9 +54,7 @@ export async function experimentFor(
   if (known === undefined) return undefined;
   const kinds = await kindsBefore(record, finding, before);
   // The kind of a message on a stream follows the name of its RPC.
-  const ageOf = (action: Action | undefined): number => kinds.indexOf(action?.kind.replace(/ .*/, '') ?? '');
-  const isRecent = (action: Action): boolean => action.rank === 0 && ageOf(action) >= 0;
-  const distanceOf = ({pair, rank}: Unit): number => rank * kinds.length + ageOf(pair?.first) + ageOf(pair?.second);
+  const isRecent = ({rank, kind}: Action): boolean => rank === 0 && kinds.has(kind.replace(/ .*/, ''));
   const units = known.reaches
     .filter(({action}) => isRecent(action))
     .flatMap((reach) => {
@@ -64,12 +63,13 @@ export async function experimentFor(
       return unitsOfPairs(reach, places, (member) =>
         seconds.map((second) => [second, Math.min(RANK_MAX - 1, rankOfMeeting(reach.action, second, member))] as const),
       );
-    })
-    .sort((a, b) => distanceOf(a) - distanceOf(b));
+    });
+  const waiting = new Waiting();
+  for (const unit of units) waiting.add(unit);
   const isOther = ({rule}: Finding): boolean => rule !== finding.rule;
   const labs = labsOf({...subject, baseline: before});
   const search = new PartSearch({...labs, seed: record.seed, known, isAccepted: isOther});
-  for (let round = 0; round < ROUND_COUNT && search.found === undefined && units.length > 0; round++)
-    search.make(takeUnits(units, ROUND_COST), []);
+  for (let round = 0; round < ROUND_COUNT && search.found === undefined; round++)
+    search.make(waiting.take(ROUND_COST, RANK_MAX), []);
   return search.found;
 }

@@ -2,7 +2,7 @@
 // the actions need, the looks and the cluster follow from them.
 import {disturbs, type Experiment, type Hold, type Move} from '../../cluster/experiments/experiment-schema.ts';
 import {type Action, onAll, renamed, SETTLE, type Subject} from './actions/action.ts';
-import {PASTS, STANDING_WATCH} from './actions/histories.ts';
+import {CATCH_UP, PASTS, STANDING_WATCH} from './actions/histories.ts';
 import {looksAt} from './actions/looks.ts';
 import type {Setting} from './settings.ts';
 
@@ -42,7 +42,10 @@ export function experimentOf(draft: Draft): Experiment {
   const past = Object.entries(PASTS).flatMap(([subject, own]) => (subjects.has(subject as Subject) ? own : []));
   return {
     member: site.member,
-    past: [...past, moves.some(disturbs) ? onAll(STANDING_WATCH) : STANDING_WATCH],
+    past: [
+      ...past,
+      ...(site.memberCount > 1 && moves.some(disturbs) ? [CATCH_UP, onAll(STANDING_WATCH)] : [STANDING_WATCH]),
+    ],
     moves: [...moves],
     looks: looks === 'none' ? [] : looksAt(subjects, looks === 'restart', draft.again ?? []),
     ...(hold && {hold}),
@@ -58,7 +61,12 @@ export const costOfStart = ({site}: Pick<Draft, 'site'>): number => 200 * scaleO
 export function costOf(draft: Draft): number {
   const {site, moves, looks} = draft;
   const subjects = subjectsOf(draft);
-  const plain = 20 + 8 * (subjects.size - 1) + (subjects.has('users') ? 25 : 0) + 2 * moves.length;
+  const plain =
+    20 +
+    8 * (subjects.size - 1) +
+    (subjects.has('users') ? 25 : 0) +
+    (subjects.has('large values') ? 400 : 0) +
+    2 * moves.length;
   const seconds = moves.reduce((sum, move) => sum + (move.do === 'wait' ? move.us / 1e6 : 0), 0);
   const starts = moves.filter((move) => move.do === 'heal').length + (looks === 'restart' ? site.memberCount : 0);
   return (plain + 4 * seconds) * scaleOf(site) + 130 * starts + (needsOwnCluster(draft) ? costOfStart(draft) : 0);
@@ -90,10 +98,11 @@ function draftOf(pair: Pair, middle: readonly Move[]): Draft {
 
 export const heldMoveOf = ({first, at}: Pair): Move => first.moves[at] as Move;
 
-/** A member that the second action takes down stays down until the held code has gone on. */
+/** A fault of the second action lasts until the held code has gone on, unless its end is what matters. */
 export function held(pair: Pair, {line, member, hit}: Place): Draft {
   const others = movesOfSecond(pair);
-  const lasting = others.at(-1)?.do === 'heal' ? 1 + Number(pair.second?.kind === 'restart') : 0;
+  const lasting =
+    others.at(-1)?.do === 'heal' && pair.second?.kind !== 'snapshot' ? 1 + Number(pair.second?.kind === 'restart') : 0;
   const hold = {line, member, hit, move: pair.at, during: others.length - lasting};
   return {...draftOf(pair, [heldMoveOf(pair), ...others]), hold};
 }

@@ -19,6 +19,7 @@ import {costOfUnit, type HeldPlace, type Unit} from './units.ts';
 
 const TOPICS: Readonly<Record<Subject, readonly TopicName[]>> = {
   keys: ['keys'],
+  'large values': [],
   history: ['maintenance', 'keys', 'watches'],
   watches: ['watches', 'keys'],
   leases: ['leases', 'keys'],

@@ -10,10 +10,10 @@ import {SETTLE} from './actions/action.ts';
 import {type Draft, held, inOrder, needsOwnCluster, type Pair, type Place, positionsOf} from './draft.ts';
 import {withoutDocumented} from './exceptions.ts';
 import type {Lab, Result, RunOptions} from './lab.ts';
-import {type Novelty, noveltiesOf, PROBLEM, shows} from './novelty.ts';
+import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
 import {linesOfFunctions, type Places} from './places.ts';
 import {joinedLines} from './survey.ts';
-import {distinctPlaces, holdsOf, type Unit} from './units.ts';
+import {distinctPlaces, holdsOf, isOnlyOfHolds, type Unit} from './units.ts';
 
 /** It must show in so many new clusters, out of so many. With the runs of the baseline, that is chance once in a thousand times. */
 const REPEATS = {needed: 4, tried: 6, baseline: 18} as const;
@@ -85,9 +85,11 @@ export class Judge {
   /** `lines`: those to trace on the build. The suspects are in the order of their promise. */
   make(units: readonly Unit[], lines: readonly string[]): {readonly made: Made[]; readonly suspects: Suspect[]} {
     const holds = units.map(holdsOf);
+    const isDeferred = (unit: Unit): boolean => this.baseline !== undefined && isOnlyOfHolds(unit);
+    const ownOf = (unit: Unit): readonly Draft[] => (isDeferred(unit) ? [] : unit.sequences);
     const own = this.run(
       this.build,
-      units.flatMap(({sequences}, at) => [...sequences, ...(holds[at] ?? [])]),
+      units.flatMap((unit, at) => [...ownOf(unit), ...(holds[at] ?? [])]),
       {lines},
     );
     const other =
@@ -98,16 +100,22 @@ export class Judge {
       );
     const suspects: Suspect[] = [];
     const made = units.map((unit, at) => {
-      const [sequences, withHolds] = [own.splice(0, unit.sequences.length), own.splice(0, unit.places.length)];
+      const [early, withHolds] = [own.splice(0, ownOf(unit).length), own.splice(0, unit.places.length)];
       const before = other?.splice(0, unit.sequences.length);
-      const reference = referenceOf([...sequences.filter(({problems}) => problems.length === 0), ...(before ?? [])]);
+      const reference = referenceOf(before ?? []);
+      const ofHolds = withHolds.flatMap((result, index) =>
+        result.stack === undefined ? [] : [{unit, result, draft: holds[at]?.[index] as Draft, reference}],
+      );
+      // If the build differs without a hold too, that is the simpler finding, and it can be intended.
+      const isDue = isDeferred(unit) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
+      const sequences = isDue ? this.run(this.build, unit.sequences) : early;
+      reference.results.unshift(...sequences.filter(({problems}) => problems.length === 0));
       for (const [index, result] of sequences.entries()) {
         const compared = before?.[index] ?? {...result, problems: []};
         suspects.push({unit, result, draft: unit.sequences[index] as Draft, reference: referenceOf([compared])});
       }
-      for (const [index, result] of withHolds.entries())
-        if (result.stack !== undefined) suspects.push({unit, result, draft: holds[at]?.[index] as Draft, reference});
-      return {unit, sequences, holds: withHolds};
+      suspects.push(...ofHolds);
+      return {unit, sequences: isOnlyOfHolds(unit) ? [] : sequences, holds: withHolds};
     });
     const orderOf = (suspect: Suspect): number => {
       const [first = {}] = this.noveltiesIn(suspect);
@@ -180,7 +188,11 @@ export class Judge {
     const controls = alike.length > 0 || pair === undefined ? alike : unit.sequences;
     const times = (count: number, change: Partial<Draft>): Draft[] =>
       Array.from({length: count}, (_, at) => ({...(controls[at % controls.length] as Draft), ...change}));
-    let {novelties} = first;
+    // Those of the run that becomes the record.
+    const shown = this.outcomeOf(first.result);
+    let novelties = first.novelties.map((one) =>
+      Object.fromEntries(Object.keys(one).map((name) => [name, shown[name] ?? ''])),
+    );
     // A finding of a check needs no other outcome.
     for (const control of isOfCheck ? [] : [times(2, {isAlone: true}), times(repeats.baseline - 2, {})]) {
       novelties = stillNew(novelties);
@@ -206,19 +218,21 @@ export class Judge {
 
   /** The novelties that show often enough in new clusters, with the last run that has shown one. */
   private repeated(
-    {draft, result: original}: Suspect,
+    suspect: Suspect,
     novelties: readonly Novelty[],
     {needed, tried}: {readonly needed: number; readonly tried: number},
   ): {readonly novelties: Novelty[]; readonly seed: number; readonly result: Result} | undefined {
+    const {draft, reference} = suspect;
     let open = novelties.map((novelty) => ({novelty, count: 0}));
-    let last = {seed: this.seed, result: original};
+    let last = {seed: this.seed, result: suspect.result};
+    const others = reference.results.filter(({obstacle}) => obstacle === undefined).map((one) => this.outcomeOf(one));
     for (let left = tried; open.length > 0; left--) {
       const enough = open.filter(({count}) => count >= needed).map(({novelty}) => novelty);
       if (enough.length > 0) return {...last, novelties: enough};
       const seed = ++this.seed;
       last = {seed, result: this.build.alone(draft, {seed})};
       const outcome = this.outcomeOf(last.result);
-      for (const one of open) one.count += Number(shows(outcome, one.novelty));
+      for (const one of open) one.count += Number(showsAlike(outcome, one.novelty, others));
       open = open.filter(({count}) => count + left - 1 >= needed);
     }
     return undefined;

@@ -20,7 +20,7 @@ import {pause} from './actions/action.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
 import {costOf, costOfStart, type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
-import {clusterFieldsOf, nameOfSetting, TIMER_US} from './settings.ts';
+import {clusterFieldsOf, nameOfSetting, timerUsOf} from './settings.ts';
 import type {LabOptions, Side, Subject} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
@@ -113,7 +113,8 @@ export class Lab {
       };
     });
     // A timer that has never fired behaves differently.
-    const aged = first.site.setting.some(({isTimer}) => isTimer) ? [pause(2 * TIMER_US)] : [];
+    const timerUs = timerUsOf(first.site.setting);
+    const aged = timerUs > 0 ? [pause(2 * timerUs)] : [];
     return {...plan, experiments: {opening: [...(hasUsers(first) ? AUTHENTICATION : []), ...aged], list}};
   }
 

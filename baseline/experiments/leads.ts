@@ -1,4 +1,5 @@
 // baseline/experiments/leads.ts: chooses, among the moves that reach some lines, a few that reach all of them in different ways.
+import {groupBy} from '../../base/group-by.ts';
 import {costOf} from './draft.ts';
 import type {Line, Places} from './places.ts';
 import {nameOfSetting} from './settings.ts';
@@ -92,3 +93,21 @@ export class Leads {
 const clusterOf = ({site}: Reach): string => `${site.memberCount} ${nameOfSetting(site.setting)}`;
 const siteKey = (reach: Reach, line: string): string => `${clusterOf(reach)} ${line}`;
 const kindOf = (reach: Reach): string => `${clusterOf(reach)} ${reach.action.kind}`;
+
+/** A line that more kinds of actions reach is on a common path. */
+const KINDS_OF_RARE_LINE = 3;
+
+/** The names of the usual actions that reach a line in a changed file which few others do. They may share its locks and data. */
+export function nearActions(reaches: readonly Reach[], places: Places): Set<string> {
+  const hits = reaches
+    .filter(({action}) => action.rank === 0)
+    .flatMap(({action, lines}) => lines.map(({line}) => ({action, line})))
+    .filter(({line}) => places.get(line)?.distance !== 'package');
+  const rare = [...groupBy(hits, ({line}) => line).values()].filter(
+    (own) => new Set(own.map(({action}) => action.kind)).size <= KINDS_OF_RARE_LINE,
+  );
+  // One of each kind is enough for a line.
+  return new Set(
+    rare.flatMap((own) => [...groupBy(own, ({action}) => action.kind).values()].map(([hit]) => hit?.action.name ?? '')),
+  );
+}

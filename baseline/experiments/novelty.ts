@@ -16,6 +16,15 @@ const isKnown = (outcome: Outcome, name: string): boolean => isOccurrence(name) 
 export const shows = (outcome: Outcome, novelty: Novelty): boolean =>
   Object.entries(novelty).every(([name, text]) => outcome[name] === text);
 
+/** If the others all agree about a result, every other value is the same novelty: a mistake can hit another key each time. */
+export function showsAlike(outcome: Outcome, novelty: Novelty, others: readonly Outcome[]): boolean {
+  const [name = '', second] = Object.keys(novelty);
+  if (shows(outcome, novelty)) return true;
+  if (second !== undefined || isOccurrence(name) || !isKnown(outcome, name)) return false;
+  const texts = new Set(others.filter((other) => isKnown(other, name)).map((other) => other[name]));
+  return texts.size === 1 && !texts.has(outcome[name]);
+}
+
 /** Could the results of `other` that are not known be these? */
 const mayShow = (other: Outcome, novelty: Novelty): boolean =>
   Object.entries(novelty).every(([name, text]) => other[name] === text || !isKnown(other, name));

@@ -64,7 +64,8 @@ export class PartSearch {
     return made;
   }
 
-  draw(draws: Draws): void {
+  /** `holdsKnownPaths`: false while the systematic search does that. */
+  draw(draws: Draws, holdsKnownPaths: boolean): void {
     const {reaches, places} = this.options.known;
     const leads = reaches.filter((reach) => draws.pathOf(reach) !== '');
     if (leads.length === 0) return;
@@ -85,8 +86,8 @@ export class PartSearch {
         (reach) => draws.pathOf(reach) !== '' && !paths.has(draws.pathOf(reach)) && paths.add(draws.pathOf(reach)),
       );
     let count = 0;
-    const pick = () => draws.pick(fresh.length > 0 && count++ % 2 === 0 ? fresh : leads);
-    if (this.found === undefined)
+    const pick = () => draws.pick(fresh.length > 0 && (count++ % 2 === 0 || !holdsKnownPaths) ? fresh : leads);
+    if (this.found === undefined && (holdsKnownPaths || fresh.length > 0))
       this.make(
         unitsFor(DRAWN_COST.pairs, () => draws.pair(pick())),
         [],

@@ -32,6 +32,7 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   if (isDrawn)
     search.draw(
       new Draws({...schedule, release: task.build.release, places: known.places, random: Random.fromSeed(seed)}),
+      systematic === undefined,
     );
   else search.make(known.units, []);
   const isLast = known.isPlanComplete && schedule.part(number + 1) === undefined;

@@ -3,35 +3,36 @@
 // Guarantee: it is a function of the two builds and the change, so all threads, shards and workers have the same parts.
 import {groupBy} from '../../base/group-by.ts';
 import {MissingProgram} from '../../base/input-error.ts';
+import {nameOfLine} from '../../sim/linux/stall-places.ts';
 import type {Change} from '../change/change.ts';
 import type {Action} from './actions/action.ts';
-import {Catalog, rankOfMeeting} from './actions/catalog.ts';
+import {Catalog, rankOfMeeting, withLargeValues} from './actions/catalog.ts';
 import {isStart, unitsOfCrashes} from './crashes.ts';
 import {isEvent, type Site} from './draft.ts';
 import {type Lab, type Labs, labsOf} from './lab.ts';
-import {type Lead, Leads} from './leads.ts';
+import {type Lead, Leads, nearActions} from './leads.ts';
 import {approachesTo, isAimedAt, type Line, placesOf} from './places.ts';
-import type {Setting} from './settings.ts';
+import {unitsOfAges, unitsOfEvent, unitsOfRecovery} from './sequences.ts';
+import {type Setting, timerUsOf, withLongTimers} from './settings.ts';
 import {narrowed, type Settings, settingsOf} from './settings-search.ts';
-import {draftsOfEach, type Reach, survey} from './survey.ts';
+import {draftsOfEach, joinedLines, type Reach, survey} from './survey.ts';
 import type {Subject} from './task.ts';
-import {
-  costOfUnit,
-  distinctPlaces,
-  RANK_MAX,
-  takeUnits,
-  type Unit,
-  unitsOfErrors,
-  unitsOfPairs,
-  unitsOfRecovery,
-  usualSeconds,
-} from './units.ts';
+import {distinctPlaces, RANK_MAX, type Unit, unitsOfErrors, unitsOfPairs, usualSeconds} from './units.ts';
+import {Waiting} from './waiting.ts';
 
 /** About four CPU seconds, in the units of costOf(). */
 const PART_COST = 4_000;
+/** The next survey may lead to better experiments than those that are left. */
+const PARTS_BETWEEN_SURVEYS = 3;
+/** Before the surveys for lines that are still unreached, which take long and often find nothing. */
+const PARTS_BEFORE_RARE_SURVEYS = 10;
 const NARROWING_TRIALS = 14;
 /** If more actions than this reach the change, it is on a common path, and their variants can wait. */
 const VARIANTS_AT_ONCE = 80;
+/** A larger setting was not narrowed to what the change needs. */
+const NEEDED_OPTIONS_MAX = 3;
+const LARGE_ACTIONS_MAX = 12;
+const OF_TIME = /time\.|duration|interval|ttl|expir|deadline/i;
 const ONE: Site = {memberCount: 1, member: 'm1', setting: []};
 const THREE: Site = {memberCount: 3, member: 'm2', setting: []};
 /** The leads that get the other actions held around them. */
@@ -53,9 +54,6 @@ export interface Part {
 
 const isUsual = ({rank, isRead}: Action): boolean => rank === 0 || isRead === true;
 
-const pathOf = ({site, action, at, lines}: Reach): string =>
-  `${site.memberCount} ${action.name} ${at} ${[...new Set(lines.map(({line}) => line))].sort()}`;
-
 export class Schedule {
   readonly catalog: Catalog;
   /** False: nothing is known to have changed, so all locks and channels count. */
@@ -67,7 +65,7 @@ export class Schedule {
   private reaches: readonly Reach[] = [];
   private reachedKinds: ReadonlySet<string> = new Set();
   private planned: readonly Unit[] = [];
-  private waiting: Unit[] = [];
+  private readonly waiting = new Waiting();
   private isPlanComplete = false;
   private hasSurveyedPeers = false;
   private readonly leads: Leads;
@@ -110,10 +108,9 @@ export class Schedule {
     yield* this.take(0);
     // Code that one member runs mostly differs on three only in what can happen meanwhile.
     this.plan(
-      this.surveyOf(THREE, (action) =>
-        this.lacksFunctions
-          ? isUsual(action)
-          : this.isLead(action) || (isEvent(action) && isUsual(action) && this.lacksLines),
+      this.surveyOf(
+        THREE,
+        (action) => this.isLead(action) || (isUsual(action) && (this.lacksFunctions || isEvent(action))),
       ),
     );
     this.hasSurveyedPeers = true;
@@ -140,10 +137,10 @@ export class Schedule {
         ),
         1,
       );
-    yield* this.take(this.lacksFunctions ? 0 : 1);
+    yield* this.take(1, this.lacksFunctions ? PARTS_BETWEEN_SURVEYS : PARTS_BEFORE_RARE_SURVEYS);
     yield* this.planUnreached(settings);
     this.isPlanComplete = true;
-    yield* this.take(RANK_MAX);
+    yield* this.take(RANK_MAX, Number.POSITIVE_INFINITY);
   }
 
   private partOf(units: readonly Unit[]): Part {
@@ -159,18 +156,13 @@ export class Schedule {
     };
   }
 
-  /** At least one, so that the campaign hears of each survey, and can make long runs between two. */
-  private *take(rankMax: number): Generator<Part> {
-    const priced = this.waiting.filter(({rank}) => rank <= rankMax).map((unit) => ({unit, cost: costOfUnit(unit)}));
-    this.waiting = this.waiting.filter(({rank}) => rank > rankMax);
-    const priceOf = ({unit, cost}: (typeof priced)[number]): number =>
-      cost / (unit.sequences.length + unit.places.length);
-    priced.sort(
-      (a, b) => a.unit.rank - b.unit.rank || Math.floor(Math.log2(priceOf(a))) - Math.floor(Math.log2(priceOf(b))),
-    );
-    const units = priced.map(({unit}) => unit);
-    do yield this.partOf(takeUnits(units, PART_COST));
-    while (units.length > 0);
+  /** At least one, so that the campaign hears of each survey, and can make long runs between two. The rest waits. */
+  private *take(rankMax: number, countMax = PARTS_BETWEEN_SURVEYS): Generator<Part> {
+    for (let count = 0; count < countMax; count++) {
+      const units = this.waiting.take(PART_COST, rankMax);
+      if (units.length === 0 && count > 0) return;
+      yield this.partOf(units);
+    }
   }
 
   private get unreached(): Line[] {
@@ -182,6 +174,18 @@ export class Schedule {
 
   private get lacksLines(): boolean {
     return this.unreached.length > 0;
+  }
+
+  /** No setting leads to the handling of an error. Without a diff, no line is known to be that. */
+  private get lacksUsualLines(): boolean {
+    const unreached = new Set(this.unreached.map(({name}) => name));
+    let handlesError = false;
+    for (const {file, line, text = ''} of this.change?.diff?.lines ?? []) {
+      const name = nameOfLine({file, line});
+      if (!unreached.has(name)) handlesError = /err\w* != nil/i.test(text);
+      else if (handlesError || /^return .*\berr/i.test(text)) unreached.delete(name);
+    }
+    return unreached.size > 0;
   }
 
   /** The changed functions of which no line was reached. */
@@ -203,6 +207,11 @@ export class Schedule {
     const counts = (line: Line | undefined): boolean =>
       line?.distance === 'changed' || (line?.distance === 'function' && !covered.has(line.function));
     return reaches.filter(({lines}) => lines.some(({line}) => counts(this.places.get(line))));
+  }
+
+  private pathOf({site, action, at, lines}: Reach): string {
+    const own = lines.map(({line}) => line).filter((name) => !this.isAimed || isAimedAt(this.places.get(name) as Line));
+    return `${site.memberCount} ${action.name} ${at} ${[...new Set(own)].sort()}`;
   }
 
   private isOfReachedKind({kind}: Action): boolean {
@@ -233,20 +242,23 @@ export class Schedule {
       places,
       this.isAimed ? {rankMax: 2, countMax: 5} : {rankMax: 0, countMax: 0},
     );
+    const near = nearActions(this.reaches, places);
     const units = [
+      ...this.unitsOfEvents(aimed, leads, least),
       ...this.unitsOfEach(aimed, (reach) => (reach.lines.some(({line}) => unreached.has(line)) ? 0 : least)),
       ...leads.flatMap((lead) => {
         const {reach, rank, rankOf} = lead;
         // A setting that does not change the path seldom changes the races on it.
-        const delay = Number(this.chosen.some((other) => pathOf(other.reach) === pathOf(reach)));
+        const delay = Number(this.chosen.some((other) => this.pathOf(other.reach) === this.pathOf(reach)));
         const own = distinctPlaces(reach, places).map((place) => ({
           ...place,
           rank: delay + (this.isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
         }));
         return [
           ...(rank === 0 && this.isAimed ? unitsOfErrors(reach, own, this.unreached, {places, catalog}) : []),
-          ...unitsOfPairs(reach, own, usualSeconds(reach, catalog)),
-          ...unitsOfRecovery(reach, rank + delay, catalog),
+          ...unitsOfPairs(reach, own, usualSeconds(reach, catalog, near)),
+          ...unitsOfRecovery(reach, rank, catalog),
+          ...(this.isAimed ? this.unitsOfTimers(lead) : []),
         ];
       }),
       ...this.reversed(found, leads),
@@ -257,7 +269,34 @@ export class Schedule {
 
   private add(units: readonly Unit[]): void {
     this.planned = [...this.planned, ...units];
-    this.waiting.push(...units);
+    for (const unit of units) this.waiting.add(unit);
+  }
+
+  /** They come first if the change may concern time. A timer that the change needs is also tried with a long value. */
+  private unitsOfTimers({reach, rank}: Lead): Unit[] {
+    const {site} = reach;
+    const isOfTime = this.change?.diff?.lines.some(({text = ''}) => OF_TIME.test(text)) !== false;
+    const isNeeded = rank === 0 && timerUsOf(site.setting) > 0 && site.setting.length <= NEEDED_OPTIONS_MAX;
+    const slow = {...reach, site: {...ONE, setting: withLongTimers(site.setting)}};
+    return [...unitsOfAges(reach, rank + (isOfTime ? 0 : 2)), ...(isNeeded ? unitsOfAges(slow, 1) : [])];
+  }
+
+  /** The first event of each kind comes first. */
+  private unitsOfEvents(reaches: readonly Reach[], leads: readonly Lead[], least: number): Unit[] {
+    const events = groupBy(
+      reaches.filter(({action}) => isEvent(action)),
+      ({action}) => action.name,
+    );
+    const kinds = new Set<string>();
+    return [...(this.isAimed ? events.values() : [])].flatMap((own) => {
+      const {action} = own[0] as Reach;
+      // Kills, power cuts and restarts all lead to the same start.
+      const kind = action.kind !== 'snapshot' && own.some(isStart) ? 'start' : action.kind;
+      const isBest = leads.some(({rank, reach}) => rank === 0 && reach.action === action);
+      const rank = isBest ? 0 : least + action.rank + Number(kinds.has(kind));
+      kinds.add(kind);
+      return unitsOfEvent({...(own[0] as Reach), lines: joinedLines(own.map(({lines}) => lines))}, rank, this.catalog);
+    });
   }
 
   /** Each action alone, because the values of its fields can matter even where its path is the same. */
@@ -270,7 +309,14 @@ export class Schedule {
       const lines = [...new Set(own.flatMap((reach) => reach.lines.map(({line}) => line)))];
       const isVariant =
         draft.actions.every(({rank, isRead}) => rank > 0 && isRead !== true) && byAction.size > VARIANTS_AT_ONCE;
-      return {rank: Math.min(...own.map(rankOf)) + Number(isVariant), sequences: [draft], lines, places: []};
+      // unitsOfEvents() has the same start, with more changes before it.
+      const isRepeated = this.isAimed && own.some(isStart);
+      return {
+        rank: Math.min(...own.map(rankOf)) + Number(isVariant || isRepeated),
+        sequences: [draft],
+        lines,
+        places: [],
+      };
     });
   }
 
@@ -319,14 +365,17 @@ export class Schedule {
             ...news.filter((one) => one !== best.action).slice(0, VARIANTS_AT_ONCE / 4),
           ]),
         );
-      }
-      this.plan(found, 1);
+      } else this.plan(found, 1);
     }
   }
 
   /** Rarer actions and settings, and then the way to the errors whose handling has changed. */
   private *planUnreached({mentioned, groups, limits}: Settings): Generator<Part> {
     if (!this.lacksLines) return;
+    if (this.isAimed && this.lacksUsualLines) {
+      this.planLargeValues();
+      yield* this.take(0);
+    }
     const {lacksFunctions} = this;
     const isOfEvents = lacksFunctions || this.chosen.some(({reach}) => isEvent(reach.action));
     const isNew = (action: Action): boolean =>
@@ -340,11 +389,11 @@ export class Schedule {
         ),
         2,
       );
-    yield* this.take(0);
-    if (this.lacksLines) this.planSettings([...mentioned, ...groups], THREE);
-    yield* this.take(0);
+    yield* this.take(1);
+    if (this.lacksUsualLines) this.planSettings([...mentioned.slice(0, 1), ...groups], THREE);
+    yield* this.take(1);
     if (this.lacksLines) this.planLimits(limits);
-    yield* this.take(0);
+    yield* this.take(1);
     if (!this.isAimed) return;
     const approaches = approachesTo(this.build.side.build, this.unreachedFunctions, this.places).filter(
       ({name}) => this.places.get(name)?.distance !== 'changed',
@@ -352,6 +401,22 @@ export class Schedule {
     if (approaches.length === 0) return;
     this.places = new Map([...this.places, ...approaches.map((line) => [line.name, line] as const)]);
     for (const site of [ONE, THREE]) this.plan(this.surveyOf(site, isUsual), 1);
+  }
+
+  /** The actions that come nearest to the unreached lines, among values above etcd's limits of size. */
+  private planLargeValues(): void {
+    const unreached = new Set(this.unreached.map(({name}) => name));
+    const near = nearActions(this.reaches, this.places);
+    const kinds = new Set(this.reaches.flatMap(({action}) => (near.has(action.name) ? [action.kind] : [])));
+    const actions = this.catalog
+      .at(ONE)
+      .filter((action) => action.rank === 0 && (this.isLead(action) || kinds.has(action.kind)))
+      .slice(0, LARGE_ACTIONS_MAX);
+    const found = survey(this.build, ONE, actions.map(withLargeValues), [...this.places.keys()]);
+    this.plan(
+      found.filter(({lines}) => lines.some(({line}) => unreached.has(line))),
+      1,
+    );
   }
 
   private planLimits(limits: readonly Setting[]): void {

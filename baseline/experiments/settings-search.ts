@@ -45,14 +45,15 @@ export function settingsOf(build: Lab, baseline: Lab | undefined, change: Change
   const options = all.filter((option) => all.find(({name}) => name === option.name) === option);
   const isNew = (option: Option): boolean => baseline !== undefined && !takes(option, baseline.side);
   const named = all.filter((option) => isNew(option) || isMentioned(option, change ?? {})).slice(0, MENTIONED_MAX);
-  const plain = options.filter(({isTimer, isLimit}) => isTimer !== true && isLimit !== true);
-  const timed = options.filter(({of, isTimer, value}) => isTimer === true || (of === 'gate' && value === 'true'));
+  const isAlone = (option: Option): boolean => option.isLimit === true || !options.includes(option);
+  const plain = options.filter(({timerUs, isLimit}) => timerUs === undefined && isLimit !== true);
+  const timed = options.filter(({of, timerUs, value}) => timerUs !== undefined || (of === 'gate' && value === 'true'));
   const checked = (settings: readonly Setting[]): Setting[] =>
     settings.map((setting) => usable(setting, build, baseline)).filter(({length}) => length > 0);
   return {
     mentioned: checked([
-      ...(named.length > 1 ? [named.filter(({isLimit}) => isLimit !== true)] : []),
-      ...named.map((option) => [option]),
+      named.filter((option) => !isAlone(option)),
+      ...named.filter(isAlone).map((option) => [option]),
     ]),
     groups: checked([plain, timed]),
     limits: all.filter((option) => option.isLimit === true && !named.includes(option)).map((option) => [option]),

@@ -14,8 +14,8 @@ export interface Option {
   readonly of: 'flag' | 'gate' | 'variable';
   readonly name: string;
   readonly value: string;
-  /** It makes something happen periodically, or sooner. */
-  readonly isTimer?: boolean;
+  /** It makes something happen periodically, or after so long. */
+  readonly timerUs?: number;
   /** It makes etcd reject requests, so it is of no use together with others. */
   readonly isLimit?: boolean;
 }
@@ -26,7 +26,9 @@ export const nameOfSetting = (setting: Setting): string =>
   setting.map(({of, name, value}) => `${of === 'flag' ? '--' : ''}${name}=${value}`).join(' ');
 
 /** Longer than an experiment without a long pause, and shorter than one with it. */
-export const TIMER_US = 2 * SECOND_US;
+const TIMER_US = 2 * SECOND_US;
+/** Code that derives one interval from another often has a bound, which only a realistic value reaches. */
+const LONG_TIMER_FACTOR = 300;
 const SMALL = 2;
 
 /** etcd rejects each change of members for five seconds after a start otherwise. The past has one learner already. */
@@ -34,7 +36,7 @@ const ALWAYS: Readonly<Record<string, string>> = {'strict-reconfig-check': 'fals
 
 /** etcdsim sets these itself, or they need files, other servers or other clients. */
 const LEFT_ALONE =
-  /^(?:name|help|version|config-file|feature-gates|cors|logger|bcrypt-cost|max-learners|heartbeat-interval|election-timeout|snapshot-count|force-new-cluster|backend-batch-limit)$|^(?:initial-cluster|unsafe|raft-|proxy|socket|grpc-keepalive)|urls?$|dir$|catchup|cert|tls|file$|cipher|whitelist|discovery|\blog\b|tracing|pprof|mlock|v2|san-/;
+  /^(?:name|help|version|config-file|feature-gates|cors|logger|bcrypt-cost|max-learners|heartbeat-interval|election-timeout|snapshot-count|force-new-cluster)$|^(?:initial-cluster|unsafe|raft-|proxy|socket|grpc-keepalive)|urls?$|dir$|catchup|cert|tls|file$|cipher|whitelist|discovery|\blog\b|tracing|pprof|mlock|v2|san-/;
 const DURATION = /^(?:\d+(?:\.\d+)?(?:ms|s|m|h))+$/;
 const TIMER_NAME = /-(?:time|interval|retention|period|timeout|duration)$/;
 /** A pause between two batches of work must not become longer. */
@@ -54,8 +56,8 @@ function optionsOfFlag(name: string, byDefault: string, description: string): Op
   if (name === 'auth-token') return option(JWT_FLAG);
   if (byDefault === 'true' || byDefault === 'false') return option(byDefault === 'false');
   if (DURATION.test(byDefault) || TIMER_NAME.test(name))
-    return PAUSE_NAME.test(name) ? option('5ms') : option(`${TIMER_US / SECOND_US}s`, {isTimer: true});
-  if (name.endsWith('-ttl')) return option(TIMER_US / SECOND_US, {isTimer: true});
+    return PAUSE_NAME.test(name) ? option('5ms') : option(`${TIMER_US / SECOND_US}s`, {timerUs: TIMER_US});
+  if (name.endsWith('-ttl')) return option(TIMER_US / SECOND_US, {timerUs: TIMER_US});
   const [, limit] = LIMITS.find(([pattern]) => pattern.test(name) && !/wals|snap/.test(name)) ?? [];
   if (limit !== undefined) return option(limit, {isLimit: true});
   if (/^\d+$/.test(byDefault) || /threshold|limit|count|size/.test(name)) return option(SMALL);
@@ -92,6 +94,20 @@ function optionsInHelp(help: string, flags: readonly string[]): Option[] {
   ];
 }
 
+/** The longest of its timers; 0: it has none. */
+export const timerUsOf = (setting: Setting): number => Math.max(0, ...setting.map(({timerUs = 0}) => timerUs));
+
+export const withLongTimers = (setting: Setting): Setting =>
+  setting.map((option) =>
+    option.timerUs === undefined
+      ? option
+      : {
+          ...option,
+          value: option.value.replace(/^\d+/, (count) => `${Number(count) * LONG_TIMER_FACTOR}`),
+          timerUs: option.timerUs * LONG_TIMER_FACTOR,
+        },
+  );
+
 const NANOSECONDS_PER_US = 1_000;
 const SIZE_NAME = /batch|chunk|limit|max|len$|size|bytes/i;
 const TIMER_VARIABLE = /interval|period|ttl|time|delay/i;
@@ -106,7 +122,7 @@ function optionsOfVariables(path: string, packages: ReadonlySet<string>): Option
     const value = Number(file.read(address, 8).readBigInt64LE());
     const timerNs = TIMER_US * NANOSECONDS_PER_US;
     if (TIMER_VARIABLE.test(name))
-      return value > 5 * timerNs ? [{of: 'variable', name, value: `${timerNs}`, isTimer: true}] : [];
+      return value > 5 * timerNs ? [{of: 'variable', name, value: `${timerNs}`, timerUs: TIMER_US}] : [];
     const small = GO_VARIABLES[name]?.[0] ?? (/bytes/i.test(name) ? 4_096 : SMALL);
     return SIZE_NAME.test(name) && value > small ? [{of: 'variable', name, value: `${small}`}] : [];
   });
@@ -143,8 +159,11 @@ export function clusterFieldsOf(setting: Setting, side: Parameters<typeof takes>
     options.filter(({of}) => of === kind).map(({name, value}) => [name, value] as const);
   const gates = entries('gate').map((entry) => entry.join('='));
   const variables = entries('variable').map(([name, value]) => [name, Number(value)]);
+  // A plan has a field of its own for this flag.
+  const {'backend-batch-limit': batchLimit, ...flags} = Object.fromEntries(entries('flag'));
   return {
-    flags: {...Object.fromEntries(entries('flag')), ...(gates.length > 0 && {'feature-gates': gates.join()})},
+    ...(batchLimit !== undefined && {backendBatchLimit: Number(batchLimit)}),
+    flags: {...flags, ...(gates.length > 0 && {'feature-gates': gates.join()})},
     ...(variables.length > 0 && {goVariables: Object.fromEntries(variables)}),
   };
 }

@@ -4,7 +4,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import type {Made, Suspect} from './judge.ts';
 import type {Part} from './schedule.ts';
 import {nameOfSetting} from './settings.ts';
-import type {Unit} from './units.ts';
+import {isOnlyOfHolds, type Unit} from './units.ts';
 
 export interface TriedLine {
   readonly function: string;
@@ -68,9 +68,9 @@ export interface TriedInput extends Pick<Tried, 'index' | 'number' | 'partCount'
 const ACTIONS_NAMED = 3;
 
 /** For each experiment of the unit, the lines at which it counts. */
-const linesOfEach = ({sequences, lines, places}: Unit): (readonly string[])[] => [
-  ...sequences.map(() => lines),
-  ...places.map(({alike}) => alike),
+const linesOfEach = (unit: Unit): (readonly string[])[] => [
+  ...(isOnlyOfHolds(unit) ? [] : unit.sequences.map(() => unit.lines)),
+  ...unit.places.map(({alike}) => alike),
 ];
 
 function countsOf(experiments: readonly (readonly string[])[]): Map<string, number> {

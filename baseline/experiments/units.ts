@@ -2,9 +2,9 @@
 // comparison with the baseline, and a rank that says how soon it is worth making.
 import {groupBy} from '../../base/group-by.ts';
 import {parseLine} from '../../sim/linux/stall-places.ts';
-import {type Action, renamed, SETTLE, type Subject} from './actions/action.ts';
-import {type Catalog, changesOf, rankOfMeeting, takesDown} from './actions/catalog.ts';
-import {costOf, type Draft, held, inOrder, isEvent, type Pair, type Place, positionsOf, type Site} from './draft.ts';
+import {type Action, SETTLE} from './actions/action.ts';
+import {type Catalog, rankOfMeeting, takesDown, UNRELATED} from './actions/catalog.ts';
+import {costOf, type Draft, held, inOrder, isEvent, type Pair, type Place, positionsOf} from './draft.ts';
 import {DISTANCES, type Line, type Places} from './places.ts';
 import type {Reach} from './survey.ts';
 
@@ -30,23 +30,17 @@ export interface RankedPlace extends HeldPlace {
 /** The systematic part ends with this rank. */
 export const RANK_MAX = 3;
 /** So many holds of one pair have the same rank. */
-const PLACES_PER_RANK = {request: 10, event: 3} as const;
+const PLACES_PER_RANK = {request: 10, event: 4} as const;
 const PLACES_BEFORE_ERROR = 3;
-const FORMS_MAX = 5;
-const CHANGED_SUBJECTS: readonly Subject[] = ['keys', 'history', 'leases', 'users', 'members'];
 
 export const holdsOf = ({pair, places}: Unit): Draft[] =>
   pair === undefined ? [] : places.map((place) => held(pair, place));
 
 export const costOfUnit = (unit: Unit): number =>
-  [...unit.sequences, ...unit.sequences, ...holdsOf(unit)].reduce((sum, draft) => sum + costOf(draft), 0);
-
-/** Removes the first units, until they cost so much together. */
-export function takeUnits(units: Unit[], cost: number): Unit[] {
-  let count = 0;
-  for (let sum = 0; sum < cost && count < units.length; count++) sum += costOfUnit(units[count] as Unit);
-  return units.splice(0, count);
-}
+  [...unit.sequences, ...(isOnlyOfHolds(unit) ? [] : unit.sequences), ...holdsOf(unit)].reduce(
+    (sum, draft) => sum + costOf(draft),
+    0,
+  );
 
 /**
  * One place for each run of lines between which nothing noticeable happens. A hold just after a changed line is as
@@ -79,13 +73,32 @@ export function distinctPlaces({lines}: Pick<Reach, 'lines'>, places: Places): R
   });
 }
 
-const namesOf = ({lines}: Reach): string[] => [...new Set(lines.map(({line}) => line))];
+export const namesOf = ({lines}: Reach): string[] => [...new Set(lines.map(({line}) => line))];
 
 /** The two orders; with an event, also the moments inside it. */
 const sequencesOf = (pair: Pair): Draft[] =>
   positionsOf(pair)
     .filter((position) => pair.second?.moves[position - 1]?.do !== 'wait' || position === pair.second.moves.length)
     .map((position) => inOrder(pair, position));
+
+/** The middle first, and then the middles of the rest. A race has a window of several lines, which neighbours would all miss. */
+function spread<T>(items: readonly T[]): T[] {
+  const order: T[] = [];
+  const parts = [items];
+  for (const part of parts) {
+    if (part.length === 0) continue;
+    const middle = part.length >> 1;
+    order.push(part[middle] as T);
+    parts.push(part.slice(middle + 1), part.slice(0, middle));
+  }
+  return order;
+}
+
+const hasEvent = ({first, second}: Pick<Pair, 'first' | 'second'>): boolean =>
+  isEvent(first) || (second !== undefined && isEvent(second));
+
+/** Its sequences are costly, and other units have their like. So they only serve to judge its holds. */
+export const isOnlyOfHolds = ({pair}: Unit): boolean => pair !== undefined && hasEvent(pair);
 
 /** `seconds`: each with its rank. `rank`: that of the move. */
 export function unitsOfPairs(
@@ -96,10 +109,9 @@ export function unitsOfPairs(
   const {site, action: first, at} = reach;
   const lines = namesOf(reach);
   const planned = [...groupBy(places, ({member}) => member)].flatMap(([member, own]) => {
-    const sorted = own.toSorted((a, b) => a.rank - b.rank);
+    const sorted = [...groupBy(own, ({rank}) => rank)].sort(([a], [b]) => a - b).flatMap(([, same]) => spread(same));
     return seconds(member).flatMap(([second, rank]) => {
-      const perRank =
-        PLACES_PER_RANK[isEvent(first) || (second !== undefined && isEvent(second)) ? 'event' : 'request'];
+      const perRank = PLACES_PER_RANK[hasEvent({first, second}) ? 'event' : 'request'];
       return sorted.map((place, index) => ({
         second,
         place,
@@ -115,12 +127,15 @@ export function unitsOfPairs(
   });
 }
 
-/** Every action of its site, by how closely it concerns the first. */
-export function usualSeconds({site, action}: Reach, catalog: Catalog): Parameters<typeof unitsOfPairs>[2] {
-  return (member) => [
-    [undefined, 0],
-    ...catalog.at(site).map((second) => [second, rankOfMeeting(action, second, member)] as const),
-  ];
+/** Every action of its site, by how closely it concerns the first. `near`: the names of those that the code relates to it. */
+export function usualSeconds(
+  {site, action}: Reach,
+  catalog: Catalog,
+  near: ReadonlySet<string>,
+): Parameters<typeof unitsOfPairs>[2] {
+  const rankOf = (second: Action, member: string): number =>
+    Math.min(rankOfMeeting(action, second, member), near.has(second.name) ? 1 : UNRELATED);
+  return (member) => [[undefined, 0], ...catalog.at(site).map((second) => [second, rankOf(second, member)] as const)];
 }
 
 /** The places just before a changed line that nothing has reached, each with the faults that can make a call fail there. */
@@ -155,87 +170,4 @@ export function unitsOfErrors(
     before.map((place) => ({...place, rank: 0})),
     seconds,
   );
-}
-
-const sequenceUnit = (reach: Reach, rank: number, sequences: readonly Draft[]): Unit => ({
-  rank,
-  sequences,
-  lines: namesOf(reach),
-  places: [],
-});
-
-/** `inner` before the event, and at each moment of it that has a fault. */
-function around(site: Site, event: Action, inner: Action): Draft[] {
-  const {moves} = event;
-  const own = renamed(inner.moves, (name) => (moves.some((move) => move.name === name) ? `${name}, again` : name));
-  // A member that is down or frozen takes no request.
-  const isOpen = (position: number): boolean => {
-    const last = moves[position - 1];
-    return last?.do === 'fault' && last.fault.target.who === 'named' && !last.fault.target.names.includes(site.member);
-  };
-  return [...moves.keys()]
-    .filter((position) => position === 0 || isOpen(position))
-    .map((position) => ({site, actions: [event, inner], moves: [...moves.toSpliced(position, 0, ...own), SETTLE]}));
-}
-
-/** All moves of these actions, one after the other. */
-function chain(site: Site, actions: readonly Action[], looks?: Draft['looks']): Draft {
-  const moves = actions.flatMap((one, at) => [
-    ...renamed(one.moves, (name) => (at === 0 ? name : `${name} (action ${at + 1})`)),
-    SETTLE,
-  ]);
-  return {site, actions, moves, looks};
-}
-
-/** Code that remembers its last call meets each other form of its request before and after the usual one. */
-function unitsOfRepeats(reach: Reach, rank: number, catalog: Catalog): Unit[] {
-  const {site, action} = reach;
-  const forms = catalog
-    .at(site)
-    .filter(
-      (one) =>
-        one.kind === action.kind &&
-        one.isRead !== true &&
-        one.usesUpCluster !== true &&
-        !one.subjects.includes('users') === !action.subjects.includes('users'),
-    );
-  const others = forms.filter((one) => one !== action).slice(0, FORMS_MAX);
-  return [
-    sequenceUnit(reach, rank + 1, [chain(site, [action, ...others], 'restart')]),
-    ...others.map((other) => sequenceUnit(reach, rank + 1, [chain(site, [other, action], 'restart')])),
-  ];
-}
-
-/** Without a hold: what the move leaves must survive each recovery, and a recovery must keep what each change has left. */
-export function unitsOfRecovery(reach: Reach, rank: number, catalog: Catalog): Unit[] {
-  const {site, action} = reach;
-  if (isEvent(action)) {
-    const alone = sequenceUnit(reach, rank, [
-      {site, actions: [action], moves: [...action.moves, SETTLE], isAlone: true, looks: 'restart'},
-    ]);
-    const singles = catalog
-      .at(site)
-      .filter((one) => one.rank === 0 && one.isRead !== true && !isEvent(one) && one.usesUpCluster !== true);
-    const time = catalog.at(site).filter((one) => one.kind === 'time' && one.rank === 0 && one !== action);
-    return [
-      alone,
-      // What a recovery has rebuilt must go on working: its timers, and each change.
-      ...[...time, ...CHANGED_SUBJECTS.map(changesOf)].map((later, at) =>
-        sequenceUnit(reach, rank + Number(at >= time.length), [chain(site, [action, later])]),
-      ),
-      ...CHANGED_SUBJECTS.map((subject) => sequenceUnit(reach, rank, around(site, action, changesOf(subject)))),
-      ...singles.map((inner) => sequenceUnit(reach, rank + RANK_MAX - 1, around(site, action, inner))),
-    ];
-  }
-  const recoveries = [site, {...site, memberCount: 3, member: 'm2'} as const].flatMap((one) =>
-    catalog
-      .at(one)
-      .filter(
-        (event) =>
-          isEvent(event) && ['snapshot', 'snapshot-restore', 'restart', 'time'].includes(event.kind) && event.rank < 2,
-      )
-      .map((event) => sequenceUnit(reach, rank + 1 + event.rank + Number(one !== site), around(one, event, action))),
-  );
-  const restarted = sequenceUnit(reach, rank, [{site, actions: [action], moves: action.moves, looks: 'restart'}]);
-  return action.isRead === true ? [] : [restarted, ...unitsOfRepeats(reach, rank, catalog), ...recoveries];
 }

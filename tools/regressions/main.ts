@@ -42,7 +42,7 @@ const time = (seconds: number): string => `${Math.round(seconds)} s`;
 
 const hasGoal = ({baseline, finds}: Search): boolean => baseline !== undefined || finds !== undefined;
 
-function linesOf(wanted: Search, {foundAt, explainedAt, seconds, runCount, causes}: Searched): string[] {
+function linesOf(wanted: Search, {foundAt, explainedAt, seconds, runCount, causes, changes = []}: Searched): string[] {
   const find = foundAt === undefined ? 'nothing new' : `found after ${time(foundAt)}`;
   const parts = [
     ...(hasGoal(wanted) ? [find] : []),
@@ -52,6 +52,7 @@ function linesOf(wanted: Search, {foundAt, explainedAt, seconds, runCount, cause
   return [
     `${wanted.name}: ${parts.join(', ')}`,
     ...causes.map((one) => `  ${time(one.seenAt).padStart(6)}  ${one.name} ${one.verdict ?? ''}`.trimEnd()),
+    ...changes.map((text) => `  changed behaviour: ${text}`),
   ];
 }
 

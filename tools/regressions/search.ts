@@ -45,6 +45,8 @@ export interface Searched {
   /** When that cause had its explanation. */
   readonly explainedAt?: number | undefined;
   readonly causes: readonly SeenCause[];
+  /** Behaviour that experiments have reported as changed. That fails no job. */
+  readonly changes?: readonly string[];
 }
 
 interface SeenCause {
@@ -116,6 +118,10 @@ export async function search(wanted: Search, limits: SearchLimits): Promise<Sear
   if (code === EXIT_ERROR)
     throw new Error(`${wanted.name}: the campaign has failed; see ${join(limits.out, 'output.txt')}`);
   let runCount = 0;
-  for await (const _ of readLines(join(folder, RESULTS_FILE))) runCount++;
-  return {...at, runCount, causes: [...causes.values()]};
+  const changes = new Map<string, string>();
+  for await (const {line} of readLines(join(folder, RESULTS_FILE))) {
+    runCount++;
+    for (const {kind, text} of line?.experiments?.changes ?? []) changes.set(kind, text);
+  }
+  return {...at, runCount, causes: [...causes.values()], changes: [...changes.values()]};
 }

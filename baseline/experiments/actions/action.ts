@@ -4,7 +4,16 @@ import {SETTLE_US} from '../../../cluster/experiments/experimenter.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
-export type Subject = 'keys' | 'history' | 'watches' | 'leases' | 'short leases' | 'locks' | 'users' | 'members';
+export type Subject =
+  | 'keys'
+  | 'large values'
+  | 'history'
+  | 'watches'
+  | 'leases'
+  | 'short leases'
+  | 'locks'
+  | 'users'
+  | 'members';
 
 export interface Action {
   /** A noun phrase. */
@@ -29,7 +38,11 @@ export const requests = (name: string, ...calls: PlannedCall[]): MoveOf<'request
 
 export const onAll = (move: MoveOf<'requests'>): MoveOf<'requests'> => ({...move, member: 'all'});
 
-export const pause = (us: number): Move => ({do: 'wait', name: `a pause of ${us / 1_000} ms`, us});
+export const pause = (us: number): Move => ({
+  do: 'wait',
+  name: `a pause of ${us < 1_000_000 ? `${us / 1_000} ms` : `${us / 1_000_000} s`}`,
+  us,
+});
 
 /** Until etcd has done what it does in the background. */
 export const SETTLE: Move = pause(SETTLE_US);

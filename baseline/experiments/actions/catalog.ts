@@ -47,28 +47,11 @@ export class Catalog {
   }
 }
 
-/** One action with the usual change of each kind that concerns the subject, so that one restart or snapshot meets them all. */
-export function changesOf(subject: Subject): Action {
-  const own = allRequests().filter(
-    (one) =>
-      one.rank === 0 &&
-      one.subjects.includes(subject) &&
-      one.isRead !== true &&
-      one.usesUpCluster !== true &&
-      !isEvent(one),
-  );
-  // After a removal, the other changes would meet nothing.
-  const kept = own.filter(
-    ({kind, name}) => !/Delete|Remove|Revoke|Snapshot|Defragment/.test(kind) && !/delet/.test(name),
-  );
-  return {
-    name: `each change of ${subject}`,
-    kind: subject,
-    subjects: [subject],
-    moves: kept.flatMap(({moves}) => moves),
-    rank: 0,
-  };
-}
+export const withLargeValues = (action: Action): Action => ({
+  ...action,
+  name: `${action.name} among large values`,
+  subjects: [...action.subjects, 'large values'],
+});
 
 export const isCrash = (move: Move): move is MoveOf<'fault'> =>
   move.do === 'fault' && ['kill', 'power-off'].includes(move.fault.kind);
@@ -87,6 +70,8 @@ export const takesDown = ({moves}: Action, member: string): boolean =>
 /** How soon `second` should meet `first`, which is held on `member`. 0: at once. */
 export function rankOfMeeting(first: Action, second: Action, member: string): number {
   if (isEvent(second)) {
+    // A snapshot from the leader replaces all that the held code works on.
+    if (second.kind === 'snapshot' && second.usesUpCluster === true && !takesDown(second, member)) return second.rank;
     if (second.usesUpCluster === true || second.kind === 'snapshot' || second.kind === 'time') return 2 + second.rank;
     const isSharpest = takesDown(second, member)
       ? killsAfterCommit(second)

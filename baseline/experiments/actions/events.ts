@@ -59,7 +59,13 @@ function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): A
   // Both crashes start a member again. Only a majority shows what a power cut loses.
   const isUsualCrash = (kind === 'power-off') === (who === 'all members') || memberCount === 1;
   const isCommon = percent >= COMMON_PERCENT && (isCrash ? isUsualCrash : who !== 'all members');
-  const rank = isCommon ? 0 : percent >= USUAL_PERCENT && who !== 'all members' && !isCrash ? 1 : 2;
+  // m2 stands for the followers.
+  const common = who === 'm3' ? 1 : 0;
+  const rank = isCommon
+    ? common
+    : percent >= USUAL_PERCENT && who !== 'all members' && who !== 'm3' && !isCrash
+      ? 1
+      : 2;
   const form = (words: string, moves: readonly Move[], more: Partial<Action> = {}): Action => ({
     name: `${fault.name}${words}`,
     kind,
@@ -91,7 +97,8 @@ function snapshotActions(memberCount: number, own: string): Action[] {
     {...common, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restart(own)], rank: 0},
   ];
   if (memberCount === 1) return local;
-  const arrival = {...HEAL, name: 'the snapshot for m3'};
+  const arrival = {...HEAL, name: `the snapshot for ${own}`};
+  // It is the member of the requests, so that they can meet its snapshot.
   // A leader that has sent a snapshot keeps its whole log for 30 s. etcd: releaseDelayAfterSnapshot.
   const catchUp = (name: string, moves: readonly Move[], rank: Action['rank']): Action => ({
     ...common,
@@ -100,12 +107,12 @@ function snapshotActions(memberCount: number, own: string): Action[] {
     rank,
     usesUpCluster: true,
   });
-  const behind = [faultOf('partition', 'm3'), SNAPSHOT, arrival];
+  const behind = [faultOf('partition', own), SNAPSHOT, arrival];
   return [
     ...local.map((one): Action => ({...one, rank: 1})),
-    catchUp('a snapshot for m3, which was cut off', behind, 0),
-    catchUp('a snapshot for m3, which was down', [faultOf('kill', 'm3'), SNAPSHOT, arrival], 1),
-    catchUp('a restart of m3 after a snapshot', [...behind, ...restart('m3')], 0),
+    catchUp(`a snapshot for ${own}, which was cut off`, behind, 0),
+    catchUp(`a snapshot for ${own}, which was down`, [faultOf('kill', own), SNAPSHOT, arrival], 1),
+    catchUp(`a restart of ${own} after it has got a snapshot`, [...behind, ...restart(own)], 0),
   ];
 }
 

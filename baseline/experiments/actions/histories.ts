@@ -27,6 +27,7 @@ const LONG_TTL = 600;
 /** Longer than the short leases last, even if an election renews them. */
 export const LONG_US = 5_000_000;
 const RENEWAL_US = 400_000;
+const RENEWALS = {rpc: 'Lease/LeaseKeepAlive', stream: 9} as const;
 
 /** The generator counts its leases from 0. */
 const grant = (ID: number, TTL = LONG_TTL): CallOf<'call'> => ({
@@ -48,6 +49,9 @@ function stepOfKeys(step: number): Move {
   });
   return requests(`transaction ${step + 1} of the past`, txnOf(operations));
 }
+
+const LARGE_KEYS = ['kx', 'ky', 'kz'];
+const LARGE = reference({$: 'repeat', text: 'x', count: 450_000});
 
 export const WATCH_STREAM = 0;
 export const PASSWORD = 'pw';
@@ -103,6 +107,13 @@ export const PASTS: Readonly<Record<Subject, readonly Move[]>> = {
     requests('the leases for keys', grant(LEASES.withKeys), grant(LEASES.withMovedKey)),
     ...Array.from({length: STEP_COUNT}, (_, step) => stepOfKeys(step)),
   ],
+  // Together they exceed the size of a request, at which etcd also divides responses.
+  'large values': [1, 2].map((count) =>
+    requests(
+      `transaction ${count} of large values`,
+      txnOf(LARGE_KEYS.map((key) => ({request_put: {key, value: LARGE}}))),
+    ),
+  ),
   history: [],
   locks: [
     requests('the first lock', {
@@ -122,12 +133,12 @@ export const PASTS: Readonly<Record<Subject, readonly Move[]>> = {
     ),
     {
       ...onAll(
-        requests('the renewals', {
-          op: 'send',
-          rpc: 'Lease/LeaseKeepAlive',
-          stream: 9,
-          request: {ID: SHORT_LEASES.renewed},
-        }),
+        // On one stream, a renewal that was forwarded to a lost leader would block the later ones.
+        requests(
+          'the renewals',
+          {op: 'close', ...RENEWALS, how: 'cancel'},
+          {op: 'send', ...RENEWALS, request: {ID: SHORT_LEASES.renewed}},
+        ),
       ),
       everyUs: RENEWAL_US,
     },
@@ -153,6 +164,9 @@ export const AUTHENTICATION: readonly Move[] = [
   requests('the authentication', call('Auth/AuthEnable')),
   requests('the login of root', login('root', GENERATED_ROOT.password)),
 ];
+
+/** A follower that is behind would otherwise begin the standing watch at an earlier revision. */
+export const CATCH_UP = onAll(requests('the read before the watch', call('KV/Range', {key: 'a', count_only: true})));
 
 /** It sees what the actions and the looks change. */
 export const STANDING_WATCH = requests('the standing watch', watch(WATCH_STREAM, {prev_kv: true}));

@@ -58,7 +58,7 @@ const VALUES: readonly (readonly [RegExp, Values])[] = [
   [/^Member\w+\.ID/, {'of a learner': LEARNERS.present, 'of a removed member': LEARNERS.removed}],
   [/^MemberAddRequest\.isLearner/, {true: true}],
   [/\.peerURLs$/, {new: peerUrls(31)['peerURLs'], other: peerUrls(32)['peerURLs']}],
-  [/\.memberID$/, {m1: member(0), m2: member(1)}],
+  [/\.memberID$/, {m1: member(0), m2: member(1), 'of no member': 7}],
   [/^AlarmRequest\.action/, {ACTIVATE: 'ACTIVATE', DEACTIVATE: 'DEACTIVATE', GET: 'GET'}],
   [/^AlarmRequest\.alarm/, {NOSPACE: 'NOSPACE', CORRUPT: 'CORRUPT'}],
   [/\.targetID$/, {m3: member(2)}],

@@ -109,7 +109,7 @@ const eachWatched = (options: Fields): PlannedCall[] =>
 function watches(): Action[] {
   const filters = [[], ['NOPUT'], ['NODELETE']];
   const options = filters.flatMap((list) =>
-    [false, true].map((prev_kv) => ({filters: list, prev_kv, start_revision: FIRST})),
+    [false, true].map((prev_kv) => ({filters: list, prev_kv, fragment: prev_kv, start_revision: FIRST})),
   );
   return [
     action('a watch of each key', ['watches'], eachWatched({}), ALL_KEYS),
