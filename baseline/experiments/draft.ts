@@ -13,6 +13,9 @@ export interface Site {
   readonly setting: Setting;
 }
 
+export const ONE: Site = {memberCount: 1, member: 'm1', setting: []};
+export const THREE: Site = {memberCount: 3, member: 'm2', setting: []};
+
 export interface Draft {
   readonly site: Site;
   /** They decide what exists, and what is looked at. */

@@ -1,7 +1,7 @@
 // The oracle of the experiments: which outcomes do others explain?
 import {expect, test} from 'vitest';
 import {INTERRUPTED} from '../../cluster/experiments/outcome.ts';
-import {noveltiesOf, PROBLEM} from './novelty.ts';
+import {noveltiesOf, PROBLEM, showsAlike} from './novelty.ts';
 
 const OPEN = JSON.stringify(INTERRUPTED);
 const ORDERS = [
@@ -27,4 +27,12 @@ test('a run that has ended early excuses no combination, and an interrupted requ
   const outcome = {login: 'ok', read: 'no token'};
   expect(noveltiesOf(outcome, [...ORDERS, {}])).toEqual([outcome]);
   expect(noveltiesOf(outcome, [...ORDERS, {login: OPEN, read: 'no token'}])).toEqual([]);
+});
+
+test('another wrong value repeats a novelty only if the others agree about that result', () => {
+  const [novelty, again] = [{read: '"lacks a"'}, {read: '"lacks b"'}];
+  const whole = {read: '"whole"'};
+  expect(showsAlike(again, novelty, [whole, whole])).toBe(true);
+  expect(showsAlike(whole, novelty, [whole, whole])).toBe(false);
+  expect(showsAlike(again, novelty, [whole, {read: '"lacks c"'}])).toBe(false);
 });

@@ -23,6 +23,7 @@ export interface PartResult {
 /** `isAccepted`: such a finding does not end the part. Throws InputError. */
 export function makePart(task: ExperimentsTask, seed: number, isAccepted: (finding: Finding) => boolean): PartResult {
   const schedule = scheduleOf(task);
+  const {catalog, isAimed} = schedule;
   const number = systematicCountBefore(task.index + 1) - 1;
   const systematic = schedule.part(number);
   const known = systematic ?? must(schedule.all.at(-1), 'there is a part');
@@ -31,7 +32,7 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   const search = new PartSearch({build, baseline, seed, isAccepted, known});
   if (isDrawn)
     search.draw(
-      new Draws({...schedule, release: task.build.release, places: known.places, random: Random.fromSeed(seed)}),
+      new Draws({catalog, isAimed, release: task.build.release, places: known.places, random: Random.fromSeed(seed)}),
       systematic === undefined,
     );
   else search.make(known.units, []);
