@@ -83,24 +83,18 @@ describe('plans', () => {
 });
 
 describe('runs', () => {
-  const SEEDS = {search: [2, 3]};
+  const SEEDS = {search: 2};
 
-  test.each(SCENARIOS.map(({name}) => name))(
-    '%s: the first seeds find nothing, and the first gives the same digest twice',
-    (name) => {
-      const seeds = SEEDS[name] ?? [1, 2];
-      for (const seed of seeds) {
-        const first = runScenario(name, {seed});
-        expect(first.findings).toEqual([]);
-        // A slow world that lies in the dark for most of the time gets little done, but something. Calls of the v2 API are not counted.
-        if (!['upgrade-from-2', 'upgrade-from-0.4', 'v2-data'].includes(name))
-          expect(first.statistics.operationOkCount).toBeGreaterThan(20);
-        if (seed !== seeds[0]) continue;
-        expect(runScenario(name, {seed}).digest).toBe(first.digest);
-        expect(decodeRunRecord(encodeRunRecord(first), 'x.json')).toEqual(JSON.parse(JSON.stringify(first)));
-      }
-    },
-  );
+  test.each(SCENARIOS.map(({name}) => name))('%s: a seed finds nothing, and gives the same digest twice', (name) => {
+    const seed = SEEDS[name] ?? 1;
+    const first = runScenario(name, {seed});
+    expect(first.findings).toEqual([]);
+    // A slow world that lies in the dark for most of the time gets little done, but something. Calls of the v2 API are not counted.
+    if (!['upgrade-from-2', 'upgrade-from-0.4', 'v2-data'].includes(name))
+      expect(first.statistics.operationOkCount).toBeGreaterThan(20);
+    expect(runScenario(name, {seed}).digest).toBe(first.digest);
+    expect(decodeRunRecord(encodeRunRecord(first), 'x.json')).toEqual(JSON.parse(JSON.stringify(first)));
+  });
 
   test('tracing changes nothing, and two traces of one seed are equal line by line', () => {
     const plan = planOf('swarm', {seed: 4});

@@ -90,7 +90,7 @@ export class Planner {
       ({action}) => action.name,
     );
     const kinds = new Set<string>();
-    return [...(this.surveyed.isAimed ? events.values() : [])].flatMap((own) => {
+    return [...events.values()].flatMap((own) => {
       const {action} = own[0] as Reach;
       // Kills, power cuts and restarts all lead to the same start.
       const kind = action.kind !== 'snapshot' && own.some(isStart) ? 'start' : action.kind;
@@ -112,7 +112,7 @@ export class Planner {
       const isVariant =
         draft.actions.every(({rank, isRead}) => rank > 0 && isRead !== true) && byAction.size > VARIANTS_AT_ONCE;
       // unitsOfEvents() has the same start, with more changes before it.
-      const isRepeated = this.surveyed.isAimed && own.some(isStart);
+      const isRepeated = own.some(isStart);
       return {
         rank: Math.min(...own.map(rankOf)) + Number(isVariant || isRepeated),
         sequences: [draft],

@@ -104,7 +104,7 @@ export class Schedule {
         this.surveyOf(THREE, (action) => this.isVariant(action)),
         2,
       );
-    if (this.isAimed && this.planner.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
+    if (this.planner.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
       this.planner.add(unitsOfCrashes(this.build, this.catalog, [ONE, THREE]));
     yield* this.take(0);
     const settings = settingsOf(this.build, this.baseline, this.surveyed.change);

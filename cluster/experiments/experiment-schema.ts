@@ -69,9 +69,8 @@ const experimentSchema = z.strictObject({
 });
 
 export const experimentsSchema = z.strictObject({
-  /** Once, before the first experiment. */
-  opening: moves,
-  list: z.array(experimentSchema).min(1).max(MOVES_MAX),
+  opening: moves.describe('moves that are made once, before the first experiment'),
+  list: z.array(experimentSchema).min(1).max(MOVES_MAX).describe('the experiments, in their order'),
 });
 
 export type Move = z.infer<typeof moveSchema>;
