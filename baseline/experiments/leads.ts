@@ -52,7 +52,7 @@ export class Leads {
       )
         continue;
       for (const name of ranks.keys()) {
-        this.counts.set(name, (this.counts.get(name) ?? 0) + 1);
+        this.counts.set(lineKey(reach, name), (this.counts.get(lineKey(reach, name)) ?? 0) + 1);
         this.siteCounts.set(siteKey(reach, name), (this.siteCounts.get(siteKey(reach, name)) ?? 0) + 1);
       }
       this.kinds.add(kindOf(reach));
@@ -64,7 +64,7 @@ export class Leads {
   /** In another kind of cluster, a line that has leads gets another one soon. */
   private rankOf(reach: Reach, name: string): number {
     const here = this.siteCounts.get(siteKey(reach, name)) ?? 0;
-    return here + Number((this.counts.get(name) ?? 0) > here);
+    return here + Number((this.counts.get(lineKey(reach, name)) ?? 0) > here);
   }
 
   private wantedIn({lines}: Reach, places: Places): {readonly line: Line; readonly hitCount: number}[] {
@@ -91,7 +91,10 @@ export class Leads {
 }
 
 const clusterOf = ({site}: Reach): string => `${site.memberCount} ${nameOfSetting(site.setting)}`;
-const siteKey = (reach: Reach, line: string): string => `${clusterOf(reach)} ${line}`;
+/** A held write stops all other writes. A read or a watch runs the same line in a goroutine of its own, which they overtake. */
+const lineKey = ({action}: Reach, line: string): string =>
+  `${action.isRead === true ? 'read' : action.kind.startsWith('Watch/') ? 'watch' : 'write'} ${line}`;
+const siteKey = (reach: Reach, line: string): string => `${clusterOf(reach)} ${lineKey(reach, line)}`;
 const kindOf = (reach: Reach): string => `${clusterOf(reach)} ${reach.action.kind}`;
 
 /** A line that more kinds of actions reach is on a common path. */
