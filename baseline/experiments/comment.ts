@@ -1,12 +1,12 @@
 // baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
-import {disturbs, type Move, type Unexpected} from '../../cluster/experiments/experiment-schema.ts';
+import type {Move, Unexpected} from '../../cluster/experiments/experiment-schema.ts';
 import {RECOVERY} from '../../cluster/experiments/experimenter.ts';
 import {HANGS} from '../../cluster/experiments/outcome.ts';
 import {firstDifference, kindOfField, type Mismatch} from '../../cluster/specification/first-difference.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {counted, listed} from '../../reports/format.ts';
-import {experimentOf, heldMoveOf} from './draft.ts';
+import {experimentOf, hasFaults, heldMoveOf} from './draft.ts';
 import type {Confirmed} from './judge.ts';
 import {nearestOf, PROBLEM} from './novelty.ts';
 import {nameOfSetting} from './settings.ts';
@@ -133,7 +133,7 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
       : confirmed.pair?.second === undefined
         ? `, without a hold${holds}`
         : `, in either order${holds}`;
-  const isQuiet = draft.hold === undefined && !draft.moves.some(disturbs) && draft.looks !== 'restart';
+  const isQuiet = draft.hold === undefined && !hasFaults(draft);
   const hangs = Object.values(novelty).some((text) => text.includes(HANGS));
   return {
     rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',

@@ -39,6 +39,14 @@ export const isEvent = ({moves, kind}: Action): boolean =>
 export const needsOwnCluster = ({isAlone, actions}: Draft): boolean =>
   isAlone === true || actions.some(({usesUpCluster}) => usesUpCluster === true);
 
+export const hasFaults = ({moves, looks}: Draft): boolean => moves.some(disturbs) || looks === 'restart';
+
+export const withoutFaults = (draft: Draft): Draft => ({
+  ...draft,
+  moves: draft.moves.filter((move) => !disturbs(move) && move.do !== 'heal'),
+  looks: undefined,
+});
+
 export function experimentOf(draft: Draft): Experiment {
   const {site, moves, hold, looks} = draft;
   const subjects = subjectsOf(draft);

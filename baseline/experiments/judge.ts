@@ -7,7 +7,18 @@ import type {Outcome} from '../../cluster/experiments/outcome.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {parseLine} from '../../sim/linux/stall-places.ts';
 import {SETTLE} from './actions/action.ts';
-import {type Draft, held, inOrder, needsOwnCluster, type Pair, type Place, positionsOf} from './draft.ts';
+import {AFTER_RESTART} from './actions/looks.ts';
+import {
+  type Draft,
+  hasFaults,
+  held,
+  inOrder,
+  needsOwnCluster,
+  type Pair,
+  type Place,
+  positionsOf,
+  withoutFaults,
+} from './draft.ts';
 import {withoutDocumented} from './exceptions.ts';
 import type {Lab, Result, RunOptions} from './lab.ts';
 import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
@@ -172,6 +183,8 @@ export class Judge {
     const repeats = isCostly(draft) ? COSTLY_REPEATS : REPEATS;
     const first = this.repeated(suspect, this.noveltiesIn(suspect), {needed: 1, tried: 2});
     if (first === undefined) return undefined;
+    const plain = this.examineWithoutFaults(suspect, first.novelties);
+    if (plain !== undefined) return plain;
     if (pair !== undefined && places !== undefined) {
       const untried = places.all
         .filter((place) => !places.tried.has(place))
@@ -208,6 +221,22 @@ export class Judge {
     const others = reference.results.map((one) => this.outcomeOf(one));
     const baselineLineCount = new Set([...(places?.tried ?? [])].map(({line}) => line)).size;
     return {draft, pair, seed: first.seed, result: first.result, novelty, others, baselineLineCount};
+  }
+
+  /** If the same result differs without the faults too, it is changed behaviour, which can be intended. */
+  private examineWithoutFaults(
+    {unit, draft: given}: Suspect,
+    [novelty = {}]: readonly Novelty[],
+  ): Confirmed | undefined {
+    const names = Object.keys(novelty).map((name) => name.replace(AFTER_RESTART, ''));
+    const {baseline} = this;
+    if (baseline === undefined || given.hold !== undefined || !hasFaults(given)) return undefined;
+    if (names.some((name) => name.startsWith(PROBLEM))) return undefined;
+    const draft = withoutFaults(given);
+    const result = this.build.alone(draft, {seed: ++this.seed});
+    const suspect = {unit, draft, result, reference: referenceOf(this.run(baseline, [draft]))};
+    const differs = this.noveltiesIn(suspect).some((one) => names.some((name) => name in one));
+    return differs ? this.examine(suspect) : undefined;
   }
 
   /** With the findings that the baseline has not had. */

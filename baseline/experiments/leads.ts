@@ -1,6 +1,6 @@
 // baseline/experiments/leads.ts: chooses, among the moves that reach some lines, a few that reach all of them in different ways.
 import {groupBy} from '../../base/group-by.ts';
-import {costOf} from './draft.ts';
+import {costOf, isEvent} from './draft.ts';
 import type {Line, Places} from './places.ts';
 import {nameOfSetting} from './settings.ts';
 import type {Reach} from './survey.ts';
@@ -83,9 +83,11 @@ export class Leads {
       0,
     );
     const cost = costOf({site, actions: [action], moves: action.moves});
-    // What changes the state has more to get wrong.
+    // What changes the state has more to get wrong, and a request can meet more than an event can.
     const prior =
-      (action.isRead === true ? 0.9 : 1) * (1 - 0.05 * action.rank) * (this.kinds.has(kindOf(reach)) ? 0.5 : 1);
+      (action.isRead === true ? 0.9 : isEvent(action) ? 0.6 : 1) *
+      (1 - 0.05 * action.rank) *
+      (this.kinds.has(kindOf(reach)) ? 0.5 : 1);
     return (gain * prior) / cost ** 0.25;
   }
 }

@@ -42,7 +42,9 @@ class Family {
   next(rankMax: number): {readonly entry: Entry; readonly endsAt: number} | undefined {
     const orderOf = ({unit, traits, cost}: Entry): number => {
       const useCount = traits.reduce((sum, trait) => sum + (this.uses.get(trait) ?? 0), 0);
-      return (1 + useCount) * (cost / (unit.sequences.length + unit.places.length)) ** 0.25;
+      // A pair with a single hold spends most of its time on the orders that judge it.
+      const count = unit.places.length || unit.sequences.length;
+      return ((1 + useCount) * cost ** 0.25) / Math.sqrt(count);
     };
     const rank = this.entries.reduce((least, {unit}) => Math.min(least, unit.rank), rankMax);
     const best = this.entries.filter(({unit}) => unit.rank === rank);

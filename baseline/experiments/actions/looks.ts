@@ -7,6 +7,7 @@ import {powerCutOfAll} from './events.ts';
 import {KEYS, LEASES, REVISIONS, revoke, txnOf} from './histories.ts';
 
 const ALL_KEYS = {key: '\0', range_end: '\0'} as const;
+export const AFTER_RESTART = ' after a restart';
 const HISTORY_STREAM = 1;
 const TOKENS = {alice: "alice's token", bob: "bob's token", stale: 'an earlier token'} as const;
 const [, SECOND = 0, , LAST = 0] = REVISIONS;
@@ -69,6 +70,6 @@ const ofSubjects = (table: typeof READS, subjects: ReadonlySet<Subject>): Move[]
 export function looksAt(subjects: ReadonlySet<Subject>, restarts: boolean, repeated: readonly Move[]): Move[] {
   const reads = ofSubjects(READS, subjects);
   const unary = reads.filter((move) => move.do !== 'requests' || move.calls.every(({op}) => op === 'call'));
-  const again = restarts ? [...powerCutOfAll(), ...renamed(unary, (name) => `${name} after a restart`)] : [];
+  const again = restarts ? [...powerCutOfAll(), ...renamed(unary, (name) => `${name}${AFTER_RESTART}`)] : [];
   return [...reads, ...again, ...repeated, ...ofSubjects(WRITES, subjects)];
 }

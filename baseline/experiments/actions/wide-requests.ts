@@ -80,9 +80,10 @@ const guarded = (isMet: boolean, operations: readonly Fields[]): Fields => ({
   [isMet ? 'success' : 'failure']: operations,
 });
 
-/** Each operation in each branch of a transaction, and in one inside it. */
+/** Each operation in each branch of a transaction, and in one inside it that follows another with the other branch. */
 function transactions(): Action[] {
   const read = {request_range: USUAL_KEYS};
+  const other = {request_txn: guarded(true, [read])};
   return Object.entries(OPERATIONS).flatMap(([field, type]) =>
     formsOf(type)
       .filter((_, at) => at === 0 || field !== 'request_range')
@@ -91,10 +92,10 @@ function transactions(): Action[] {
         const noun = `a ${field.replace('request_', '').replace('_range', '')}${words}`;
         const shapes: [string, Fields][] = [
           [`a transaction with ${noun}`, guarded(true, [...own, read])],
-          [`a nested transaction with ${noun}`, guarded(false, [{request_txn: guarded(false, own)}, read])],
+          [`a nested transaction with ${noun}`, guarded(false, [other, {request_txn: guarded(false, own)}, read])],
         ];
         return shapes.map(([name, txn], depth) =>
-          action(name, ['keys'], [call('KV/Txn', txn)], {
+          action(name, 'lease' in request ? ['keys', 'leases'] : ['keys'], [call('KV/Txn', txn)], {
             rank: at + depth === 0 ? 0 : 1,
             isRead: field === 'request_range',
           }),
