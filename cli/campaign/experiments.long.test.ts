@@ -68,3 +68,15 @@ test.runIf(current.size > 0)('a harmless change passes, and the report says what
   expect(plannedCount).toBeGreaterThan(madeCount);
   expect(lines).toContainEqual(expect.objectContaining({actionCount: expect.toSatisfy((count) => count > 0)}));
 });
+
+test.runIf(current.size > 0)(
+  'a difference that needs no fault is changed behaviour, also before a restart',
+  async () => {
+    // The token of a deleted user then gets another error.
+    const {code, report} = await campaign('token', (path) =>
+      withoutCalls(path, 'auth.(*tokenSimple).invalidateUser', /mapdelete|deleteSimpleToken/),
+    );
+    expect([code, report.causes]).toEqual([0, []]);
+    expect(JSON.stringify(report)).toMatch(/alice.*? On the baseline that never happens/);
+  },
+);
