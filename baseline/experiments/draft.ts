@@ -1,10 +1,10 @@
 // baseline/experiments/draft.ts: an experiment as the search thinks of it: a place, the actions, and perhaps a hold. The past that
 // the actions need, the looks and the cluster follow from them.
 import {disturbs, type Experiment, type Hold, type Move} from '../../cluster/experiments/experiment-schema.ts';
-import {type Action, onAll, renamed, SETTLE, type Subject} from './actions/action.ts';
+import {type Action, onAll, pause, renamed, SETTLE, type Subject} from './actions/action.ts';
 import {CATCH_UP, PASTS, STANDING_WATCH} from './actions/histories.ts';
 import {looksAt} from './actions/looks.ts';
-import type {Setting} from './settings.ts';
+import {isSpecific, type Setting, timerUsOf} from './settings.ts';
 
 export interface Site {
   readonly memberCount: 1 | 3;
@@ -47,6 +47,12 @@ export const withoutFaults = (draft: Draft): Draft => ({
   looks: undefined,
 });
 
+/** A periodic check or task must get to see what a fault has left. */
+function timerAfter({site: {setting}, moves}: Draft): Move[] {
+  const timerUs = isSpecific(setting) && moves.some(disturbs) ? timerUsOf(setting) : 0;
+  return timerUs > 0 ? [pause(timerUs), SETTLE] : [];
+}
+
 export function experimentOf(draft: Draft): Experiment {
   const {site, moves, hold, looks} = draft;
   const subjects = subjectsOf(draft);
@@ -58,7 +64,7 @@ export function experimentOf(draft: Draft): Experiment {
       ...(site.memberCount > 1 && moves.some(disturbs) ? [CATCH_UP, onAll(STANDING_WATCH)] : [STANDING_WATCH]),
     ],
     moves: [...moves],
-    looks: looks === 'none' ? [] : looksAt(subjects, looks === 'restart', draft.again ?? []),
+    looks: looks === 'none' ? [] : [...timerAfter(draft), ...looksAt(subjects, looks === 'restart', draft.again ?? [])],
     ...(hold && {hold}),
   };
 }

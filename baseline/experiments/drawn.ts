@@ -12,7 +12,7 @@ import {type Action, requests, SETTLE, type Subject} from './actions/action.ts';
 import {type Catalog, rankOfMeeting, UNRELATED} from './actions/catalog.ts';
 import {peerUrls} from './actions/histories.ts';
 import {subjectsOfRpc} from './actions/requests.ts';
-import {type Draft, inOrder, isEvent, type Pair, positionsOf} from './draft.ts';
+import {costOf, type Draft, inOrder, isEvent, type Pair, positionsOf} from './draft.ts';
 import {isAimedAt, type Places} from './places.ts';
 import type {Reach} from './survey.ts';
 import {costOfUnit, type HeldPlace, type Unit} from './units.ts';
@@ -32,6 +32,10 @@ const SEQUENCE_LENGTHS = [3, 8, 20, 40];
 /** The past has so many revisions; the generator expects a dozen. */
 const REVISION_COUNT = 5;
 const TRIES_FOR_RPC = 30;
+/** In the units of costOf(): for the holds of one pair. */
+const HOLDS_COST = 1_000;
+/** Weights are whole numbers. */
+const WEIGHT_SCALE = 1_000;
 const HOLDS_PER_PAIR = 6;
 /** They would end the experiments of their cluster, or their effect comes at a time that etcd chooses. */
 const UNFIT = /Auth(?:Enable|Disable)|MoveLeader|Downgrade/;
@@ -181,7 +185,8 @@ export class Draws {
     const chosen = [...new Set(Array.from({length: HOLDS_PER_PAIR}, () => random.pickWeighted(weighted)))];
     const others = catalog.at(site).map((item) => {
       const rank = Math.min(UNRELATED, rankOfMeeting(action, item, chosen[0]?.member ?? ''));
-      return {item, weight: (isEvent(item) ? 1 : 3) * (1 + UNRELATED - rank) ** 2};
+      const cost = costOf({site, actions: [item], moves: item.moves});
+      return {item, weight: Math.ceil((WEIGHT_SCALE * (1 + UNRELATED - rank) ** 2) / cost)};
     });
     const second = !isEvent(action) && random.below(3) === 0 ? this.actionLike(reach, 1) : random.pickWeighted(others);
     const first = isEvent(action) ? action : {...action, moves: action.moves.slice(0, at + 1)};
@@ -189,7 +194,8 @@ export class Draws {
     const sequences = positionsOf(pair)
       .slice(0, 2)
       .map((position) => inOrder(pair, position));
-    return {rank: 0, pair, sequences, lines: [], places: isEvent(second) ? chosen.slice(0, 3) : chosen};
+    const count = Math.ceil(HOLDS_COST / costOf(sequences[0] as Draft));
+    return {rank: 0, pair, sequences, lines: [], places: chosen.slice(0, count)};
   }
 }
 

@@ -24,12 +24,14 @@ import type {Lab, Result, RunOptions} from './lab.ts';
 import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
 import {linesOfFunctions, type Places} from './places.ts';
 import {joinedLines} from './survey.ts';
-import {distinctPlaces, holdsOf, isOnlyOfHolds, type Unit} from './units.ts';
+import {distinctPlaces, firstSequencesOf, holdsOf, isOnlyOfHolds, type Unit} from './units.ts';
 
 /** It must show in so many new clusters, out of so many. With the runs of the baseline, that is chance once in a thousand times. */
 const REPEATS = {needed: 4, tried: 6, baseline: 18} as const;
 /** A baseline that needs a new cluster for each run gets fewer, and the outcome must then show every time. */
 const COSTLY_REPEATS = {needed: 5, tried: 5, baseline: 8} as const;
+/** A broken guarantee is a failure even if it depends on who wins an election. So it only has to be new. */
+const CHECK_REPEATS = {needed: 3, tried: 8, baseline: 18} as const;
 /** The holds that are tried on the baseline for one outcome, the nearest first. */
 const HOLDS_MAX = {cheap: 60, costly: 16} as const;
 /** The frames of a held goroutine in whose functions the baseline is held. */
@@ -75,6 +77,7 @@ const referenceOf = (results: readonly Result[]): Reference => ({
   hasAllOrders: false,
   places: new Map(),
 });
+const isProblem = (novelty: Novelty): boolean => Object.keys(novelty).some((name) => name.startsWith(PROBLEM));
 const isCostly = (draft: Draft): boolean =>
   needsOwnCluster(draft) || (draft.site.memberCount > 1 && draft.moves.some(disturbs));
 
@@ -103,23 +106,22 @@ export class Judge {
       units.flatMap((unit, at) => [...ownOf(unit), ...(holds[at] ?? [])]),
       {lines},
     );
-    const other =
-      this.baseline &&
-      this.run(
-        this.baseline,
-        units.flatMap(({sequences}) => sequences),
-      );
+    const other = this.baseline && this.run(this.baseline, units.flatMap(firstSequencesOf));
     const suspects: Suspect[] = [];
     const made = units.map((unit, at) => {
       const [early, withHolds] = [own.splice(0, ownOf(unit).length), own.splice(0, unit.places.length)];
-      const before = other?.splice(0, unit.sequences.length);
+      const before = other?.splice(0, firstSequencesOf(unit).length);
       const reference = referenceOf(before ?? []);
       const ofHolds = withHolds.flatMap((result, index) =>
         result.stack === undefined ? [] : [{unit, result, draft: holds[at]?.[index] as Draft, reference}],
       );
+      const isDue = (): boolean => isDeferred(unit) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
+      if (this.baseline !== undefined && before !== undefined && isDue()) {
+        const rest = this.run(this.baseline, unit.sequences.slice(before.length));
+        for (const results of [before, reference.results]) results.push(...rest);
+      }
       // If the build differs without a hold too, that is the simpler finding, and it can be intended.
-      const isDue = isDeferred(unit) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
-      const sequences = isDue ? this.run(this.build, unit.sequences) : early;
+      const sequences = isDue() ? this.run(this.build, unit.sequences) : early;
       reference.results.unshift(...sequences.filter(({problems}) => problems.length === 0));
       for (const [index, result] of sequences.entries()) {
         const compared = before?.[index] ?? {...result, problems: []};
@@ -130,10 +132,7 @@ export class Judge {
     });
     const orderOf = (suspect: Suspect): number => {
       const [first = {}] = this.noveltiesIn(suspect);
-      const names = Object.keys(first);
-      return names.some((name) => name.startsWith(PROBLEM))
-        ? 0
-        : 2 * names.length + Number(suspect.draft.moves.some(disturbs));
+      return isProblem(first) ? 0 : 2 * Object.keys(first).length + Number(suspect.draft.moves.some(disturbs));
     };
     const odd = suspects.filter((suspect) => this.noveltiesIn(suspect).length > 0);
     return {
@@ -180,9 +179,11 @@ export class Judge {
     const alike = pair === undefined ? [draft] : (places?.all ?? []).slice(0, 3).map((place) => held(pair, place));
     if (this.baseline !== undefined) learn(alike);
     if (!isOdd()) return undefined;
-    const repeats = isCostly(draft) ? COSTLY_REPEATS : REPEATS;
-    const first = this.repeated(suspect, this.noveltiesIn(suspect), {needed: 1, tried: 2});
+    const odd = this.noveltiesIn(suspect);
+    const first = this.repeated(suspect, odd, {needed: 1, tried: odd.some(isProblem) ? 3 : 2});
     if (first === undefined) return undefined;
+    const isOfProblems = first.novelties.some(isProblem);
+    const repeats = isOfProblems ? CHECK_REPEATS : isCostly(draft) ? COSTLY_REPEATS : REPEATS;
     const plain = this.examineWithoutFaults(suspect, first.novelties);
     if (plain !== undefined) return plain;
     if (pair !== undefined && places !== undefined) {
@@ -192,8 +193,7 @@ export class Judge {
       for (const place of untried) places.tried.add(place);
       learn(untried.map((place) => held(pair, place)));
     }
-    const isOfCheck =
-      this.baseline === undefined && Object.keys(first.novelties[0] ?? {}).some((name) => name.startsWith(PROBLEM));
+    const isOfCheck = this.baseline === undefined && isOfProblems;
     const stillNew = (novelties: readonly Novelty[]): Novelty[] => {
       const open = this.noveltiesIn({...suspect, result: first.result});
       return novelties.filter((novelty) => open.some((one) => shows(one, novelty)));
@@ -203,7 +203,7 @@ export class Judge {
       Array.from({length: count}, (_, at) => ({...(controls[at % controls.length] as Draft), ...change}));
     // Those of the run that becomes the record.
     const shown = this.outcomeOf(first.result);
-    let novelties = first.novelties.map((one) =>
+    let novelties = (isOfProblems ? first.novelties.filter(isProblem) : first.novelties).map((one) =>
       Object.fromEntries(Object.keys(one).map((name) => [name, shown[name] ?? ''])),
     );
     // A finding of a check needs no other outcome.
@@ -231,7 +231,7 @@ export class Judge {
     const names = Object.keys(novelty).map((name) => name.replace(AFTER_RESTART, ''));
     const {baseline} = this;
     if (baseline === undefined || given.hold !== undefined || !hasFaults(given)) return undefined;
-    if (names.some((name) => name.startsWith(PROBLEM))) return undefined;
+    if (isProblem(novelty)) return undefined;
     const draft = withoutFaults(given);
     const result = this.build.alone(draft, {seed: ++this.seed});
     const suspect = {unit, draft, result, reference: referenceOf(this.run(baseline, [draft]))};

@@ -1,7 +1,7 @@
 // baseline/experiments/leads.ts: chooses, among the moves that reach some lines, a few that reach all of them in different ways.
 import {groupBy} from '../../base/group-by.ts';
 import {costOf, isEvent} from './draft.ts';
-import type {Line, Places} from './places.ts';
+import {isInitializer, type Line, type Places} from './places.ts';
 import {nameOfSetting} from './settings.ts';
 import type {Reach} from './survey.ts';
 
@@ -18,11 +18,15 @@ const WEIGHTS: Readonly<Record<Line['distance'], number>> = {changed: 3, functio
 const REPEAT = 0.2;
 /** A move that runs a line again meets several histories there. */
 const LOOP_BONUS = 0.15;
+/** An event that adds less than this part of the changed lines has mostly met a constructor, and its experiments cost the most. */
+const MINOR_PART = 1 / 6;
+/** The goroutines in which a line can run. A held write stops all other writes, but they overtake a held read or watch. */
+const ROLES = ['write', 'read', 'watch', 'composite'] as const;
+type Role = (typeof ROLES)[number];
 
 export class Leads {
+  /** The leads of each line and role: in all clusters, and in each kind of them. */
   private readonly counts = new Map<string, number>();
-  /** The same for each kind of cluster. */
-  private readonly siteCounts = new Map<string, number>();
   private readonly kinds = new Set<string>();
   private readonly isWanted: (line: Line) => boolean;
 
@@ -40,6 +44,7 @@ export class Leads {
     const left = reaches
       .map((reach) => ({reach, lines: this.wantedIn(reach, places)}))
       .filter(({lines}) => lines.length > 0);
+    const changedCount = new Set(left.flatMap(({lines}) => lines.map(({line}) => line).filter(isChanged))).size;
     const chosen: Lead[] = [];
     while (left.length > 0) {
       const worths = left.map(({reach, lines}) => this.worthOf(reach, lines));
@@ -51,27 +56,31 @@ export class Leads {
         (rank > rankMax || this.kinds.has(kindOf(reach)) || chosen.filter((one) => one.rank > 0).length >= countMax)
       )
         continue;
-      for (const name of ranks.keys()) {
-        this.counts.set(lineKey(reach, name), (this.counts.get(lineKey(reach, name)) ?? 0) + 1);
-        this.siteCounts.set(siteKey(reach, name), (this.siteCounts.get(siteKey(reach, name)) ?? 0) + 1);
-      }
+      for (const name of ranks.keys())
+        for (const key of [lineKey(roleOf(reach), name), siteKey(reach, roleOf(reach), name)])
+          this.counts.set(key, (this.counts.get(key) ?? 0) + 1);
       this.kinds.add(kindOf(reach));
-      chosen.push({reach, rank, rankOf: (name) => ranks.get(name) ?? rank});
+      const newCount = lines.filter(({line}) => isChanged(line) && ranks.get(line.name) === 0).length;
+      const delay = Number(rank === 0 && isEvent(reach.action) && newCount < MINOR_PART * changedCount);
+      chosen.push({reach, rank: rank + delay, rankOf: (name) => (ranks.get(name) ?? rank) + delay});
     }
     return chosen;
   }
 
   /** In another kind of cluster, a line that has leads gets another one soon. */
   private rankOf(reach: Reach, name: string): number {
-    const here = this.siteCounts.get(siteKey(reach, name)) ?? 0;
-    return here + Number((this.counts.get(lineKey(reach, name)) ?? 0) > here);
+    const role = roleOf(reach);
+    const countOf = (keyOf: (one: Role) => string): number =>
+      Math.max(...(role === 'composite' ? ROLES : [role]).map((one) => this.counts.get(keyOf(one)) ?? 0));
+    const here = countOf((one) => siteKey(reach, one, name));
+    return here + Number(countOf((one) => lineKey(one, name)) > here);
   }
 
   private wantedIn({lines}: Reach, places: Places): {readonly line: Line; readonly hitCount: number}[] {
     const own = new Map(lines.map(({line, hitCount}) => [line, hitCount]));
     return [...own].flatMap(([name, hitCount]) => {
       const line = places.get(name);
-      return line !== undefined && this.isWanted(line) ? [{line, hitCount}] : [];
+      return line !== undefined && this.isWanted(line) && !isInitializer(line) ? [{line, hitCount}] : [];
     });
   }
 
@@ -83,9 +92,9 @@ export class Leads {
       0,
     );
     const cost = costOf({site, actions: [action], moves: action.moves});
-    // What changes the state has more to get wrong, and a request can meet more than an event can.
+    // What changes the state has more to get wrong, and a single request can meet more than a composite action can.
     const prior =
-      (action.isRead === true ? 0.9 : isEvent(action) ? 0.6 : 1) *
+      (isEvent(action) ? 0.6 : {write: 1, watch: 1, read: 0.9, composite: 0.3}[roleOf(reach)]) *
       (1 - 0.05 * action.rank) *
       (this.kinds.has(kindOf(reach)) ? 0.5 : 1);
     return (gain * prior) / cost ** 0.25;
@@ -93,10 +102,16 @@ export class Leads {
 }
 
 const clusterOf = ({site}: Reach): string => `${site.memberCount} ${nameOfSetting(site.setting)}`;
-/** A held write stops all other writes. A read or a watch runs the same line in a goroutine of its own, which they overtake. */
-const lineKey = ({action}: Reach, line: string): string =>
-  `${action.isRead === true ? 'read' : action.kind.startsWith('Watch/') ? 'watch' : 'write'} ${line}`;
-const siteKey = (reach: Reach, line: string): string => `${clusterOf(reach)} ${lineKey(reach, line)}`;
+const isChanged = ({distance}: Line): boolean => distance === 'changed';
+
+/** Locks, elections and events make requests of their own. So they lead only at lines that no single request reaches. */
+function roleOf({action}: Reach): Role {
+  if (isEvent(action) || action.subjects.includes('locks')) return 'composite';
+  return action.isRead === true ? 'read' : action.kind.startsWith('Watch/') ? 'watch' : 'write';
+}
+
+const lineKey = (role: Role, line: string): string => `${role} ${line}`;
+const siteKey = (reach: Reach, role: Role, line: string): string => `${clusterOf(reach)} ${lineKey(role, line)}`;
 const kindOf = (reach: Reach): string => `${clusterOf(reach)} ${reach.action.kind}`;
 
 /** A line that more kinds of actions reach is on a common path. */

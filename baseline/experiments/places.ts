@@ -28,6 +28,9 @@ export type Places = ReadonlyMap<string, Line>;
 
 export const isAimedAt = ({distance}: Line): boolean => distance === 'changed' || distance === 'function';
 
+/** It initializes a package, mostly with a metric. That happens once at each start, before anything can interfere. */
+export const isInitializer = (line: Line): boolean => /\.init(?:\.\d+)?$/.test(line.function);
+
 /** Enough to tell the files of etcd, raft and bbolt apart, wherever they were built. */
 const PATH_PARTS = 3;
 /** They log, count or convert, and no request depends on what they lock. */

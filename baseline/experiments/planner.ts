@@ -6,7 +6,7 @@ import {isEvent, ONE} from './draft.ts';
 import {type Lead, Leads, nearActions} from './leads.ts';
 import {isAimedAt, type Line} from './places.ts';
 import {unitsOfAges, unitsOfEvent, unitsOfRecovery} from './sequences.ts';
-import {timerUsOf, withLongTimers} from './settings.ts';
+import {isSpecific, timerUsOf, withLongTimers} from './settings.ts';
 import {draftsOfEach, joinedLines, type Reach} from './survey.ts';
 import type {Surveyed} from './surveyed.ts';
 import {distinctPlaces, RANK_MAX, type Unit, unitsOfErrors, unitsOfPairs, usualSeconds} from './units.ts';
@@ -14,8 +14,6 @@ import {Waiting} from './waiting.ts';
 
 /** If more actions than this reach the change, it is on a common path, and their variants can wait. */
 export const VARIANTS_AT_ONCE = 80;
-/** A larger setting was not narrowed to what the change needs. */
-const NEEDED_OPTIONS_MAX = 3;
 const OF_TIME = /time\.|duration|interval|ttl|expir|deadline/i;
 /** The leads that get the other actions held around them. */
 const REVERSED_MAX = 2;
@@ -50,15 +48,18 @@ export class Planner {
       ...this.unitsOfEach(aimed, (reach) => (newsOf(reach).length > 0 ? 0 : least)),
       ...leads.flatMap((lead) => {
         const {reach, rank, rankOf} = lead;
-        // A setting that does not change the path seldom changes the races on it.
-        const delay = Number(this.chosen.some((other) => surveyed.pathOf(other.reach) === surveyed.pathOf(reach)));
+        // A setting that neither changes the path nor concerns the change seldom changes the races on it.
+        const delay = Number(
+          !isSpecific(reach.site.setting) &&
+            this.chosen.some((other) => surveyed.pathOf(other.reach) === surveyed.pathOf(reach)),
+        );
         const own = distinctPlaces(reach, places).map((place) => ({
           ...place,
           rank: delay + (isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
         }));
         return [
           ...(rank === 0 && isAimed ? unitsOfErrors(reach, own, surveyed.unreached, {places, catalog}) : []),
-          ...unitsOfPairs(reach, own, usualSeconds(reach, catalog, near)),
+          ...unitsOfPairs(reach, own, usualSeconds(lead, catalog, near)),
           ...unitsOfRecovery(reach, rank, catalog),
           ...(isAimed ? this.unitsOfTimers(lead) : []),
         ];
@@ -78,7 +79,7 @@ export class Planner {
   private unitsOfTimers({reach, rank}: Lead): Unit[] {
     const {site} = reach;
     const isOfTime = this.surveyed.change?.diff?.lines.some(({text = ''}) => OF_TIME.test(text)) !== false;
-    const isNeeded = rank === 0 && timerUsOf(site.setting) > 0 && site.setting.length <= NEEDED_OPTIONS_MAX;
+    const isNeeded = rank === 0 && timerUsOf(site.setting) > 0 && isSpecific(site.setting);
     const slow = {...reach, site: {...ONE, setting: withLongTimers(site.setting)}};
     return [...unitsOfAges(reach, rank + (isOfTime ? 0 : 2)), ...(isNeeded ? unitsOfAges(slow, 1) : [])];
   }
@@ -90,12 +91,14 @@ export class Planner {
       ({action}) => action.name,
     );
     const kinds = new Set<string>();
+    // Otherwise they reach the change only as requests do, and those meet each recovery themselves.
+    const hasOwnLines = [...this.chosen, ...leads].some(({rank, reach}) => rank === 0 && isEvent(reach.action));
     return [...events.values()].flatMap((own) => {
       const {action} = own[0] as Reach;
       // Kills, power cuts and restarts all lead to the same start.
       const kind = action.kind !== 'snapshot' && own.some(isStart) ? 'start' : action.kind;
       const isBest = leads.some(({rank, reach}) => rank === 0 && reach.action === action);
-      const rank = isBest ? 0 : least + action.rank + Number(kinds.has(kind));
+      const rank = isBest ? 0 : Math.max(least, Number(!hasOwnLines)) + action.rank + Number(kinds.has(kind));
       kinds.add(kind);
       return unitsOfEvent({...(own[0] as Reach), lines: joinedLines(own.map(({lines}) => lines))}, rank, this.catalog);
     });

@@ -104,21 +104,22 @@ export class Schedule {
         this.surveyOf(THREE, (action) => this.isVariant(action)),
         2,
       );
-    if (this.planner.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
-      this.planner.add(unitsOfCrashes(this.build, this.catalog, [ONE, THREE]));
+    this.planCrashes([ONE, THREE], () => true);
     yield* this.take(0);
     const settings = settingsOf(this.build, this.baseline, this.surveyed.change);
     this.planSettings([...settings.mentioned, ...settings.groups], ONE);
     // A setting that has led to the change on one member is the best guess for three.
     const needed = this.planner.chosen.filter(({rank, reach}) => rank === 0 && reach.site.setting.length > 0);
-    for (const setting of new Set(this.isAimed ? needed.map(({reach}) => reach.site.setting) : []))
+    const likely = needed.length > 0 ? needed.map(({reach}) => reach.site.setting) : settings.mentioned.slice(0, 1);
+    for (const setting of new Set(this.isAimed ? likely : [])) {
+      const site = {...THREE, setting};
+      const wantsEvents = needed.length > 0 && this.surveyed.lacksLines;
       this.planner.plan(
-        this.surveyOf(
-          {...THREE, setting},
-          (action) => this.isLead(action) || (isEvent(action) && isUsual(action) && this.surveyed.lacksLines),
-        ),
+        this.surveyOf(site, (action) => this.isLead(action) || (isEvent(action) && isUsual(action) && wantsEvents)),
         1,
       );
+      this.planCrashes([site], (action) => !isEvent(action) && this.surveyed.isOfReachedKind(action));
+    }
     yield* this.take(1, this.surveyed.lacksFunctions ? PARTS_BETWEEN_SURVEYS : PARTS_BEFORE_RARE_SURVEYS);
     yield* this.planUnreached(settings);
     this.isPlanComplete = true;
@@ -159,6 +160,11 @@ export class Schedule {
 
   private surveyOf(site: Site, isWanted: (action: Action) => boolean): Reach[] {
     return survey(this.build, site, this.catalog.at(site).filter(isWanted), [...this.surveyed.places.keys()]);
+  }
+
+  private planCrashes(sites: readonly Site[], isWanted: (action: Action) => boolean): void {
+    if (this.planner.chosen.some(({rank, reach}) => rank === 0 && isStart(reach)))
+      this.planner.add(unitsOfCrashes(this.build, this.catalog, sites, isWanted));
   }
 
   private planSettings(settings: readonly Setting[], base: Site): void {

@@ -5,6 +5,7 @@ import type {Move} from '../../cluster/experiments/experiment-schema.ts';
 import {type Action, pause, renamed, SETTLE} from './actions/action.ts';
 import {type BulkChange, bulkChanges} from './actions/bulk-changes.ts';
 import {allRequests, type Catalog} from './actions/catalog.ts';
+import {leaseOf} from './actions/histories.ts';
 import {type Draft, isEvent, type Site} from './draft.ts';
 import {timerUsOf} from './settings.ts';
 import type {Reach} from './survey.ts';
@@ -15,6 +16,8 @@ const FORMS_MAX = 5;
 const LIFETIMES_US = [3 * SECOND_US, 300 * SECOND_US];
 /** None ends at the moment at which a timer fires, and the last two are after that. */
 const AGE_STEPS = {count: 5, part: 0.28} as const;
+/** The TTL of a lease that outlives a timer, and the part of it after which it must still exist. */
+const RENEWED = {timerCount: 4, part: 0.85} as const;
 const RECOVERIES = ['snapshot', 'snapshot-restore', 'restart', 'time'];
 
 const sequenceUnit = (reach: Reach, rank: number, sequences: readonly Draft[]): Unit => ({
@@ -42,7 +45,8 @@ function around(site: Site, event: Action, inner: Action & Partial<BulkChange>):
   const during = [...moves.keys()].flatMap((at) => {
     const away = awayIn(moves[at], site);
     if (away !== 'm1') return away === undefined ? [] : [at + 1];
-    return moves[at + 1]?.do === 'wait' && moves[at + 1] !== SETTLE ? [at + 2] : [];
+    const next = moves.findIndex((move, index) => index > at && move.do !== 'requests');
+    return moves[next]?.do === 'wait' && moves[next] !== SETTLE ? [next + 1] : [];
   });
   return [...during, 0].map(draftAt);
 }
@@ -106,6 +110,18 @@ export function unitsOfEvent(reach: Reach, rank: number, catalog: Catalog): Unit
   ];
 }
 
+function waitOf(us: number): Action {
+  const move = pause(Math.round(us));
+  return {name: move.name, kind: 'time', subjects: ['history', 'leases'], moves: [move], rank: 0};
+}
+
+/** A lease that is renewed after the timer has fired, and looked at shortly before it may end. */
+function lateRenewal(timerUs: number): Action[] {
+  const ttlUs = RENEWED.timerCount * timerUs;
+  const {grant, renewal, look} = leaseOf(Math.ceil(ttlUs / SECOND_US));
+  return [grant, waitOf(timerUs * AGE_STEPS.count * AGE_STEPS.part), renewal, waitOf(ttlUs * RENEWED.part), look];
+}
+
 /**
  * What ends after some time can be renewed by mistake, or end too soon. So the action and a write come several times
  * during that time, and after it. Without a timer in the setting, it is that of short leases, and of etcd's defaults.
@@ -115,13 +131,14 @@ export function unitsOfAges(reach: Reach, rank: number): Unit[] {
   const own = timerUsOf(site.setting);
   const write = allRequests().filter((one) => one.meetsAllKeys === true && one.kind === 'KV/Txn');
   const step = [...(isEvent(action) || action.usesUpCluster === true ? [] : [action]), ...write.slice(0, 1)];
-  return (own > 0 ? [own] : site.memberCount === 1 ? LIFETIMES_US : LIFETIMES_US.slice(0, 1)).map((us) => {
-    const move = pause(Math.round(us * AGE_STEPS.part));
-    const time: Action = {name: move.name, kind: 'time', subjects: ['history', 'leases'], moves: [move], rank: 0};
-    return sequenceUnit(reach, rank, [
-      chain(site, Array.from({length: AGE_STEPS.count}, () => [time, ...step]).flat()),
-    ]);
-  });
+  const lifetimes = own > 0 ? [own] : site.memberCount === 1 ? LIFETIMES_US : LIFETIMES_US.slice(0, 1);
+  const steps = lifetimes.map((us) =>
+    Array.from({length: AGE_STEPS.count}, () => [waitOf(us * AGE_STEPS.part), ...step]),
+  );
+  const outlives = own > 0 && own <= (LIFETIMES_US[0] ?? 0) && action.subjects.includes('leases');
+  return [...steps.map((all) => all.flat()), ...(outlives ? [lateRenewal(own)] : [])].map((actions) =>
+    sequenceUnit(reach, rank, [chain(site, actions)]),
+  );
 }
 
 /** For a lead. */

@@ -5,11 +5,11 @@ import type {Change} from '../change/change.ts';
 import {SETTLE} from './actions/action.ts';
 import type {Lab} from './lab.ts';
 import {packagesOf} from './places.ts';
-import {type Option, optionsOf, type Setting, takes} from './settings.ts';
+import {type Option, optionsOf, type Setting, SPECIFIC_OPTIONS_MAX, takes} from './settings.ts';
 import {SURVEY_SEED} from './survey.ts';
 
 export interface Settings {
-  /** The options that the change adds or mentions. */
+  /** The options that the change adds, mentions or is near to. */
   readonly mentioned: readonly Setting[];
   /** Nearly all options at once: without timers, and with them. */
   readonly groups: readonly Setting[];
@@ -17,13 +17,39 @@ export interface Settings {
   readonly limits: readonly Setting[];
 }
 
-const MENTIONED_MAX = 4;
+/** They say what kind of option it is, and not what it is about. */
+const GENERAL_WORD =
+  /^(?:experi|defaul|enable|max|min|time|timeou|interv|durati|limit|size|count|bytes|len|mode|server|etcd|etcdse)$/;
+/** `compact` and `compaction` are one word. */
+const STEM_LENGTH = 6;
 const lettersOf = (text: string): string => text.toLowerCase().replaceAll(/[^a-z]/g, '');
 
 /** `--max-learners` is MaxLearners in the code, and `mvcc.chanBufLen` is chanBufLen. */
 function isMentioned({name}: Option, {changed = [], diff}: Partial<Change>): boolean {
   const word = lettersOf(name.replace(/^experimental-|^\w+\.(?:default)?/, ''));
   return [...changed, ...(diff?.lines ?? []).map(({text = ''}) => text)].some((text) => lettersOf(text).includes(word));
+}
+
+const wordsOf = (text: string): string[] =>
+  (text.match(/[A-Z]+(?![a-z])|[A-Z]?[a-z]+/g) ?? [])
+    .map((word) => word.toLowerCase().slice(0, STEM_LENGTH))
+    .filter((word) => !GENERAL_WORD.test(word));
+
+/**
+ * The options that the change mentions, and then those with half of their words in it. Such an option often decides
+ * whether a mistake does harm, although the changed lines run without it too.
+ */
+export function optionsNear(options: readonly Option[], change: Partial<Change>): Option[] {
+  const lines = change.diff?.lines ?? [];
+  const words = new Set(
+    [...(change.changed ?? []), ...lines.flatMap(({file, text = ''}) => [file, text])].flatMap(wordsOf),
+  );
+  const nearnessOf = (option: Option): number => {
+    if (isMentioned(option, change)) return 2;
+    const own = wordsOf(option.name.replace(/^\w+\./, ''));
+    return option.isLimit === true ? 0 : own.filter((word) => words.has(word)).length / own.length;
+  };
+  return options.filter((option) => nearnessOf(option) >= 1 / 2).sort((a, b) => nearnessOf(b) - nearnessOf(a));
 }
 
 /** The options with which a member starts and serves. If only the baseline does, that is for an experiment to show. */
@@ -44,7 +70,7 @@ export function settingsOf(build: Lab, baseline: Lab | undefined, change: Change
   // A flag can have several other values.
   const options = all.filter((option) => all.find(({name}) => name === option.name) === option);
   const isNew = (option: Option): boolean => baseline !== undefined && !takes(option, baseline.side);
-  const named = all.filter((option) => isNew(option) || isMentioned(option, change ?? {})).slice(0, MENTIONED_MAX);
+  const named = [...new Set([...all.filter(isNew), ...optionsNear(all, change ?? {})])].slice(0, SPECIFIC_OPTIONS_MAX);
   const isAlone = (option: Option): boolean => option.isLimit === true || !options.includes(option);
   const plain = options.filter(({timerUs, isLimit}) => timerUs === undefined && isLimit !== true);
   const timed = options.filter(({of, timerUs, value}) => timerUs !== undefined || (of === 'gate' && value === 'true'));

@@ -25,6 +25,12 @@ export type Setting = readonly Option[];
 export const nameOfSetting = (setting: Setting): string =>
   setting.map(({of, name, value}) => `${of === 'flag' ? '--' : ''}${name}=${value}`).join(' ');
 
+/** A larger setting is a group of nearly all options. */
+export const SPECIFIC_OPTIONS_MAX = 6;
+
+/** Its options were chosen for the change. */
+export const isSpecific = ({length}: Setting): boolean => length > 0 && length <= SPECIFIC_OPTIONS_MAX;
+
 /** Longer than an experiment without a long pause, and shorter than one with it. */
 const TIMER_US = 2 * SECOND_US;
 /** Code that derives one interval from another often has a bound, which only a realistic value reaches. */

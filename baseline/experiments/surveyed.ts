@@ -2,7 +2,7 @@
 import {nameOfLine} from '../../sim/linux/stall-places.ts';
 import type {Change} from '../change/change.ts';
 import type {Action} from './actions/action.ts';
-import {isAimedAt, type Line, type Places} from './places.ts';
+import {isAimedAt, isInitializer, type Line, type Places} from './places.ts';
 import type {Reach} from './survey.ts';
 
 export class Surveyed {
@@ -79,7 +79,9 @@ export class Surveyed {
     const covered = new Set(changed.map((line) => line.function));
     for (const line of this.unreached) covered.delete(line.function);
     const counts = (line: Line | undefined): boolean =>
-      line?.distance === 'changed' || (line?.distance === 'function' && !covered.has(line.function));
+      line !== undefined &&
+      !isInitializer(line) &&
+      (line.distance === 'changed' || (line.distance === 'function' && !covered.has(line.function)));
     return reaches.filter(({lines}) => lines.some(({line}) => counts(this.places.get(line))));
   }
 

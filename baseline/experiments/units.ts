@@ -5,6 +5,7 @@ import {parseLine} from '../../sim/linux/stall-places.ts';
 import {type Action, SETTLE} from './actions/action.ts';
 import {type Catalog, rankOfMeeting, takesDown, UNRELATED} from './actions/catalog.ts';
 import {costOf, type Draft, held, inOrder, isEvent, type Pair, type Place, positionsOf} from './draft.ts';
+import type {Lead} from './leads.ts';
 import {DISTANCES, type Line, type Places} from './places.ts';
 import type {Reach} from './survey.ts';
 
@@ -36,8 +37,12 @@ const PLACES_BEFORE_ERROR = 3;
 export const holdsOf = ({pair, places}: Unit): Draft[] =>
   pair === undefined ? [] : places.map((place) => held(pair, place));
 
+/** Those that the baseline makes at once. The two orders explain most holds, so the moments inside an event can wait. */
+export const firstSequencesOf = (unit: Unit): readonly Draft[] =>
+  isOnlyOfHolds(unit) ? unit.sequences.slice(0, 2) : unit.sequences;
+
 export const costOfUnit = (unit: Unit): number =>
-  [...unit.sequences, ...(isOnlyOfHolds(unit) ? [] : unit.sequences), ...holdsOf(unit)].reduce(
+  [...firstSequencesOf(unit), ...(isOnlyOfHolds(unit) ? [] : unit.sequences), ...holdsOf(unit)].reduce(
     (sum, draft) => sum + costOf(draft),
     0,
   );
@@ -115,7 +120,7 @@ export function unitsOfPairs(
       return sorted.map((place, index) => ({
         second,
         place,
-        rank: rank + Math.max(place.rank, (sorted[0]?.rank ?? 0) + Math.floor(index / perRank)),
+        rank: Math.max(0, rank + Math.max(place.rank, (sorted[0]?.rank ?? 0) + Math.floor(index / perRank))),
       }));
     });
   });
@@ -127,14 +132,20 @@ export function unitsOfPairs(
   });
 }
 
+const needsPeers = ({kind, usesUpCluster}: Action): boolean =>
+  kind === 'partition' || (kind === 'snapshot' && usesUpCluster === true);
+
 /** Every action of its site, by how closely it concerns the first. `near`: the names of those that the code relates to it. */
 export function usualSeconds(
-  {site, action}: Reach,
+  {reach: {site, action}, rank}: Pick<Lead, 'reach' | 'rank'>,
   catalog: Catalog,
   near: ReadonlySet<string>,
 ): Parameters<typeof unitsOfPairs>[2] {
+  // It ranks lower because it is held on one member too, but there it cannot meet these.
+  const isRepeated = rank === 1 && !isEvent(action) && site.setting.length === 0;
   const rankOf = (second: Action, member: string): number =>
-    Math.min(rankOfMeeting(action, second, member), near.has(second.name) ? 1 : UNRELATED);
+    Math.min(rankOfMeeting(action, second, member), near.has(second.name) ? 1 : UNRELATED) -
+    Number(isRepeated && needsPeers(second));
   return (member) => [[undefined, 0], ...catalog.at(site).map((second) => [second, rankOf(second, member)] as const)];
 }
 

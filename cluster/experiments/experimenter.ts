@@ -17,8 +17,16 @@ import {awaitVoters, handOver, reset} from './reset.ts';
 
 /** etcd commits its database, serves watches that are behind, and sends heartbeats every 100 ms. */
 export const SETTLE_US = 110_000;
-/** A move that takes longer waits for the held goroutine. A member needs longer to stop. */
-const BLOCKED_US: Readonly<Partial<Record<Move['do'], number>>> = {requests: 150_000, step: 2_000_000, heal: 3_000_000};
+/**
+ * A move that takes longer waits for the held goroutine. A member needs longer to stop. A hold outlasts a short lease,
+ * but not the time that members get to recover, or it would look like a failure to do so.
+ */
+const BLOCKED_US: Readonly<Partial<Record<Move['do'], number>>> = {
+  requests: 150_000,
+  step: 2_000_000,
+  heal: 3_000_000,
+  wait: 6_000_000,
+};
 /** Longer than etcd itself waits for a proposal. */
 const REQUEST_US = 8_000_000;
 /** For requests that a fault has delayed. */

@@ -31,9 +31,14 @@ function lineText({actions, actionCount, madeCount, plannedCount}: TriedLine): s
 /** A line of text for each changed line. Neighbours with the same text share one. */
 export function triedLines({lines}: ExperimentsSummary): string[] {
   const rows: {readonly file: string; readonly text: string; readonly numbers: string[]}[] = [];
-  for (const line of lines) {
+  const parsed = lines.map((line) => {
     const [, file = '', number = ''] = /^(.*):(\d+)$/.exec(line.name) ?? [];
-    const text = lineText(line);
+    return {file, number, text: lineText(line)};
+  });
+  // They arrive in the order of their instructions.
+  const files = parsed.map(({file}) => file);
+  parsed.sort((a, b) => files.indexOf(a.file) - files.indexOf(b.file) || Number(a.number) - Number(b.number));
+  for (const {file, number, text} of parsed) {
     const last = rows.at(-1);
     if (last?.file === file && last.text === text) last.numbers.push(number);
     else rows.push({file, text, numbers: [number]});

@@ -75,7 +75,7 @@ export function rankOfMeeting(first: Action, second: Action, member: string): nu
     if (second.usesUpCluster === true || second.kind === 'snapshot' || second.kind === 'time') return 2 + second.rank;
     const isSharpest = takesDown(second, member)
       ? killsAfterCommit(second)
-      : !second.subjects.includes('short leases') && second.moves[0]?.do !== 'wait';
+      : !second.subjects.includes('short leases') && !killsAfterCommit(second);
     return 2 * second.rank + Number(!isSharpest);
   }
   const {meetsAllKeys = false} = second;

@@ -1,6 +1,7 @@
 // baseline/experiments/actions/events.ts: the actions that happen to a cluster: each fault of the search's table on each member,
 // in a short and a long form, snapshots, and time that passes.
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {PATIENCE_US} from '../../../cluster/experiments/moves.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {FAULT_SETTINGS, type FaultSetting} from '../../../cluster/faults/fault-settings.ts';
 import {call} from '../../../scenarios/search/space/calls.ts';
@@ -18,6 +19,8 @@ const USUAL_PERCENT = 10;
 const ELECTION_US = 1_200_000;
 /** Longer than any timer of etcd's defaults that an experiment can wait for, such as that of checkpoints and tokens. */
 const MINUTES_US = 330_000_000;
+/** More than the next leader writes, so that some are not overwritten but cut off. */
+const LOST_COUNT = 6;
 /** In a cluster for actions that need snapshots. */
 export const SNAPSHOT_LIMITS = {snapshotCount: 40, snapshotCatchUpEntries: 3} as const;
 
@@ -52,6 +55,39 @@ const spend = (times: number): Move => ({
 });
 const SNAPSHOT = spend(SNAPSHOT_LIMITS.snapshotCount + SNAPSHOT_LIMITS.snapshotCatchUpEntries + 2);
 
+const at = (member: string, ...move: Parameters<typeof requests>): Move => ({...requests(...move), member});
+
+/** While `who` is cut off, the others acknowledge a write that it does not know. A leader also gets entries that it must give up. */
+function bothSides(who: string): Move[] {
+  const other = who === 'm1' ? 'm2' : 'm1';
+  const lost = at(who, `puts at ${who}`, {...call('KV/Put', {key: 'c', value: 'lost'}), times: LOST_COUNT});
+  return [
+    faultOf('partition', who),
+    ...(who === 'm1' ? [lost, pause(ELECTION_US - PATIENCE_US)] : []),
+    at(other, `a put at ${other}`, call('KV/Put', {key: 'a', value: 'majority'})),
+    at(who, `a read at ${who}`, call('KV/Range', {key: 'a'})),
+  ];
+}
+
+const restartOf = (who: string): Move[] => [faultOf('kill', who), {...HEAL, name: `the restart of ${who}`}];
+
+function splitActions(own: string): Action[] {
+  const action = (name: string, moves: readonly Move[]): Action => ({
+    name,
+    kind: 'partition',
+    subjects: SUBJECTS,
+    moves,
+    rank: 0,
+  });
+  const deposed = [...bothSides('m1'), HEAL];
+  return [
+    // What held code has asked of the other members arrives before it is cut off.
+    action(`the isolation of ${own}, with requests on both sides`, [SETTLE, ...bothSides(own), HEAL]),
+    action('the isolation of m1 until another member leads, with requests on both sides', deposed),
+    {...action('a restart of m1 after it has given up entries', [...deposed, ...restartOf('m1')]), kind: 'kill'},
+  ];
+}
+
 function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): Action[] {
   const fault = faultOf(kind, who);
   const {percent} = FAULTS[kind];
@@ -79,7 +115,7 @@ function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): A
   return [
     form('', isCrash ? [fault] : [fault, SETTLE], isCrash ? {} : {rank: lower}),
     ...(isCrash ? [form(' after the next commit', [SETTLE, fault])] : []),
-    ...(isOfLeader
+    ...(isOfLeader && kind !== 'partition'
       ? [form(' until another member leads', [fault, pause(ELECTION_US)], isCrash ? {rank: lower} : {})]
       : []),
     form(' for longer than a lease lasts', [fault, pause(LONG_US)], {
@@ -91,10 +127,9 @@ function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): A
 
 function snapshotActions(memberCount: number, own: string): Action[] {
   const common = {kind: 'snapshot', subjects: SUBJECTS, needsSnapshots: true} as const;
-  const restart = (who: string): Move[] => [faultOf('kill', who), {...HEAL, name: `the restart of ${who}`}];
   const local: Action[] = [
     {...common, name: 'a raft snapshot', moves: [SNAPSHOT], rank: 0},
-    {...common, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restart(own)], rank: 0},
+    {...common, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restartOf(own)], rank: 0},
   ];
   if (memberCount === 1) return local;
   const arrival = {...HEAL, name: `the snapshot for ${own}`};
@@ -107,12 +142,12 @@ function snapshotActions(memberCount: number, own: string): Action[] {
     rank,
     usesUpCluster: true,
   });
-  const behind = [faultOf('partition', own), SNAPSHOT, arrival];
+  const behind = [faultOf('partition', own), SNAPSHOT, SETTLE, arrival];
   return [
     ...local.map((one): Action => ({...one, rank: 1})),
     catchUp(`a snapshot for ${own}, which was cut off`, behind, 0),
     catchUp(`a snapshot for ${own}, which was down`, [faultOf('kill', own), SNAPSHOT, arrival], 1),
-    catchUp(`a restart of ${own} after it has got a snapshot`, [...behind, ...restart(own)], 0),
+    catchUp(`a restart of ${own} after it has got a snapshot`, [...behind, ...restartOf(own)], 0),
   ];
 }
 
@@ -133,6 +168,7 @@ export function eventActions(memberCount: number, own: string): Action[] {
     time('a pause in which a lease expires', LONG_US, 0),
     ...(memberCount === 1 ? [time('a pause of several minutes', MINUTES_US, 2)] : []),
     ...kinds.flatMap((kind) => targets.flatMap((who) => faultActions(kind, who, memberCount))),
+    ...(memberCount > 1 ? splitActions(own) : []),
     ...snapshotActions(memberCount, own),
   ];
 }

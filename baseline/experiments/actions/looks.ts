@@ -10,6 +10,8 @@ const ALL_KEYS = {key: '\0', range_end: '\0'} as const;
 export const AFTER_RESTART = ' after a restart';
 const HISTORY_STREAM = 1;
 const TOKENS = {alice: "alice's token", bob: "bob's token", stale: 'an earlier token'} as const;
+/** bob may read only the second, so both a new permission and a lost one show. */
+const GUARDED_KEYS = ['a', 'b'];
 const [, SECOND = 0, , LAST = 0] = REVISIONS;
 
 const everywhere = (...move: Parameters<typeof requests>): Move => onAll(requests(...move));
@@ -40,10 +42,10 @@ const READS: Readonly<Partial<Record<Subject, readonly Move[]>>> = {
     everywhere('the roles of each user', ...['alice', 'bob', 'carol'].map((name) => call('Auth/UserGet', {name}))),
     everywhere('the permissions of each role', ...['r0', 'r1', 'r2'].map((role) => call('Auth/RoleGet', {role}))),
     ...Object.entries(TOKENS).map(([as, token]) =>
-      everywhere(`a read with ${token}`, {
-        ...call('KV/Range', {key: 'b', count_only: true}),
-        as: as as keyof typeof TOKENS,
-      }),
+      everywhere(
+        `a read with ${token}`,
+        ...GUARDED_KEYS.map((key) => ({...call('KV/Range', {key, count_only: true}), as: as as keyof typeof TOKENS})),
+      ),
     ),
   ],
 };
