@@ -16,8 +16,8 @@ const FORMS_MAX = 5;
 const LIFETIMES_US = [3 * SECOND_US, 300 * SECOND_US];
 /** None ends at the moment at which a timer fires, and the last two are after that. */
 const AGE_STEPS = {count: 5, part: 0.28} as const;
-/** The TTL of a lease that outlives a timer, and the part of it after which it must still exist. */
-const RENEWED = {timerCount: 4, part: 0.85} as const;
+/** The TTL of a lease that outlives a timer, and the parts of it that pass before its renewal and after it. */
+const RENEWED = {timerCount: 4, before: 0.6, after: 0.75} as const;
 const RECOVERIES = ['snapshot', 'snapshot-restore', 'restart', 'time'];
 
 const sequenceUnit = (reach: Reach, rank: number, sequences: readonly Draft[]): Unit => ({
@@ -119,7 +119,7 @@ function waitOf(us: number): Action {
 function lateRenewal(timerUs: number): Action[] {
   const ttlUs = RENEWED.timerCount * timerUs;
   const {grant, renewal, look} = leaseOf(Math.ceil(ttlUs / SECOND_US));
-  return [grant, waitOf(timerUs * AGE_STEPS.count * AGE_STEPS.part), renewal, waitOf(ttlUs * RENEWED.part), look];
+  return [grant, waitOf(ttlUs * RENEWED.before), renewal, waitOf(ttlUs * RENEWED.after), look];
 }
 
 /**
