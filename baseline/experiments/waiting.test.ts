@@ -44,5 +44,5 @@ test('while the member of the requests is away, the leader gets the changes', ()
     moves.findIndex((move) => move.do === 'heal'),
   );
   expect(during.length).toBeGreaterThan(5);
-  expect(new Set(during.map(({member}) => member))).toEqual(new Set(['m1']));
+  expect(new Set(during.filter((move) => move.do === 'requests').map(({member}) => member))).toEqual(new Set(['m1']));
 });

@@ -21,3 +21,13 @@ test('each action has its own name, and makes an experiment that a stored plan c
   const stored = JSON.parse(JSON.stringify({opening: [], list}));
   expect(experimentProblems(experimentsSchema.parse(stored))).toEqual([]);
 });
+
+test.each(['m1', 'm2'])('while %s is cut off, the others get a write, and then it gets a read', (who) => {
+  const stepsOf = ({moves}) =>
+    moves.flatMap((move) => {
+      if (move.do === 'requests') return `${move.calls[0].rpc} ${move.member === who ? 'inside' : 'outside'}`;
+      return move.do === 'fault' ? `${move.fault.kind} ${move.fault.target.names}` : [];
+    });
+  const usual = actions.filter(({rank}) => rank === 0).map((action) => stepsOf(action).join());
+  expect(usual).toContainEqual(expect.stringMatching(`^partition ${who},.*KV/Put outside,KV/Range inside$`));
+});

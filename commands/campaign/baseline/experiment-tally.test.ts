@@ -14,7 +14,7 @@ const early = {plannedCount: 10, isComplete: false, lines: {'kv.go:1': line(4)}}
 const whole = {
   plannedCount: 30,
   isComplete: true,
-  lines: {'kv.go:1': line(9), 'kv.go:2': line(9), 'kv.go:5': line(0, [])},
+  lines: {'kv.go:2': line(9), 'kv.go:5': line(0, []), 'kv.go:1': line(9)},
 };
 const made = {'kv.go:1': 3, 'kv.go:2': 3};
 const PARTS = [
