@@ -1,5 +1,6 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
 // empty project, and runs the commands of the README and the guides, and the examples of docs/examples/. The git URL names the last commit.
+// `--packed FOLDER` takes the tarball from there. Packing rewrites dist/, so it must not run beside the tests.
 import {exec} from 'node:child_process';
 import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -206,7 +207,7 @@ async function followGuide(name: string, shell: Shell): Promise<boolean> {
 }
 
 await runTool('newcomer', async () => {
-  const {values} = parseArgs({options: {node: {type: 'string', default: OLDEST_AND_NEWEST}}});
+  const {values} = parseArgs({options: {node: {type: 'string', default: OLDEST_AND_NEWEST}, packed: {type: 'string'}}});
   const settings = values.node.split(',').map((major) => {
     const setting = SETTINGS[major];
     if (setting === undefined)
@@ -221,7 +222,8 @@ await runTool('newcomer', async () => {
   const mirror = await useMirror();
   try {
     const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
-    if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
+    if (values.packed !== undefined) cpSync(join(values.packed, TARBALL), join(folder, TARBALL));
+    else if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
     const results = await Promise.all(settings.map((setting) => trySetting(setting, folder, readme)));
     return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {
