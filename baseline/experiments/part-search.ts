@@ -2,7 +2,6 @@
 // their records.
 import type {Finding} from '../../history/findings/finding.ts';
 import {isDifference, signatureOf} from '../../history/findings/same-failure.ts';
-import type {RunRecord} from '../../history/run-record.ts';
 import {problemsOf} from '../runs/judge-pair.ts';
 import {unexpectedOf} from './comment.ts';
 import {type Draws, unitsFor} from './drawn.ts';
@@ -20,8 +19,9 @@ const DRAWN_COST = {sequences: 1_500, pairs: 2_500} as const;
 const SUSPECTS_MAX = 12;
 const NARROWING_TRIALS = 16;
 
-export const isOnlyChanged = (record: RunRecord): boolean =>
-  problemsOf(record).every(({rule}) => rule === 'changed-outcome');
+/** `old`: the signatures of what the baseline has too. Such a failure in the same run must not make an intended change fail. */
+export const isOnlyChanged = (problems: readonly Finding[], old: ReadonlySet<string>): boolean =>
+  problems.every((one) => one.rule === 'changed-outcome' || old.has(signatureOf(one)));
 
 interface SearchOptions extends Labs {
   readonly seed: number;
@@ -121,7 +121,7 @@ export class PartSearch {
       ...recorded,
       line: held !== undefined && known.places.get(held)?.distance !== 'package' ? held : changed,
     };
-    if (isOnlyChanged(shown.record)) this.changed.push(shown);
+    if (isOnlyChanged(problemsOf(shown.record), this.old)) this.changed.push(shown);
     else if (problemsOf(shown.record).filter(isNew).every(isAccepted)) this.accepted ??= shown;
     else this.found = shown;
   }

@@ -6,7 +6,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {Draws} from './drawn.ts';
 import {type Lab, labsOf} from './lab.ts';
-import {isOnlyChanged, PartSearch} from './part-search.ts';
+import {PartSearch} from './part-search.ts';
 import {scheduleOf} from './schedule.ts';
 import {type ExperimentsTask, systematicCountBefore} from './task.ts';
 import {type Tried, triedIn} from './tried.ts';
@@ -43,6 +43,6 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   const surveyCost = isDrawn ? 0 : known.surveyCost - (schedule.part(number - 1)?.surveyCost ?? 0);
   const cost = Math.round(surveyCost + build.cost + (baseline?.cost ?? 0));
   const tried = triedIn({...search, ...place, cost, index: task.index, known, isFirstOfSurvey, shown});
-  const record = shown?.record;
-  return {tried, record, hasChangedOnly: record !== undefined && isOnlyChanged(record), totals: build.totals};
+  const hasChangedOnly = shown !== undefined && shown === search.changed[0];
+  return {tried, record: shown?.record, hasChangedOnly, totals: build.totals};
 }
