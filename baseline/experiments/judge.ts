@@ -122,7 +122,7 @@ export class Judge {
       }
       // If the build differs without a hold too, that is the simpler finding, and it can be intended.
       const sequences = isDue() ? this.run(this.build, unit.sequences) : early;
-      reference.results.unshift(...sequences.filter(({problems}) => problems.length === 0));
+      reference.results.unshift(...sequences.filter((result) => !isProblem(this.outcomeOf(result))));
       for (const [index, result] of sequences.entries()) {
         const compared = before?.[index] ?? {...result, problems: []};
         suspects.push({unit, result, draft: unit.sequences[index] as Draft, reference: referenceOf([compared])});
