@@ -27,6 +27,8 @@ interface SearchOptions extends Labs {
   readonly seed: number;
   readonly known: Part;
   readonly isAccepted: (finding: Finding) => boolean;
+  /** Only outcomes that break this rule are examined. */
+  readonly rule?: Finding['rule'];
 }
 
 export class PartSearch {
@@ -47,7 +49,7 @@ export class PartSearch {
   }
 
   make(units: readonly Unit[], lines: readonly string[]): Made[] {
-    const {judge, known} = this.options;
+    const {judge, known, rule} = this.options;
     const reached = new Set(known.reaches.flatMap((reach) => reach.lines.map(({line}) => line)));
     const unreached = [...known.places.values()].filter(
       ({name, distance}) => distance === 'changed' && !reached.has(name),
@@ -56,6 +58,7 @@ export class PartSearch {
     this.made.push(...made);
     let examinedCount = 0;
     for (const suspect of suspects) {
+      if (rule !== undefined && !suspect.result.problems.some((one) => one.rule === rule)) continue;
       if (judge.noveltiesIn(suspect).length === 0) continue;
       if (this.isKnownChange(suspect)) continue;
       if (this.found !== undefined || examinedCount++ >= SUSPECTS_MAX) this.unexamined.push(suspect);
