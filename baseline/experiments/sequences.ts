@@ -5,7 +5,6 @@ import type {Move} from '../../cluster/experiments/experiment-schema.ts';
 import {type Action, pause, renamed, SETTLE} from './actions/action.ts';
 import {type BulkChange, bulkChanges} from './actions/bulk-changes.ts';
 import {allRequests, type Catalog} from './actions/catalog.ts';
-import {leaseOf} from './actions/histories.ts';
 import {type Draft, isEvent, type Site} from './draft.ts';
 import {timerUsOf} from './settings.ts';
 import type {Reach} from './survey.ts';
@@ -16,8 +15,6 @@ const FORMS_MAX = 5;
 const LIFETIMES_US = [3 * SECOND_US, 300 * SECOND_US];
 /** None ends at the moment at which a timer fires, and the last two are after that. */
 const AGE_STEPS = {count: 5, part: 0.28} as const;
-/** The TTL of a lease that outlives a timer, and the parts of it that pass before its renewal and after it. */
-const RENEWED = {timerCount: 4, before: 0.6, after: 0.75} as const;
 const RECOVERIES = ['snapshot', 'snapshot-restore', 'restart', 'time'];
 
 const sequenceUnit = (reach: Reach, rank: number, sequences: readonly Draft[]): Unit => ({
@@ -115,13 +112,6 @@ function waitOf(us: number): Action {
   return {name: move.name, kind: 'time', subjects: ['history', 'leases'], moves: [move], rank: 0};
 }
 
-/** A lease that is renewed after the timer has fired, and looked at shortly before it may end. */
-function lateRenewal(timerUs: number): Action[] {
-  const ttlUs = RENEWED.timerCount * timerUs;
-  const {grant, renewal, look} = leaseOf(Math.ceil(ttlUs / SECOND_US));
-  return [grant, waitOf(ttlUs * RENEWED.before), renewal, waitOf(ttlUs * RENEWED.after), look];
-}
-
 /**
  * What ends after some time can be renewed by mistake, or end too soon. So the action and a write come several times
  * during that time, and after it. Without a timer in the setting, it is that of short leases, and of etcd's defaults.
@@ -135,10 +125,7 @@ export function unitsOfAges(reach: Reach, rank: number): Unit[] {
   const steps = lifetimes.map((us) =>
     Array.from({length: AGE_STEPS.count}, () => [waitOf(us * AGE_STEPS.part), ...step]),
   );
-  const outlives = own > 0 && own <= (LIFETIMES_US[0] ?? 0) && action.subjects.includes('leases');
-  return [...steps.map((all) => all.flat()), ...(outlives ? [lateRenewal(own)] : [])].map((actions) =>
-    sequenceUnit(reach, rank, [chain(site, actions)]),
-  );
+  return steps.map((all) => sequenceUnit(reach, rank, [chain(site, all.flat())]));
 }
 
 /** For a lead. */

@@ -7,7 +7,7 @@ import type {Fields} from '../../../cluster/generator/bindings.ts';
 import type {Plain} from '../../../cluster/generator/codec.ts';
 import type {CallOf} from '../../../cluster/requests/request-schema.ts';
 import {call, numbered, revisionAt, USUAL_KEYS, WATCH, watch} from '../../../scenarios/search/space/calls.ts';
-import {type Action, onAll, requests, SETTLE, type Subject} from './action.ts';
+import {onAll, requests, SETTLE, type Subject} from './action.ts';
 
 /** P is a put, L and M are puts with the first and the second lease, D is a deletion, and a dot is nothing. */
 const SHORT = ['PP', 'L', 'PD', '', 'P', 'PDP', 'PPD', 'PPP', 'LP', 'LD', 'PL', 'LM'];
@@ -23,7 +23,6 @@ export const REVISIONS: readonly Plain[] = Array.from({length: STEP_COUNT}, (_, 
 
 export const LEASES = {withKeys: 1, withMovedKey: 2, empty: 3, revoked: 4, grantedAgain: 5, unknown: 6} as const;
 const SHORT_LEASES = {expiring: 11, renewed: 12} as const;
-const LATE_LEASE = 13;
 /** Clients choose ids, and etcd stores them as unsigned numbers in some places. */
 const NEGATIVE_LEASE = -2;
 const LONG_TTL = 600;
@@ -39,24 +38,6 @@ const grant = (ID: number, TTL = LONG_TTL): CallOf<'call'> => ({
 });
 export const revoke = (ID: number): CallOf<'call'> => call('Lease/LeaseRevoke', {ID});
 export const txnOf = (success: readonly Fields[]): CallOf<'call'> => call('KV/Txn', {success});
-
-/** A lease with a key, whose age the experiment chooses. */
-export function leaseOf(ttl: number): Readonly<Record<'grant' | 'renewal' | 'look', Action>> {
-  const action = (name: string, moves: readonly Move[]): Action => ({
-    name,
-    kind: name,
-    subjects: ['leases'],
-    moves,
-    rank: 0,
-  });
-  const [granted, renewed, asked] = [`the grant of a lease of ${ttl} s`, 'its renewal', 'a request for its time'];
-  const put = call('KV/Put', {key: 'late', lease: LATE_LEASE});
-  return {
-    grant: action(granted, [requests(granted, grant(LATE_LEASE, ttl)), requests('the put of its key', put)]),
-    renewal: action(renewed, [requests(renewed, {op: 'send', ...RENEWALS, request: {ID: LATE_LEASE}})]),
-    look: action(asked, [requests(asked, call('Lease/LeaseTimeToLive', {ID: LATE_LEASE}))]),
-  };
-}
 
 const LEASE_OF: Readonly<Record<string, Fields>> = {L: {lease: LEASES.withKeys}, M: {lease: LEASES.withMovedKey}};
 
