@@ -139,4 +139,7 @@ export function* reset(site: Site, used: string): Fiber<number | undefined> {
 export function* handOver(site: Site, used: string): Fiber<void> {
   if (used.includes('AuthEnable')) yield* ask(site, 'Auth/AuthDisable');
   yield* remove(site, ALARMS);
+  // What would block the next reset must also show when an experiment is alone. etcd takes the same locks before it rejects this
+  // revision, so the history stays for the last checks. etcd: store.Compact.
+  yield* ask(site, 'KV/Compact', {revision: 1});
 }
