@@ -7,7 +7,7 @@ import type {Reach} from './survey.ts';
 
 export class Surveyed {
   readonly change: Change | undefined;
-  /** False: nothing is known to have changed, so all locks and channels count. */
+  /** False: no change is known, or only one of initial values, so all locks and channels among the places count. */
   readonly isAimed: boolean;
   /** Both are replaced and never changed, because each part keeps those of its time. */
   places: Places;
@@ -17,7 +17,7 @@ export class Surveyed {
   constructor(places: Places, change: Change | undefined) {
     this.places = places;
     this.change = change;
-    this.isAimed = [...places.values()].some(isAimedAt);
+    this.isAimed = [...places.values()].some((line) => isAimedAt(line) && !isInitializer(line));
   }
 
   add(found: readonly Reach[]): void {
