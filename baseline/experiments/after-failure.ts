@@ -66,9 +66,8 @@ export async function experimentFor(
     });
   const waiting = new Waiting();
   for (const unit of units) waiting.add(unit);
-  const isOther = ({rule}: Finding): boolean => rule !== finding.rule;
   const labs = labsOf({...subject, baseline: before});
-  const search = new PartSearch({...labs, seed: record.seed, known, isAccepted: isOther, rule: finding.rule});
+  const search = new PartSearch({...labs, seed: record.seed, known, rule: finding.rule});
   for (let round = 0; round < ROUND_COUNT && search.found === undefined; round++)
     search.make(waiting.take(ROUND_COST, RANK_MAX), []);
   return search.found;

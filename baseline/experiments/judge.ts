@@ -122,7 +122,7 @@ export class Judge {
       }
       // If the build differs without a hold too, that is the simpler finding, and it can be intended.
       const sequences = isDue() ? this.run(this.build, unit.sequences) : early;
-      reference.results.unshift(...sequences.filter((result) => !isProblem(this.outcomeOf(result))));
+      reference.results.unshift(...this.withoutNewProblems(sequences));
       for (const [index, result] of sequences.entries()) {
         const compared = before?.[index] ?? {...result, problems: []};
         suspects.push({unit, result, draft: unit.sequences[index] as Draft, reference: referenceOf([compared])});
@@ -161,9 +161,7 @@ export class Judge {
     const learn = (drafts: readonly Draft[], novelties = this.noveltiesIn(suspect)): void => {
       const isEnough = (outcome: Outcome): boolean => novelties.every((novelty) => shows(outcome, novelty));
       const results = this.run(oracle, drafts, {isEnough});
-      reference.results.push(
-        ...(oracle === this.build ? results.filter(({problems}) => problems.length === 0) : results),
-      );
+      reference.results.push(...(oracle === this.build ? this.withoutNewProblems(results) : results));
     };
     if (pair !== undefined && !reference.hasAllOrders && isOdd()) {
       reference.hasAllOrders = true;
@@ -243,6 +241,11 @@ export class Judge {
   outcomeOf({outcome, problems}: Result): Outcome {
     const signatures = problems.map(signatureOf).filter((signature) => !this.old.has(signature));
     return {...outcome, ...Object.fromEntries(signatures.map((signature) => [`${PROBLEM}${signature}`, 'found']))};
+  }
+
+  /** A result of the build that fails a check excuses nothing. */
+  private withoutNewProblems(results: readonly Result[]): Result[] {
+    return results.filter((result) => !isProblem(this.outcomeOf(result)));
   }
 
   /** The novelties that show often enough in new clusters, with the last run that has shown one. */

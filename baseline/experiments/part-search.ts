@@ -26,8 +26,8 @@ export const isOnlyChanged = (problems: readonly Finding[], old: ReadonlySet<str
 interface SearchOptions extends Labs {
   readonly seed: number;
   readonly known: Part;
-  readonly isAccepted: (finding: Finding) => boolean;
-  /** Only outcomes that break this rule are examined. */
+  readonly isAccepted?: (finding: Finding) => boolean;
+  /** Only outcomes that break this rule are examined, and all other findings are accepted. */
   readonly rule?: Finding['rule'];
 }
 
@@ -116,7 +116,7 @@ export class PartSearch {
   private keep(confirmed: Confirmed | undefined, unit: Unit): void {
     const recorded = confirmed && this.recordOf(confirmed);
     if (recorded === undefined) return;
-    const {known, isAccepted} = this.options;
+    const {known, rule, isAccepted = (one: Finding): boolean => one.rule !== rule} = this.options;
     const isNew = (finding: Finding): boolean => !this.old.has(signatureOf(finding));
     const held = confirmed?.draft.hold?.line;
     const changed = unit.lines.find((name) => known.places.get(name)?.distance === 'changed');

@@ -48,14 +48,12 @@ function faultOf(kind: DrawnFaultKind, who: string): Move {
 
 export const powerCutOfAll = (): Move[] => [faultOf('power-off', 'all members'), HEAL];
 
-/** Entries that change no revision. */
-const spend = (times: number): Move => ({
-  ...requests('entries until a raft snapshot', {...call('KV/DeleteRange', {key: 'y'}), times}),
-  member: 'm1',
-});
-const SNAPSHOT = spend(SNAPSHOT_LIMITS.snapshotCount + SNAPSHOT_LIMITS.snapshotCatchUpEntries + 2);
-
 const at = (member: string, ...move: Parameters<typeof requests>): Move => ({...requests(...move), member});
+
+/** Entries that change no revision. */
+const spend = (times: number): Move =>
+  at('m1', 'entries until a raft snapshot', {...call('KV/DeleteRange', {key: 'y'}), times});
+const SNAPSHOT = spend(SNAPSHOT_LIMITS.snapshotCount + SNAPSHOT_LIMITS.snapshotCatchUpEntries + 2);
 
 /** While `who` is cut off, the others acknowledge a write that it does not know. A leader also gets entries that it must give up. */
 function bothSides(who: string): Move[] {
