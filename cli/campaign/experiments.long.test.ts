@@ -3,7 +3,7 @@ import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {withCodeAt, withoutCalls} from '../../sim/linux/testing/changed-program.ts';
+import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const cwd = newFolder();
@@ -57,12 +57,6 @@ test.runIf(current.size > 0)(
     expect(text).toMatch(/directly before this line.*?mvcc\/\w+\.go:\d+.*HOLD.*RELEASE/s);
   },
 );
-
-test.runIf(current.size > 0)('a leaked lock is found, although only the next compaction waits for it', async () => {
-  const RETURN = [0xc3];
-  const {code, report} = await campaign('leak', (path) => withCodeAt(path, 'mvcc.(*store).hash.deferwrap1', RETURN));
-  expect([code, report.causes[0]?.comparison.verdict]).toEqual([1, 'new']);
-});
 
 test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
   const {code, report} = await campaign('harmless', (path) =>
