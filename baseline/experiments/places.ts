@@ -5,7 +5,7 @@ import {functionSpecOf} from '../../cluster/binary/etcd-functions.ts';
 import {isOutsideMembers} from '../../cluster/binary/outside-members.ts';
 import type {Build} from '../../history/overrides.ts';
 import {spellingsOf} from '../../sim/linux/go-lines.ts';
-import type {GoFunction} from '../../sim/linux/go-table.ts';
+import type {GoFunction, GoTable} from '../../sim/linux/go-table.ts';
 import {nameOfLine, ownLinesOf} from '../../sim/linux/stall-places.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {type Effect, effectsIn} from '../../sim/linux/x86-64/effects.ts';
@@ -37,7 +37,7 @@ const PATH_PARTS = 3;
 const IRRELEVANT =
   /\/(?:metrics|logger|zap\w*|trace)\.go$|\/client\/pkg\/|\/pkg\/(?:v3\S*\/)?(?:flags|featuregate|osutil|traceutil)\//;
 
-const shortPathOf = (file: string): string =>
+export const shortPathOf = (file: string): string =>
   (spellingsOf(file).at(-1) ?? file).split('/').slice(-PATH_PARTS).join('/');
 const folderOf = (file: string): string => file.slice(0, file.lastIndexOf('/'));
 
@@ -99,6 +99,17 @@ function locksIn(functions: FunctionSpec, files: readonly string[]): Line[] {
 function filesOf({table, own}: FunctionSpec, names?: ReadonlySet<string>): string[] {
   const wanted = own.filter(({name}) => names?.has(name) !== false);
   return [...new Set(wanted.flatMap(({address}) => table.framesAt(address).at(-1)?.file ?? []))];
+}
+
+const ownFiles = new WeakMap<GoTable, ReadonlySet<string>>();
+
+/** Those of etcd, raft and bbolt, as the binary has recorded them. */
+export function ownFilesOf(build: Build): ReadonlySet<string> {
+  const functions = functionSpecOf(locateBuild(build));
+  if (functions === undefined) return new Set();
+  const files = ownFiles.get(functions.table) ?? new Set(filesOf(functions));
+  ownFiles.set(functions.table, files);
+  return files;
 }
 
 const byName = (lines: readonly Line[]): Places => new Map(lines.map((line) => [line.name, line]));

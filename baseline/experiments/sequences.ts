@@ -49,7 +49,7 @@ function around(site: Site, event: Action, inner: Action & Partial<BulkChange>):
 }
 
 /** All moves of these actions, one after the other. */
-function chain(site: Site, actions: readonly Action[], looks?: Draft['looks']): Draft {
+export function chain(site: Site, actions: readonly Action[], looks?: Draft['looks']): Draft {
   const moves = actions.flatMap((one, at) => [
     ...renamed(one.moves, (name) => (at === 0 ? name : `${name} (action ${at + 1})`)),
     SETTLE,

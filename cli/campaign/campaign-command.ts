@@ -27,7 +27,6 @@ import {isGuided, isPart, lastBuildOf} from '../../commands/campaign/spec.ts';
 import {firstPartOf, readState} from '../../commands/campaign/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../commands/campaign/state/stored-plans.ts';
 import {Stopper} from '../../commands/campaign/stopper.ts';
-import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
@@ -39,14 +38,14 @@ import {reproduceLine} from '../run/reproduce.ts';
 import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
-import {failOnOf} from './fail-on.ts';
+import {failOnOf, type GivenFailOn} from './fail-on.ts';
 
 /** The options as commander returns them. */
 export interface CampaignArguments extends SpecArguments {
   readonly jobs?: string;
   readonly queue?: Address;
   readonly state: string;
-  readonly failOn?: FailOn;
+  readonly failOn?: GivenFailOn;
   readonly accept?: string;
   readonly out: string;
   readonly json?: boolean;
@@ -127,7 +126,7 @@ async function runIn(
     threadCount,
     startedMs,
   }: WantedCampaign & {
-    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided'>;
+    readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided' | 'failsOnCost'>;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
     readonly startedMs: number;

@@ -15,7 +15,6 @@ import type {CampaignResults} from '../../commands/campaign/results/campaign-res
 import {readState} from '../../commands/campaign/state/state.ts';
 import {Stopper} from '../../commands/campaign/stopper.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
-import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isActive} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {shardRow} from '../../reports/campaign/words.ts';
@@ -25,13 +24,13 @@ import {exitCodeOfOutcome} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseCount, parseTimeLimitMs} from '../options/values.ts';
 import {programName} from '../program-name.ts';
-import {failOnOf} from './fail-on.ts';
+import {failOnOf, type GivenFailOn} from './fail-on.ts';
 
 /** The options as commander returns them. */
 export interface MergeArguments {
   readonly out: string;
   readonly state: string;
-  readonly failOn?: FailOn;
+  readonly failOn?: GivenFailOn;
   readonly accept?: string;
   readonly minRuns?: string;
   readonly requireAll?: boolean;

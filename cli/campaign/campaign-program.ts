@@ -96,8 +96,8 @@ function addNights(command: Command): void {
     .addOption(
       new Option(
         '--fail-on <causes>',
-        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result (default: any; with --baseline new, and an undecided cause gives exit code 3)',
-      ).choices(['any', 'new', 'undecided']),
+        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result. cost: as the default, and also a warning about a cost (default: any; with --baseline new, and an undecided cause gives exit code 3)',
+      ).choices(['any', 'new', 'undecided', 'cost']),
     )
     .option(
       '--accept <file>',

@@ -6,7 +6,7 @@ import {findPlant} from '../../cluster/plants.ts';
 import {checkedBinary, type LocalFiles} from '../../commands/campaign/queue/local-files.ts';
 import {planOrRecord, readPlan} from '../../commands/campaign/runs/plan-file.ts';
 import {withShippedCases} from '../../commands/campaign/shipped-cases.ts';
-import {type CampaignSpec, firstSeedOf} from '../../commands/campaign/spec.ts';
+import {type CampaignSpec, firstSeedOf, isOwnBaseline} from '../../commands/campaign/spec.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
 import {binaryOverride, type PlanOverride} from '../../history/overrides.ts';
@@ -106,6 +106,7 @@ export async function wantedCampaign(
   const overrides = await withProfile([...ofPlans, ...builds, ...warningOverrides(given), ...program]);
   const {targets, skipped, untested, cases, notes} = await targetsOf(names, {
     releases,
+    baseline: baseline && (isOwnBaseline({baseline: baseline.inSpec, overrides}) ? 'same-file' : 'differs'),
     overrides: [...overrides, ...binaries.map(({release, path}) => binaryOverride(release, path))],
   });
   const fixed = {

@@ -11,6 +11,7 @@ import {clientOf, engineOf, offers, releasesWithBinary} from '../../history/engi
 import {type PlanOverride, planFileIn, settingsIn} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
 import {counted} from '../../reports/format.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
@@ -31,6 +32,8 @@ export interface TargetChoice {
   readonly releases: readonly string[];
   /** Settings, plan and binaries. */
   readonly overrides: readonly PlanOverride[];
+  /** Absent: the campaign has none. */
+  readonly baseline?: 'differs' | 'same-file' | undefined;
 }
 
 /** The releases on which something runs, and why not on the others. */
@@ -55,12 +58,13 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
     if (name === 'all')
       return [
         ...(offers(engineOf(choice), 'functions') ? [EXPERIMENTS] : []),
+        ...(choice.baseline === 'differs' ? [COST] : []),
         ...allInOrder(
           shipped.fits.map(({scenario}) => scenario),
           engineOf(choice),
         ),
       ];
-    return isOwnPlan || name === EXPERIMENTS ? [name] : [findScenario(ALL_SCENARIOS, name).name];
+    return isOwnPlan || name === EXPERIMENTS || name === COST ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
   const own = [...new Set(names.filter(isCasePath).map(fromHere))];
   const cases = (await Promise.all(own.map((path) => caseNames(path, console.error)))).flat();
@@ -124,9 +128,12 @@ function requireExperiments(overrides: readonly PlanOverride[]): void {
     );
 }
 
-function fitOfScenario(scenario: string, {releases, overrides}: TargetChoice): Fit {
-  if (isPart({overrides: [...overrides]}, scenario))
+function fitOfScenario(scenario: string, {releases, overrides, baseline}: TargetChoice): Fit {
+  if (isPart({overrides: [...overrides]}, scenario)) {
+    if (scenario === COST && baseline === undefined)
+      throw new InputError('cost compares two builds: add --binary PATH --baseline PATH');
     return fitOf(scenario, [releases.at(-1)], () => requireExperiments(overrides));
+  }
   const etcd = releasesWithBinary(engineOf({overrides}));
   const check = (release: string | undefined): void =>
     requireRunnable(scenario, [...overrides, ...releaseOverride(release)]);

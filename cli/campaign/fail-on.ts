@@ -1,13 +1,23 @@
 // cli/campaign/fail-on.ts: `--fail-on` of `campaign` and `campaign merge`, whose default depends on the baseline.
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignSpec} from '../../commands/campaign/spec.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+
+export type GivenFailOn = FailOn | typeof COST;
 
 /** With a baseline, an undecided cause passes only if the user has asked for `new`. Throws InputError. */
 export function failOnOf(
-  given: FailOn | undefined,
-  {baseline}: Pick<CampaignSpec, 'baseline'>,
-): {readonly failOn: FailOn; readonly passesUndecided: boolean} {
+  given: GivenFailOn | undefined,
+  {baseline, targets}: Pick<CampaignSpec, 'baseline' | 'targets'>,
+): {readonly failOn: FailOn; readonly passesUndecided: boolean; readonly failsOnCost?: true} {
+  if (given === COST) {
+    if (baseline === undefined || !targets.some(({scenario}) => scenario === COST))
+      throw new InputError(
+        '--fail-on cost: this campaign compares no costs; give it --baseline, and `all` or `cost` as a scenario',
+      );
+    return {failOn: 'new', passesUndecided: false, failsOnCost: true};
+  }
   if (baseline === undefined && given === 'undecided')
     throw new InputError('--fail-on undecided: only a campaign with --baseline has undecided causes; use any or new');
   return {failOn: given ?? (baseline === undefined ? 'any' : 'new'), passesUndecided: given === 'new'};

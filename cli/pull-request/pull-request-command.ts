@@ -13,6 +13,7 @@ import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
 import {BUILDS_FOLDER, hashOfBuild, keepBuild} from '../../commands/pull-request/kept-builds.ts';
 import {BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
 import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
@@ -52,7 +53,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   const say = (line: string): void => (given.json === true ? console.error : console.log)(logLine(line));
   requireBuilds(given);
   // A mistake in these should not wait for two builds.
-  const minRuns = given.minRuns ?? minRunsOf(given);
+  const minRuns = given.minRuns ?? (names.join() === COST ? undefined : minRunsOf(given));
   parseJobs(given.jobs);
   readAccepted(given.accept);
   readState(given.state);

@@ -12,6 +12,8 @@ export interface PeerListener {
   isMember(host: string): boolean;
   /** What it returns is called when the message arrives. */
   sent(member: string, message: Message, side: Side): (() => void) | undefined;
+  /** For each frame from one member to another, with the number of messages that it completes. */
+  wrote?(byteCount: number, messageCount: number): void;
   /** A member uses a connection that cannot be read. No message is reported after that. */
   hidden(): void;
 }
@@ -45,6 +47,7 @@ export function tapPeers(network: SimNetwork, peerPort: number, listener: PeerLi
       isHidden = true;
       listener.hidden();
     }
+    if (connections.has(side) || connections.has(side.peer)) listener.wrote?.(frame.payload.length, messages.length);
     const waiting = messages.flatMap((message) => listener.sent(hostAt(side.localAddress), message, side) ?? []);
     if (waiting.length > 0) arrivals.set(frame, waiting);
   };

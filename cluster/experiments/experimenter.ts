@@ -11,6 +11,7 @@ import {REQUESTS_HOST} from '../requests/planned-requests.ts';
 import {Requester} from '../requests/requester.ts';
 import {allMovesOf, disturbs, type Experiment, type Experiments, type Hold, type Move} from './experiment-schema.ts';
 import {LineHold, LineTrace, type ReachedLine} from './line-traps.ts';
+import {Meters} from './meters.ts';
 import {type Hands, Moves, PATIENCE_US} from './moves.ts';
 import {type Outcome, Results} from './outcome.ts';
 import {awaitVoters, handOver, reset} from './reset.ts';
@@ -53,6 +54,8 @@ export interface ExperimentsObserver {
   readonly made: Made[];
   /** Asked after each experiment. */
   readonly isEnough?: ((made: Made) => boolean) | undefined;
+  /** Runs before each move of an experiment without a hold, and after the last one. */
+  readonly measure?: ((meters: Meters, env: Env, move: number) => Fiber<void>) | undefined;
 }
 
 type Cluster = Omit<Hands, 'env' | 'requester'>;
@@ -64,6 +67,7 @@ const rpcsIn = (moves: readonly Move[]): string =>
 
 export class Experimenter {
   readonly findings: Finding[] = [];
+  hasEnded = false;
   private readonly experiments: Experiments;
   private readonly cluster: Cluster;
   private readonly observer: ExperimentsObserver | undefined;
@@ -83,6 +87,7 @@ export class Experimenter {
     const requester = new Requester(env, {port, timeoutUs: REQUEST_US, isHealed: () => false});
     const hands = {...this.cluster, env, requester};
     const used = yield* this.makeAll(hands);
+    this.hasEnded = true;
     yield* handOver(hands, `${rpcsIn(this.experiments.opening)} ${used}`);
   }
 
@@ -90,6 +95,8 @@ export class Experimenter {
   private *makeAll(hands: Hands): Fiber<string> {
     const {port} = this.cluster;
     const {opening, list} = this.experiments;
+    const {lines = [], measure: observe} = this.observer ?? {};
+    const measure = observe?.bind(undefined, new Meters(hands), hands.env);
     let used = '';
     let isReady = yield* this.open(hands, opening);
     for (const [index, experiment] of list.entries()) {
@@ -100,7 +107,7 @@ export class Experimenter {
       }
       const made: Made = {fromUs: port.nowUs(), outcome: undefined, stack: undefined, reached: []};
       this.observer?.made.push(made);
-      made.outcome = yield* new Trial(hands, experiment, {revision, made, lines: this.observer?.lines ?? []}).make();
+      made.outcome = yield* new Trial(hands, experiment, {revision, made, lines, measure}).make();
       this.judge(experiment, made.outcome, made.stack);
       used = rpcsIn(allMovesOf(experiment));
       isReady = made.outcome[RECOVERY] === undefined && this.observer?.isEnough?.(made) !== true;
@@ -138,6 +145,7 @@ interface TrialOptions {
   readonly revision: number;
   readonly made: Made;
   readonly lines: readonly string[];
+  readonly measure: ((move: number) => Fiber<void>) | undefined;
 }
 
 class Trial {
@@ -169,11 +177,13 @@ class Trial {
     }
     pin();
     for (let at = 0; at < experiment.moves.length; at++) {
+      if (options.measure !== undefined) yield* options.measure(at);
       if (at === hold?.move) {
         yield* this.traced(this.hold(hold));
         at += hold.during;
       } else yield* this.traced(this.whole(experiment.moves[at] as Move));
     }
+    if (options.measure !== undefined) yield* options.measure(experiment.moves.length);
     yield* this.recover([...past, ...experiment.moves]);
     moves.results = this.resultsOf([]);
     for (const move of moves.lost.size === 0 ? looks : []) {

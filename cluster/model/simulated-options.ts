@@ -35,6 +35,7 @@ export interface SimulatedOptions extends WorldOptions {
   readonly goVariables?: Readonly<Record<string, number>> | undefined;
   /** For binaries; see LinuxSpec. */
   readonly savesWakeUps?: boolean | undefined;
+  readonly isMetered?: boolean | undefined;
   /** For binaries: the database is read after each of its syncs. The run is the same with and without that. */
   readonly readsEverySync?: boolean | undefined;
   /** For binaries with gofail: the only failpoints that the run will arm. Default: any. */

@@ -10,6 +10,7 @@ import {CHANGE_FIELDS} from '../../baseline/change/change.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn, planFileIn} from '../../history/overrides.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
 
 const whole = z.number().int().min(0);
 
@@ -85,21 +86,25 @@ export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignS
 export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true || offers(engineOf(spec), 'functions');
 
 /** Is the baseline the same file as the tested build? */
-export const isOwnBaseline = ({baseline, overrides}: CampaignSpec): boolean =>
+export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
   baseline !== undefined && buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
 
 /** Its SHA-256; empty: there is none. */
 export const lastBuildOf = ({overrides}: CampaignSpec): string =>
   Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
 
-/** Is it a part of the experiments? A plan of the user can have that name too. */
+/** Is it a part of the experiments, or of the comparison of costs? A plan of the user can have that name too. */
 export const isPart = ({overrides}: Pick<CampaignSpec, 'overrides'>, scenario: string): boolean =>
-  scenario === EXPERIMENTS && planFileIn(overrides) === undefined;
+  (scenario === EXPERIMENTS || scenario === COST) && planFileIn(overrides) === undefined;
 
 /** The scenarios and cases, each once. */
 export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [
   ...new Set(targets.map(({scenario}) => scenario)),
 ];
+
+/** Such a campaign ends when it has compared all actions, and says nothing about failures. */
+export const hasOnlyCost = (spec: Pick<CampaignSpec, 'targets' | 'overrides'>): boolean =>
+  scenariosOf(spec).join() === COST && isPart(spec, COST);
 
 /** The cases that take turns (see RunOrder). A shard or a short campaign need not run all of them. */
 export const inTurnsOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] =>

@@ -1,6 +1,9 @@
 // reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
 // new ones first, and then those for changed lines that never ran.
+import {groupBy} from '../../base/group-by.ts';
 import {printable} from '../../base/printable.ts';
+import type {ReportedCost} from '../baseline/cost-summary.ts';
+import {costAdvice, costCells, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
 import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
@@ -23,8 +26,12 @@ interface Annotation {
 /** The commands, without line ends. */
 export function annotationLines(report: CampaignReport): string[] {
   const all = sortedCauses(report).map((cause) => annotationOf(cause, report));
-  const isTold = report.outcome === 'passed' || (report.outcome === 'failed' && all[0]?.level === 'error');
+  const costs = costAnnotations(report);
+  const isTold =
+    report.outcome === 'passed' ||
+    (report.outcome === 'failed' && [all[0], costs[0]].some((one) => one?.level === 'error'));
   if (!isTold) all.unshift({level: 'error', title: 'etcdsim campaign', lines: [firstLine(report)]});
+  all.push(...costs);
   const {lines: changed = [], warnings = []} = report.trust.changedLines ?? {};
   if (warnings.length > 0) all.push({level: 'warning', title: 'The diff may not fit the builds', lines: warnings});
   all.push(...missedRanges(changed).map(missedAnnotation));
@@ -44,6 +51,26 @@ export function annotationLines(report: CampaignReport): string[] {
   });
 }
 
+/** One for each name, at the changed line that leads to it. */
+function costAnnotations(report: CampaignReport): Annotation[] {
+  const {cost} = report;
+  if (cost === undefined) return [];
+  return [...groupBy(cost.differences.filter(isOpenWarning), ({name}) => name)].map(([name, all]) => {
+    const first = all[0] as ReportedCost;
+    const [action, measure, baseline, build, change] = costCells(first);
+    return {
+      level: cost.failsJob ? 'error' : 'warning',
+      title: name,
+      lines: [
+        `${action}: ${measure} from ${baseline} to ${build}; ${change}`,
+        ...placeLines(first),
+        costAdvice({...cost, differences: all}),
+      ],
+      range: rangeOf(first.places.find(({changedLine}) => changedLine !== undefined)?.changedLine, report),
+    };
+  });
+}
+
 const missedAnnotation = (range: MissedRange): Annotation => ({
   level: 'warning',
   title: 'Changed code that never ran',
@@ -53,8 +80,8 @@ const missedAnnotation = (range: MissedRange): Annotation => ({
 });
 
 /** Only the diff tells the path of a file in the repository. */
-function rangeOf({experiment}: ReportedCause, {trust}: CampaignReport): Annotation['range'] {
-  const [, file = '', line] = /^(.*):(\d+)$/.exec(experiment?.line ?? '') ?? [];
+function rangeOf(name: string | undefined, {trust}: CampaignReport): Annotation['range'] {
+  const [, file = '', line] = /^(.*):(\d+)$/.exec(name ?? '') ?? [];
   const isInDiff = trust.changedLines?.lines.some((one) => one.file === file) === true;
   return isInDiff ? {file, first: Number(line), last: Number(line)} : undefined;
 }
@@ -66,7 +93,7 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
     level: isFailing(cause, report) ? 'error' : ['open', 'undecided'].includes(tagOf(cause)) ? 'warning' : 'notice',
     title: `${statusWord(cause, report)} ${cause.name}`,
     lines: lines.filter((line) => line !== ''),
-    range: rangeOf(cause, report),
+    range: rangeOf(cause.experiment?.line, report),
   };
 }
 

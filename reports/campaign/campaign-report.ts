@@ -1,6 +1,8 @@
 // reports/campaign/campaign-report.ts: the result of a campaign as one document. The terminal, the page, JUnit, the job summary and the annotations are made from it
 // alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
 
+import type {CostSummary} from '../baseline/cost-summary.ts';
+
 /** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
 export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
 
@@ -273,6 +275,8 @@ export interface CampaignReport {
     | undefined;
   /** Absent without a baseline, or if that is the same file. */
   readonly change?: ChangeSummary | undefined;
+  /** Present if the campaign compares the costs of both builds. */
+  readonly cost?: CostSummary | undefined;
   /** The command line; quoted for a shell. */
   readonly command: string;
   /** Version and commit of etcdsim. */

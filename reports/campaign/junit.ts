@@ -1,6 +1,8 @@
 // reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file
 // is green exactly if the campaign has passed.
 
+import {COST, type CostSummary} from '../baseline/cost-summary.ts';
+import {costAdvice, costCells, costWarningText, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
 import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {isFailing, isViolation} from './failing.ts';
@@ -43,11 +45,14 @@ const VERDICT_TEST = 'every run has a verdict';
 /** The XML text. */
 export function junitXml(report: CampaignReport): string {
   const causes = sortedCauses(report).filter(({status}) => status !== 'resolved');
-  const scenarios = report.scenarios.map((row) => ({
-    name: row.scenario,
-    className: `etcdsim.${row.scenario}`,
-    tests: scenarioTests(row, causes, report),
-  }));
+  // No check looks at the runs that compare costs.
+  const scenarios = report.scenarios
+    .filter((row) => row.scenario !== COST || report.cost === undefined || row.errorCount > 0)
+    .map((row) => ({
+      name: row.scenario,
+      className: `etcdsim.${row.scenario}`,
+      tests: scenarioTests(row, causes, report),
+    }));
   const own = ownTests(causes, report);
   const isTold = [...own, ...scenarios.flatMap(({tests}) => tests)].some(isRed);
   const valid = {
@@ -106,7 +111,22 @@ function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Tes
     {name: 'the self-check finds its defect', problem: selfCheck && problemOf(selfCheck)},
     {name: 'no shard is missing', problem: shards && problemOf(shards)},
     {name: 'earlier failures pass', problem: problemOfReplays(causes, report)},
+    ...(report.cost === undefined ? [] : [{name: 'no cost has a warning', problem: problemOfCost(report.cost)}]),
   ];
+}
+
+function problemOfCost(cost: CostSummary): Problem | undefined {
+  const [message] = costWarningText(cost);
+  if (message === undefined) return cost.comparedCount === 0 ? NOT_RUN : undefined;
+  const lines = cost.differences
+    .filter(isOpenWarning)
+    .flatMap((one) => [costCells(one).join(' | '), ...placeLines(one)]);
+  return {
+    element: cost.failsJob ? 'failure' : 'skipped',
+    type: 'cost',
+    message,
+    text: [...lines, costAdvice(cost)].join('\n'),
+  };
 }
 
 function problemOfReplays(causes: readonly ReportedCause[], report: CampaignReport): Problem | undefined {

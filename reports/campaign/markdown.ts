@@ -3,6 +3,15 @@
 
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {
+  COST_HEADS,
+  costAdvice,
+  costCells,
+  costText,
+  placeLines,
+  pprofCommand,
+  shownCosts,
+} from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
@@ -32,6 +41,7 @@ export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES
   const head = `## ${text(firstLine(report))}\n\n${text(contextParts(report).join(' · '))}\n`;
   const rest = [
     changePart(report),
+    costPart(report),
     nightsTable(report),
     trustTable(report),
     missedLines(report),
@@ -78,6 +88,19 @@ function changePart({change}: CampaignReport): string {
   if (change === undefined) return '';
   const kinds = change.differences.map((one) => `\n- ${text(one.text)}. ${text(changeAdvice(one))}`);
   return `\n### What the change does\n\n${text(changeCounts(change))}\n${kinds.join('')}\n`;
+}
+
+function costPart({cost}: CampaignReport): string {
+  if (cost === undefined) return '';
+  const {shown, rest} = shownCosts(cost);
+  if (shown.length === 0) return `\nCost: ${costText(cost)}.\n`;
+  const places = shown.flatMap((one) => {
+    const lines = [...placeLines(one), pprofCommand(one) ?? []].flat();
+    return lines.length === 0 ? [] : [costCells(one).slice(0, 2).join(': '), ...lines.map((line) => `  ${line}`)];
+  });
+  const body = table(COST_HEADS, shown.map(costCells), '---');
+  const notes = text([`${costText(cost)}.`, rest, costAdvice(cost)].filter(Boolean).join(' '));
+  return `\n### Cost\n\n${body}\n${notes}\n${foldedList('The code behind these differences', places)}`;
 }
 
 function nightsTable({nights, date}: CampaignReport): string {

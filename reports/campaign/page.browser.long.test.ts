@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {renderCampaignPage} from '../bundle.ts';
 import {inChromium} from '../testing/browser.ts';
-import {MARKUP, NIGHT, reportWith, scenario} from './testing/sample-report.ts';
+import {MARKUP, NIGHT, reportWith, SAMPLE_COST, scenario} from './testing/sample-report.ts';
 
 /** Elements that reach beyond the screen or hide a part of their content, and texts of the chart that overlap. */
 const CUT = `(() => {
@@ -25,6 +25,14 @@ inChromium((browser) => {
   const texts = (selector) => browser.page.locator(selector).allTextContents();
   const unfold = () =>
     browser.page.evaluate("document.querySelectorAll('details').forEach((one) => { one.open = true; })");
+
+  test.each([1280, 360])('a cost has its plot and its code, at a width of %i', async (width) => {
+    await show({...NIGHT, cost: SAMPLE_COST}, width);
+    expect(await texts('.cost b')).toEqual(['WARNING: 54 times, now grows with the revisions', '-50 %']);
+    expect(await browser.page.locator('.plot').getAttribute('aria-label')).toContain('build 30.0 kB, 100 kB, 380 kB');
+    expect((await texts('.cost .note'))[0]).toContain('mvcc/events.go:7');
+    expect(await browser.page.evaluate(CUT)).toEqual([]);
+  });
 
   test('what changed comes first, then the nights, then the trust', async () => {
     await show(NIGHT);

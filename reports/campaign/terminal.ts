@@ -2,8 +2,10 @@
 
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {costAdvice, costCells, costText, placeLines, pprofCommand, shownCosts} from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
+import {shellWord} from '../reproduce.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
 import {isFailing} from './failing.ts';
 import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
@@ -13,6 +15,7 @@ const WIDTH = 82;
 const SCENARIOS_NAMED = 6;
 const UNDECIDED_SHOWN = 3;
 const TRIED_SHOWN = 20;
+const COSTS_EXPLAINED = 3;
 
 /** Users' text as one line of a log. GitHub takes `::` at the start of a line, and `##[` anywhere, for a command. */
 export const logLine = (text: string): string =>
@@ -41,6 +44,7 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     causes.flatMap((cause) => causeLines(cause, report, margin, folder)),
     old.map((cause) => `  OLD  ${cause.name}, in ${counted(runCountOf(cause), 'run')}: the baseline has it too`),
     report.change === undefined ? [] : changeLines(report.change, folder),
+    costLines(report, folder),
     [
       ...doubts.map(({label, text}) => `  ${label}: ${text}`),
       ...experimentLines(report),
@@ -84,6 +88,23 @@ function changeLines(change: ChangeSummary, folder: string): string[] {
     ...baselinePageLines(one.bothBuilds, folder, '      '),
   ]);
   return [`  ${changeCounts(change)}`, ...kinds];
+}
+
+function costLines({cost, outcome}: CampaignReport, folder: string): string[] {
+  if (cost === undefined || (outcome === 'failed' && cost.actionCount === undefined)) return [];
+  const {shown, rest} = shownCosts(cost);
+  const rows = shown.flatMap((one, at) => {
+    const [action, measure, baseline, build, change] = costCells(one);
+    const isExplained = at < COSTS_EXPLAINED && one.build > one.baseline;
+    const command = at === 0 ? pprofCommand(one, (path) => logCommand(shellWord(`${folder}${path}`))) : undefined;
+    const details = [...placeLines(one).slice(0, isExplained ? undefined : Number(at === 0)), command ?? []].flat();
+    return [
+      `    ${action}`,
+      ...[`${measure}: ${baseline} -> ${build}, ${change}`, ...details].map((line) => `      ${line}`),
+    ];
+  });
+  const last = `${rest} ${costAdvice(cost)}`.trim();
+  return [`  cost: ${costText(cost)}`, ...rows, ...(last === '' ? [] : [`    ${last}`])];
 }
 
 /** After a failure, the reader wants that and no table. */

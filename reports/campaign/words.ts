@@ -3,6 +3,8 @@
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
+import {COST} from '../baseline/cost-summary.ts';
+import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
@@ -49,6 +51,7 @@ export function reasonText(report: CampaignReport): string {
       : []),
     ...(report.outcome === 'passed' && report.baseline !== undefined && experiments ? [endText(experiments)] : []),
     ...remainingCauses(report),
+    ...costWarningText(report.cost),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
@@ -75,6 +78,8 @@ function outcomeText(report: CampaignReport): string {
   const causeCount = report.causes.filter(isViolation).length;
   const {selfCheck} = report.trust;
   const isJudged = report.outcome === 'passed' || report.outcome === 'failed';
+  if (isJudged && report.cost !== undefined && report.scenarios.every(({scenario}) => scenario === COST))
+    return `only costs were compared: ${costText(report.cost)}`;
   const hasChanged = report.outcome === 'failed' && report.change !== undefined;
   if (hasChanged || (isJudged && report.causes.some(({comparison}) => comparison !== undefined))) {
     const newCount = withVerdict(report, 'new').length;
@@ -272,6 +277,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
+    ...(report.cost?.skipped ?? []).map((text): TrustRow => ({label: 'cost not compared', text, tone: 'warn'})),
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,

@@ -26,6 +26,7 @@ import {
   trustRows,
 } from '../campaign/words.ts';
 import {counted, grouped} from '../format.ts';
+import {costList} from './campaign-cost.ts';
 import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';
 
@@ -44,6 +45,7 @@ appElement().append(
     report.causes.length > 0 &&
       h('section', {class: 'card', 'aria-label': 'Causes'}, ...sortedCauses(report).map(causeRow)),
     report.change !== undefined && section('What the change does', changeList(report.change)),
+    report.cost !== undefined && section('Cost', costList(report.cost)),
     hasNights && section('Nights', nightsChart(report)),
     h('div', {class: 'columns'}, section('What ran', scenarioTable()), section('Can it be trusted?', trustList())),
     h('footer', {}, commandLine(report.command)),

@@ -10,7 +10,7 @@ import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import type {Transcript} from '../../cluster/members/transcript.ts';
-import type {LoggedLine, StacksRequest} from '../../cluster/model/simulated-options.ts';
+import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/model/simulated-options.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import type {Operator} from '../../cluster/operator/operator.ts';
 import {findPlant} from '../../cluster/plants.ts';
@@ -151,6 +151,21 @@ export function planUntil(plan: Plan, options: RunOptions, atUs: number): Simula
   return port;
 }
 
+/** Makes only the experiments of a plan, on metered members that no check looks at. Returns what has ended it early. */
+export function meterPlan(plan: Plan, options: RunOptions): Finding[] {
+  const problem = setupProblemOf(plan, options.engine ?? virtualEngineOf(options));
+  if (problem !== undefined) throw problem;
+  const port = simulatedClusterOf(plan, options, {isMetered: true, isObserved: false});
+  try {
+    const {run} = begin(port, plan, options);
+    playSimulated(run.phases(), port, () => !(run.hasFinding() || run.hasMadeExperiments));
+    for (const {disk} of port.sim.machines) disk.discard();
+    return run.watched;
+  } finally {
+    port.close();
+  }
+}
+
 /** Runs the events of the simulation up to the times that the phases want. */
 function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () => boolean): void {
   for (let next = phases.next(); next.done !== true; ) {
@@ -167,6 +182,7 @@ function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () 
 function simulatedClusterOf(
   {cluster, world, faults, experiments}: Plan,
   {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, engine, overrides}: RunOptions,
+  more: Pick<SimulatedOptions, 'isMetered' | 'isObserved'> = {},
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
   const chosen = engine ?? virtualEngineOf({overrides});
@@ -200,6 +216,7 @@ function simulatedClusterOf(
     stacks,
     steps,
     transcript,
+    ...more,
     ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
   });
 }

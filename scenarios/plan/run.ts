@@ -228,6 +228,10 @@ export class Run implements EndingRun {
     return healedUs > 0 ? healedUs : undefined;
   }
 
+  get hasMadeExperiments(): boolean {
+    return this.experimenter?.hasEnded === true;
+  }
+
   /** All phases are done, and the cluster is idle. */
   get isSettled(): boolean {
     return this.mode === 'stop' && this.liveness.isIdle();

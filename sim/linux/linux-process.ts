@@ -10,7 +10,6 @@ import type {Env} from '../../env/env.ts';
 import {Deadline, type Fiber, NEVER, sleepUs} from '../../env/fiber.ts';
 import type {Connection} from '../../env/network.ts';
 import type {HostNames} from '../host-names.ts';
-import type {Kernel} from '../kernel.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
 import {Breakpoints} from './breakpoints.ts';
@@ -30,6 +29,7 @@ import {dumpGoroutines} from './goroutine-dump.ts';
 import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
 import {launch, trapCounter} from './launch.ts';
 import {Mailbox} from './mailbox.ts';
+import {attachMeter, meterCall, meteredEnvironment} from './metering.ts';
 import {sys} from './native.ts';
 import {shareCore} from './one-core.ts';
 import {isOutput} from './outputs.ts';
@@ -114,10 +114,13 @@ const INCARNATION_STRIDE = 0x3779_b9b1;
  * With several Ps, Go's runtime has loops that wait for another thread without a system call. Asynchronous preemption
  * would need signals at arbitrary instructions. The resolver of the C library would read the host's files.
  */
-function goEnvironment({GODEBUG: given, ...others}: Readonly<Record<string, string>>, kernel: Kernel): string[] {
+function goEnvironment({variables = {}, failpoints = [], isMetered}: LinuxSpec, {kernel, meter}: Machine): string[] {
+  const {GODEBUG: given, ...others} = withReportedFailpoints(variables, failpoints);
   const own = ['asyncpreemptoff=1', 'netdns=go', ...(kernel.version === 1 ? [] : STEADY_SETTINGS)];
-  const debug = [...(given === undefined ? [] : [given]), ...own].join(',');
-  return Object.entries({...others, GOMAXPROCS: '1', GODEBUG: debug}).map(([name, text]) => `${name}=${text}`);
+  const metered = isMetered === true ? meteredEnvironment(meter) : undefined;
+  const debug = [given ?? [], own, metered?.debug ?? []].flat().join(',');
+  const all = {...others, ...metered?.variables, GOMAXPROCS: '1', GODEBUG: debug};
+  return Object.entries(all).map(([name, text]) => `${name}=${text}`);
 }
 
 class SupervisedProcess implements Supervision {
@@ -180,10 +183,7 @@ class SupervisedProcess implements Supervision {
     this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {
       if (needsJitter) this.clock.addJitter(this.randomBytes(8));
-      const variables = goEnvironment(
-        withReportedFailpoints(spec.variables ?? {}, spec.failpoints ?? []),
-        machine.kernel,
-      );
+      const variables = goEnvironment(spec, machine);
       this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
     } catch (error) {
       this.memory.close();
@@ -203,6 +203,7 @@ class SupervisedProcess implements Supervision {
     }
     if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
+    if (spec.isMetered === true) attachMeter(this);
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);
   }
@@ -257,6 +258,7 @@ class SupervisedProcess implements Supervision {
       if (typeof outcome !== 'number') prepared?.outdate(fd);
       result = typeof outcome === 'number' ? outcome : yield* outcome;
       prepared?.outdate(fd);
+      if (spec.isMetered === true) meterCall(this, call, fd, result);
       if (clock.isSteady && !this.isReleased) clock.passCall(isVisible);
       if (traps.armed.length > 0 && !this.isReleased) yield* trapsAtCall(thread, call, 'after');
       this.recordCall(thread, nowUs, call, result);
@@ -344,6 +346,7 @@ class SupervisedProcess implements Supervision {
     if (this.isReleased) return;
     this.isReleased = true;
     this.breakpoints?.release();
+    this.machine.meter.heap = undefined;
     this.tracee.kill();
     this.memory.close();
     this.leaveCore();

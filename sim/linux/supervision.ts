@@ -86,6 +86,8 @@ export interface LinuxSpec {
   readonly isOneOfMany?: boolean | undefined;
   /** Threads do not wake up only to sleep again (go-monitor.ts, calls-sockets.ts). That is faster, but another run. */
   readonly savesWakeUps?: boolean | undefined;
+  /** The meter of its machine counts what it costs. That is slower, and another run. */
+  readonly isMetered?: boolean | undefined;
   /** It only prints something and exits, so reading its table of functions to steady it would be wasted. */
   readonly isBrief?: boolean;
   /** It is about to end on its own. */

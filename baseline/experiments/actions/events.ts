@@ -123,18 +123,20 @@ function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): A
   ];
 }
 
+const OF_SNAPSHOTS = {kind: 'snapshot', subjects: SUBJECTS, needsSnapshots: true} as const;
+export const RAFT_SNAPSHOT: Action = {...OF_SNAPSHOTS, name: 'a raft snapshot', moves: [SNAPSHOT], rank: 0};
+
 function snapshotActions(memberCount: number, own: string): Action[] {
-  const common = {kind: 'snapshot', subjects: SUBJECTS, needsSnapshots: true} as const;
   const local: Action[] = [
-    {...common, name: 'a raft snapshot', moves: [SNAPSHOT], rank: 0},
-    {...common, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restartOf(own)], rank: 0},
+    RAFT_SNAPSHOT,
+    {...OF_SNAPSHOTS, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restartOf(own)], rank: 0},
   ];
   if (memberCount === 1) return local;
   const arrival = {...HEAL, name: `the snapshot for ${own}`};
   // It is the member of the requests, so that they can meet its snapshot.
   // A leader that has sent a snapshot keeps its whole log for 30 s. etcd: releaseDelayAfterSnapshot.
   const catchUp = (name: string, moves: readonly Move[], rank: Action['rank']): Action => ({
-    ...common,
+    ...OF_SNAPSHOTS,
     name,
     moves,
     rank,

@@ -1,6 +1,7 @@
 // commands/campaign/baseline/experiment-job.ts: a part of the experiments as one run of a campaign. So threads, shards and workers
 // divide the parts as they do seeds, and a finding becomes a cause as any failed run does.
 import {MissingProgram} from '../../../base/input-error.ts';
+import {type CostPart, compareCosts} from '../../../baseline/cost/part.ts';
 import {makePart} from '../../../baseline/experiments/part.ts';
 import type {ExperimentsTask} from '../../../baseline/experiments/task.ts';
 import type {Tried} from '../../../baseline/experiments/tried.ts';
@@ -26,10 +27,21 @@ export interface PartRun extends Pick<RunRecord, 'verdict' | 'findings' | 'diffe
   readonly twin?: SameSeedResult | undefined;
 }
 
+function requireBaseline({change, baseline}: ExperimentsTask): void {
+  if (change !== undefined && baseline === undefined)
+    throw new MissingProgram('experiments need the baseline: give each worker that build with --baseline PATH');
+}
+
+/** No check looks at its members, so it has no finding. Throws InputError. */
+export function runCost(task: ExperimentsTask, seed: number): Omit<PartRun, 'experiments'> & {readonly cost: CostPart} {
+  requireBaseline(task);
+  const totals = {simulatedUs: 0, eventCount: 0, operationCount: 0};
+  return {releases: [task.build.release], ...totals, verdict: 'ok', findings: [], cost: compareCosts(task, seed)};
+}
+
 /** Throws InputError. */
 export function runPart(task: ExperimentsTask, seed: number): PartRun {
-  if (task.change !== undefined && task.baseline === undefined)
-    throw new MissingProgram('experiments need the baseline: give each worker that build with --baseline PATH');
+  requireBaseline(task);
   const isAccepted = (finding: Finding): boolean => task.accepted.includes(nameOfFinding(finding, EXPERIMENTS));
   const {tried, record, totals, hasChangedOnly} = makePart(task, seed, isAccepted);
   const {simulatedUs, eventCount, operationCount} = totals;

@@ -5,6 +5,7 @@ import type {Diagnosis} from '../../../explain/cause/failure.ts';
 import {RULES} from '../../../history/findings/rules.ts';
 import type {Identity} from '../../../history/findings/same-failure.ts';
 import {assertionOf, masked, signatureOf} from '../../../history/findings/same-failure.ts';
+import type {Measure} from '../../../reports/baseline/cost-summary.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../../server-core/release/released.ts';
 
@@ -15,6 +16,7 @@ export const NAME_PATTERN = /^[A-Za-z0-9][\w+.-]{0,199}$/;
 const AND = '+';
 const OF_CASE = 'case-';
 const OF_CHANGE = 'changed-';
+const OF_COST = 'cost-';
 const WORDS_MAX = 10;
 const WORD_LENGTH_MAX = 16;
 
@@ -43,6 +45,23 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
 /** The name of a difference from the baseline that breaks no guarantee. `kind`: its call and field. */
 export const nameOfChange = (kind: string): string => `${OF_CHANGE}${slugOf(kind)}`;
 
+const COSTS: Readonly<Record<Measure, string>> = {
+  allocatedBytes: 'allocations',
+  allocatedObjects: 'allocations',
+  remainingBytes: 'memory',
+  remainingGoroutines: 'goroutines',
+  leakedBytes: 'leak',
+  leakedGoroutines: 'leak',
+  syncs: 'disk',
+  writtenBytes: 'disk',
+  messages: 'network',
+  sentBytes: 'network',
+  responseUs: 'time',
+};
+
+/** The name of a warning about a cost. It has no action, because a change on a common path warns for dozens. */
+export const nameOfCost = (measure: Measure): string => `${OF_COST}${COSTS[measure]}`;
+
 /** The known bugs, or the change of the ledger, whose fix makes the run pass. */
 export function fixesOf({cure}: Pick<Diagnosis, 'cure'>): readonly string[] {
   if (cure?.kind === 'fixes') return cure.ids;
@@ -66,4 +85,5 @@ export const isNameOfFinding = (name: string): boolean =>
   /^[a-z0-9-]+$/.test(name) &&
   (name.startsWith(OF_CASE) ||
     name.startsWith(OF_CHANGE) ||
+    Object.values(COSTS).some((cost) => name === `${OF_COST}${cost}`) ||
     Object.keys(RULES).some((rule) => name === rule || name.startsWith(`${rule}-`)));

@@ -2,7 +2,7 @@
 import type {Tried} from '../../../baseline/experiments/tried.ts';
 
 /** The events of a long run that take as much CPU time as one unit of a part's cost. */
-const WORK_PER_COST = 10;
+export const WORK_PER_COST = 10;
 /** Expected, until the part has ended. One with a survey or with odd outcomes takes several times as long. */
 const PART_WORK = 40_000;
 /** About a CPU minute, in which the experiments at the changed lines themselves are made. */

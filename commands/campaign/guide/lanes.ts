@@ -4,10 +4,12 @@ import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {EXPERIMENTS} from '../../../cluster/experiments/experiment-schema.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import {COST} from '../../../reports/baseline/cost-summary.ts';
 import {ALL_SCENARIOS} from '../../../scenarios/catalog.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {isWithoutRun} from '../runs/job.ts';
 import {type CampaignSpec, isOwnBaseline, isPart, type RunKey, RunOrder} from '../spec.ts';
+import {CostTurns} from './cost-turns.ts';
 import {ExperimentTurns} from './experiment-turns.ts';
 import {Lane} from './lane.ts';
 import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
@@ -50,6 +52,7 @@ export class Lanes {
   private readonly needsEveryScenario: boolean;
   /** Absent: the campaign has no experiments, or no more. */
   private turns: ExperimentTurns | undefined;
+  private readonly costs: CostTurns | undefined;
 
   constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
     const order = new RunOrder(spec);
@@ -64,7 +67,8 @@ export class Lanes {
       const lane = new Lane(order, plain, anyWorkOf, name === CASES_LANE ? this.firstCases : []);
       this.lanes.set(name, lane);
       if (isPart(spec, name)) {
-        this.turns = new ExperimentTurns(spec.baseline !== undefined && !isOwnBaseline(spec));
+        if (name === COST) this.costs = new CostTurns(spec);
+        else this.turns = new ExperimentTurns(spec.baseline !== undefined && !isOwnBaseline(spec));
         continue;
       }
       const changed = [...changedBy(name), ...(callers.get(name)?.functions ?? [])];
@@ -84,13 +88,28 @@ export class Lanes {
 
   /** Undefined: the campaign has no more runs. */
   take(): RunKey | undefined {
-    const part = this.turns?.isDue(this.shares.work) === true ? this.takePart() : undefined;
-    return part ?? this.takeLongRun() ?? this.takePart();
+    const {costs, turns, shares} = this;
+    return (
+      (costs?.isDue(shares.work + (turns?.work ?? 0)) === true ? this.takeCost() : undefined) ??
+      (turns?.isDue(shares.work) === true ? this.takePart() : undefined) ??
+      this.takeLongRun() ??
+      this.takePart() ??
+      (costs?.hasEnded === false ? this.takeCost() : undefined)
+    );
   }
 
-  /** What a line says about the experiments. */
-  learn({experiments, rule}: ResultLine, lane: string): void {
-    if (experiments !== undefined) this.turns?.learn(experiments, this.shares.work);
+  /** For a queue, which needs a result for each seed, also if that has nothing to compare. */
+  takeCost(): RunKey | undefined {
+    const run = this.costs && this.named(COST).take();
+    if (run === undefined) this.costs?.learn(undefined);
+    else this.costs?.take();
+    return run;
+  }
+
+  /** What a line says about the experiments or the costs. */
+  learn({experiments, cost, rule}: ResultLine, lane: string): void {
+    if (lane === COST) this.costs?.learn(cost);
+    else if (experiments !== undefined) this.turns?.learn(experiments, this.shares.work);
     else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns = undefined;
   }
 

@@ -1,6 +1,7 @@
 // commands/campaign/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
 
 import {createReadStream, existsSync} from 'node:fs';
+import type {CostPart} from '../../../baseline/cost/part.ts';
 import type {Tried} from '../../../baseline/experiments/tried.ts';
 import type {SameSeedResult} from '../../../baseline/runs/same-seed.ts';
 import {type Identity, identityOf, signatureOf} from '../../../history/findings/same-failure.ts';
@@ -65,6 +66,8 @@ export interface ResultLine {
   readonly twin?: SameSeedResult;
   /** Of a part of the experiments. */
   readonly experiments?: Tried;
+  /** Of a part of the comparison of costs. */
+  readonly cost?: CostPart;
   /** By `run --accept`. */
   readonly accepted?: boolean;
   /** Has run.json, or error.txt; relative to the file. */

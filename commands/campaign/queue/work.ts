@@ -91,6 +91,7 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(Object.keys(calls).length === 0 ? {} : {calls}),
     ...(result.executesChange === true ? {executesChange: true} : {}),
     ...(result.twin === undefined ? {} : {twin: result.twin}),
+    ...(result.cost && {cost: result.cost}),
     ...(result.experiments && {experiments: result.experiments, ...(record !== undefined && {isVaried: true})}),
   };
   const {differences = [], eventCount} = result;

@@ -1,6 +1,7 @@
 // commands/campaign/results/campaign-results.ts: what the runs of a campaign mean: their totals and causes, judged with
 // the earlier campaigns and the accept file. `campaign`, `campaign merge` and `run` all give their lines to this class.
 import type {CampaignReport} from '../../../reports/campaign/campaign-report.ts';
+import {saveProfiles} from '../baseline/cost-tally.ts';
 import {CampaignCauses, type CausesOptions} from '../causes/campaign-causes.ts';
 import {CauseThreads, type CauseThreadsOptions} from '../causes/cause-threads.ts';
 import type {Manifest} from '../output/manifest.ts';
@@ -9,7 +10,8 @@ import {recordNight} from '../state/record-night.ts';
 import {makeReport, type ReportInput, type Reservations} from './make-report.ts';
 import {type RunDetails, Tally} from './tally.ts';
 
-export type ResultsOptions = CausesOptions & Pick<ReportInput, 'command' | 'stateFolder' | 'passesUndecided'>;
+export type ResultsOptions = CausesOptions &
+  Pick<ReportInput, 'command' | 'stateFolder' | 'passesUndecided' | 'failsOnCost'>;
 
 export class CampaignResults {
   readonly causes: CampaignCauses;
@@ -40,6 +42,7 @@ export class CampaignResults {
 
   add(line: ResultLine, details?: RunDetails): void {
     this.tally.add(line, details);
+    if (line.cost !== undefined) saveProfiles(this.options.out, line.cost);
     if (line.accepted !== true && !this.tally.isSkipped(line)) this.causes.add(line);
   }
 

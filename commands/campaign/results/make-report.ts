@@ -6,6 +6,8 @@ import {groupBy} from '../../../base/group-by.ts';
 import {engineOf, offers} from '../../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import {COST, type CostSummary} from '../../../reports/baseline/cost-summary.ts';
+import {isOpenWarning} from '../../../reports/baseline/cost-words.ts';
 import type {
   CampaignReport,
   FailOn,
@@ -29,7 +31,7 @@ import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
 import {countedSituations} from '../runs/situation-counts.ts';
 import type {CampaignSpec} from '../spec.ts';
-import {isOwnBaseline} from '../spec.ts';
+import {hasOnlyCost, isOwnBaseline, isPart, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
@@ -59,6 +61,8 @@ export interface ReportInput extends Place, Reservations {
   readonly failOn: FailOn;
   /** The user has asked that only new causes count, so an undecided one passes. */
   readonly passesUndecided?: boolean | undefined;
+  /** A warning about a cost fails the job. */
+  readonly failsOnCost?: boolean | undefined;
   /** Quoted for a shell. */
   readonly command: string;
 }
@@ -87,7 +91,10 @@ export function makeReport(input: ReportInput): CampaignReport {
       changed: baseline.changed,
       ...(isOwnBaseline(spec) && {isSameFile: true}),
     },
-    ...(baseline !== undefined && !isOwnBaseline(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
+    ...(baseline !== undefined &&
+      !isOwnBaseline(spec) &&
+      !hasOnlyCost(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
+    cost: costOf(input),
     command,
     codeVersion: spec.code,
     releases: tally.releases,
@@ -115,9 +122,9 @@ export function makeReport(input: ReportInput): CampaignReport {
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
       situationCounts: situationCountsIn(spec, tally),
-      coverage: coverageOf(spec, tally),
+      coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
       untestedApi: untestedApiOf(spec),
-      changedLines: changedLinesOf(spec, tally),
+      changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
       experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
       situations:
         engineOf(spec).program === 'model' && isSimulated
@@ -130,6 +137,12 @@ export function makeReport(input: ReportInput): CampaignReport {
       ],
     },
   };
+}
+
+/** Undefined: the campaign compares none. */
+function costOf({file: {spec}, tally, accepted, failsOnCost = false}: ReportInput): CostSummary | undefined {
+  const isCompared = isPart(spec, COST) && scenariosOf(spec).includes(COST) && !tally.skipped.has(COST);
+  return isCompared ? tally.cost.summary(accepted, failsOnCost) : undefined;
 }
 
 /** A scenario of which only some seeds could not run is tested, and gets a warning. */
@@ -201,11 +214,16 @@ function outcomeOf(
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
   const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
   if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
+  const cost = costOf(input);
+  if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
   if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
+  const needsCost = input.failsOnCost === true || hasOnlyCost(file.spec);
+  if (needsCost && (cost?.comparedCount ?? 0) === 0 && file.spec.shard.count === 1)
+    return {outcome: 'undecided', reason: 'no cost was compared'};
   if (input.passesUndecided !== true && causes.some(isUndecided))
     return {outcome: 'undecided', reason: 'a guarantee was broken, and it is not shown whether by this change'};
   if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
@@ -232,6 +250,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
+  used.push(...(costOf(input)?.differences ?? []).map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);

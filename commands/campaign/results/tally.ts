@@ -5,8 +5,10 @@ import type {Availability} from '../../../history/availability.ts';
 import {type Identity, identityOf} from '../../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../../history/left-out.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
+import {COST} from '../../../reports/baseline/cost-summary.ts';
 import type {ReportedScenario} from '../../../reports/campaign/campaign-report.ts';
 import {ChangeTally} from '../baseline/change-tally.ts';
+import {CostTally} from '../baseline/cost-tally.ts';
 import {ExperimentTally} from '../baseline/experiment-tally.ts';
 import {inOrder} from '../causes/describe.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -81,6 +83,7 @@ export class Tally {
   readonly called = new Set<string>();
   readonly change = new ChangeTally();
   readonly experiments = new ExperimentTally();
+  readonly cost = new CostTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
   /** Those of them that are skipped for a mistake of ours, which must not pass for the usual lack of a binary or a flag. */
@@ -88,7 +91,7 @@ export class Tally {
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
-  /** Cases that take turns, and are therefore listed only once they have run. */
+  /** Cases that take turns, and the costs, which wait for their share of the time. They are listed only once they have run. */
   private readonly optional: ReadonlySet<string>;
   private readonly kept = new Map<string, readonly FailedRun[]>();
   private readonly leftOutCounts = new Map<LeftOutName, number>();
@@ -97,7 +100,7 @@ export class Tally {
     this.rows = new Map(scenariosOf(spec).map((scenario) => [scenario, emptyRow(scenario)]));
     const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
     this.inTurns = new Set(inTurnsOf(spec));
-    this.optional = needsEveryCase ? new Set() : this.inTurns;
+    this.optional = new Set([...(needsEveryCase ? [] : this.inTurns), ...(this.rows.size > 1 ? [COST] : [])]);
   }
 
   /** Such a line is no run. A case that the user has named is never skipped: its verdict is `unknown`. */
@@ -125,6 +128,7 @@ export class Tally {
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     this.change.add(line);
+    if (line.cost !== undefined) this.cost.add(line.cost);
     if (line.experiments !== undefined) {
       this.experiments.add(line.experiments);
       for (const name of this.experiments.executed) this.called.add(name);

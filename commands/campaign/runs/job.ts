@@ -7,6 +7,7 @@ import {writeText} from '../../../base/host/files.ts';
 import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {Change} from '../../../baseline/change/change.ts';
+import type {CostPart} from '../../../baseline/cost/part.ts';
 import type {ExperimentsTask} from '../../../baseline/experiments/task.ts';
 import type {Tried} from '../../../baseline/experiments/tried.ts';
 import {type BaselineChoice, onBaselineToo, type SameSeedResult} from '../../../baseline/runs/same-seed.ts';
@@ -35,6 +36,7 @@ import {failureLines as linesOfFailure, PlacedMistake} from '../../../library/fi
 import {isShippedCase} from '../../../library/file/named-case.ts';
 import {isCasePath, runCaseFile} from '../../../library/file/run-file.ts';
 import {readCasePlan} from '../../../library/journal/record.ts';
+import {COST} from '../../../reports/baseline/cost-summary.ts';
 import {renderRunPage} from '../../../reports/bundle.ts';
 import {reproduceLine} from '../../../reports/reproduce.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
@@ -106,6 +108,7 @@ export interface JobResult extends Covered {
   readonly twin?: SameSeedResult | undefined;
   /** Of a part of the experiments. */
   readonly experiments?: Tried | undefined;
+  readonly cost?: CostPart | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
   /** Of all members during the run; absent if it did not finish. */
@@ -181,9 +184,16 @@ export async function runJob(job: Job): Promise<JobResult> {
   try {
     if (job.experiments !== undefined) {
       // Only here: other threads start sooner without the tables of the actions.
-      const {runPart} = await import('../baseline/experiment-job.ts');
+      const {runCost, runPart} = await import('../baseline/experiment-job.ts');
       const {scenario, seed, plant} = job;
-      return {scenario, seed, plant, marks: {}, ...runPart(job.experiments, seed), seconds: seconds()};
+      return {
+        scenario,
+        seed,
+        plant,
+        marks: {},
+        ...(scenario === COST ? runCost : runPart)(job.experiments, seed),
+        seconds: seconds(),
+      };
     }
     const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
     const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job.knownBlocks);

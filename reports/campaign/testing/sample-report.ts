@@ -1,5 +1,6 @@
 // reports/campaign/testing/sample-report.ts: reports of campaigns for tests: a night with every kind of cause, and one
 // whose texts all look like markup.
+import type {CostSummary} from '../../baseline/cost-summary.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from '../campaign-report.ts';
 
 export const scenario = (name: string, runCount: number, counts: Partial<ReportedScenario> = {}): ReportedScenario => ({
@@ -113,4 +114,46 @@ export const reportWith = (text: string): CampaignReport => {
     scenarios: [scenario(text, 2, {violationCount: 1, errorCount: 1})],
     trust: {...NIGHT.trust, undecidedRuns: [run], warnings: [text], situations: {count: 1, neverReached: [text]}},
   };
+};
+
+export const SAMPLE_COST: CostSummary = {
+  comparedCount: 5,
+  actionCount: 5,
+  skipped: [],
+  failsJob: false,
+  differences: [
+    {
+      action: 'a watch of the history',
+      measure: 'remainingBytes',
+      baseline: 7_000,
+      build: 380_000,
+      memberCount: 1,
+      size: 2,
+      curve: {
+        dimension: 'revisions',
+        sizes: [8, 32, 128],
+        baseline: [7_000, 7_000, 7_000],
+        build: [30_000, 100_000, 380_000],
+      },
+      growth: 'from-constant',
+      isWarning: true,
+      places: [
+        {function: 'mvcc.events', line: 'mvcc/events.go:7', amount: 373_000, changedLine: 'server/mvcc/store.go:20'},
+      ],
+      profiles: {baseline: 'cost/1-1-baseline.pb.gz', build: 'cost/1-1-build.pb.gz'},
+      name: 'cost-memory',
+      isAccepted: false,
+    },
+    {
+      action: 'a read',
+      measure: 'messages',
+      baseline: 6,
+      build: 3,
+      memberCount: 3,
+      isWarning: false,
+      places: [],
+      name: 'cost-network',
+      isAccepted: false,
+    },
+  ],
 };

@@ -1,0 +1,115 @@
+// cluster/experiments/meters.ts: reads what all members of a cluster have cost so far. read() sends them nothing.
+
+import {must} from '../../base/assert.ts';
+import {MissingProgram} from '../../base/input-error.ts';
+import type {Fiber} from '../../env/fiber.ts';
+import type {GoFrame} from '../../sim/function-traps.ts';
+import {shortName} from '../../sim/linux/go-table.ts';
+import {COLLECT_PATH, type HeapReading, type Meter} from '../../sim/meter.ts';
+import {tapPeers} from '../evidence/peer-tap.ts';
+import {PEER_PORT} from '../members/member-program.ts';
+import type {VirtualMachines} from '../port.ts';
+import type {Hands} from './moves.ts';
+import {votersOf} from './reset.ts';
+
+/** Members need this for collect() and goroutines(). */
+export const METER_FLAGS = {'enable-pprof': 'true'} as const;
+/** Members probe each other with slow timers, which would fall into only some measurements. */
+const PROBE_BYTES_MAX = 1_000;
+const GOROUTINES_PATH = '/debug/pprof/goroutine?debug=1';
+
+export interface Reading {
+  readonly atUs: number;
+  /** One for each running member. */
+  readonly heaps: readonly HeapReading[];
+  readonly syncs: number;
+  readonly writtenBytes: number;
+  /** Between members: the messages of raft, and their bytes with those of snapshots. */
+  readonly messages: number;
+  readonly sentBytes: number;
+}
+
+export interface Goroutines {
+  /** The innermost frame first. */
+  readonly stack: readonly GoFrame[];
+  readonly count: number;
+}
+
+/** go: printCountProfile in runtime/pprof. */
+function goroutinesIn(profile: string): Goroutines[] {
+  return [...profile.matchAll(/^(\d+) @.*\n((?:#.*\n)*)/gm)].map(([, count, lines = '']) => ({
+    count: Number(count),
+    stack: [...lines.matchAll(/^#\t\w+\t(\S+)\+0x\w+\t+(.*):(\d+)$/gm)].map(([, name = '', file = '', line]) => ({
+      name: shortName(name),
+      file,
+      line: Number(line),
+    })),
+  }));
+}
+
+export class Meters {
+  private readonly hands: Hands;
+  private readonly machines: VirtualMachines;
+  private readonly sent = {messages: 0, sentBytes: 0};
+
+  /** Before the members have connected, because their messages can only be read from the beginning. */
+  constructor(hands: Hands) {
+    this.hands = hands;
+    this.machines = must(hands.port.machines, 'a plan with experiments needs binaries');
+    tapPeers(this.machines.network, PEER_PORT, {
+      isMember: (host) => hands.members.names.includes(host),
+      sent: () => undefined,
+      wrote: (byteCount, messageCount) => {
+        this.sent.messages += messageCount;
+        if (messageCount > 0 || byteCount > PROBE_BYTES_MAX) this.sent.sentBytes += byteCount;
+      },
+      hidden: () => {},
+    });
+  }
+
+  get nowUs(): number {
+    return this.hands.port.nowUs();
+  }
+
+  private get meters(): Meter[] {
+    return this.hands.members.everyone.map(({name}) => this.machines.machine(name).meter);
+  }
+
+  /** Whether allocations are counted. Throws InputError. */
+  record(isOn: boolean): void {
+    for (const meter of this.meters) meter.record(isOn);
+  }
+
+  /** Throws InputError. */
+  read(): Reading {
+    const {meters} = this;
+    return {
+      atUs: this.nowUs,
+      heaps: meters.flatMap(({heap}) => heap?.read() ?? []),
+      syncs: meters.reduce((sum, {syncCount}) => sum + syncCount, 0),
+      writtenBytes: meters.reduce((sum, {writtenBytes}) => sum + writtenBytes, 0),
+      ...this.sent,
+    };
+  }
+
+  /** Makes each member collect its garbage. Throws InputError. */
+  *collect(): Fiber<void> {
+    for (const member of votersOf(this.hands.members))
+      if ((yield* this.get(COLLECT_PATH, member)) !== '')
+        throw new MissingProgram('etcdsim cannot make this binary collect its garbage');
+  }
+
+  /** Throws InputError. */
+  *goroutines(): Fiber<Goroutines[]> {
+    const all: Goroutines[] = [];
+    for (const member of votersOf(this.hands.members))
+      all.push(...goroutinesIn(yield* this.get(GOROUTINES_PATH, member)));
+    return all;
+  }
+
+  private *get(path: string, member: string): Fiber<string> {
+    const end = yield* this.hands.requester.get(path, member);
+    if (end?.kind !== 'http' || end.status !== 200) throw new MissingProgram(`${member} has not served ${path}`);
+    return end.body;
+  }
+}
