@@ -4,7 +4,7 @@
 import {disturbs} from '../../cluster/experiments/experiment-schema.ts';
 import type {ReachedLine} from '../../cluster/experiments/line-traps.ts';
 import type {Outcome} from '../../cluster/experiments/outcome.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
+import {isExit, signatureOf} from '../../history/findings/same-failure.ts';
 import {parseLine} from '../../sim/linux/stall-places.ts';
 import {SETTLE} from './actions/action.ts';
 import {AFTER_RESTART} from './actions/looks.ts';
@@ -146,7 +146,9 @@ export class Judge {
 
   /** Empty: what has been made since explains it. */
   noveltiesIn({draft, result, reference}: Pick<Suspect, 'draft' | 'result' | 'reference'>): Novelty[] {
-    const own = this.outcomeOf(result);
+    // One crash can have other last words in another build. Other experiments can still show a new one.
+    const mayExit = this.baseline !== undefined && reference.results.some(({problems}) => problems.some(isExit));
+    const own = this.outcomeOf({...result, problems: result.problems.filter((one) => !(mayExit && isExit(one)))});
     const others = reference.results.filter(({obstacle}) => obstacle === undefined).map((one) => this.outcomeOf(one));
     const judged = this.baseline === undefined ? withoutDocumented(own, draft) : own;
     return noveltiesOf(judged, others.length === 0 && this.baseline === undefined ? [{}] : others);
