@@ -141,7 +141,8 @@ export function makeReport(input: ReportInput): CampaignReport {
 
 /** Undefined: the campaign compares none. */
 function costOf({file: {spec}, tally, accepted, failsOnCost = false}: ReportInput): CostSummary | undefined {
-  const isCompared = isPart(spec, COST) && scenariosOf(spec).includes(COST) && !tally.skipped.has(COST);
+  const isUntested = tally.skipped.has(COST) && !hasRun(COST, tally);
+  const isCompared = isPart(spec, COST) && scenariosOf(spec).includes(COST) && !isUntested;
   return isCompared ? tally.cost.summary(accepted, failsOnCost) : undefined;
 }
 
@@ -221,7 +222,7 @@ function outcomeOf(
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
   if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
-  const needsCost = input.failsOnCost === true || hasOnlyCost(file.spec);
+  const needsCost = (input.failsOnCost === true && cost?.actionCount !== 0) || hasOnlyCost(file.spec);
   if (needsCost && (cost?.comparedCount ?? 0) === 0 && file.spec.shard.count === 1)
     return {outcome: 'undecided', reason: 'no cost was compared'};
   if (input.passesUndecided !== true && causes.some(isUndecided))
