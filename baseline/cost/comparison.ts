@@ -80,7 +80,7 @@ export class Comparison {
   differences(seed: number): Difference[] {
     const {group, setup} = this;
     const costs = onBoth(setup.labs, (lab) => costsOf(lab, group, seed));
-    this.noteSkipped(costs);
+    this.noteSkipped(group, costs);
     let found = this.candidatesIn(group, costs);
     if (setup.sensitivity === OF_CHANGE) found = this.confirmed(found, () => true, seed + 1);
     found = this.confirmed(found, ({isWarning}) => isWarning, seed + 2);
@@ -89,10 +89,10 @@ export class Comparison {
     return found.map((one) => this.described(one, dimensions.get(one)));
   }
 
-  private noteSkipped(costs: BothBuilds<GroupCosts>): void {
+  private noteSkipped({actions}: Group, costs: BothBuilds<GroupCosts>): void {
     const compared = new Set(pairedPoints(costs).map(({build}) => build.action));
     const obstacle = costs.build.obstacle ?? costs.baseline.obstacle;
-    for (const action of this.group.actions)
+    for (const action of actions)
       if (obstacle !== undefined || !compared.has(action))
         this.skipped.set(action.name, obstacle ?? 'the builds respond with different errors');
   }
@@ -144,6 +144,8 @@ export class Comparison {
       hasLeak: wanted.some(isLeak),
     };
     const costs = onBoth(this.setup.labs, (lab) => costsOf(lab, group, seed, parts));
+    // A difference must not vanish unseen because it could not be measured again.
+    if ((costs.build.obstacle ?? costs.baseline.obstacle) !== undefined) this.noteSkipped(group, costs);
     const again = new Map(this.candidatesIn(group, costs).map((one) => [keyOf(one), one]));
     return all.flatMap((one) => {
       const other = needs(one) ? again.get(keyOf(one)) : one;
