@@ -23,11 +23,14 @@ export interface Collected extends Reading {
 /** Whether a pool or a cache of Go's runtime must be refilled depends on the last collection, and on no action. */
 const OF_POOLS = /^sync\.\(\*[pP]ool\w*\)\.|[pP]ool\)\.Get$|^runtime\.(?:acquireSudog|malg|allocm|allgadd|gcBgMark\w+)/;
 const OF_METERS = /^pprof\./;
+/** A member tries to reach one that is down, such as a new learner, at irregular times. */
+const OF_DIALS = /^rafthttp\.\(\*streamReader\)\.dial$|^http\.\(\*Transport\)\.dialConn|^probing\./;
 
 const counted = new WeakMap<Stack, boolean>();
 
 function isCounted(stack: Stack): boolean {
-  const known = counted.get(stack) ?? !stack.some(({name}) => OF_POOLS.test(name) || OF_METERS.test(name));
+  const known =
+    counted.get(stack) ?? !stack.some(({name}) => [OF_POOLS, OF_METERS, OF_DIALS].some((one) => one.test(name)));
   counted.set(stack, known);
   return known;
 }
@@ -83,12 +86,12 @@ export function without(work: Cost, part: Cost, count: number): Cost {
   return Object.fromEntries(entries);
 }
 
-export function withoutStacks(cost: Cost, stacks: ReadonlySet<Stack>): Cost {
+export function withoutStacks(cost: Cost, isLeftOut: (stack: Stack) => boolean): Cost {
   const entries = Object.entries(cost).map(([measure, amount]) => [
     measure,
     amount.byStack === undefined
       ? amount
-      : amountOf(new Map([...amount.byStack].filter(([stack]) => !stacks.has(stack)))),
+      : amountOf(new Map([...amount.byStack].filter(([stack]) => !isLeftOut(stack)))),
   ]);
   return Object.fromEntries(entries);
 }

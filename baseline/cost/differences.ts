@@ -7,7 +7,7 @@ export const FLOORS: Readonly<Record<Measure, number>> = {
   allocatedObjects: 12,
   remainingBytes: 8_192,
   remainingGoroutines: 1,
-  leakedBytes: 8,
+  leakedBytes: 16,
   leakedGoroutines: 0.5,
   syncs: 1,
   writtenBytes: 4_096,
@@ -19,7 +19,7 @@ export const FLOORS: Readonly<Record<Measure, number>> = {
 export interface Sensitivity {
   /** The larger amount must be so many times the smaller. */
   readonly ratio: number;
-  /** For the floors of allocations. */
+  /** For the floors of allocations and of memory. */
   readonly floorFactor: number;
 }
 
@@ -40,7 +40,7 @@ export interface Pair extends BothBuilds<number> {
 export type Found = Pair & Pick<CostDifference, 'growth' | 'isWarning'>;
 
 const floorOf = (measure: Measure, {floorFactor}: Sensitivity): number =>
-  FLOORS[measure] * (measure.startsWith('allocated') ? floorFactor : 1);
+  FLOORS[measure] * (measure.startsWith('allocated') || measure === 'remainingBytes' ? floorFactor : 1);
 
 export const isWorse = ({baseline, build}: BothBuilds<number>): boolean => build > baseline;
 

@@ -26,11 +26,15 @@ const COLLECTIONS_US = [0, 90_000, 180_000];
 /** Until a member has closed the connection of that request. */
 const AFTER_COLLECTION_US = 2_000;
 
+/** Since 3.6, each hundredth entry pays for one, whatever its request is. etcd: memorySnapshotCount. */
+const OF_SNAPSHOTS = /^etcdserver\.\(\*EtcdServer\)\.(?:snapshot|compactRaftLog)$/;
+
 const bytesOf = (cost: Cost): number => cost.allocatedBytes?.total ?? 0;
 
 export class Gauge {
   private readonly meters: Meters;
   private readonly env: Env;
+  private readonly countsSnapshots: boolean;
   /** What the slow timers allocate. That is more than most actions do, and it falls into only some windows. */
   private rare: ReadonlySet<Stack> = new Set();
   private ofCollection: Cost = {};
@@ -38,7 +42,8 @@ export class Gauge {
   /** Undefined: what actions leave is not measured. */
   private before: Collected | undefined;
 
-  constructor(meters: Meters, env: Env) {
+  constructor(meters: Meters, env: Env, countsSnapshots: boolean) {
+    this.countsSnapshots = countsSnapshots;
     this.meters = meters;
     this.env = env;
   }
@@ -119,7 +124,7 @@ export class Gauge {
     this.before = after;
     yield* this.sleep(AFTER_COLLECTION_US);
     const remainingGoroutines = amountOf(onlyMore(goroutineChange(before, after)));
-    return withoutStacks({remainingBytes, remainingGoroutines}, this.rare);
+    return withoutStacks({remainingBytes, remainingGoroutines}, (stack) => this.isLeftOut(stack));
   }
 
   private *collect(): Fiber<void> {
@@ -127,8 +132,12 @@ export class Gauge {
     yield* this.sleep(AFTER_COLLECTION_US);
   }
 
+  private isLeftOut(stack: Stack): boolean {
+    return this.rare.has(stack) || (!this.countsSnapshots && stack.some(({name}) => OF_SNAPSHOTS.test(name)));
+  }
+
   private workSince(start: Reading): Cost {
-    return withoutStacks(workBetween(start, this.meters.read()), this.rare);
+    return withoutStacks(workBetween(start, this.meters.read()), (stack) => this.isLeftOut(stack));
   }
 
   private *during(fiber: Fiber<void>): Fiber<Cost> {

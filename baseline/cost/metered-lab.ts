@@ -60,7 +60,7 @@ export function meter(lab: Lab, all: readonly Metered[], seed: number): string |
   let gauge: Gauge | undefined;
   let obstacle: string | undefined;
   function* measure(meters: Meters, env: Env, move: number): Fiber<void> {
-    gauge ??= new Gauge(meters, env);
+    gauge ??= new Gauge(meters, env, all[0]?.draft.actions.some(({needsSnapshots}) => needsSnapshots) === true);
     try {
       if (obstacle === undefined) yield* all[made.length - 1]?.measure?.(gauge, move, meters) ?? [];
     } catch (error) {
