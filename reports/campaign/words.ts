@@ -190,7 +190,11 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
     !isExplained &&
       ['new', 'open'].includes(tagOf(cause)) &&
       (cause.isReal ? 'The run was in real time, so it cannot be replayed and explained' : 'Not yet explained'),
-    status !== 'new' && firstSeen !== undefined && `First seen ${dayText(firstSeen, date)}`,
+    // An earlier failure with this name cannot have come from the change.
+    status !== 'new' &&
+      comparison?.verdict !== 'new' &&
+      firstSeen !== undefined &&
+      `First seen ${dayText(firstSeen, date)}`,
     cause.isDifference === true &&
       comparison?.verdict === 'new' &&
       `If that is intended, accept it with the line '${acceptLine(cause.name)}'`,

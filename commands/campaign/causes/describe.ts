@@ -105,6 +105,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
     likes.some(({replayOf}) => replayOf !== undefined) &&
+      entry.own?.comparison?.verdict !== 'new' &&
       `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'minimal reproduction'} of an earlier campaign fails`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
     example !== undefined &&
