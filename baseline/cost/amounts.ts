@@ -22,6 +22,8 @@ export interface Collected extends Reading {
 
 /** Whether a pool or a cache of Go's runtime must be refilled depends on the last collection, and on no action. */
 const OF_POOLS = /^sync\.\(\*[pP]ool\w*\)\.|[pP]ool\)\.Get$|^runtime\.(?:acquireSudog|malg|allocm|allgadd|gcBgMark\w+)/;
+/** The buffers of writes and of reads swap these, and earlier commits decide whether one is missing. etcd: txWriteBuffer.writeback. */
+const OF_BUFFERS = /^backend\.newBucketBuffer$/;
 const OF_METERS = /^pprof\./;
 /** A member tries to reach one that is down, such as a new learner, at irregular times. */
 const OF_DIALS = /^rafthttp\.\(\*streamReader\)\.dial$|^http\.\(\*Transport\)\.dialConn|^probing\./;
@@ -30,7 +32,8 @@ const counted = new WeakMap<Stack, boolean>();
 
 function isCounted(stack: Stack): boolean {
   const known =
-    counted.get(stack) ?? !stack.some(({name}) => [OF_POOLS, OF_METERS, OF_DIALS].some((one) => one.test(name)));
+    counted.get(stack) ??
+    !stack.some(({name}) => [OF_POOLS, OF_BUFFERS, OF_METERS, OF_DIALS].some((one) => one.test(name)));
   counted.set(stack, known);
   return known;
 }

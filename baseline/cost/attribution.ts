@@ -22,6 +22,7 @@ export interface Attributed {
 
 interface Account {
   total: number;
+  readonly lines: Set<number>;
   largest: {readonly stack: Stack; readonly frame: GoFrame; readonly amount: number};
 }
 
@@ -32,8 +33,9 @@ function accountsOf({byStack, ownFiles}: Attributed): Map<string, Account> {
     const frame =
       stack.find(({file}) => ownFiles.has(file)) ?? stack.find(({name}) => !name.startsWith('runtime.')) ?? stack[0];
     if (frame === undefined) continue;
-    const account = accounts.get(frame.name) ?? {total: 0, largest: {stack, frame, amount}};
+    const account = accounts.get(frame.name) ?? {total: 0, lines: new Set<number>(), largest: {stack, frame, amount}};
     account.total += amount;
+    account.lines.add(frame.line);
     if (amount > account.largest.amount) account.largest = {stack, frame, amount};
     accounts.set(frame.name, account);
   }
@@ -50,11 +52,12 @@ function changedLineIn(stack: Stack, changed: readonly ChangedLine[]): string | 
 /** Where `more` has more than `less`, the largest excess first. */
 export function placesOfExcess(more: Attributed, less: Attributed): CostPlace[] {
   const others = accountsOf(less);
-  const all = [...accountsOf(more)].flatMap(([name, {total, largest}]): CostPlace[] => {
+  const all = [...accountsOf(more)].flatMap(([name, {total, lines, largest}]): CostPlace[] => {
     const other = others.get(name)?.total ?? 0;
     if (total <= other) return [];
     const line = nameOfLine({file: shortPathOf(largest.frame.file), line: largest.frame.line});
-    return [{function: name, line, amount: total - other, changedLine: changedLineIn(largest.stack, more.changed)}];
+    const changedLine = changedLineIn(largest.stack, more.changed);
+    return [{function: name, line, ...(lines.size > 1 && {hasOtherLines: true}), amount: total - other, changedLine}];
   });
   all.sort((a, b) => b.amount - a.amount);
   return all.filter(({amount}) => amount >= PART_MIN * (all[0]?.amount ?? 0)).slice(0, PLACES_MAX);

@@ -27,6 +27,8 @@ export interface CostPlace {
   readonly function: string;
   /** `file.go:12`, in the build that has more. */
   readonly line: string;
+  /** That is the line with the most, but not the only one. */
+  readonly hasOtherLines?: boolean | undefined;
   /** How much more that build has there. */
   readonly amount: number;
   /** The nearest changed line in its stack, with the path of the diff. */

@@ -18,7 +18,7 @@ const reportWith = (cost, outcome = 'passed') => ({
 
 test.each([
   [{differences: []}, 'unchanged in 5 actions'],
-  [{differences: [], actionCount: 40}, 'unchanged in 5 of 40 actions'],
+  [{differences: [], actionCount: 40}, 'unchanged in 5 actions; 35 others were not compared'],
   [{differences: [], comparedCount: 0}, 'none of 5 actions could be compared'],
   [{differences: [], comparedCount: 0, actionCount: 0}, 'not compared, because no action executes the change'],
   [{differences: [], comparedCount: 0, actionCount: undefined}, 'not compared, because the time has ended'],

@@ -8,7 +8,7 @@ export const COST_HEADS = ['action', 'cost', 'baseline', 'build', 'change'] as c
 /** The page has all. */
 const ROWS_SHOWN = 12;
 
-export const MEASURE_WORDS: Readonly<Record<Measure, string>> = {
+const MEASURE_WORDS: Readonly<Record<Measure, string>> = {
   allocatedBytes: 'bytes allocated',
   allocatedObjects: 'objects allocated',
   remainingBytes: 'memory that remains',
@@ -37,7 +37,7 @@ function changeText({baseline, build, growth, curve}: CostDifference): string {
   const factor = build / baseline;
   const more = baseline === 0 ? 'new' : factor >= 2 ? `${factor.toFixed(factor < 10 ? 1 : 0)} times` : `+${percent} %`;
   const amount = build > baseline ? more : `-${percent} %`;
-  const dimension = curve?.dimension === undefined ? 'the size' : `the ${curve.dimension}`;
+  const dimension = curve?.dimension === undefined ? 'the size of the data' : `the ${curve.dimension}`;
   if (growth === undefined) return amount;
   if (growth === 'steeper') return `${amount}, grows ${build > baseline ? 'faster' : 'more slowly'} with ${dimension}`;
   return `${amount}, ${build > baseline ? 'now' : 'no longer'} grows with ${dimension}`;
@@ -47,7 +47,7 @@ function whereText({measure, memberCount, size, curve}: CostDifference): string 
   const count = size === undefined ? undefined : curve?.sizes[size];
   return [
     ...(memberCount > 1 && !measure.startsWith('leaked') ? [`${memberCount} members`] : []),
-    ...(count === undefined ? [] : [`${grouped(count)} ${curve?.dimension ?? 'keys'}`]),
+    ...(count === undefined ? [] : [`with ${grouped(count)} ${curve?.dimension ?? 'keys'}`]),
   ].join(', ');
 }
 
@@ -83,10 +83,10 @@ export function shownCosts(summary: CostSummary): {readonly shown: ReportedCost[
 }
 
 export const placeLines = ({measure, places, baseline, build}: CostDifference): string[] =>
-  places.map(({amount, line, changedLine, function: name}) => {
+  places.map(({amount, line, hasOtherLines, changedLine, function: name}) => {
     const caller = changedLine === undefined || changedLine.endsWith(line) ? '' : `, called from ${changedLine}`;
     const amounts = `${amountText(measure, amount)} ${build > baseline ? 'more' : 'less'}`;
-    return `${amounts} in ${name} (${line}${build > baseline ? '' : ' of the baseline'})${caller}`;
+    return `${amounts} in ${name} (${line}${hasOtherLines === true ? ' and other lines' : ''}${build > baseline ? '' : ' of the baseline'})${caller}`;
   });
 
 /** `quoted`: a path of the output folder as a word for the reader's shell. */
@@ -101,13 +101,13 @@ export function costText(summary: CostSummary): string {
   const {comparedCount, actionCount} = summary;
   if (actionCount === undefined) return 'not compared, because the time has ended';
   if (actionCount === 0) return 'not compared, because no action executes the change';
-  const actions =
-    comparedCount < actionCount
-      ? `${grouped(comparedCount)} of ${counted(actionCount, 'action')}`
-      : counted(actionCount, 'action');
-  const count = mainCosts(summary).length;
   if (comparedCount === 0) return `none of ${counted(actionCount, 'action')} could be compared`;
-  return count === 0 ? `unchanged in ${actions}` : `${counted(count, 'difference')} in ${actions}`;
+  const count = mainCosts(summary).length;
+  const rest =
+    comparedCount < actionCount
+      ? `; ${counted(actionCount - comparedCount, 'other was', 'others were')} not compared`
+      : '';
+  return `${count === 0 ? 'unchanged' : counted(count, 'difference')} in ${counted(comparedCount, 'action')}${rest}`;
 }
 
 /** Empty: no warning is open. */
@@ -121,5 +121,7 @@ export function costAdvice({differences}: CostSummary): string {
 /** For the first line of a campaign. */
 export function costWarningText(summary: CostSummary | undefined): string[] {
   const count = summary === undefined ? 0 : mainCosts(summary).filter(isOpenWarning).length;
-  return count === 0 ? [] : [`${counted(count, 'warning')} about cost`];
+  return count === 0
+    ? []
+    : [`${counted(count, 'warning')} about cost${summary?.failsJob === true ? ', which fails the job' : ''}`];
 }
