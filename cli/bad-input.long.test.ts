@@ -8,9 +8,11 @@ import {decodeRunRecord} from '../history/record-text.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/testing/plans.ts';
 import {nameIn} from './program-name.ts';
+import {etcdsim as inThisProcess} from './testing/stored.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../bin/etcdsim');
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-')));
+process.chdir(folder);
 /** The program in printed commands; depends on the folder. */
 const PRINTED = nameIn({checkout: resolve(import.meta.dirname, '..'), folder, env: process.env});
 
@@ -127,11 +129,16 @@ test.each([
   [['run', 'healthy', '--seeds', '1..2', '--robustness-report', 'r'], '--robustness-report takes one scenario'],
   [['run', 'healthy', '--seed', '1', '--robustness-report', folder], 'already exists and is not an empty folder'],
   [['report', file('half.json', '{"format":"etcdsim-run","formatVersion":1')], 'half.json: not JSON'],
-])('etcdsim %j', (args, message) => {
-  const {status, stdout, stderr} = etcdsim(args);
+])('etcdsim %j', async (args, message) => {
+  // A process for each would spend nearly all its time loading the code.
+  const {status, stdout, stderr} = await inThisProcess(...args);
   expect(stderr).toContain(message);
   expect([status, stdout, stderr.trim().split('\n').length]).toEqual([2, '', 1]);
-  expect(stderr).toMatch(/^etcdsim: /);
+});
+
+test('a process prints such a message as its only line', () => {
+  const stderr = expect.stringMatching(/^etcdsim: unknown scenario 'swam'; nearest: swarm.*\n$/);
+  expect(etcdsim(['run', 'swam'])).toEqual({status: 2, stdout: '', stderr});
 });
 
 test.each([

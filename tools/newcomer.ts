@@ -62,17 +62,11 @@ export default defineCase('wrong', {members: 1}, async ({client}) => {
 const passes = (command: string, firstLine?: string): Example => ({command, firstLine, exitCode: EXIT_OK});
 const fails = (command: string): Example => ({command, exitCode: EXIT_VIOLATION});
 
-/** What the README does not show. */
-const OWN: readonly Example[] = [
-  passes('npx etcdsim --version', CODE_VERSION),
+/** They take long, and depend on no kind of project. So only the oldest Node runs them, with the README; the guides have their like. */
+const OWN_ONCE: readonly Example[] = [
   passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
   fails('npx etcdsim run healthy --seed 6 --plant stale-read --out defect'),
   passes("grep -l '</html>' defect/*/index.html && grep -l '</html>' defect/*/run.html"),
-  passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
-  passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
-  passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
-  passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
-  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
   passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
   passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
   passes(
@@ -80,6 +74,16 @@ const OWN: readonly Example[] = [
     'NO PROBLEM FOUND…',
   ),
   passes("grep -l '</html>' change.html"),
+];
+
+/** What the README does not show. */
+const OWN: readonly Example[] = [
+  passes('npx etcdsim --version', CODE_VERSION),
+  passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
+  passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
+  passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
+  passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
+  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
   // This folder has no socket of a server. On Node 20, pg-boss is not installed.
   passes(
     'npx etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\'',
@@ -157,7 +161,7 @@ function nodePackage(): string {
 async function trySetting(
   {node, npm, from, type}: Setting,
   folder: string,
-  readme: readonly Example[],
+  once: readonly Example[],
 ): Promise<boolean> {
   const label = `Node ${node}, npm ${npm}, ${from}, ${type ?? 'no type'}`;
   const [runtime, cwd] = [join(folder, `node-${node}`), join(folder, `project-${node}`)];
@@ -183,9 +187,7 @@ async function trySetting(
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   cpSync(join(cwd, 'node_modules/etcdsim/docs/examples'), join(cwd, 'examples'), {recursive: true});
   let isOk = true;
-  // The upgrade guide begins with the README's slowest command, so that runs only once.
-  const quick = readme.filter(({command}) => !guideExamples('upgrade-guide').some((one) => one.command === command));
-  for (const example of [...quick, ...OWN, ...withRealBinary()]) isOk = (await run(example, shell)) && isOk;
+  for (const example of [...once, ...OWN]) isOk = (await run(example, shell)) && isOk;
   for (const guide of from === 'tarball' ? GUIDES : []) isOk = (await followGuide(guide, shell)) && isOk;
   return isOk;
 }
@@ -224,7 +226,13 @@ await runTool('newcomer', async () => {
     const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
     if (values.packed !== undefined) cpSync(join(values.packed, TARBALL), join(folder, TARBALL));
     else if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
-    const results = await Promise.all(settings.map((setting) => trySetting(setting, folder, readme)));
+    // The upgrade guide begins with the README's slowest command.
+    const quick = readme.filter(({command}) => !guideExamples('upgrade-guide').some((one) => one.command === command));
+    const once = [...quick, ...OWN_ONCE, ...withRealBinary()];
+    const oldest = Math.min(...settings.map(({node}) => Number.parseInt(node, 10)));
+    const results = await Promise.all(
+      settings.map((setting) => trySetting(setting, folder, Number.parseInt(setting.node, 10) === oldest ? once : [])),
+    );
     return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {
     mirror.close();

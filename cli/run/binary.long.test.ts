@@ -4,6 +4,7 @@ import {chmodSync, cpSync, readFileSync, renameSync, rmSync, symlinkSync, writeF
 import {join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
+import {LOST_WRITE, planText} from '../../scenarios/testing/plans.ts';
 import {newFolder, resultsIn, startEtcdsim} from '../testing/campaigns.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
@@ -41,8 +42,14 @@ describe.runIf(real.size > 0)('--binary', () => {
 
   test('finds the lost write of 3.3.25, and replays it with the file of that hash, wherever it is', () => {
     cpSync(join(real.get('3.3.25'), 'etcd'), join(cwd, '3.3.25/etcd'));
-    const search = ['power-loss', '--members', '1', '--binary', '3.3.25/etcd', '--seeds', '1..20'];
-    const found = etcdsim('run', ...search, '--max-failures', '1', '--out', 'lost');
+    const short = {
+      cluster: {memberCount: 1, release: '3.3.25'},
+      faults: LOST_WRITE.faults.slice(0, 1),
+      safetyUs: 3_200_000,
+    };
+    writeFileSync(join(cwd, 'lost.json'), planText({...LOST_WRITE, ...short}));
+    const search = ['lost.json', '--binary', '3.3.25/etcd', '--seeds', '1..20'];
+    const found = etcdsim('run', ...search, '--max-failures', '1', '--no-explain', '--out', 'lost');
     expect([found.status, found.stdout]).toEqual([1, expect.stringMatching(/write was lost|same revision/)]);
     const {folder, digest} = resultsIn(join(cwd, 'lost')).find(({verdict}) => verdict === 'violation');
     const record = join('lost', folder, 'run.json');
