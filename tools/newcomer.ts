@@ -1,5 +1,6 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
-// empty project, and runs the commands of the README and the guides, and the examples of docs/examples/. The git URL names the last commit.
+// empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the one
+// that installs the tarball those of the guides. The git URL names the last commit.
 // `--packed FOLDER` takes the tarball from there. Packing rewrites dist/, so it must not run beside the tests.
 import {exec} from 'node:child_process';
 import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
@@ -62,7 +63,7 @@ export default defineCase('wrong', {members: 1}, async ({client}) => {
 const passes = (command: string, firstLine?: string): Example => ({command, firstLine, exitCode: EXIT_OK});
 const fails = (command: string): Example => ({command, exitCode: EXIT_VIOLATION});
 
-/** They take long, and depend on no kind of project. So only the oldest Node runs them, with the README; the guides have their like. */
+/** They take long, and depend on no kind of project. So only the oldest Node runs them. */
 const OWN_ONCE: readonly Example[] = [
   passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
   fails('npx etcdsim run healthy --seed 6 --plant stale-read --out defect'),

@@ -44,7 +44,7 @@ const floorOf = (measure: Measure, {floorFactor}: Sensitivity): number =>
 
 export const isWorse = ({baseline, build}: BothBuilds<number>): boolean => build > baseline;
 
-/** At least 1. Amounts below the floor count as that, so that next to nothing is not multiplied. */
+/** At least 1. An amount counts as at least half of the floor, so that next to nothing is not multiplied. */
 export const ratioOf = (measure: Measure, {baseline, build}: BothBuilds<number>): number =>
   Math.max(baseline, build, FLOORS[measure] / DOUBLED) / Math.max(Math.min(baseline, build), FLOORS[measure] / DOUBLED);
 
@@ -60,7 +60,7 @@ function growthOf(curve: readonly Pair[], floor: number, side: keyof BothBuilds<
   return large[otherSide] - small[otherSide] < floor ? 'from-constant' : 'steeper';
 }
 
-/** The largest difference, and a loss before any gain. Undefined: the builds cost the same. */
+/** A warning if there is one, and otherwise a flatter growth or the largest difference. Undefined: the builds cost the same. */
 export function differenceIn(measure: Measure, pairs: readonly Pair[], sensitivity: Sensitivity): Found | undefined {
   const floor = floorOf(measure, sensitivity);
   const differing = pairs

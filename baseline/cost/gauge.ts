@@ -26,7 +26,7 @@ const COLLECTIONS_US = [0, 90_000, 180_000];
 /** Until a member has closed the connection of that request. */
 const AFTER_COLLECTION_US = 2_000;
 
-/** Since 3.6, each hundredth entry pays for one, whatever its request is. etcd: memorySnapshotCount. */
+/** Since 3.6, each hundredth entry causes a snapshot in memory, whatever its request is. etcd: memorySnapshotCount. */
 const OF_SNAPSHOTS = /^etcdserver\.\(\*EtcdServer\)\.(?:snapshot|compactRaftLog)$/;
 
 const bytesOf = (cost: Cost): number => cost.allocatedBytes?.total ?? 0;
@@ -97,7 +97,7 @@ export class Gauge {
     return {...this.meters.read(), goroutines};
   }
 
-  /** A collection takes longer than most actions, so a later one needs new allocations. */
+  /** A collection costs more CPU time than most actions, so a later one is skipped unless much has been allocated since. */
   private *collections(): Fiber<Reading[]> {
     const {meters} = this;
     const fromUs = meters.nowUs;

@@ -1,5 +1,5 @@
 // sim/linux/go-heap.ts: reads Go's profile of the heap from the memory of a stopped process. Asking the process for it would
-// allocate, and take a hundred times as long. go: bucket, memRecord and mbuckets in runtime/mprof.go.
+// allocate, and so change the counts. go: bucket, memRecord and mbuckets in runtime/mprof.go.
 import {MissingProgram} from '../../base/input-error.ts';
 import type {GoFrame} from '../function-traps.ts';
 import type {Heap, HeapReading, HeapSite} from '../meter.ts';
