@@ -69,6 +69,8 @@ function pairedPoints({baseline, build}: BothBuilds<GroupCosts>): BothBuilds<Poi
 export class Comparison {
   /** By the name of the action. */
   readonly skipped = new Map<string, string>();
+  /** What has stopped the build where the baseline went on, such as a crash. */
+  failureOfBuild: string | undefined;
   private readonly setup: Setup;
   private readonly group: Group;
 
@@ -92,6 +94,7 @@ export class Comparison {
   private noteSkipped({actions}: Group, costs: BothBuilds<GroupCosts>): void {
     const compared = new Set(pairedPoints(costs).map(({build}) => build.action));
     const obstacle = costs.build.obstacle ?? costs.baseline.obstacle;
+    if (costs.baseline.obstacle === undefined) this.failureOfBuild ??= obstacle;
     for (const action of actions)
       if (obstacle !== undefined || !compared.has(action))
         this.skipped.set(action.name, obstacle ?? 'the builds respond with different errors');

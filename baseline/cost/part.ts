@@ -29,6 +29,8 @@ export interface CostPart {
   /** In the units of costOf(). */
   readonly work: number;
   readonly skipped: readonly {readonly action: string; readonly why: string}[];
+  /** What has stopped only the build. */
+  readonly failure?: string | undefined;
   readonly differences: readonly StoredDifference[];
 }
 
@@ -66,5 +68,6 @@ export function compareCosts(task: ExperimentsTask, seed: number): CostPart {
   const differences = stored(comparison.differences(seed));
   const skipped = [...comparison.skipped].map(([action, why]) => ({action, why}));
   const work = Math.round(labs.build.cost + labs.baseline.cost);
-  return {...all, comparedCount: group.actions.length - skipped.length, work, skipped, differences};
+  const comparedCount = group.actions.length - skipped.length;
+  return {...all, comparedCount, work, skipped, failure: comparison.failureOfBuild, differences};
 }

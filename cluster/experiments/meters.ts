@@ -51,6 +51,7 @@ export class Meters {
   private readonly hands: Hands;
   private readonly machines: VirtualMachines;
   private readonly sent = {messages: 0, sentBytes: 0};
+  private areMessagesHidden = false;
 
   /** Before the members have connected, because their messages can only be read from the beginning. */
   constructor(hands: Hands) {
@@ -63,7 +64,9 @@ export class Meters {
         this.sent.messages += messageCount;
         if (messageCount > 0 || byteCount > PROBE_BYTES_MAX) this.sent.sentBytes += byteCount;
       },
-      hidden: () => {},
+      hidden: () => {
+        this.areMessagesHidden = true;
+      },
     });
   }
 
@@ -82,6 +85,7 @@ export class Meters {
 
   /** Throws InputError. */
   read(): Reading {
+    if (this.areMessagesHidden) throw new MissingProgram('etcdsim cannot read the messages between these members');
     const {meters} = this;
     return {
       atUs: this.nowUs,

@@ -70,6 +70,8 @@ export interface CostSummary {
   readonly actionCount?: number | undefined;
   /** Actions that could not be compared, each with the reason. */
   readonly skipped: readonly string[];
+  /** The first thing that has stopped only the build, such as a crash. */
+  readonly failure?: string | undefined;
   /** Warnings first, and then the largest. */
   readonly differences: readonly ReportedCost[];
   /** A warning that is not accepted fails the job. */

@@ -52,3 +52,8 @@ test('many warnings leave room for the improvements', () => {
   const {shown, rest} = shownCosts({...SAMPLE_COST, differences: [...warnings, BETTER]});
   expect([shown.length, shown.at(-1), rest]).toEqual([12, BETTER, 'The report has 19 more.']);
 });
+
+test('the first line counts accepted warnings too', () => {
+  const [first] = finalLines(reportWith({differences: [{...WARNING, isAccepted: true}]}));
+  expect(first).toMatch(/^PASSED .*1 accepted warning about cost/);
+});

@@ -120,8 +120,8 @@ export function costAdvice({differences}: CostSummary): string {
 
 /** For the first line of a campaign. */
 export function costWarningText(summary: CostSummary | undefined): string[] {
-  const count = summary === undefined ? 0 : mainCosts(summary).filter(isOpenWarning).length;
-  return count === 0
-    ? []
-    : [`${counted(count, 'warning')} about cost${summary?.failsJob === true ? ', which fails the job' : ''}`];
+  const warnings = summary === undefined ? [] : mainCosts(summary).filter(({isWarning}) => isWarning);
+  const count = warnings.filter(isOpenWarning).length;
+  if (count === 0) return warnings.length === 0 ? [] : [`${counted(warnings.length, 'accepted warning')} about cost`];
+  return [`${counted(count, 'warning')} about cost${summary?.failsJob === true ? ', which fails the job' : ''}`];
 }

@@ -3,9 +3,11 @@
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
+import {reasonOf} from '../../../base/host/file-failure.ts';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import type {CostPart} from '../../../baseline/cost/part.ts';
 import {COST, type CostSummary, type ReportedCost} from '../../../reports/baseline/cost-summary.ts';
+import {logLine} from '../../../reports/campaign/terminal.ts';
 import {listed} from '../../../reports/format.ts';
 import {nameOfCost} from '../causes/names.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
@@ -15,12 +17,21 @@ const pathsOf = ({index}: CostPart, at: number): NonNullable<ReportedCost['profi
   build: `${COST}/${index + 1}-${at + 1}-build.pb.gz`,
 });
 
-export function saveProfiles(out: string, part: CostPart): void {
+function writeProfiles(out: string, part: CostPart): void {
   for (const [at, {profiles}] of part.differences.entries()) {
     if (profiles === undefined) continue;
     makeFolder(join(out, COST));
     for (const side of ['baseline', 'build'] as const)
       writeFileSync(join(out, pathsOf(part, at)[side]), Buffer.from(profiles[side], 'base64'));
+  }
+}
+
+/** The results have them too, so a folder that takes no files must not end the campaign. */
+export function saveProfiles(out: string, part: CostPart): void {
+  try {
+    writeProfiles(out, part);
+  } catch (error) {
+    console.error(logLine(`warning: no profiles of costs: ${reasonOf(error)}`));
   }
 }
 
@@ -48,6 +59,7 @@ export class CostTally {
       comparedCount: parts.reduce((sum, {comparedCount}) => sum + comparedCount, 0),
       actionCount: parts[0]?.actionCount,
       skipped: [...skipped].map(([why, all]) => `${listed(all.map(({action}) => action))}: ${why}`),
+      failure: parts.find(({failure}) => failure !== undefined)?.failure,
       differences,
       failsJob,
     };

@@ -83,8 +83,9 @@ export function makeReport(input: ReportInput): CampaignReport {
   const {baseline} = spec;
   const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
   const causes = entries.map((entry) => reportedCause(entry, input, context));
+  const cost = costOf(input);
   return {
-    ...outcomeOf(input, entries, causes),
+    ...outcomeOf(input, entries, causes, cost),
     failOn,
     baseline: baseline && {
       ...baseline.build,
@@ -94,7 +95,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     ...(baseline !== undefined &&
       !isOwnBaseline(spec) &&
       !hasOnlyCost(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
-    cost: costOf(input),
+    cost,
     command,
     codeVersion: spec.code,
     releases: tally.releases,
@@ -133,7 +134,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       warnings: [
         ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
         ...(input.warnings ?? []),
-        ...warningsOf(input, entries),
+        ...warningsOf(input, entries, cost),
       ],
     },
   };
@@ -207,6 +208,7 @@ function outcomeOf(
   input: ReportInput,
   entries: readonly Entry[],
   causes: readonly ReportedCause[],
+  cost: CostSummary | undefined,
 ): Pick<CampaignReport, 'outcome' | 'reason'> {
   const {file, tally, interruption, doubts: [doubt] = []} = input;
   const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
@@ -215,13 +217,14 @@ function outcomeOf(
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
   const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
   if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
-  const cost = costOf(input);
   if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
   if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
   if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
   if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
   if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
   if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
+  if (cost?.failure !== undefined)
+    return {outcome: 'undecided', reason: `only the build fails while costs are counted: ${cost.failure}`};
   const needsCost = (input.failsOnCost === true && cost?.actionCount !== 0) || hasOnlyCost(file.spec);
   if (needsCost && (cost?.comparedCount ?? 0) === 0 && file.spec.shard.count === 1)
     return {outcome: 'undecided', reason: 'no cost was compared'};
@@ -236,7 +239,7 @@ function outcomeOf(
   return {outcome: 'undecided', reason: `${runs} like a known cause, but no experiment has confirmed that`};
 }
 
-function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
+function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
   const {accepted, file} = input;
   const warnings = unchecked(input, entries).map(({name, replay}) => {
     const why =
@@ -251,7 +254,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[]): string[] {
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
-  used.push(...(costOf(input)?.differences ?? []).map(({name}) => name));
+  used.push(...(cost?.differences ?? []).map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
