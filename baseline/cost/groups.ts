@@ -46,7 +46,7 @@ function ofAllCode(sides: readonly Side[]): Group[] {
   const isWanted = (action: Action): boolean =>
     isEvent(action)
       ? action.kind === 'restart'
-      : (action.rank === 0 || (action.kind === 'KV/Range' && !hasUsers({actions: [action]}))) &&
+      : (action.rank === 0 || (action.kind === 'KV/Range' && action.rank === 1 && !hasUsers({actions: [action]}))) &&
         action.usesUpCluster !== true;
   const orderOf = ({isRead, kind, name}: Action): number =>
     isRead === true ? 0 : 2 + COMES_LAST.findLastIndex((pattern) => pattern.test(`${kind} ${name}`));

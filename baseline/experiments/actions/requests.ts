@@ -131,10 +131,23 @@ export interface Form {
   /** Empty for the usual form. */
   readonly words: string;
   readonly request: Fields;
+  /** It differs in two fields. */
+  readonly isPair?: boolean;
 }
 
 const withoutNone = (fields: Values): Fields =>
   Object.fromEntries(Object.entries(fields).filter((entry): entry is [string, Plain] => entry[1] !== undefined));
+
+/** A limit decides how much of its work another option can skip, so each also comes with one. */
+function withLimits(forms: readonly Form[]): Form[] {
+  const limit = forms.find(({request}) => 'limit' in request)?.request['limit'];
+  const others = limit === undefined ? [] : forms.filter(({request}) => !('limit' in request));
+  return others.map(({words, request}) => ({
+    words: `${words} and a limit`,
+    request: {...request, limit},
+    isPair: true,
+  }));
+}
 
 /** The usual message, and each one that differs from it in one field. */
 export function formsOf(type: string): Form[] {
@@ -150,7 +163,7 @@ export function formsOf(type: string): Form[] {
       request: withoutNone({...usual, [name]: value, ...(name === 'ignore_value' && {value: none})}),
     })),
   );
-  return [{words: '', request: withoutNone(usual)}, ...others];
+  return [{words: '', request: withoutNone(usual)}, ...others, ...withLimits(others)];
 }
 
 function callOf({name: rpc, definition}: Rpc, request: Fields): ApiCall {
@@ -174,7 +187,7 @@ export function requestActions(): Action[] {
   const codec = sharedCodec();
   const rpcs = codec.names.filter((name) => name !== COMPOSED).map((name) => codec.rpc(name));
   return rpcs.flatMap((rpc) =>
-    formsOfRpc(rpc).map(({kind, words, request}): Action => {
+    formsOfRpc(rpc).map(({kind, words, request, isPair}): Action => {
       const name = `${NOUNS[kind] ?? `a call of ${rpc.name}`}${words}`;
       const isTransfer = rpc.name === 'Maintenance/MoveLeader';
       const move = {...requests(name, callOf(rpc, request)), ...(isTransfer && {member: 'm1'})};
@@ -184,7 +197,7 @@ export function requestActions(): Action[] {
         kind,
         subjects: hasLease ? ['keys', 'leases'] : subjectsOfRpc(rpc.name),
         moves: [move],
-        rank: words === '' ? 0 : 1,
+        rank: words === '' ? 0 : isPair === true ? 2 : 1,
         isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name),
         meetsAllKeys: rpc.name === 'KV/Compact' ? 'physical' in request : words === '' && OF_ALL_KEYS.includes(kind),
         needsPeers: isTransfer,
