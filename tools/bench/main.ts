@@ -2,12 +2,13 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
-// So do kubeadm-route and large-databases, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments, which need --binary PATH.
+// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments, which need --binary PATH.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
+import {must} from '../../base/assert.ts';
 import {sharedFolder} from '../../base/testing/outside.ts';
 import {parseBinary, parseTimeLimitMs} from '../../cli/options/values.ts';
 import {tableLines} from '../../cli/output/table.ts';
@@ -23,6 +24,7 @@ import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
+import {releaseCosts} from './release-costs.ts';
 import {upgradeBenches} from './upgrade-on-binaries.ts';
 
 interface Timed {
@@ -187,7 +189,9 @@ async function main(): Promise<void> {
   const benchesOfBinary = hasExperiments ? experimentBenches : binaryBenches;
   const ofBinary = values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
-  const figures = [...ratios, ...ofBinary, ...ofUpgrade, ...others];
+  const ofReleases =
+    values.only === 'release-costs' ? releaseCosts(must(values.releases, 'add --releases FOLDER')) : [];
+  const figures = [...ratios, ...ofBinary, ...ofUpgrade, ...ofReleases, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [

@@ -141,7 +141,8 @@ const withoutNone = (fields: Values): Fields =>
 /** A limit decides how much of its work another option can skip, so each also comes with one. */
 function withLimits(forms: readonly Form[]): Form[] {
   const limit = forms.find(({request}) => 'limit' in request)?.request['limit'];
-  const others = limit === undefined ? [] : forms.filter(({request}) => !('limit' in request));
+  if (limit === undefined) return [];
+  const others = forms.filter(({request}) => !('limit' in request));
   return others.map(({words, request}) => ({
     words: `${words} and a limit`,
     request: {...request, limit},
