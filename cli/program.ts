@@ -16,6 +16,7 @@ import {addVerbose} from './output/verbose.ts';
 import {withProgramName} from './program-name.ts';
 import {addPullRequest} from './pull-request/pull-request-program.ts';
 import {OF_BUG_REPORT, OF_RUN, recordIn} from './records/record-in.ts';
+import {addRecover} from './recover/recover-program.ts';
 import {addRun} from './run/run-program.ts';
 import {recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
@@ -67,6 +68,7 @@ export function makeProgram(): Command {
   addPullRequest(program, exits);
   addWorker(program, exits);
   addUpgrade(program, exits);
+  addRecover(program, exits);
   addServe(program, exits);
   addScenarios(program);
   addReplay(program);
@@ -126,7 +128,7 @@ const GROUPS: Readonly<Record<string, readonly string[]>> = {
   'Test etcd:': ['run', 'campaign', 'pull-request', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
   'Test your program:': ['serve'],
   'Understand a run:': ['replay', 'explain', 'bug-report', 'logs', 'report'],
-  'Real etcd:': ['diagnose', 'check', 'data-dir'],
+  'Real etcd:': ['diagnose', 'recover', 'check', 'data-dir'],
 };
 
 function addDemo(program: Command): void {

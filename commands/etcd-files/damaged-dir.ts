@@ -2,9 +2,12 @@
 // users can search for. `upgrade`, `data-dir import` and `data-dir inspect` say the same.
 import {lastWordsIn, reasonIn} from '../../cluster/binary/last-words.ts';
 import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
+import type {MemberEnd} from '../../cluster/port.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import type {VirtualEngine} from '../../history/engine.ts';
 import {pathBelow} from '../../server-core/datadir/inspect.ts';
 import type {Damage} from '../../server-core/datadir/wal-dump.ts';
+import {REMOVED_FROM_CLUSTER} from '../../server-core/server/log-lines.ts';
 import type {NamedFiles} from './data-dir-files.ts';
 import {formatLogLine} from './log-format.ts';
 
@@ -47,8 +50,8 @@ export function damagedLines(dir: DamagedDir): string[] {
     ...starts.map((start) => `${path}: ${startText(start)}`),
     ...damages.map(damageText),
     isBroken(dir)
-      ? 'Remove the member, and add it again with an empty directory. If no other member is left, restore a snapshot.'
-      : 'Start the member once, stop it, and try again.',
+      ? 'Copy the directories of all members before you change any: this one may have the only copy of some writes. Then give them and your backups to `etcdsim recover`, which tries the recoveries on copies.'
+      : 'Copy the directory. Then start the member once, stop it, and try again.',
   ];
 }
 
@@ -61,32 +64,42 @@ const START_US_MAX = 20_000_000;
 export const startsOn = (dir: NamedFiles, releases: readonly string[]): DamagedStart[] =>
   releases.map((release) => startOn(dir, release));
 
-function startOn({files, root}: NamedFiles, release: string): DamagedStart {
+/** `engine`: a binary of that release. Default: the model. */
+export function startOn({files, root}: NamedFiles, release: string, engine?: VirtualEngine): DamagedStart {
   const log: LoggedLine[] = [];
-  const port = new SimulatedCluster({seed: 1, log: (line) => void log.push(line)});
+  const port = new SimulatedCluster({seed: 1, engine, isObserved: false, log: (line) => void log.push(line)});
   const name = 'm1';
-  let hasEnded = false;
-  port.onMemberEnd(() => {
-    hasEnded = true;
+  let end: MemberEnd | undefined;
+  port.onMemberEnd((_, how) => {
+    end = how;
   });
   for (const [path, bytes] of files) {
     const place = pathBelow(path, root);
     port.files.write(name, place.startsWith('member/') ? place : `member/${place}`, bytes);
   }
-  port.start(name, {
-    release,
-    flags: {},
-    initialCluster: [{name, peerUrl: port.urls(name).peerUrl}],
-    initialClusterState: 'new',
-    forceNewCluster: false,
-  });
-  port.runUntil(() => hasEnded || port.stateOf(name).kind === 'serving', START_US_MAX);
-  if (!hasEnded) {
+  try {
+    port.start(name, {
+      release,
+      flags: {},
+      initialCluster: [{name, peerUrl: port.urls(name).peerUrl}],
+      initialClusterState: 'new',
+      forceNewCluster: false,
+    });
+    port.runUntil(() => end !== undefined || port.stateOf(name).kind === 'serving', START_US_MAX);
+    if (end !== undefined) {
+      const exit = end.how === 'stop' ? REMOVED_FROM_CLUSTER : engine === undefined ? exitReason(log) : end.message;
+      return {release, exit, acceptsWrites: false};
+    }
     // New entries with indexes that the database has already applied are skipped, and their clients get no answer.
-    const {consistentIndex, raft} = port.server(name);
-    return {release, exit: undefined, acceptsWrites: consistentIndex.index <= raft.node.lastIndex};
+    const server = port.inside?.server(name);
+    return {
+      release,
+      exit: undefined,
+      acceptsWrites: (server?.consistentIndex.index ?? 0) <= (server?.raft.node.lastIndex ?? 0),
+    };
+  } finally {
+    port.close();
   }
-  return {release, exit: exitReason(log), acceptsWrites: false};
 }
 
 /** Why a member has exited, as its release writes it. */

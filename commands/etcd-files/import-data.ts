@@ -159,7 +159,7 @@ function imported<T>(source: UserFiles, releases: readonly string[], act: () => 
 }
 
 /** The URLs that a member had; its first peer's host with etcd's default port if it has published no client URL. */
-export function addressesOf({id, peerUrls, clientUrls}: ImportedDir['self']): MemberAddresses {
+export function addressesOf({id, peerUrls, clientUrls}: MemberAddresses & {readonly id: string}): MemberAddresses {
   const [peerUrl] = peerUrls;
   if (peerUrl === undefined) throw new InputError(`${id}: its peer URLs are unknown`);
   return {peerUrls, clientUrls: clientUrls.length > 0 ? clientUrls : [`http://${new URL(peerUrl).hostname}:2379`]};

@@ -25,25 +25,55 @@ export class PackedDirs {
     const place = archivePlace(path);
     if (place === undefined) return [readUserFiles(path)];
     const {archive} = place;
-    const whole =
-      this.unpacked.get(archive) ?? (await unpack(archive, {name: (name) => SEGMENT.test(name) || IN_SNAP.test(name)}));
+    const whole = this.unpacked.get(archive) ?? (await unpackDirs(archive));
     this.unpacked.set(archive, whole);
     const all = foldersIn(whole.names);
-    const chosen = all.filter((name) => isBelow(name, place.inner) || `${name}/member` === place.inner);
-    const shown = (name: string): string => printable(posix.join(archive, name));
+    const dirs = dirsIn(whole, place);
     if (all.length === 0)
       throw new InputError(
         `${archive}: it contains no data directory of etcd; for a compressed snapshot, use --snapshot`,
       );
-    if (chosen.length === 0)
-      throw new InputError(`${path}: the archive has no data directory there; it has ${listed(all.map(shown))}`);
-    const dirs = chosen.map((name) => readUserFiles(join(whole.folder, name), shown(name)));
+    const shown = all.map((name) => shownIn(archive, name));
+    if (dirs.length === 0)
+      throw new InputError(`${path}: the archive has no data directory there; it has ${listed(shown)}`);
     requireOneChoice(path, dirs, option);
     return dirs;
   }
 }
 
 const isBelow = (name: string, inner: string): boolean => inner === '' || `${name}/`.startsWith(`${inner}/`);
+
+const shownIn = (archive: string, name: string): string => printable(posix.join(archive, name));
+
+const unpackDirs = (archive: string): Promise<Unpacked> =>
+  unpack(archive, {name: (name) => SEGMENT.test(name) || IN_SNAP.test(name)});
+
+const dirsIn = ({folder, names}: Unpacked, {archive, inner}: ArchivePlace): UserFiles[] =>
+  foldersIn(names)
+    .filter((name) => isBelow(name, inner) || `${name}/member` === inner)
+    .map((name) => readUserFiles(join(folder, name), shownIn(archive, name)));
+
+/** All at that place, of whatever clusters. Throws InputError. */
+export const packedDirs = async (place: ArchivePlace): Promise<UserFiles[]> =>
+  dirsIn(await unpackDirs(place.archive), place);
+
+const unpackDatabases = ({archive, inner}: ArchivePlace, isWanted: (name: string) => boolean): Promise<Unpacked> =>
+  unpack(archive, {
+    name: (name) => isBelow(name, inner) && isWanted(name),
+    head: (head) => formatOfHead(head) === 'bolt',
+  });
+
+/** All at that place that are in no data directory. Throws InputError. */
+export async function packedDatabases(place: ArchivePlace): Promise<UserFiles[]> {
+  const {archive, inner} = place;
+  const {folder, names} = await unpackDatabases(
+    place,
+    (name) => name === inner || !/(^|\/)(snap|wal)\/[^/]+$/.test(name),
+  );
+  return names.map((name) =>
+    readUserFiles(join(folder, name), names.length === 1 && inner === '' ? archive : shownIn(archive, name)),
+  );
+}
 
 /** Data directories, and the folders of logs that lie outside of them. */
 function foldersIn(names: readonly string[]): string[] {
@@ -103,10 +133,7 @@ export async function readPackedDatabase(path: string): Promise<UserFiles> {
   const place: ArchivePlace | undefined = archivePlace(path);
   if (place === undefined) return readUserFiles(path);
   const {archive, inner} = place;
-  const {folder, names: databases} = await unpack(archive, {
-    name: (name) => isBelow(name, inner) && !SEGMENT.test(name),
-    head: (head) => formatOfHead(head) === 'bolt',
-  });
+  const {folder, names: databases} = await unpackDatabases(place, (name) => !SEGMENT.test(name));
   const saved = databases.filter((name) => !IN_SNAP.test(name) || name === inner);
   const [only, ...others] = saved;
   if (only === undefined)

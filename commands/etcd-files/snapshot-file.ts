@@ -6,7 +6,7 @@ import type {FileData} from '../../env/file-image.ts';
 import {beginningOf, imageOf, piecesOf} from '../../env/file-image.ts';
 import type {DbContent} from '../../server-core/datadir/db-content.ts';
 import {hasTrailer, TRAILER_SIZE} from '../../server-core/datadir/db-file.ts';
-import {surveyFiles} from '../../server-core/datadir/inspect.ts';
+import {type Survey, surveyFiles} from '../../server-core/datadir/inspect.ts';
 import type {StoredState} from '../../server-core/datadir/stored-state.ts';
 import {storedState} from '../../server-core/datadir/stored-state.ts';
 import {stepsWith} from './data-dir-files.ts';
@@ -31,6 +31,28 @@ export interface SnapshotFile {
 
 const SECTOR_SIZE = 512;
 
+/** The file without its checksum, or what is wrong with it. */
+export function checkedDatabase(
+  path: string,
+  data: FileData,
+): {readonly database: FileData; readonly survey: Survey} | string {
+  const database = hasTrailer(data.length) ? beginningOf(data, data.length - TRAILER_SIZE) : data;
+  if (database.length % SECTOR_SIZE !== 0) return 'it does not end with a page';
+  if (database !== data && !sha256Of(database).equals(imageOf(data).read(database.length, TRAILER_SIZE)))
+    return 'its sha256 is wrong';
+  const survey = surveyFiles(new Map([[path, database]]), 'db', path);
+  const {db, damages} = survey;
+  if (db === undefined) return damages[0]?.reason ?? 'it has no database';
+  return db.sizeBytes > database.length ? `it has ${database.length} of ${db.sizeBytes} bytes` : {database, survey};
+}
+
+/** The hash of Node is several times faster than that of the simulation. */
+export function sha256Of(data: FileData): Buffer {
+  const hash = createHash('sha256');
+  for (const {bytes} of piecesOf(data)) hash.update(bytes);
+  return hash.digest();
+}
+
 /** Throws InputError. */
 export async function readSnapshotFile(path: string): Promise<SnapshotFile> {
   if (isFolder(path)) throw new InputError(`--snapshot ${path}: it is a folder; for a data directory, use --data-dir`);
@@ -39,20 +61,11 @@ export async function readSnapshotFile(path: string): Promise<SnapshotFile> {
   if (formatOfHead(Buffer.from(imageOf(data).read(0, SECTOR_SIZE))) !== 'bolt')
     throw new InputError(`--snapshot ${path}: not a snapshot of etcd; \`etcdctl snapshot save\` writes one`);
   stepsWith(path, files);
-  const damaged = (reason: string): InputError =>
-    new InputError(`${path}: the snapshot is cut off or damaged (${reason}); copy or save it again`);
-  const database = hasTrailer(data.length) ? beginningOf(data, data.length - TRAILER_SIZE) : data;
-  if (database.length % SECTOR_SIZE !== 0) throw damaged('it does not end with a page');
-  if (database !== data) {
-    // The hash of Node is several times faster than that of the simulation.
-    const hash = createHash('sha256');
-    for (const {bytes} of piecesOf(database)) hash.update(bytes);
-    if (!hash.digest().equals(imageOf(data).read(database.length, TRAILER_SIZE))) throw damaged('its sha256 is wrong');
-  }
-  const survey = surveyFiles(new Map([[path, database]]), 'db', path);
-  const {db, damages} = survey;
-  if (db === undefined) throw damaged(damages[0]?.reason ?? 'it has no database');
-  if (db.sizeBytes > database.length) throw damaged(`it has ${database.length} of ${db.sizeBytes} bytes`);
+  const checked = checkedDatabase(path, data);
+  if (typeof checked === 'string')
+    throw new InputError(`${path}: the snapshot is cut off or damaged (${checked}); copy or save it again`);
+  const {database, survey} = checked;
+  const db = must(survey.db, 'the database was read');
   if (db.content.members.length === 0)
     throw new InputError(`--snapshot ${path}: it has no members, so it is not from a running cluster of etcd`);
   const state = must(storedState(survey), 'the database was read');

@@ -10,7 +10,7 @@
 //   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0); <SERVICE>, <CONTAINER>, <NAMESPACE>,
 //   <NUMBER>, <UNIT> (of the member, for its manager).
 import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
-import {typedLine} from '../../reports/upgrade/upgrade-page.ts';
+import {partsText} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
@@ -28,11 +28,7 @@ import {apiOf} from './steps.ts';
 
 /** The plan as text. */
 export const planLines = (sections: readonly Section[], site: Site = UNKNOWN_SITE): string[] =>
-  planParts(sections, site).flatMap(({title, lines}, i) => [
-    ...(i === 0 ? [] : ['']),
-    `${i}. ${title}`,
-    ...lines.map((line) => `${line.kind === 'prose' ? '   ' : '    '}${typedLine(line)}`),
-  ]);
+  partsText(planParts(sections, site));
 
 /** One part for each section, then one for each rollback, and one for the restore. */
 export function planParts(sections: readonly Section[], site: Site): PlanPart[] {

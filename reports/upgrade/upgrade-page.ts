@@ -17,6 +17,14 @@ const MARGINS: Readonly<Record<PlanLine['kind'], string>> = {prose: '', shell: '
 /** The line as a shell takes it: what is done by hand is a comment. */
 export const typedLine = ({kind, text}: PlanLine): string => `${MARGINS[kind]}${text}`;
 
+/** A plan for a terminal. Lines for the shell have four spaces in front. */
+export const partsText = (parts: readonly PlanPart[]): string[] =>
+  parts.flatMap(({title, lines}, i) => [
+    ...(i === 0 ? [] : ['']),
+    `${i}. ${title}`,
+    ...lines.map((line) => `${line.kind === 'prose' ? '   ' : '    '}${typedLine(line)}`),
+  ]);
+
 export type Tone = 'good' | 'bad' | 'open';
 
 /** A release on a route, and how the move to it ends. */

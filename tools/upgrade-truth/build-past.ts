@@ -122,7 +122,7 @@ async function enableAuth(cluster: RealMachines, machine: RealMachine): Promise<
   cluster.password = PASSWORD;
 }
 
-function fill(cluster: RealMachines, machine: RealMachine): Promise<void> {
+export function fill(cluster: RealMachines, machine: RealMachine): Promise<void> {
   return cluster.until('the quota', async () => {
     try {
       for (let i = 0; i < 40; i++) await put(cluster, machine, '/large', 'x'.repeat(200_000));
@@ -185,8 +185,7 @@ export async function admit(cluster: RealMachines, machine: RealMachine, isLearn
   if (leader !== undefined) await change(cluster, leader, 'cluster/member/promote', {ID}, /promote a learner member"/);
 }
 
-async function restore(cluster: RealMachines, first: RealMachine): Promise<void> {
-  const file = join(cluster.site.root, 'restored.db');
+export async function saveBackup(cluster: RealMachines, first: RealMachine, file: string): Promise<void> {
   const env = {ETCDCTL_API: '3', ...(cluster.password === undefined ? {} : {ETCDCTL_USER: `root:${cluster.password}`})};
   const etcdctl = join(cluster.folderOf(first.release), 'etcdctl');
   const {ca, cert, key} = cluster.pki;
@@ -194,6 +193,11 @@ async function restore(cluster: RealMachines, first: RealMachine): Promise<void>
   await cluster.until('a backup', () =>
     run(etcdctl, ['--endpoints', first.clientUrl, ...files, 'snapshot', 'save', file], {env}),
   );
+}
+
+async function restore(cluster: RealMachines, first: RealMachine): Promise<void> {
+  const file = join(cluster.site.root, 'restored.db');
+  await saveBackup(cluster, first, file);
   await cluster.killAll();
   const token = `restored-${cluster.newUrl().split(':').at(-1)}`;
   const {'initial-cluster': all} = initialOf(cluster.members, 'new', token);

@@ -68,6 +68,8 @@ export class RealMachines {
   members: RealMachine[] = [];
   /** Of root, once authentication is on. */
   password: string | undefined;
+  /** In an outage, a member that exits is no failure by itself. */
+  expectsExits = false;
   readonly past: RealPast;
   readonly site: Site;
   /** The files of all machines. */
@@ -245,7 +247,7 @@ export class RealMachines {
 
   /** Throws if a member has exited by itself. */
   watch(): void {
-    for (const {running} of this.members) {
+    for (const {running} of this.expectsExits ? [] : this.members) {
       if (running === undefined || !hasEnded(running.child)) continue;
       const reason = reasonIn(lastWordsIn(readFileSync(running.log, 'utf8')));
       throw isPortTaken(reason) ? new CannotGoOn(reason) : new RealFailure('exit', `${running.release}: ${reason}`);

@@ -1,7 +1,7 @@
 // tools/upgrade-truth/main.ts: `npm run upgrade-truth`: draws real clusters, runs `etcdsim upgrade` on each, and compares with real servers (docs/accuracy.md).
 // Options: --etcd FOLDER (with RELEASE/etcd; repeat it; default: ETCDSIM_REAL_ETCD), --seeds 1..20 (also a list: 3,8..10), --jobs N (4),
 // --binary (also ask with `upgrade --binary`, and judge that answer by the same real servers),
-// --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
+// --outages (break each cluster, and ask `etcdsim recover`), --no-reduce, --draw (print the pasts, and start nothing), --store NAME (make the disagreement of one seed a test).
 // Results are saved: until the product changes, the same command continues. Disagreements stay in etcdsim-out/upgrade-truth/SEED.
 // Exit codes: 1 for a disagreement, 3 if a past could not be built, 4 if the tool could not follow a plan.
 
@@ -19,6 +19,8 @@ import {SavedAnswers} from '../saved-answers.ts';
 import {ROOT} from '../source-files.ts';
 import {DISAGREEMENTS} from './judge.ts';
 import type {Binaries} from './machines.ts';
+import {drawOutage} from './outages/outage.ts';
+import {type OutageResult, tryOutage} from './outages/try-outage.ts';
 import {byAge, drawPast, minorIn} from './past.ts';
 import {reduced} from './reduce.ts';
 import {countLines, resultLine} from './report.ts';
@@ -89,6 +91,24 @@ function exitCodeOf(results: readonly Result[]): number {
   return results.some(({judgement}) => judgement === 'the past fails') ? EXIT_UNKNOWN : EXIT_OK;
 }
 
+async function tryOutages(
+  seeds: readonly number[],
+  jobCount: number,
+  tryOne: (seed: number) => Promise<OutageResult>,
+): Promise<number> {
+  const judgements: OutageResult['judgement'][] = [];
+  await forEach(seeds, jobCount, async (seed) => {
+    const {judgement, text} = await tryOne(seed);
+    judgements.push(judgement);
+    console.log(`seed ${seed}: ${judgement}: ${text}`);
+  });
+  const others = judgements.filter((one) => one !== 'right');
+  console.log(`\n${judgements.length - others.length} of ${judgements.length} answers are right`);
+  if (others.some((one) => one !== 'the tool fails' && one !== 'the outage fails')) return EXIT_VIOLATION;
+  if (others.includes('the tool fails')) return EXIT_ERROR;
+  return others.length > 0 ? EXIT_UNKNOWN : EXIT_OK;
+}
+
 async function main(): Promise<number> {
   const usual = process.env['ETCDSIM_REAL_ETCD'] ?? join(homedir(), '.cache/real-etcd');
   const {values} = parseArgs({
@@ -99,6 +119,7 @@ async function main(): Promise<number> {
       jobs: {type: 'string', default: '4'},
       reduce: {type: 'boolean', default: true},
       binary: {type: 'boolean', default: false},
+      outages: {type: 'boolean', default: false},
       draw: {type: 'boolean', default: false},
       store: {type: 'string'},
     },
@@ -107,20 +128,21 @@ async function main(): Promise<number> {
   if (values.store !== undefined) return storeSeed(seeds, values.store);
   const binaries = binariesIn(values.etcd);
   const pastOf = (seed: number) => drawPast(seed, [...binaries.keys()].sort(byAge));
+  const outageOf = (seed: number) => drawOutage(seed, [...binaries.keys()].sort(byAge));
   if (values.draw) {
-    for (const seed of seeds) console.log(`${seed} ${JSON.stringify(pastOf(seed))}`);
+    for (const seed of seeds) console.log(`${seed} ${JSON.stringify((values.outages ? outageOf : pastOf)(seed))}`);
     return EXIT_OK;
   }
   // Each cluster has a watchdog, which listens for signals.
   setMaxListeners(jobCount + 10, process);
+  const optionsOf = (seed: number) => ({binaries, keepIn: keptOf(seed), asksBinaries: values.binary});
+  if (values.outages) return tryOutages(seeds, jobCount, (seed) => tryOutage(outageOf(seed), optionsOf(seed)));
   const saved = new SavedAnswers<Result>('upgrade-truth');
   const keyOf = (seed: number): string =>
     `${seed} ${digestText(JSON.stringify(pastOf(seed)))}${values.binary ? ' binary' : ''}`;
   const results = new Map<number, Result>();
   await forEach(seeds, jobCount, async (seed) => {
-    const result =
-      saved.answers[keyOf(seed)] ??
-      (await tryPast(pastOf(seed), {binaries, keepIn: keptOf(seed), asksBinaries: values.binary}));
+    const result = saved.answers[keyOf(seed)] ?? (await tryPast(pastOf(seed), optionsOf(seed)));
     // What has no truth is tried again by the next command.
     if ('truth' in result) saved.add(keyOf(seed), result);
     results.set(seed, result);

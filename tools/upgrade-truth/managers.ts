@@ -19,7 +19,7 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
     case 'static-pod':
       return {'crictl ps --quiet --name ^etcd$': list};
     case 'docker-run':
-      return {'docker stop etcd': stop};
+      return {'docker stop etcd': stop, 'docker start etcd': start, 'docker run': restart};
     case 'compose': {
       const compose = `docker compose -f ${machine.configPath}`;
       return {[`${compose} stop ${machine.name}`]: stop, [`${compose} up -d --no-deps ${machine.name}`]: start};

@@ -1,7 +1,7 @@
 // tools/upgrade-truth/past.ts: the past of a real cluster and the upgrade that its operator wants, as plain JSON, and how a seed draws them.
 import {Random} from '../../base/random.ts';
 
-const FORMS = [
+export const FORMS = [
   'static-pod',
   'config-file',
   'environment',

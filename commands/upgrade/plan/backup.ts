@@ -8,6 +8,8 @@ import {byHand, prose, shell, wordOr} from './lines.ts';
 import {linesOf} from './manager.ts';
 import type {Site} from './site.ts';
 
+export const MEMBER_COUNT = '"$(grep -c . backup.members)"';
+
 export const fileTool = (release: string): string => (isSince(release, '3.5.0') ? 'etcdutl' : 'etcdctl');
 
 export const dirOptions = ({dataDir, wal}: Site): string =>
@@ -73,7 +75,7 @@ export function restoreLines(
 export function restorePart(release: string, site: Site, isReplaced: boolean): PlanPart {
   const api = apiOf(release);
   const manager = linesOf(site.manager);
-  const {stop, start} = manager.together ?? {stop: manager.stop, start: manager.start(true)};
+  const {stop, start} = manager.together?.(MEMBER_COUNT) ?? {stop: manager.stop, start: manager.start(true)};
   const putBack = byHand(`put back etcd ${release} and your copy of its configuration`);
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);
   const ofV3 = [

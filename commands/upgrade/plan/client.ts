@@ -35,6 +35,25 @@ export const NOTE_STATE = shell(until('before=$(state)'));
 export const stateCheck = (isNewMember: boolean): PlanLine =>
   shell(`unharmed${isNewMember ? ' new' : ''}   # continue only if it prints nothing`);
 
+const variablesOf = (api: Api): readonly [ca: string, cert: string, key: string, user: string] =>
+  api === 'v3'
+    ? ['ETCDCTL_CACERT', 'ETCDCTL_CERT', 'ETCDCTL_KEY', 'ETCDCTL_USER']
+    : ['ETCDCTL_CA_FILE', 'ETCDCTL_CERT_FILE', 'ETCDCTL_KEY_FILE', 'ETCDCTL_USERNAME'];
+
+/** The certificates and the user of etcdctl. */
+export function credentialLines({tls, hasAuth}: Pick<Site, 'tls' | 'hasAuth'>, api: Api): PlanLine[] {
+  const [caName, certName, keyName, userName] = variablesOf(api);
+  const {ca, client} = typeof tls === 'object' ? tls : {};
+  const password = `read -rsp 'Password of root: ' password; export ${userName}="root:$password";`;
+  return [
+    ...(typeof tls === 'object' ? [shell(`export ${caName}=${wordOr(ca, 'CA-FILE')}`)] : []),
+    ...(client === undefined
+      ? []
+      : [shell(`export ${certName}=${wordOr(client.cert, 'CERT-FILE')} ${keyName}=${wordOr(client.key, 'KEY-FILE')}`)]),
+    ...(hasAuth === true ? [shell(`[ -n "$${userName}" ] || { ${password} }`)] : []),
+  ];
+}
+
 /** What the commands need in their shell, with the etcdctl of release `tool`. */
 export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNewMachines: boolean): PlanLine[] {
   const api = apiOf(tool);
@@ -42,20 +61,11 @@ export function shellLines({tls, hasAuth, clientUrl}: Site, tool: string, hasNew
     `export ETCDCTL_ENDPOINTS=${wordOr(hasNewMachines ? undefined : clientUrl, 'CLIENT-URL')}   # of the member on this machine`,
   );
   if (api === 'v0') return [endpoint];
-  const [caName, certName, keyName, userName] =
-    api === 'v3'
-      ? ['ETCDCTL_CACERT', 'ETCDCTL_CERT', 'ETCDCTL_KEY', 'ETCDCTL_USER']
-      : ['ETCDCTL_CA_FILE', 'ETCDCTL_CERT_FILE', 'ETCDCTL_KEY_FILE', 'ETCDCTL_USERNAME'];
-  const {ca, client} = typeof tls === 'object' ? tls : {};
-  const password = `read -rsp 'Password of root: ' password; export ${userName}="root:$password";`;
+  const [caName, certName, keyName, userName] = variablesOf(api);
   return [
     ...(api === 'v3' && !isSince(tool, '3.4.0') ? [shell('export ETCDCTL_API=3')] : []),
     endpoint,
-    ...(typeof tls === 'object' ? [shell(`export ${caName}=${wordOr(ca, 'CA-FILE')}`)] : []),
-    ...(client === undefined
-      ? []
-      : [shell(`export ${certName}=${wordOr(client.cert, 'CERT-FILE')} ${keyName}=${wordOr(client.key, 'KEY-FILE')}`)]),
-    ...(hasAuth === true ? [shell(`[ -n "$${userName}" ] || { ${password} }`)] : []),
+    ...credentialLines({tls, hasAuth}, api),
     shell(api !== 'v3' ? URLS_OF_V2 : hasNewMachines ? URLS : FIXED_URLS),
     shell(
       `get() { curl -fsS -m 5 \${${caName}:+--cacert "$${caName}"} \${${certName}:+--cert "$${certName}" --key "$${keyName}"} "$1"; }`,

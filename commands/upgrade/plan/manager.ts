@@ -24,8 +24,10 @@ export interface ManagerLines {
   readonly backUp?: readonly PlanLine[];
   /** Gives a stopped member the file that was kept. */
   readonly putBack?: (suffix: string) => PlanLine[];
-  /** For a restore, if `stop` does not leave a member stopped. */
-  readonly together?: {readonly stop: readonly PlanLine[]; readonly start: readonly PlanLine[]};
+  /** For a restore, if `stop` does not leave a member stopped. `count`: of the members, as a word of the shell. */
+  readonly together?: (count: string) => {readonly stop: readonly PlanLine[]; readonly start: readonly PlanLine[]};
+  /** Starts a stopped member whose configuration stays, if `start` would need the user's hands. */
+  readonly resume?: readonly PlanLine[];
   /** If the manager restores a backup in its own way. */
   readonly restore?: readonly PlanLine[];
   /** Where the member's file is while it is changed, if not at its own path. */
@@ -114,16 +116,16 @@ function statefulSet({name, namespace}: Of<'stateful-set'>): ManagerLines {
     ],
     stop: [],
     start: () => [shell(`${kubectl} delete pod "$pod"`)],
-    together: {
+    together: (count) => ({
       stop: [
         shell(`${scale}0`),
         shell(until(`left=$(${kubectl} get pod "$pod" --ignore-not-found -o name) && [ -z "$left" ]`)),
       ],
       start: [
         byHand('unless podManagementPolicy is Parallel, remove the probes until all pods run: the first has no quorum'),
-        shell(`${scale}"$(grep -c . backup.members)"`),
+        shell(scale + count),
       ],
-    },
+    }),
     replace: replaceImage,
   };
 }
@@ -132,6 +134,7 @@ const container = ({engine, name}: Of<'container'>): ManagerLines => ({
   introduction: (images, releases) => [pulls(engine, images, releases), KEEP_CONFIGURATION],
   setUp: [shell(`container=${wordOr(name, 'CONTAINER')}`)],
   stop: [shell(`${engine} stop "$container"`)],
+  resume: [shell(`${engine} start "$container"`)],
   start: () => [byHand(`remove the container, but not its volumes, and repeat its command \`${engine} run\``)],
   replace: replaceImage,
 });
@@ -146,7 +149,7 @@ function embedded({product}: Of<'embedded'>): ManagerLines {
     ],
     stop: [],
     start: () => [shell(`systemctl restart ${unit}`)],
-    together: {stop: [shell(`systemctl stop ${unit}`)], start: [shell(`systemctl start ${unit}`)]},
+    together: () => ({stop: [shell(`systemctl stop ${unit}`)], start: [shell(`systemctl start ${unit}`)]}),
     restore: [
       byHand(
         `on the first server, run ${name} once with \`server --cluster-reset --cluster-reset-restore-path="$PWD/backup.db"\``,

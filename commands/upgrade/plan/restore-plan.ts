@@ -1,7 +1,7 @@
 // commands/upgrade/plan/restore-plan.ts: the commands of `--by restoring`. The old cluster need not answer any of them.
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Restore} from '../steps.ts';
-import {fileTool, restoreLines} from './backup.ts';
+import {fileTool, MEMBER_COUNT, restoreLines} from './backup.ts';
 import {clusterLines, shellLines} from './client.ts';
 import {byHand, prose} from './lines.ts';
 import {MachineLines} from './machine.ts';
@@ -11,7 +11,7 @@ import type {Site} from './site.ts';
 export function restorePlan({from, release, skipsHashCheck, configure, steps}: Restore, site: Site): PlanLine[] {
   const manager = linesOf(site.manager);
   const machine = new MachineLines(site, from);
-  const {stop, start} = manager.together ?? {stop: manager.stop, start: manager.start(true)};
+  const {stop, start} = manager.together?.(MEMBER_COUNT) ?? {stop: manager.stop, start: manager.start(true)};
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);
   const copies = configure.flatMap((step) =>
     step.kind === 'replace-binary' ? machine.replaceBinary(step.release) : machine.changeFlags(step),

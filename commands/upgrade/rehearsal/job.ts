@@ -8,6 +8,9 @@ import type {LoadResult} from './load.ts';
 /** A member whose data directory was copied. */
 export type Copy = Omit<MemberData, 'files'>;
 
+/** In the folder of a job: files that are in no data directory. */
+export const GIVEN_FOLDER = 'given';
+
 export interface RehearsalJob {
   /** Those of the command, which the members must not share. */
   readonly outer: Namespaces;

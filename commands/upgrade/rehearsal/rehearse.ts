@@ -15,13 +15,15 @@ import {folderOnDisk} from '../../../cluster/real/temporary-root.ts';
 import {writeDataFiles} from '../../etcd-files/data-dir-files.ts';
 import type {DataLife} from '../on-data.ts';
 import {usualIn} from '../setting.ts';
-import type {Copy, RehearsalFailure, RehearsalJob, RehearsalResult} from './job.ts';
+import {type Copy, GIVEN_FOLDER, type RehearsalFailure, type RehearsalJob, type RehearsalResult} from './job.ts';
 import type {LoadResult} from './load.ts';
 
 export interface Rehearsal extends Pick<RehearsalJob, 'binaries' | 'hasAuth' | 'requestCount'> {
   readonly upgrade: Omit<RehearsalJob['walk'], 'setting'>;
   readonly data: readonly MemberData[];
-  /** The program of rehearsal-worker.ts. */
+  /** For GIVEN_FOLDER. */
+  readonly given?: MemberData['files'];
+  /** The first process in the namespace, such as rehearsal-worker.ts. It also gets all fields that are not listed here. */
   readonly worker: URL;
 }
 
@@ -59,11 +61,12 @@ export async function requireIsolation(data: readonly MemberData[], worker: URL)
   );
 }
 
-async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<RehearsalResult> {
+/** Returns what the worker prints. Throws InputError. */
+export async function inNamespace<Result = RehearsalResult>(rehearsal: Rehearsal, life: DataLife): Promise<Result> {
   try {
     const {notIsolated, ...result} = await runWorker(unshareArguments(), rehearsal, life);
     if (notIsolated !== undefined) throw new NotIsolated(notIsolated);
-    return result;
+    return result as Result;
   } catch (error) {
     if (!(error instanceof NotIsolated)) throw error;
     throw new InputError(
@@ -75,13 +78,17 @@ async function inNamespace(rehearsal: Rehearsal, life: DataLife): Promise<Rehear
 
 async function runWorker(
   unshare: readonly string[],
-  {data, worker, upgrade, ...rest}: Rehearsal,
+  {data, given, worker, upgrade, ...rest}: Rehearsal,
   life: DataLife,
 ): Promise<RehearsalResult> {
   const folder = folderOnDisk('etcdsim-rehearsal-');
   const watchdog = startWatchdog(folder);
   try {
-    const copies = data.map((member, i) => copyOf(member, join(folder, `m${i + 1}`)));
+    const copies = data.map(({files, ...copy}, i): Copy => {
+      writeCopy(`the data of ${copy.name}`, join(folder, `m${i + 1}`), files);
+      return copy;
+    });
+    if (given !== undefined) writeCopy('the backups', join(folder, GIVEN_FOLDER), given);
     const sizeBytes = data.flatMap(({files}) => [...files.values()]).reduce((sum, {length}) => sum + length, 0);
     const patienceUs = sizeBytes / BYTES_PER_US;
     const walk = {...upgrade, setting: {...SETTING, life, skipsNewMember: true}} as const;
@@ -106,14 +113,11 @@ async function runWorker(
   }
 }
 
-function copyOf({files, ...copy}: MemberData, dataDir: string): Copy {
+function writeCopy(what: string, folder: string, files: MemberData['files']): void {
   try {
-    writeDataFiles(dataDir, files);
+    writeDataFiles(folder, files);
   } catch (error) {
     if (!(error instanceof InputError)) throw error;
-    throw new InputError(
-      `--rehearse cannot copy the data of ${copy.name}: ${error.message}; set TMPDIR to a folder with room`,
-    );
+    throw new InputError(`--rehearse cannot copy ${what}: ${error.message}; set TMPDIR to a folder with room`);
   }
-  return copy;
 }

@@ -1,0 +1,78 @@
+// cli/recover/recover-command.ts: `etcdsim recover`: from what is left of a cluster to the recovery that loses least.
+import {InputError} from '../../base/input-error.ts';
+import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
+import {readInputs} from '../../commands/recover/inputs.ts';
+import {type Outage, outageOf} from '../../commands/recover/outage.ts';
+import {outageStateOf} from '../../commands/recover/outage-state.ts';
+import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
+import {readConfigs} from '../../commands/upgrade/config/read-config.ts';
+import type {Build} from '../../history/overrides.ts';
+import {releaseNamed} from '../../library/file/release-range.ts';
+import type {OutageState, RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
+import {recoveryLines, stateLines} from '../../reports/recover/text.ts';
+import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
+import {buildsAt} from '../options/binary-option.ts';
+import {seenInLogs} from './recover-logs.ts';
+
+interface RecoverGiven {
+  readonly config: readonly string[];
+  readonly release?: string;
+  readonly binary?: readonly string[];
+  readonly rehearse?: boolean;
+  readonly use?: string;
+  readonly out?: string;
+  readonly json?: boolean;
+}
+
+const EXIT_CODES: Readonly<Record<RecoveryAnswer['verdict'], number>> = {
+  'loses-nothing': EXIT_OK,
+  'may-lose': EXIT_VIOLATION,
+  loses: EXIT_VIOLATION,
+  'none-found': EXIT_UNKNOWN,
+};
+
+async function programOf(
+  given: RecoverGiven,
+): Promise<{readonly release?: string | undefined; readonly build?: Build}> {
+  const {binary = [], release} = given;
+  if (binary.length > 1) throw new InputError('--binary: give one, the etcd that the members run');
+  if (binary.length === 0) {
+    if (given.rehearse === true) throw new InputError('--rehearse starts real servers: add --binary PATH');
+    return {release: release === undefined ? undefined : releaseNamed(release, '--release', 'v3')};
+  }
+  if (release !== undefined) throw new InputError('--release: the binary has its own; leave the option out');
+  const [[own, build]] = (await buildsAt(binary, '--binary')) as [[string, Build]];
+  return {release: own, build};
+}
+
+async function answered(outage: Outage, state: OutageState, given: RecoverGiven): Promise<RecoveryAnswer> {
+  const {answer, chosen} = await answerOf(outage, state, {wanted: given.use, onProgress: console.error});
+  if (given.rehearse !== true || chosen === undefined || outage.build === undefined) return answer;
+  console.error('real servers execute the steps');
+  const rehearsal = await rehearse(outage, chosen, outage.build.file);
+  if (rehearsal?.works === true) return {...answer, rehearsal};
+  const steps = 'No steps. To rehearse another recovery, add --use NAME.';
+  return {...answer, verdict: 'none-found', chosen: undefined, rehearsal, steps};
+}
+
+export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {
+  const print = (lines: readonly string[]): void => (given.json === true ? undefined : console.log(lines.join('\n')));
+  const configs = readConfigs(given.config, [], {});
+  const program = await programOf(given);
+  const {inputs, logs} = await readInputs(paths);
+  if (inputs.length === 0)
+    throw new InputError(
+      `${logs[0]}: a text file; add the data directories or a backup, and give a configuration with --config`,
+    );
+  const seen = await seenInLogs(logs);
+  const seenReleases = [...seen.releases, ...configs.flatMap(({release}) => release ?? [])];
+  const outage = outageOf({inputs, configs, seenReleases, ...program});
+  if (outage !== undefined && given.rehearse === true) await requireRehearsal(outage);
+  const found = outage === undefined ? emptyAnswerOf(inputs) : outageStateOf(outage);
+  const state = {...found, notes: [...found.notes, ...seen.notes]};
+  print(stateLines(state));
+  const answer = outage === undefined ? {...emptyAnswerOf(inputs), ...state} : await answered(outage, state, given);
+  print(recoveryLines(answer, state));
+  if (given.json === true) console.log(JSON.stringify(answer, undefined, 2));
+  return EXIT_CODES[answer.verdict];
+}

@@ -1,0 +1,18 @@
+// cli/recover/recover-logs.ts: what the logs among the inputs of `recover` add: the release, and the first cause that `diagnose` names.
+import {printable} from '../../base/printable.ts';
+import {evidenceIn} from '../../commands/diagnose/evidence.ts';
+import {fileSource} from '../../commands/diagnose/log-source.ts';
+import {fittingCauses} from '../../commands/diagnose/rank.ts';
+import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {diagnosisOf} from '../diagnose/diagnosis.ts';
+
+/** The latest release first. Throws InputError. */
+export async function seenInLogs(paths: readonly string[]): Promise<{releases: string[]; notes: string[]}> {
+  if (paths.length === 0) return {releases: [], notes: []};
+  const signatures = readSignatures();
+  const evidence = await evidenceIn(paths.map(fileSource), allPhrases(signatures, false));
+  const [first] = diagnosisOf(evidence, fittingCauses(evidence, signatures)).causes;
+  const found = first === undefined ? 'no cause that is known' : `a ${first.certainty} cause: ${first.title}`;
+  const note = `The logs show ${found}. \`etcdsim diagnose\` has more; a recovery does not remove a cause outside the data.`;
+  return {releases: evidence.releases.toReversed(), notes: [printable(note)]};
+}

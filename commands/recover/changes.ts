@@ -1,0 +1,58 @@
+// commands/recover/changes.ts: how two databases differ, in counts and names.
+import {type ByteString, toBytes} from '../../base/byte-string.ts';
+import {printable} from '../../base/printable.ts';
+import type {Changes, PrefixChanges} from '../../reports/recover/recovery-answer.ts';
+import type {Contents} from './contents.ts';
+
+type Kind = Exclude<keyof PrefixChanges, 'prefix'>;
+
+const PREFIXES_MAX = 50;
+const PREFIX_SIZE_MAX = 60;
+
+/** `/registry/pods/`; without slashes, what comes before the first digit or separator. */
+const prefixOf = (key: ByteString): ByteString =>
+  (/^\/?(?:[^/]+\/){1,2}/.exec(key) ?? /^[^\d:._-]*[:._-]?/.exec(key))?.[0].slice(0, PREFIX_SIZE_MAX) ?? '';
+
+const shown = (text: ByteString): string => printable(new TextDecoder().decode(toBytes(text)));
+
+function* differing<T>(older: ReadonlyMap<string, T>, newer: ReadonlyMap<string, T>): Generator<[string, Kind]> {
+  for (const [key, value] of newer)
+    if (older.get(key) !== value) yield [key, older.has(key) ? 'changedCount' : 'createdCount'];
+  for (const key of older.keys()) if (!newer.has(key)) yield [key, 'deletedCount'];
+}
+
+export const countIn = (one: PrefixChanges): number => one.createdCount + one.changedCount + one.deletedCount;
+
+/** `alsoChanged`: keys that requests after `newer` write. */
+export function changesBetween(older: Contents, newer: Contents, alsoChanged: Iterable<ByteString> = []): Changes {
+  const keys = new Map(differing(older.keys, newer.keys));
+  for (const key of alsoChanged) if (!keys.has(key)) keys.set(key, 'changedCount');
+  const byPrefix = new Map<ByteString, Record<Kind, number>>();
+  for (const [key, kind] of keys) {
+    const counts = byPrefix.get(prefixOf(key)) ?? {createdCount: 0, changedCount: 0, deletedCount: 0};
+    counts[kind]++;
+    byPrefix.set(prefixOf(key), counts);
+  }
+  const prefixes = [...byPrefix].map(([prefix, counts]) => ({prefix: shown(prefix), ...counts}));
+  const onlyIn = (a: Contents, b: Contents): number => [...a.leases].filter((id) => !b.leases.has(id)).length;
+  return {
+    revisionCount: Math.max(0, newer.revision - older.revision),
+    keyCount: keys.size,
+    prefixes: prefixes.sort((a, b) => countIn(b) - countIn(a)).slice(0, PREFIXES_MAX),
+    leaseCount: onlyIn(older, newer) + onlyIn(newer, older),
+    users: [...differing(older.users, newer.users)].map(([name]) => shown(name)),
+    roles: [...differing(older.roles, newer.roles)].map(([name]) => shown(name)),
+    authChangeCount: Math.max(Number(older.hasAuth !== newer.hasAuth), newer.authRevision - older.authRevision),
+  };
+}
+
+/** The things that differ, without the revisions. */
+export const sizeOf = ({keyCount, leaseCount, users, roles, authChangeCount}: Changes): number =>
+  keyCount + leaseCount + Math.max(users.length + roles.length, authChangeCount);
+
+export const unlessEmpty = (changes: Changes): Changes | undefined =>
+  sizeOf(changes) + changes.revisionCount > 0 ? changes : undefined;
+
+/** Up to 3.4, a restart can raise the revision of the users on one member, so that is not compared. */
+export const areEqual = (a: Contents, b: Contents): boolean =>
+  a.revision === b.revision && sizeOf(changesBetween(a, {...b, authRevision: a.authRevision})) === 0;

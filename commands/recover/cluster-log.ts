@@ -1,0 +1,116 @@
+// commands/recover/cluster-log.ts: the raft log of a cluster, put together from the logs of all its inputs.
+import type {ByteString} from '../../base/byte-string.ts';
+import {WireError} from '../../base/wire.ts';
+import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
+import type {RequestOp} from '../../server-core/etcdserverpb/types.ts';
+import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
+import type {Entry} from '../../server-core/raftpb/types.ts';
+import {committedIn, type Input} from './inputs.ts';
+import {compareLogs, type MemberLog} from './member-log.ts';
+
+/** They leave keys, leases, users and alarms as they are. */
+const WITHOUT_EFFECT = /^(?:none|range|authenticate|lease-checkpoint|cluster-|downgrade-)/;
+
+function requestIn({type, data, index}: Entry): RaftRequestBody | undefined {
+  if (type !== 'EntryNormal' || data === undefined || data.length === 0) return undefined;
+  try {
+    const logged = decodeEntryRequest(data, {takesV2: true, index});
+    if (logged.kind === 'v2') return undefined;
+    const {body} = logged.request;
+    return WITHOUT_EFFECT.test(body.kind) || (body.kind === 'alarm' && body.request.action === 'get')
+      ? undefined
+      : body;
+  } catch (error) {
+    // A member exits at such an entry, which the trial shows.
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+export const hasEffect = (entry: Entry): boolean => requestIn(entry) !== undefined;
+
+/** Of both branches of a transaction. The value of a deletion is undefined. */
+function writesOf(op: RaftRequestBody | RequestOp): (readonly [ByteString, ByteString | undefined])[] {
+  if (op.kind === 'txn') return [...op.request.failure, ...op.request.success].flatMap(writesOf);
+  if (op.kind === 'put') return [[op.request.key, op.request.value]];
+  return op.kind === 'delete-range' ? [[op.request.key, undefined]] : [];
+}
+
+export class ClusterLog {
+  /** The last entry that any input shows as committed. */
+  readonly committedIndex: number;
+  readonly lastIndex: number;
+  /** It has its first entry, and the cluster began without data. */
+  readonly beginsEmpty: boolean;
+  private readonly entries = new Map<number, Entry>();
+
+  /** What is not committed comes from the log that would win an election. */
+  constructor(inputs: readonly Input[]) {
+    const logs = inputs.flatMap(({log}) => log ?? []).sort(compareLogs);
+    const newest = logs.at(-1);
+    for (const log of logs)
+      for (const [index, entry] of log.entries) {
+        // Before a gap, a log can have entries that were replaced on the other members.
+        const isKnown = index >= log.firstIndex && (log === newest || index <= log.committedIndex);
+        if (isKnown) this.entries.set(index, entry);
+      }
+    this.committedIndex = Math.max(...inputs.map(committedIn));
+    this.lastIndex = Math.max(this.committedIndex, newest?.lastIndex ?? 0);
+    this.beginsEmpty = this.entries.has(1) && !logs.some(({isRestored}) => isRestored);
+  }
+
+  /** How far a database at this index can be brought. */
+  reachFrom(index: number): number {
+    let last = index;
+    while (this.entries.has(last + 1)) last++;
+    return last;
+  }
+
+  /** The last index up to which that log has the same entries. */
+  sharedWith({entries, lastIndex, committedIndex}: MemberLog): number {
+    let index = lastIndex;
+    while (index > committedIndex && entries.get(index)?.term !== this.entries.get(index)?.term) index--;
+    return index;
+  }
+
+  /** The last entry of this log that the input has, or has applied. */
+  sharedEnd(input: Input): number {
+    return Math.max(committedIn(input), input.log === undefined ? 0 : this.sharedWith(input.log));
+  }
+
+  /** After `from`, and up to `to`. */
+  *between(from: number, to: number): Generator<Entry> {
+    for (let index = from + 1; index <= to; index++) {
+      const entry = this.entries.get(index);
+      if (entry !== undefined) yield entry;
+    }
+  }
+
+  /** The last of those entries that can change a database; `from` if there is none. */
+  lastChange(from: number, to: number): number {
+    for (let index = to; index > from; index--) {
+      const entry = this.entries.get(index);
+      if (entry !== undefined && hasEffect(entry)) return index;
+    }
+    return from;
+  }
+
+  /** Also counts the entries that no input has. */
+  changeCount(from: number, to: number): number {
+    const known = [...this.between(from, to)];
+    return Math.max(0, to - from) - known.filter((entry) => !hasEffect(entry)).length;
+  }
+
+  /** The entries that ask to write a key. Each takes a revision, unless it is rejected. */
+  writeCount(from: number, to: number): number {
+    return [...this.between(from, to)].filter(({index}) => !this.writes(index - 1, index).next().done).length;
+  }
+
+  /** What the requests of those entries ask to write, in their order. */
+  *writes(from: number, to: number): Generator<readonly [key: ByteString, value: ByteString | undefined]> {
+    for (const entry of this.between(from, to)) {
+      const request = requestIn(entry);
+      if (request !== undefined) yield* writesOf(request);
+    }
+  }
+}

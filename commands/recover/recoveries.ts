@@ -1,0 +1,110 @@
+// commands/recover/recoveries.ts: tries the recoveries of an outage, and ranks them by what they lose.
+import {printable} from '../../base/printable.ts';
+import type {Method, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
+import {revisionBumpOf} from '../upgrade/steps.ts';
+import {type Candidate, Candidates} from './candidates.ts';
+import {sizeOf} from './changes.ts';
+import {beforeExpiry, type Contents} from './contents.ts';
+import {type Losses, lossesOf, sizeOfLoss} from './losses.ts';
+import {misfitOf} from './managed.ts';
+import type {Outage} from './outage.ts';
+import type {Reference} from './reference.ts';
+import type {RecoveryStep} from './steps.ts';
+import {type Trial, tryRecovery} from './trial.ts';
+
+export interface Recovery {
+  readonly shown: TriedRecovery;
+  readonly steps: readonly RecoveryStep[];
+  readonly contents: Contents;
+  /** After the defragmentation, if it has one. */
+  readonly databaseBytes?: number | undefined;
+}
+
+export interface RecoveriesOptions {
+  /** The name of one that must be tried. */
+  readonly wanted?: string | undefined;
+  /** Only for data that takes long. */
+  readonly onProgress: (text: string) => void;
+}
+
+/** Of those that lose the same, the one that changes least comes first. */
+const METHODS: readonly Method[] = ['start', 'replace', 'replay', 'force', 'restore'];
+const RESULTS: readonly TriedRecovery['result'][] = ['works', 'not-tried', 'fails'];
+/** Of all inputs together. Above it, recoveries are tried only until the best is known. */
+const LARGE_BYTES = 30_000_000;
+
+const lossOrder = ({loss, possibleLoss, doubts}: Losses): number[] => [
+  sizeOfLoss(loss),
+  loss?.revisionCount ?? 0,
+  possibleLoss === undefined ? 0 : sizeOf(possibleLoss) + possibleLoss.revisionCount,
+  doubts.length,
+];
+
+function byLoss(a: Losses & Pick<Candidate, 'method'>, b: Losses & Pick<Candidate, 'method'>): number {
+  // Where revisions would repeat, only a new cluster can tell caches.
+  const orderOf = (one: typeof a): number[] => [
+    ...lossOrder(one),
+    Number(one.revisions === 'repeat'),
+    METHODS.indexOf(one.method),
+  ];
+  const other = orderOf(b);
+  return (
+    orderOf(a)
+      .map((one, at) => one - (other[at] ?? 0))
+      .find(Boolean) ?? 0
+  );
+}
+
+const isLarge = ({history}: Outage): boolean =>
+  history.reduce((sum, {survey}) => sum + (survey.db?.sizeBytes ?? 0), 0) > LARGE_BYTES;
+
+/** The best first. */
+export async function recoveriesOf(
+  outage: Outage,
+  reference: Reference,
+  options: RecoveriesOptions,
+): Promise<Recovery[]> {
+  const {wanted} = options;
+  const onProgress = isLarge(outage) || outage.build !== undefined ? options.onProgress : () => undefined;
+  const expected = new Candidates(outage, reference)
+    .all()
+    .map((candidate) => ({
+      candidate,
+      method: candidate.method,
+      ...lossesOf(outage, reference, candidate, candidate.contents),
+    }))
+    .sort(byLoss);
+  const hasAuth = outage.history.some(({survey}) => survey.db?.content.auth.enabled === true);
+  const recoveries: Recovery[] = [];
+  for (const one of expected) {
+    const {candidate} = one;
+    const {name, method, title, keptIndex} = candidate;
+    // Another database under the same logs is of interest only if the first does not fit.
+    const isReplayed = recoveries.some(
+      ({shown}) => shown.method === 'replay' && shown.result === 'works' && byLoss(shown, one) <= 0,
+    );
+    if (method === 'replay' && isReplayed) continue;
+    const steps = candidate.steps(one.revisions === 'raised' ? revisionBumpOf(outage.release) : 0);
+    const misfit = misfitOf(outage, steps);
+    const isBeaten = recoveries.some(({shown}) => shown.result === 'works' && byLoss(shown, one) <= 0);
+    let trial: Trial | undefined = misfit === undefined ? undefined : {failure: misfit};
+    if (trial === undefined && (!isLarge(outage) || !isBeaten || name === wanted)) {
+      onProgress(`trying to ${printable(title)}`);
+      const onStep = isLarge(outage) ? ({kind}: RecoveryStep) => onProgress(`  ${kind}`) : undefined;
+      trial = await tryRecovery(outage, steps, hasAuth || candidate.contents.hasAuth, onStep);
+    }
+    const recovered = trial !== undefined && 'contents' in trial ? trial : undefined;
+    const contents =
+      recovered === undefined ? candidate.contents : beforeExpiry(recovered.contents, candidate.contents);
+    const shown: TriedRecovery = {
+      ...{name: printable(name), method, title: printable(title), keptIndex, revision: contents.revision},
+      result: trial === undefined ? 'not-tried' : recovered === undefined ? 'fails' : 'works',
+      failure: trial !== undefined && 'failure' in trial ? printable(trial.failure) : undefined,
+      ...lossesOf(outage, reference, candidate, contents),
+    };
+    recoveries.push({shown, steps, contents, databaseBytes: recovered?.databaseBytes});
+  }
+  return recoveries.sort(
+    ({shown: a}, {shown: b}) => RESULTS.indexOf(a.result) - RESULTS.indexOf(b.result) || byLoss(a, b),
+  );
+}

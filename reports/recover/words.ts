@@ -1,0 +1,160 @@
+// reports/recover/words.ts: the sentences of `recover`, for its text and its page.
+import {counted, grouped, listed} from '../format.ts';
+import type {
+  Changes,
+  InputState,
+  Loss,
+  OutageState,
+  PrefixChanges,
+  RecoveryAnswer,
+  TriedRecovery,
+} from './recovery-answer.ts';
+
+const PREFIXES_SHOWN = 8;
+
+const HEADLINES: Readonly<Record<RecoveryAnswer['verdict'], string>> = {
+  'loses-nothing': 'NOTHING IS LOST.',
+  'may-lose': 'WRITES MAY BE LOST.',
+  loses: 'WRITES ARE LOST.',
+  'none-found': 'NO RECOVERY WAS FOUND.',
+};
+
+export const chosenIn = ({recoveries, chosen}: RecoveryAnswer): TriedRecovery | undefined =>
+  recoveries.find(({name}) => name === chosen);
+
+export function headline(answer: RecoveryAnswer): string {
+  const chosen = chosenIn(answer);
+  if (chosen === undefined) return HEADLINES[answer.verdict];
+  const which = chosen === answer.recoveries[0] ? 'The best recovery' : 'The recovery that you chose';
+  return `${HEADLINES[answer.verdict]} ${which}: ${chosen.title}.`;
+}
+
+export function stateText({
+  release,
+  isReleaseAssumed,
+  members,
+  committedIndex,
+  lastIndex,
+  alarms,
+}: OutageState): string {
+  const later =
+    lastIndex > committedIndex ? `, and ${counted(lastIndex - committedIndex, 'more is', 'more are')} written` : '';
+  const raised = alarms.length > 0 ? ` Active alarms: ${listed(alarms)}.` : '';
+  const etcd = `etcd ${isReleaseAssumed ? release.replace(/\.\d+$/, '') : release}`;
+  return `${etcd} with ${counted(members.length, 'member')}. Entries up to ${grouped(committedIndex)} are committed${later}.${raised}`;
+}
+
+/** What has tried the recoveries. */
+export function engineText({engine, release, isReleaseAssumed}: OutageState): string {
+  if (engine === 'binary') return `Your binary of etcd ${release} has tried them on copies, with its default settings.`;
+  const patch = isReleaseAssumed ? ' No input shows your patch.' : '';
+  return `The model of etcd ${release} has tried them on copies.${patch} With --binary PATH, your own etcd decides.`;
+}
+
+export function startText({kind, use, start, isRunning}: InputState): string {
+  if (use === 'unreadable') return 'cannot be read';
+  if (kind === 'backup') return 'a backup';
+  if (isRunning) return 'a member is running on it';
+  if (start?.exit !== undefined) return `would exit with "${start.exit}"`;
+  return start?.works === true ? 'would start' : 'would not work';
+}
+
+export function dataText({use, database, log, committedIndex, isNewest}: InputState): string {
+  const parts = [
+    ...(log === undefined ? [] : [`committed up to entry ${grouped(committedIndex)}`]),
+    ...(log !== undefined && log.lastIndex !== committedIndex ? [`log up to ${grouped(log.lastIndex)}`] : []),
+    ...(database === undefined
+      ? []
+      : [`database at entry ${grouped(database.index)}, revision ${grouped(database.revision)}`]),
+    ...(isNewest ? ['has the newest data'] : []),
+    ...(use === 'other-history' ? ['another cluster or history, not used'] : []),
+  ];
+  return parts.join('; ');
+}
+
+/** `3 revisions, 2 keys and 1 lease`. */
+export function amountText(changes: Changes & Partial<Loss>): string {
+  const {
+    revisionCount,
+    keyCount,
+    leaseCount,
+    users,
+    roles,
+    authChangeCount,
+    unappliedCount = 0,
+    v2KeyCount = 0,
+  } = changes;
+  const counts = [
+    [revisionCount, 'revision'],
+    [unappliedCount, 'request that no database can take', 'requests that no database can take'],
+    [keyCount, 'key'],
+    [leaseCount, 'lease'],
+    [users.length, 'user'],
+    [roles.length, 'role'],
+    [users.length + roles.length > 0 ? 0 : authChangeCount, 'change of authentication', 'changes of authentication'],
+    [v2KeyCount, 'key of the v2 API', 'keys of the v2 API'],
+  ] as const;
+  return listed(counts.flatMap(([count, noun, plural]) => (count > 0 ? [counted(count, noun, plural)] : [])));
+}
+
+export function outcomeText({result, failure, loss, possibleLoss, doubts}: TriedRecovery): string {
+  if (result === 'fails') return `fails: ${failure}`;
+  const parts = [
+    ...(loss === undefined ? [] : [`loses ${amountText(loss)}`]),
+    ...(possibleLoss === undefined ? [] : [`may lose ${amountText(possibleLoss)}${loss === undefined ? '' : ' more'}`]),
+  ];
+  const text = parts.join('; ') || (doubts.length > 0 ? 'loses nothing that an input has' : 'loses nothing');
+  return result === 'not-tried' ? `not tried; ${text}` : text;
+}
+
+function prefixText({prefix, createdCount, changedCount, deletedCount}: PrefixChanges): string {
+  const counts = {created: createdCount, changed: changedCount, deleted: deletedCount};
+  const parts = Object.entries(counts).flatMap(([verb, count]) => (count > 0 ? [`${grouped(count)} ${verb}`] : []));
+  return `${prefix}*: ${parts.join(', ')}`;
+}
+
+/** A sentence, and the items below it. */
+export interface Detail {
+  readonly text: string;
+  readonly items: readonly string[];
+}
+
+function detailOf(text: string, changes: Changes | undefined): Detail[] {
+  if (changes === undefined) return [];
+  const {prefixes, keyCount, users, roles} = changes;
+  const shown = prefixes.slice(0, PREFIXES_SHOWN);
+  const rest = shown.reduce((left, one) => left - one.createdCount - one.changedCount - one.deletedCount, keyCount);
+  const items = [
+    ...shown.map(prefixText),
+    ...(rest > 0 ? [counted(rest, 'other key')] : []),
+    ...(users.length > 0 ? [`users: ${listed(users)}`] : []),
+    ...(roles.length > 0 ? [`roles: ${listed(roles)}`] : []),
+  ];
+  return [{text: `${text}: ${amountText(changes)}.`, items}];
+}
+
+const REVISIONS = {
+  raised: 'The steps raise the revision, so that Kubernetes and other clients with a cache notice the loss.',
+  repeat:
+    'Revisions may repeat with other data. Kubernetes and other clients with a cache would not notice, so restart them afterwards.',
+};
+
+export const detailsOf = ({loss, possibleLoss, uncommitted, doubts, revisions, notes}: TriedRecovery): Detail[] => [
+  ...detailOf('It undoes committed writes', loss),
+  ...detailOf(
+    'It drops entries that no input shows as committed, but that a client may have seen succeed',
+    possibleLoss,
+  ),
+  ...detailOf('Entries that no input shows as committed take effect', uncommitted),
+  ...[...doubts, ...(revisions === undefined ? [] : [REVISIONS[revisions]]), ...notes].map((text) => ({
+    text,
+    items: [],
+  })),
+];
+
+export function rehearsalText({rehearsal}: RecoveryAnswer): string | undefined {
+  if (rehearsal === undefined) return undefined;
+  return rehearsal.works
+    ? 'Real servers have executed the steps on copies, in a network namespace without a way out. They end with the expected keys.'
+    : `DO NOT FOLLOW THESE STEPS. They have failed on real servers with copies of your data: ${rehearsal.failure}.`;
+}

@@ -1,0 +1,77 @@
+// tools/upgrade-truth/outages/damage-files.ts: what disks and people do to the files of a real member.
+// It shares no code with the product's readers, which it helps to measure.
+import {closeSync, copyFileSync, openSync, readdirSync, readFileSync, rmSync, truncateSync, writeSync} from 'node:fs';
+import {join} from 'node:path';
+import type {Random} from '../../../base/random.ts';
+import type {RealMachine} from '../machines.ts';
+import type {FileDamage} from './outage.ts';
+import {writtenValue} from './writer.ts';
+
+const PAGE_SIZE = 4096;
+
+export const databaseOf = ({dataDir}: RealMachine): string => join(dataDir, 'member/snap/db');
+export const walOf = ({dataDir, walDir}: RealMachine): string => walDir ?? join(dataDir, 'member/wal');
+
+const filesIn = (folder: string, end: string): string[] =>
+  readdirSync(folder)
+    .filter((name) => name.endsWith(end))
+    .sort()
+    .map((name) => join(folder, name));
+
+function overwrite(path: string, offset: number, bytes: Uint8Array): void {
+  const file = openSync(path, 'r+');
+  writeSync(file, bytes, 0, bytes.length, offset);
+  closeSync(file);
+}
+
+/** Free pages can have older copies. */
+function placesOf(text: string, path: string): number[] {
+  const bytes = readFileSync(path);
+  const places: number[] = [];
+  for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) places.push(at);
+  return places;
+}
+
+export function wipe(machine: RealMachine): void {
+  for (const folder of [walOf(machine), join(machine.dataDir, 'member')])
+    rmSync(folder, {recursive: true, force: true});
+}
+
+/** `oldDatabase`: an earlier copy of its database. `earlyCount`: of the writes that every member has applied. */
+export function damageFiles(
+  machine: RealMachine,
+  damage: FileDamage,
+  random: Random,
+  oldDatabase: string,
+  earlyCount: number,
+): void {
+  const database = databaseOf(machine);
+  const value = writtenValue(1 + random.below(earlyCount));
+  const snaps = filesIn(join(machine.dataDir, 'member/snap'), '.snap');
+  const segment = filesIn(walOf(machine), '.wal').at(-1) ?? '';
+  const inWal = (): number => random.pick(placesOf('<the value of write ', segment).slice(-30));
+  const acts: Record<FileDamage, () => void> = {
+    wiped: () => wipe(machine),
+    gone: () => wipe(machine),
+    'old-database': () => copyFileSync(oldDatabase, database),
+    'no-database': () => rmSync(database),
+    'empty-database': () => truncateSync(database),
+    'cut-database': () => truncateSync(database, 3 * PAGE_SIZE),
+    'zeroed-page': () => {
+      for (const at of placesOf(value, database)) overwrite(database, at - (at % PAGE_SIZE), new Uint8Array(PAGE_SIZE));
+    },
+    'changed-value': () => {
+      for (const at of placesOf(value, database)) overwrite(database, at + 1, Buffer.from('T'));
+    },
+    'no-snap-files': () => {
+      for (const path of snaps) rmSync(path);
+    },
+    'damaged-snap-files': () => {
+      for (const path of snaps) truncateSync(path, random.below(100));
+    },
+    'no-wal': () => rmSync(walOf(machine), {recursive: true}),
+    'cut-wal': () => truncateSync(segment, inWal()),
+    'changed-wal': () => overwrite(segment, inWal() + 1, Buffer.from('T')),
+  };
+  acts[damage]();
+}
