@@ -12,8 +12,8 @@ import {failureStory} from './failure-story.ts';
 import {upgradePage} from './page-data.ts';
 
 /** `out` is the page or its folder. Throws InputError if nothing can be written there. */
-export function pagePath(out: string): string {
-  const path = /\.html?$/i.test(out) ? out : join(out, 'upgrade.html');
+export function pagePath(out: string, name = 'upgrade.html'): string {
+  const path = /\.html?$/i.test(out) ? out : join(out, name);
   requireFolder(dirname(path), '--out');
   return path;
 }
