@@ -12,6 +12,7 @@ const TEMPLATES = {
   run: {entry: 'index.html', file: 'report-template.html'},
   campaign: {entry: 'campaign.html', file: 'campaign-template.html'},
   upgrade: {entry: 'upgrade/index.html', file: 'upgrade-template.html'},
+  recover: {entry: 'recover/index.html', file: 'recover-template.html'},
   story: {entry: 'story/index.html', file: 'story-template.html'},
   baseline: {entry: 'baseline/index.html', file: 'baseline-template.html'},
 } as const;

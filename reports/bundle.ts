@@ -11,6 +11,9 @@ import type {CampaignReport} from './campaign/campaign-report.ts';
 import {finalLines} from './campaign/terminal.ts';
 import {firstLine} from './campaign/words.ts';
 import {fillTemplate} from './page-template.ts';
+import type {RecoveryAnswer} from './recover/recovery-answer.ts';
+import {recoveryLines, stateLines} from './recover/text.ts';
+import {headline as recoveryHeadline, verdictText} from './recover/words.ts';
 import type {CommandPlace} from './reproduce.ts';
 import {pageDataOf} from './run/page-data.ts';
 import type {RecordedSteps} from './run/page-steps.ts';
@@ -22,6 +25,7 @@ const SHIPPED: Readonly<Record<TemplateName, string>> = {
   run: 'report-template.html',
   campaign: 'campaign-template.html',
   upgrade: 'upgrade-template.html',
+  recover: 'recover-template.html',
   story: 'story-template.html',
   baseline: 'baseline-template.html',
 };
@@ -48,6 +52,14 @@ export async function renderCampaignPage(report: CampaignReport): Promise<string
 /** The page of an upgrade. `text`: the same for readers without JavaScript. */
 export const renderUpgradePage = async (page: UpgradePage, text: string): Promise<string> =>
   fillTemplate(await template('upgrade'), {title: `etcd ${page.path}: ${page.verdict}`, data: page, text});
+
+/** The page of a recovery. Its text also begins with the verdict, which a terminal gets only after the state. */
+export const renderRecoveryPage = async (answer: RecoveryAnswer): Promise<string> =>
+  fillTemplate(await template('recover'), {
+    title: `etcdsim recover: ${verdictText(answer)}`,
+    data: answer,
+    text: [recoveryHeadline(answer), '', ...stateLines(answer), ...recoveryLines(answer)].join('\n'),
+  });
 
 /** The page of one run on the tested build and on the baseline. It links to the campaign's page, one folder up. */
 export const renderBaselinePage = async (page: BaselinePage): Promise<string> =>

@@ -13,6 +13,7 @@ import {recoveryLines, stateLines} from '../../reports/recover/text.ts';
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {seenInLogs} from './recover-logs.ts';
+import {recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
 
 interface RecoverGiven {
   readonly config: readonly string[];
@@ -58,6 +59,7 @@ async function answered(outage: Outage, state: OutageState, given: RecoverGiven)
 export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {
   const print = (lines: readonly string[]): void => (given.json === true ? undefined : console.log(lines.join('\n')));
   const configs = readConfigs(given.config, [], {});
+  const page = given.out === undefined ? undefined : recoveryPagePath(given.out, paths);
   const program = await programOf(given);
   const {inputs, logs} = await readInputs(paths);
   if (inputs.length === 0)
@@ -74,5 +76,6 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   const answer = outage === undefined ? {...emptyAnswerOf(inputs), ...state} : await answered(outage, state, given);
   print(recoveryLines(answer, state));
   if (given.json === true) console.log(JSON.stringify(answer, undefined, 2));
+  if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true);
   return EXIT_CODES[answer.verdict];
 }

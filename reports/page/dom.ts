@@ -56,9 +56,13 @@ export function drawMarks(parent: Element, marks: readonly SvgNode[]): void {
 /** A command with a button that copies it, as it is then. */
 export function commandLine(command: string): HTMLElement {
   const code = h('code', {tabindex: 0}, command);
-  const click = () => copy(code.textContent ?? '', button);
-  const button = h('button', {type: 'button', title: 'Copy the command', click}, 'Copy');
-  return h('div', {class: 'command'}, code, button);
+  return h('div', {class: 'command'}, code, copyButton(code, 'Copy the command'));
+}
+
+/** Its place is right after `code`. */
+export function copyButton(code: HTMLElement, title: string): HTMLElement {
+  const button = h('button', {type: 'button', title, click: () => copy(code.textContent ?? '', button)}, 'Copy');
+  return button;
 }
 
 function copy(text: string, button: HTMLElement): void {

@@ -22,6 +22,8 @@ const HEADLINES: Readonly<Record<RecoveryAnswer['verdict'], string>> = {
 export const chosenIn = ({recoveries, chosen}: RecoveryAnswer): TriedRecovery | undefined =>
   recoveries.find(({name}) => name === chosen);
 
+export const verdictText = ({verdict}: RecoveryAnswer): string => HEADLINES[verdict];
+
 export function headline(answer: RecoveryAnswer): string {
   const chosen = chosenIn(answer);
   if (chosen === undefined) return HEADLINES[answer.verdict];
