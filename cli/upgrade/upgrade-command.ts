@@ -9,7 +9,7 @@ import {completeAnswer, withWrongLists} from '../../commands/upgrade/complete-an
 import {withConfigs} from '../../commands/upgrade/config/on-route.ts';
 import {answerDocument} from '../../commands/upgrade/document/answer-document.ts';
 import {pagePath, writePage} from '../../commands/upgrade/page/write-page.ts';
-import {planOf} from '../../commands/upgrade/plan/plan-of.ts';
+import {planOf, stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
 import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
 import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
 import {stagesRun} from '../../commands/upgrade/walk.ts';
@@ -111,14 +111,20 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     ...(data?.notes ?? []),
     ...(live?.notes ?? []),
   ];
+  const {members: _members, ...others} = allowed;
+  const chosen = given.members === undefined ? others : allowed;
   const circumstances = {
     isReleaseAssumed: from === undefined,
     hasPlan: plan,
     notes,
-    chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? allowed : {},
+    chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
   };
   const document = answerDocument(answer, circumstances);
-  if (json) printJson(answer, {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})});
+  if (json)
+    printJson(
+      {...answer, steps: stepsIn(answer)},
+      {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})},
+    );
   else {
     for (const line of upgradeLines(document)) console.log(line);
     for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);

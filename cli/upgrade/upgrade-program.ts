@@ -1,10 +1,12 @@
 // cli/upgrade/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
 import {Option} from 'commander';
-import {METHODS, PROPERTIES} from '../../commands/upgrade/setting.ts';
+import {METHODS, PROPERTIES, SIZES} from '../../commands/upgrade/setting.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {binaryOption, hiddenOption, jobsOption, listedOption, withOldName} from '../options/options.ts';
 import {collect} from '../options/values.ts';
+
+const DEFAULT_SIZES = 'default: what your inputs show, or else 1, 3 and 5';
 
 const appended = (more: string, before?: string): string => (before === undefined ? more : `${before},${more}`);
 
@@ -58,7 +60,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
       '--was <a,b,…>',
       'earlier releases of the cluster, the oldest first, or none (default: try none and the minor before)',
     )
-    .addOption(listedOption('--members <n,…>', 'sizes of the cluster', [...PROPERTIES.members].sort(), 'default: all'))
+    .addOption(listedOption('--members <n,…>', 'sizes of the cluster', SIZES.toSorted(), DEFAULT_SIZES))
     .addOption(clusterHistory)
     .addOption(oldHistory)
     .addOption(listedOption('--use <name,…>', 'what clients do', PROPERTIES.use, 'default: all'))

@@ -1,13 +1,14 @@
 // cli/upgrade/upgrade-question.ts: the upgrade that the options of `etcdsim upgrade` ask about, and the clusters to try it on.
 import {InputError} from '../../base/input-error.ts';
 import {mergeFacts} from '../../commands/upgrade/cluster-facts.ts';
+import {clusterSize} from '../../commands/upgrade/cluster-size.ts';
 import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
 import {minorBefore} from '../../commands/upgrade/earlier-releases.ts';
 import {possibleSettings} from '../../commands/upgrade/explore.ts';
 import {pathThrough} from '../../commands/upgrade/route.ts';
 import type {Upgrade} from '../../commands/upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../../commands/upgrade/setting.ts';
-import {METHODS, PROPERTIES} from '../../commands/upgrade/setting.ts';
+import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../commands/upgrade/setting.ts';
 import type {UserData} from '../../commands/upgrade/user-data.ts';
 import {allowedWith} from '../../commands/upgrade/user-data.ts';
 import {listed} from '../../reports/format.ts';
@@ -75,19 +76,23 @@ export async function questionOf(
   const ahead = path.slice(path.indexOf(now));
   // The database of a snapshot is past these releases, so only the generated clusters go through them.
   const named = data === undefined ? [] : path.slice(0, -ahead.length);
+  const flags = flagsGiven(given, configs, ahead);
+  const chosen = given.members === undefined ? undefined : choice('members', given.members, '--members').map(Number);
+  const size = clusterSize({facts, chosen, configs, flags: flags.flags});
   const upgrade = {
     route: path.slice(named.length).map((release) => ({release})),
     earlier: (given.was ?? given.dataDir) === undefined ? minorBefore(now) : named,
     now,
     by: methodOf(given.by),
-    ...flagsGiven(given, configs, ahead),
+    ...flags,
+    ...(size === undefined ? {} : {size}),
     ...(data === undefined ? {} : {data: data.members}),
     ...(facts === undefined ? {} : {facts}),
   };
   const allowed: Allowed =
     data === undefined || data.snapshot !== undefined
       ? {
-          members: choice('members', given.members, '--members'),
+          members: size?.counts.map(sizeValueOf) ?? PROPERTIES.members,
           past: choice('past', given.history, '--cluster-history'),
           use: choice('use', given.use, '--use'),
         }
@@ -155,10 +160,10 @@ function methodOf(text: string): Method {
 
 /** The values of a property that the user named, or all. */
 function choice<P extends Property>(name: P, text: string | undefined, option: string): readonly Setting[P][] {
-  const all = PROPERTIES[name] as unknown as readonly Setting[P][];
+  const all = (name === 'members' ? SIZES : PROPERTIES[name]) as unknown as readonly Setting[P][];
   if (text === undefined) return all;
   const chosen = text.split(',');
   const unknown = chosen.find((one) => !(all as readonly string[]).includes(one));
   if (unknown === undefined) return all.filter((one) => chosen.includes(one));
-  throw new InputError(`${option} ${unknown}: use some of ${all.join(', ')}`);
+  throw new InputError(`${option} ${unknown}: use some of ${(name === 'members' ? all.toSorted() : all).join(', ')}`);
 }

@@ -91,8 +91,11 @@ export interface UpgradeAnswer {
   readonly runCount: number;
   /** What the runs that have passed do not cover. */
   readonly leftOut?: readonly CountedLeftOut[];
-  /** Both are added by completeAnswer(). */
+  /** About the requested route. This and the next two are added by completeAnswer(). */
   readonly notes?: ReleaseNotes;
+  /** Only if the recommended route has other releases. */
+  readonly recommendedNotes?: ReleaseNotes;
+  /** Of the recommended route. */
   readonly cost?: Cost;
 }
 

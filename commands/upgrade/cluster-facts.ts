@@ -98,6 +98,10 @@ function firstOfEach<T extends object>(parts: readonly T[]): Partial<T> {
   return merged as Partial<T>;
 }
 
+/** 0: no input shows the members. */
+export const voterCountOf = (facts: ClusterFacts | undefined): number =>
+  facts?.members?.filter(({isLearner}) => !isLearner).length ?? 0;
+
 /** Voters that a database has as learners. */
 export const staleLearners = ({members = []}: ClusterFacts): MemberFacts[] =>
   members.filter(({isLearner, isStoredAsLearner}) => !isLearner && isStoredAsLearner === true);

@@ -1,37 +1,46 @@
 // commands/upgrade/complete-answer.ts: adds to an answer what its runs do not show: the notes about the releases, outdated member lists, and the cost.
 
 import type {UpgradeAnswer} from './answer.ts';
+import {voterCountOf} from './cluster-facts.ts';
 import {listProblemsOf} from './config/restart-problems.ts';
 import {costOf} from './cost.ts';
 import {withRenewedLists} from './outdated-lists.ts';
+import type {ReleaseNotes} from './release-notes.ts';
 import {releaseNotes} from './release-notes.ts';
+import type {Stage} from './route.ts';
 import {stagesFrom} from './route.ts';
-import {valuesIn} from './setting.ts';
+import {sizeValueOf, valuesIn} from './setting.ts';
 
-/** Both are about the recommended route. Without one, the notes are about the route that the user gave, and there is no cost. */
+/** The notes are about the requested route, with a second set for a recommended route of other releases. Only a route that passes has a cost. */
 export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswer> {
   const sizes = sizesOf(given);
   const isRestore = given.upgrade.by === 'restoring';
   const answer = isRestore ? withRestoredStates(given) : withRenewedLists(withWrongLists(given), sizes);
   const {upgrade, recommended, facts, states = []} = answer;
   const stages = stagesFrom(recommended ?? upgrade.route, upgrade.now);
-  const releases = stages.map(({release}) => release);
-  const notes = releaseNotes(releases, upgrade.flags, facts);
+  const [requested, advised] = [releasesIn(stagesFrom(upgrade.route, upgrade.now)), releasesIn(stages)];
   // The guides' minimum patches and the cost are those of rolling upgrades.
-  if (isRestore) return {...answer, notes: {...notes, minimumPatches: []}};
-  const noted = {...answer, notes};
+  const notesOf = (releases: readonly string[]): ReleaseNotes => ({
+    ...releaseNotes(releases, upgrade.flags, facts),
+    ...(isRestore ? {minimumPatches: []} : {}),
+  });
+  const ofOther = advised.join() === requested.join() ? {} : {recommendedNotes: notesOf(advised)};
+  const noted = {...answer, notes: notesOf(requested), ...ofOther};
+  if (isRestore) return noted;
   const [first, ...others] = stages;
   if (first === undefined || recommended === undefined || states.some(({preventsVerdict}) => preventsVerdict))
     return noted;
   const {by, flags} = upgrade;
-  const cost = await costOf([first, ...others], {by, flags}, sizes[0] ?? 1, facts?.meanEntryBytes);
-  return {...noted, cost};
+  const cost = await costOf([first, ...others], {by, flags}, Number(sizeValueOf(sizes[0] ?? 1)), facts?.meanEntryBytes);
+  return {...noted, cost: {route: stages, ...cost}};
 }
 
+const releasesIn = (stages: readonly Stage[]): string[] => stages.map(({release}) => release);
+
 /** The numbers of members that the cluster can have, the usual one first. */
-function sizesOf({facts, allowed}: UpgradeAnswer): number[] {
-  const voterCount = facts?.members?.filter(({isLearner}) => !isLearner).length ?? 0;
-  return voterCount > 0 ? [voterCount] : valuesIn(allowed, 'members').map(Number);
+function sizesOf({upgrade, facts, allowed}: UpgradeAnswer): readonly number[] {
+  const voterCount = voterCountOf(facts);
+  return upgrade.size?.counts ?? (voterCount > 0 ? [voterCount] : valuesIn(allowed, 'members').map(Number));
 }
 
 export function withWrongLists(answer: UpgradeAnswer): UpgradeAnswer {

@@ -35,6 +35,8 @@ export interface Interruption {
 }
 
 export interface Cost {
+  /** From the present release on. */
+  readonly route?: readonly Stage[];
   readonly interruption?: Interruption;
   /** Why there is no `interruption`. */
   readonly unmeasured?: string;

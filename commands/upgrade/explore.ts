@@ -14,7 +14,7 @@ import {upgradeRepeatable} from './repeatable.ts';
 import {stagesFrom} from './route.ts';
 import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
-import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
+import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
 
 export type {Failed};
 
@@ -229,7 +229,10 @@ class Attribution {
       similar.push({...found, setting, failure});
     }
     // In the order of the table.
-    const inOrder = (name: Property) => PROPERTIES[name].filter((value) => values.get(name)?.includes(value));
+    const inOrder = (name: Property) =>
+      [...new Set([...PROPERTIES[name], ...valuesIn(allowed, name)])].filter((value) =>
+        values.get(name)?.includes(value),
+      );
     const deciding = Object.fromEntries(PROPERTY_NAMES.map((name) => [name, inOrder(name)])) as unknown as Deciding;
     const usual = usualIn(allowed);
     const conditions = PROPERTY_NAMES.filter((name) => !(deciding[name] as readonly string[]).includes(usual[name]));

@@ -2,12 +2,12 @@
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
-import {staleLearners} from './cluster-facts.ts';
+import {staleLearners, voterCountOf} from './cluster-facts.ts';
 import {possibleSettings} from './explore.ts';
 import {stagesFrom} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
-import {PROPERTIES, valuesIn} from './setting.ts';
+import {isLimited, PROPERTIES, sizeValueOf} from './setting.ts';
 
 /** From this release on, a promotion reaches the database (#19557). */
 const STORES_PROMOTIONS = '3.5.20';
@@ -20,17 +20,14 @@ export function fitting(chosen: Allowed, upgrade: Upgrade): Allowed {
   let allowed = chosen;
   for (const [name, values] of Object.entries(known) as [Property, readonly string[]][]) {
     const narrowed = {...allowed, [name]: values};
-    const isOpen = valuesIn(chosen, name).length === PROPERTIES[name].length;
-    if (isOpen && possibleSettings(upgrade, narrowed).length > 0) allowed = narrowed;
+    if (!isLimited(chosen, name) && possibleSettings(upgrade, narrowed).length > 0) allowed = narrowed;
   }
   return allowed;
 }
 
-/** A cluster of two is like one of three, and all above are like five. */
-function sizesOf({members = []}: ClusterFacts): readonly Setting['members'][] {
-  const count = members.filter(({isLearner}) => !isLearner).length;
-  if (count === 0) return PROPERTIES.members;
-  return [count === 1 ? '1' : count <= 3 ? '3' : '5'];
+function sizesOf(facts: ClusterFacts): readonly Setting['members'][] {
+  const count = voterCountOf(facts);
+  return count === 0 ? PROPERTIES.members : [sizeValueOf(count)];
 }
 
 const usesOf = ({hasAuth}: ClusterFacts): readonly Setting['use'][] =>

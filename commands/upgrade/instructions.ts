@@ -12,6 +12,7 @@
 import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
 import {partsText} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince} from '../../server-core/release/release.ts';
+import {dataDirInside} from './config/data-place.ts';
 import type {MemberConfig} from './config/member-config.ts';
 import {changesOnRoute} from './config/on-route.ts';
 import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
@@ -19,6 +20,7 @@ import {clusterLines, listCheck, NOTE_STATE, OWN_ID, ownHealthLines, shellLines,
 import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
 import {linesOf} from './plan/manager.ts';
+import {COPY_IF_BROKEN} from './plan/recover-first.ts';
 import {restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackPart} from './plan/rollback.ts';
 import type {Site} from './plan/site.ts';
@@ -69,6 +71,12 @@ export function planParts(sections: readonly Section[], site: Site): PlanPart[] 
 function sectionLines(section: Section, context: Context): PlanLine[] {
   const {site} = context;
   const lines: PlanLine[] = [];
+  if (section.purpose === 'empty-v2')
+    lines.push(
+      prose(
+        `This part deletes keys that no snapshot file contains. First copy the data directory of one member while it is stopped. ${COPY_IF_BROKEN}`,
+      ),
+    );
   if (section.purpose === 'move') lines.push(...section.precautions.flatMap((one) => precautionLines(one, site)));
   for (const [at, step] of section.steps.entries()) {
     if (step.kind === 'each-member') lines.push(...turnLines(step, context));
@@ -109,17 +117,24 @@ function introduction(sections: readonly Section[], site: Site): PlanLine[] {
   const [config] = configs;
   const changes = config === undefined ? [] : changesOnRoute(config, [now, ...releases]);
   const images = changes.flatMap(({image}) => image.name ?? []);
+  const inside =
+    site.dataDir === undefined && config?.dataDir === undefined ? config && dataDirInside(config, now) : undefined;
   return [
+    ...(site.routeNote === undefined ? [] : [site.routeNote]),
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
     ...restartProblems.map(({advice}) => `${advice}.`),
     ...new Set(changes.flatMap(({image}) => image.notes)),
     ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
     'Do the lines with # by hand, and fill in what is in angle brackets. A line with "until" waits, and prints errors in the meantime.',
     'If it does not end within five minutes, press Ctrl-C, leave the other members alone, and read the log of this one.',
+    ...(first?.purpose === 'restore' || apiOf(now) !== 'v3' ? [] : [COPY_IF_BROKEN]),
     ...(config === undefined || configs.length >= Math.max(2, members.length) || members.length === 1
       ? []
       : [`Paths and diffs are those of ${config.path}. Adapt them where other members differ.`]),
     ...linesOf(manager).introduction(images, releases),
+    ...(inside === undefined
+      ? []
+      : [`The member's container has its data in ${inside}. DATA-DIR is the path of that folder in your shell.`]),
   ].map(prose);
 }
 

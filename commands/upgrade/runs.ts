@@ -2,6 +2,7 @@
 import {Pool, workerNamed} from '../../base/host/pool.ts';
 import {type CountedLeftOut, type LeftOutName, summedLeftOut} from '../../history/left-out.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
+import type {ClusterSize} from './cluster-size.ts';
 import type {WalkFailure} from './failure.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
@@ -15,6 +16,8 @@ export type Upgrade = Omit<Walk, 'setting'> & {
 } & {
   /** What the user's inputs show about the cluster. */
   readonly facts?: ClusterFacts;
+  /** Absent: no input shows it. */
+  readonly size?: ClusterSize;
   /** Releases that the cluster may have run before the first one of its route, the oldest first. */
   readonly earlier?: readonly string[];
 };

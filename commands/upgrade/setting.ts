@@ -3,7 +3,7 @@
 
 /** The properties of a cluster and of its upgrade, with their values. The first value is the usual one. */
 export const PROPERTIES = {
-  /** The number of members. */
+  /** The number of members, if no input shows it. */
   members: ['3', '1', '5'],
   /** How the members came to the cluster. */
   past: ['fresh', 'replaced-member', 'promoted-learner', 'restored', 'forced-new', 'moved-member'],
@@ -29,7 +29,7 @@ export const METHODS = {
 
 export type Method = keyof typeof METHODS;
 export type Property = keyof typeof PROPERTIES;
-export type ValueOf<P extends Property> = (typeof PROPERTIES)[P][number];
+export type ValueOf<P extends Property> = P extends 'members' ? `${number}` : (typeof PROPERTIES)[P][number];
 export type Setting = {readonly [P in Property]: ValueOf<P>} & {
   /** Nothing but the probes of the user's files calls /health during the upgrade. Only to see whether a failure needs such calls. */
   readonly hasNoHealthChecks?: true;
@@ -43,6 +43,16 @@ export type Allowed = {readonly [P in Property]?: readonly Setting[P][]};
 
 /** The values of a property that are allowed. */
 export const valuesIn = (allowed: Allowed, name: Property): readonly string[] => allowed[name] ?? PROPERTIES[name];
+
+/** Is a value that is tried by default left out? */
+export const isLimited = (allowed: Allowed, name: Property): boolean =>
+  PROPERTIES[name].some((value) => !valuesIn(allowed, name).includes(value));
+
+/** The sizes that can be chosen, the usual one first. */
+export const SIZES = ['3', '1', '5', '2', '4', '6', '7', '8', '9'] as const;
+
+/** A larger cluster is tried with the largest size. */
+export const sizeValueOf = (count: number): Setting['members'] => `${Math.min(count, SIZES.length)}`;
 
 /** The usual value of each property, or the first one that is allowed. */
 export const usualIn = (allowed: Allowed): Setting =>

@@ -116,8 +116,9 @@ export class Trial {
     if (trouble !== 'kill' && trouble !== 'power-off') return;
     await clients.write(WRITE_COUNTS.few);
     // With users, writes fail as long as a client reaches one member of 3.4 and one of 3.5: a problem of its own, which the use 'tokens' shows.
+    // The writes that lead to the crash need a quorum without the member.
     const canChoose =
-      cluster.port.engine.program === 'model' && cluster.members.length > 1 && use !== 'users' && !clients.isEarly;
+      cluster.port.engine.program === 'model' && cluster.members.length > 2 && use !== 'users' && !clients.isEarly;
     if (trouble === 'kill' && canChoose) return this.killAfterCommit(member);
     await (trouble === 'kill' ? member.kill() : member.powerOff());
     await member.start();

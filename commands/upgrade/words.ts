@@ -11,7 +11,7 @@ import type {FlagStep, UserFlags} from './flags.ts';
 import type {Stage} from './route.ts';
 import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
-import {PROPERTIES, valuesIn} from './setting.ts';
+import {isLimited, valuesIn} from './setting.ts';
 
 interface Words {
   /** After "NOT SAFE IF". */
@@ -26,15 +26,10 @@ interface Words {
   readonly reason?: string;
 }
 
-type Vocabulary = {readonly [P in Property]: {readonly [V in Setting[P]]: Words}};
+type Vocabulary = {readonly [P in Exclude<Property, 'members'>]: {readonly [V in Setting[P]]: Words}};
 
 /** `{from}` is the first release. */
 const WORDS: Vocabulary = {
-  members: {
-    3: {condition: 'the cluster has 3 members', label: '3 members'},
-    1: {condition: 'the cluster has one member', label: 'one member'},
-    5: {condition: 'the cluster has 5 members', label: '5 members'},
-  },
   past: {
     fresh: {condition: 'the members have not changed', label: 'initial members only'},
     'replaced-member': {condition: PAST_CONDITIONS['replaced-member'], label: 'one member replaced'},
@@ -110,8 +105,12 @@ const WORDS: Vocabulary = {
   },
 };
 
-const wordsOf = (name: Property, value: string): Words =>
-  must((WORDS[name] as Readonly<Record<string, Words>>)[value], 'each value has words', {name, value});
+function wordsOf(name: Property, value: string): Words {
+  if (name !== 'members')
+    return must((WORDS[name] as Readonly<Record<string, Words>>)[value], 'each value has words', {name, value});
+  const label = value === '1' ? 'one member' : `${value} members`;
+  return {condition: `the cluster has ${label}`, label};
+}
 
 /** The label of a value in a table, and who does this. */
 export const labelOf = (name: Property, value: string): Pick<Words, 'label' | 'note'> => wordsOf(name, value);
@@ -191,7 +190,7 @@ export const reasonOf = ({ways: [{conditions, setting}]}: Cause): string | undef
 
 /** The properties that the user's options or inputs have limited. */
 export const chosenIn = (allowed: Allowed): ('members' | 'past' | 'use')[] =>
-  (['members', 'past', 'use'] as const).filter((name) => valuesIn(allowed, name).length < PROPERTIES[name].length);
+  (['members', 'past', 'use'] as const).filter((name) => isLimited(allowed, name));
 
 /** `3 members or 5 members`. */
 export const choiceText = (allowed: Allowed, name: Property): string =>

@@ -2,8 +2,9 @@
 import {posix} from 'node:path';
 import type {UserFlags} from '../flags.ts';
 import type {KnownImage} from './images.ts';
-import type {ConfigSetting, Environment} from './member-config.ts';
-import {usesFile} from './rules.ts';
+import {imageOf} from './images.ts';
+import type {ConfigSetting, Environment, MemberConfig} from './member-config.ts';
+import {countingSettings, usesFile} from './rules.ts';
 
 /** What the image sets and the file does not. `settings`: those that count, here and below. */
 export function defaultsOf({start}: Environment, settings: readonly ConfigSetting[], image: KnownImage): UserFlags {
@@ -27,6 +28,13 @@ export function dataDirOf(
   if (set?.isUnknown === true || folder === undefined || (dir === undefined && !isDirect)) return undefined;
   return posix.join(folder, dir ?? `${name?.value ?? 'default'}.etcd`);
 }
+
+/** As the member of that release sees it. Undefined: it runs in no container, or the path is not known. */
+export const dataDirInside = (
+  {environment, settings, image, choices}: MemberConfig,
+  release: string,
+): string | undefined =>
+  image && dataDirOf(environment, countingSettings(settings), imageOf(image.name, release, choices.images));
 
 /** Does a new container begin without the data? `images`: each that it can have. */
 export const losesData = (

@@ -3,6 +3,7 @@
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
 import {InputError} from '../../../base/input-error.ts';
+import {clusterSize} from '../cluster-size.ts';
 import {planLines} from '../instructions.ts';
 import {siteOf} from '../plan/site-of.ts';
 import {stepsOf} from '../steps.ts';
@@ -25,7 +26,8 @@ const read = (files) =>
 function answerFor(files, given = {}) {
   const configs = read(files);
   const flags = {...flagsOfConfigs(configs, ['3.6.14', '3.7.1']).flags, ...given};
-  return withConfigs({safety: 'no-problem-found', problems: [], upgrade: {route: ROUTE, flags}}, configs);
+  const size = clusterSize({configs, flags});
+  return withConfigs({safety: 'no-problem-found', problems: [], upgrade: {route: ROUTE, flags, size}}, configs);
 }
 
 /** 3.7 has none of these. It exits with the flag, and loses a protection with the variable or the key. */

@@ -6,16 +6,18 @@ import {normalizeRelease} from '../../../server-core/release/released.ts';
 import type {UserFlags} from '../flags.ts';
 import {dataDirOf, defaultsOf} from './data-place.ts';
 import type {KnownImage} from './images.ts';
-import {imageOf, isOfBitnami, repositoryOf, UNKNOWN_IMAGE} from './images.ts';
+import {imageOf, isUnpublished, repositoryOf, UNKNOWN_IMAGE} from './images.ts';
 import type {ConfigSetting, MemberConfig, SideCommand, Unread} from './member-config.ts';
 import {placeOf} from './member-config.ts';
-import {DATA_MUST_SURVIVE, type RestartProblem} from './restart-problems.ts';
+import {DATA_ON_NO_VOLUME, type RestartProblem} from './restart-problems.ts';
 import {countingSettings, isOwnSetting} from './rules.ts';
 import {BUILT_INS, lacksRequest, programOf} from './side-commands.ts';
 
 export interface ImageChange {
   /** Undefined: nobody can know the new tag. */
   readonly name: string | undefined;
+  /** The image that the move would need, if its registry does not have it. `name` is then undefined. */
+  readonly unpublished?: string;
   /** What the old image has set, and the file must set from now on. */
   readonly added: UserFlags;
   readonly problems: readonly RestartProblem[];
@@ -53,7 +55,9 @@ export function imageChangeOf(
   judge.checkEntryPoint();
   judge.checkUser();
   for (const command of config.commands) judge.checkProgram(command);
-  return {name, added, ...judge.result()};
+  const isAtHand = choices.images?.[to] !== undefined || choices.harmless?.includes('image') === true;
+  if (isAtHand || !isUnpublished(targetImage, isNamed)) return {name, added, ...judge.result()};
+  return {name: undefined, unpublished: name ?? `${repositoryOf(targetImage)}:${to}`, added, ...judge.result()};
 }
 
 class ImageJudge {
@@ -105,10 +109,14 @@ class ImageJudge {
       this.open.add('where it keeps the data');
     // What was not read can name the data directory, and advice from a guess would lead a member away from its data.
     const mayBeSet = config.unread.some(({key, flag}) => key === undefined && flag === undefined);
+    // Such data must move, so a setting that keeps its place would contradict the advice.
+    const dir = before['data-dir'];
+    const mustMove = config.losesData || (dir !== undefined && !mayBeSet && environment.isKept?.(dir) === false);
+    if (mustMove) this.problems.set('volume', DATA_ON_NO_VOLUME);
     const unsimulated = Object.keys(after).filter((name) => flagNamed(name) !== undefined && !isOwnSetting(name));
     for (const name of unsimulated) this.open.add(`what its value of --${name} does`);
     const lost = Object.entries(before).flatMap(([name, value]) => {
-      const isNeeded = name !== 'data-dir' || (after[name] !== undefined && !mayBeSet);
+      const isNeeded = name !== 'data-dir' || (after[name] !== undefined && !mayBeSet && !mustMove);
       const isLost = value !== undefined && value !== after[name] && flagNamed(name) !== undefined;
       return isLost && isNeeded ? [[name, value] as const] : [];
     });
@@ -122,8 +130,7 @@ class ImageJudge {
       return {};
     }
     const advice = `Set ${lost.map((one) => written(...one)).join(' ')} first: ${what}`;
-    const condition = config.losesData && hasData && lost.length === 1 ? DATA_MUST_SURVIVE : undefined;
-    this.problems.set('data-dir', {condition, what, advice});
+    this.problems.set('data-dir', {condition: undefined, what, advice});
     return Object.fromEntries(lost);
   }
 
@@ -182,10 +189,6 @@ class ImageJudge {
     const {config, open, notes, repository} = this;
     if (this.next === UNKNOWN_IMAGE)
       notes.add(`etcdsim does not know the image ${repository}, and assumes that it starts etcd as the old one does.`);
-    if (isOfBitnami(repository) && config.choices.targetImage === undefined)
-      notes.add(
-        `Docker Hub has no new tags of Bitnami's image. etcd's own image needs other settings, so if you change to it, ask again with --to quay.io/coreos/etcd:v${this.releases.to}.`,
-      );
     const unread = {
       path: config.image?.path ?? config.path,
       line: config.image?.line ?? 1,

@@ -37,8 +37,14 @@ const OF_BITNAMI = /bitnami\w*\/etcd$/;
 
 export const repositoryOf = (image: string): string => image.replace(/(?::[^/:@]*|:\$\{[^}]*\})?(?:@.*)?$/, '');
 
-/** Docker Hub has had no tags of releases there since 2025 (bitnami/containers #87816). */
-export const isOfBitnami = (image: string): boolean => OF_BITNAMI.test(repositoryOf(image));
+const isOfBitnami = (image: string): boolean => OF_BITNAMI.test(repositoryOf(image));
+
+/**
+ * Docker Hub has had no tags of releases in bitnami/etcd since 2025 (bitnami/containers #87816), so its archive and its
+ * mirrors get no new ones. `isNamed`: the user has named this tag, and may have it in one of those.
+ */
+export const isUnpublished = (image: string, isNamed: boolean): boolean =>
+  isNamed ? /^(?:(?:[\w-]+\.)?docker\.io\/)?bitnami\/etcd$/.test(repositoryOf(image)) : isOfBitnami(image);
 
 const isShell = (program: string): boolean => program === 'sh' || program === '/bin/sh';
 
@@ -65,8 +71,12 @@ function ofKubernetes(release: string): KnownImage {
   if (isSince(release, '3.6.5')) return ofEtcd(release);
   // Later patches of 3.5 were published after that change.
   const hasShell = isIn('3.5.22+', release) ? undefined : true;
-  const has = (program: string): boolean | undefined =>
-    isToolIn('/usr/local/bin', program, release) || (isShell(program) ? hasShell : undefined);
+  // Its Makefile (cluster/images/etcd) installs only etcd and etcdctl, at least up to 3.5.12. See also etcd #13764.
+  const hasEtcdutl = isSince(release, '3.5.13') ? undefined : false;
+  const has = (program: string): boolean | undefined => {
+    if (posix.basename(program) === 'etcdutl') return hasEtcdutl;
+    return isToolIn('/usr/local/bin', program, release) || (isShell(program) ? hasShell : undefined);
+  };
   return {...UNKNOWN_IMAGE, has, user: '0', workingDir: hasShell && '/'};
 }
 

@@ -20,15 +20,15 @@ export const COMPOSE_FILE: KeyTable = {
 };
 
 export const COMPOSE_SERVICE: KeyTable = {
-  used: names(`command configs entrypoint env_file environment extends healthcheck image post_start pre_stop tmpfs
-    user volumes volumes_from working_dir`),
+  used: names(`command configs deploy entrypoint env_file environment extends healthcheck image post_start pre_stop
+    scale tmpfs user volumes volumes_from working_dir`),
   // The runs also kill members, so it does not matter how one is stopped.
   harmless: names(`annotations attach blkio_config cap_add cap_drop cgroup cgroup_parent container_name cpu_count
-    cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec depends_on deploy
+    cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset credential_spec depends_on
     develop device_cgroup_rules devices dns dns_opt dns_search domainname expose external_links extra_hosts gpus
     group_add hostname init ipc isolation label_file labels links logging mac_address mem_limit mem_reservation
     mem_swappiness memswap_limit network_mode networks oom_kill_disable oom_score_adj pid pids_limit platform ports
-    privileged profiles pull_policy pull_refresh_after read_only restart runtime scale secrets security_opt shm_size
+    privileged profiles pull_policy pull_refresh_after read_only restart runtime secrets security_opt shm_size
     stdin_open stop_grace_period stop_signal storage_opt sysctls tty ulimits use_api_socket userns_mode uts x-*`),
   open: {
     build: 'makes an image whose contents are not known',
@@ -44,9 +44,9 @@ export const COMPOSE_SERVICE_1: KeyTable = {
 };
 
 export const STATEFUL_SET: KeyTable = {
-  used: names('template persistentVolumeClaimRetentionPolicy'),
+  used: names('replicas template persistentVolumeClaimRetentionPolicy'),
   // The steps replace updateStrategy.
-  harmless: names(`minReadySeconds ordinals podManagementPolicy replicas revisionHistoryLimit selector serviceName
+  harmless: names(`minReadySeconds ordinals podManagementPolicy revisionHistoryLimit selector serviceName
     updateStrategy volumeClaimTemplates`),
   open: {},
 };

@@ -146,6 +146,8 @@ export interface MemberConfig extends ConfigFile {
   /** Which of the members in that file it is, from 0. */
   readonly part: number;
   readonly runner: Runner | undefined;
+  /** How many members are started from it, if the file says so. */
+  readonly replicas: number | undefined;
   /** Its data directory is on no volume, so a new container begins without it. */
   readonly losesData: boolean;
   readonly unread: readonly Unread[];
@@ -179,6 +181,8 @@ export interface Contents extends Environment {
   /** If not the image names it. */
   readonly release?: string | undefined;
   readonly runner?: Runner | undefined;
+  /** As it is written. */
+  readonly replicas?: string | undefined;
   /** The path on the host for one that etcd sees. Undefined: it is not on the host. */
   readonly onHost?: (path: string) => string | undefined;
   /** How etcd finds files, if not as its starter does. */

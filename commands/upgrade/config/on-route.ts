@@ -68,7 +68,7 @@ export function flagsOfConfigs(configs: readonly MemberConfig[], releases: reado
   return {flags, commandLine};
 }
 
-/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read makes it UNDECIDED at best. */
+/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. */
 export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfig[]): UpgradeAnswer {
   if (configs.length === 0) return answer;
   const {upgrade, recommended, problems} = answer;
@@ -88,13 +88,15 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
       ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
-  const ofImages = groupBy(
-    configChanges.flatMap(({image}) => image.problems),
+  const ofFiles = groupBy(
+    [
+      ...configChanges.flatMap(({image}) => image.problems),
+      ...restartProblemsOf(configs, upgrade.flags, upgrade.size?.counts),
+    ],
     ({what}) => what,
   );
   const restartProblems = [
-    ...[...ofImages.values()].flatMap((same) => same.slice(0, 1)),
-    ...restartProblemsOf(configs, upgrade.flags),
+    ...[...ofFiles.values()].flatMap((same) => same.slice(0, 1)),
     ...problemsOfUrls(configs, releases),
     ...problemsOfDiffs(configChanges.flatMap(({harmed}) => harmed)),
     ...problemsOfUses(upgrade.flags, releases, answer.facts?.v2KeyCount !== undefined),
@@ -113,7 +115,8 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
   const unread = [...configs, ...configChanges.map(({image}) => image)]
     .flatMap(({unread}) => unread)
     .filter(({flag = ''}) => !(flag in upgrade.flags));
-  const known = unread.length > 0 && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
+  const isOpen = unread.length > 0 || configChanges.some(({image}) => image.unpublished !== undefined);
+  const known = isOpen && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
   const safety = configProblems.length + restartProblems.length === 0 ? known : isFatal ? 'not-safe' : 'not-safe-if';
   return {...answer, safety, facts, configs, configChanges, configProblems, restartProblems, unreadSettings: unread};
 }

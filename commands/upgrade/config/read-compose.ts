@@ -104,7 +104,9 @@ class Service {
     if (contents === undefined) return undefined;
     this.noteUnresolved(others);
     const [workingDir, user] = ['working_dir', 'user'].map((key) => tree.text(service.value, key));
-    return {...contents, ...mounts.contents, workingDir, user, runner: {kind: 'compose', service: service.key}};
+    const replicas = tree.text(service.value, 'deploy', 'replicas') ?? tree.text(service.value, 'scale');
+    const runner = {kind: 'compose', service: service.key} as const;
+    return {...contents, ...mounts.contents, workingDir, user, replicas, runner};
   }
 
   private noteUnresolved(others: readonly Word[]): void {

@@ -198,6 +198,8 @@ function memberOf(contents: Contents, named: NamedFiles, part: number, choices: 
     missingFiles,
     unread,
     runner,
+    // A workload that is scaled to 0 does not show the size of its cluster.
+    replicas: /^[1-9]\d*$/.test(contents.replicas ?? '') ? Number(contents.replicas) : undefined,
     losesData: isPlaceKnown && losesData(contents, counting, images),
     release,
     probes: [...new Set(probedPaths(commands))],

@@ -129,6 +129,7 @@ class PodContainer {
       ...contents,
       ...(isExcerpt ? {} : mounts.contents),
       runner,
+      replicas: tree.text(object.node, 'spec', 'replicas'),
       onHost,
       workingDir: tree.text(container, 'workingDir'),
       user: userOf(container) ?? userOf(podSpecOf(object)),

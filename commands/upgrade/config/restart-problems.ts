@@ -20,21 +20,37 @@ export interface RestartProblem {
 
 export const DATA_MUST_SURVIVE = 'the data must survive the upgrade';
 
-export function restartProblemsOf(configs: readonly MemberConfig[], flags: UserFlags): RestartProblem[] {
-  const hasPeers = configs.length > 1 || new Set(flags['initial-cluster']?.match(/[^,=]+(?==)/g)).size > 1;
+const onNoVolume = (folder: string): RestartProblem => ({
+  condition: DATA_MUST_SURVIVE,
+  what: `${folder} is on no volume that outlasts the container`,
+  advice: `Move ${folder} to a volume first, or each new container begins without data`,
+  needsOtherFile: true,
+});
+
+export const DATA_ON_NO_VOLUME = onNoVolume('the data directory');
+
+function losesLog({settings, environment}: MemberConfig): boolean {
+  const dir = countingSettings(settings).findLast(({name}) => name === 'wal-dir')?.value ?? '';
+  return dir.startsWith('/') && environment.isKept?.(dir) === false;
+}
+
+/** `sizes`: those that the cluster can have, if an input shows that. */
+export function restartProblemsOf(
+  configs: readonly MemberConfig[],
+  flags: UserFlags,
+  sizes?: readonly number[],
+): RestartProblem[] {
+  const hasPeers = sizes?.every((size) => size > 1) === true;
+  const isAlone = sizes?.every((size) => size === 1) === true;
   const forced: RestartProblem = {
     condition: hasPeers ? undefined : 'the cluster has several members',
     what: 'with --force-new-cluster, a member that restarts becomes a cluster of one',
     advice: 'Remove --force-new-cluster first, or a member that restarts becomes a cluster of one',
   };
-  const lost: RestartProblem = {
-    condition: DATA_MUST_SURVIVE,
-    what: 'the data directory is on no volume that outlasts the container',
-    advice: 'Move the data directory to a volume first, or each new container begins without data',
-  };
   return [
-    ...(isOn(flags['force-new-cluster'] ?? '') ? [forced] : []),
-    ...(configs.some(({losesData}) => losesData) ? [lost] : []),
+    ...(isOn(flags['force-new-cluster'] ?? '') && !isAlone ? [forced] : []),
+    ...(configs.some(({losesData}) => losesData) ? [DATA_ON_NO_VOLUME] : []),
+    ...(configs.some(losesLog) ? [onNoVolume('the folder of --wal-dir')] : []),
   ];
 }
 

@@ -49,6 +49,8 @@ const unit = (line) =>
   `[Unit]\nDescription=it's etcd\n[Service]\n${line}\nExecStart=/usr/bin/etcd --data-dir /var/lib/etcd\n`;
 const inShell = (script) => ['/bin/sh', '-c', script];
 const BITNAMI = 'bitnami/etcd:3.5.21';
+/** Only Bitnami's image has a shell, and its user must have the next tag. */
+const ownImageIn = (file) => (file.includes(BITNAMI) ? ['image'] : []);
 
 describe('keys and commands', () => {
   test.each([
@@ -75,7 +77,7 @@ describe('keys and commands', () => {
   ])('%s is named, and there is no plan until the user has checked it (%#)', (key, file) => {
     const {safety, text, plan} = ask(file);
     expect([safety, text.includes(`--harmless ${key}`), plan.startsWith('No plan')]).toEqual(['undecided', true, true]);
-    const checked = ask(file, {harmless: [key]});
+    const checked = ask(file, {harmless: [key, ...ownImageIn(file)]});
     expect([checked.safety, checked.plan.includes('For each member')]).toEqual(['no-problem-found', true]);
   });
 
@@ -88,7 +90,9 @@ describe('keys and commands', () => {
     set({}, {containers: [{image: OWN, command: ['etcd', 'grpc-proxy', 'start']}]}),
     set({image: BITNAMI, command: inShell('f() {\n echo a\n}\nf\nrm -rf /d/lost+found\nexec etcd --data-dir /d')}),
     unit('ExecStartPre=/bin/mkdir -p /var/lib/etcd\nLimitNOFILE=4000\nPrivateTmp=yes'),
-  ])('what is harmless passes (%#)', (file) => expect(ask(file).safety).toBe('no-problem-found'));
+  ])('what is harmless passes (%#)', (file) =>
+    expect(ask(file, {harmless: ownImageIn(file)}).safety).toBe('no-problem-found'),
+  );
 
   test.each([
     service({volumes: [], tmpfs: '/d'}),
@@ -179,7 +183,50 @@ describe('images', () => {
     expect(plan).toMatch(/\+ +image: quay.io\/coreos\/etcd:v3.5.33[\s\S]*\+ +ETCD_DATA_DIR: "\/bitnami\/etcd\/data"/);
     expect(configChanges[0].config).toMatchObject({losesData: false, release: '3.5.33'});
     expect(configChanges[0].text).toContain('ETCD_LISTEN_CLIENT_URLS: "http://0.0.0.0:2379"');
-    expect(ask(file).plan).not.toContain('+    image: quay.io');
+  });
+
+  test.each([
+    [BITNAMI, {}, false],
+    ['example.com/bitnamilegacy/etcd:3.5.21', {}, false],
+    [BITNAMI, {targetImage: 'docker.io/bitnami/etcd:3.5.33'}, false],
+    [BITNAMI, {targetImage: 'example.com/bitnami/etcd:3.5.33'}, true],
+    [BITNAMI, {harmless: ['image']}, true],
+  ])('the steps pull the tag after %s only if the user has it (%j)', (image, choices, hasSteps) => {
+    const {safety, text, plan} = ask(service({image}), choices);
+    expect([safety, text.includes('no new tags'), plan.includes('docker pull')]).toEqual(
+      hasSteps ? ['no-problem-found', false, true] : ['undecided', true, false],
+    );
+  });
+
+  test.each([
+    ['3.5.12', 'not-safe'],
+    ['3.5.21', 'undecided'],
+  ])("a hook with etcdutl in Kubernetes' image of %s is %s", (to, safety) => {
+    const file = set({lifecycle: {postStart: {exec: {command: ['etcdutl', 'version']}}}});
+    const answer = ask(file, {from: '3.5.11', to, targetImage: `registry.k8s.io/etcd:${to}-0`});
+    expect([answer.safety, answer.text]).toEqual([safety, expect.stringMatching(/has (no )?etcdutl/)]);
+  });
+
+  test.each([
+    [service({...OLD, command: 'etcd --name a'}), {}, '/a.etcd'],
+    [
+      service({image: 'quay.io/coreos/etcd:latest', command: 'etcd', volumes: ['d:/var/lib/etcd']}),
+      {},
+      '/default.etcd',
+    ],
+    [service({...OLD, command: 'etcd', new_key: 1}), {harmless: ['new_key']}, '/default.etcd'],
+    [service({command: 'etcd --data-dir /d --wal-dir /log'}), {}, '--wal-dir'],
+    [set({}, {volumes: [{name: 'd', emptyDir: {}}]}), {}, 'copy /d '],
+  ])('data on no volume gets no steps, and no diff that keeps it there (%#)', (file, choices, named) => {
+    const {safety, plan, configChanges, restartProblems} = ask(file, {from: '3.5.4', ...choices});
+    expect([safety, restartProblems.length]).toEqual(['not-safe-if', 1]);
+    expect(plan).toMatch(/^No plan: .*snapshot save[^\n]*$/);
+    expect(plan).toContain(named);
+    expect(configChanges[0].diff).not.toMatch(/^\+.*\.etcd/m);
+  });
+
+  test("the steps name the data directory of a StatefulSet's container", () => {
+    expect(ask(set()).plan).toContain('has its data in /d.');
   });
 
   test("the default data directory moves with the working directory of etcd's image", () => {
@@ -220,9 +267,11 @@ ExecStart=/usr/bin/etcd --name=\${ETCD_NAME} --data-dir=\${ETCD_DATA_DIR}/one
     ]);
   });
 
-  test('the place of the data is kept also while it is on no volume', () => {
+  test('the listener is kept also while the data is on no volume', () => {
     const file = JSON.stringify({services: {e: {image: BITNAMI}}});
-    expect(ask(file, {targetImage: 'quay.io/coreos/etcd:v3.5.33'}).text).toContain('ETCD_DATA_DIR=/bitnami/etcd/data');
+    const {text} = ask(file, {targetImage: 'quay.io/coreos/etcd:v3.5.33'});
+    expect(text).toMatch(/Set ETCD_LISTEN_CLIENT_URLS=.*Move the data directory to a volume/);
+    expect(text).not.toContain('ETCD_DATA_DIR');
   });
 
   test('a script that is not here leads to no advice about the data directory', () => {

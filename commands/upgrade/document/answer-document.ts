@@ -3,7 +3,7 @@ import type {UpgradeAnswer} from '../answer.ts';
 import {binariesSection} from './binaries.ts';
 import {configurationSection} from './configuration.ts';
 import type {AnswerDocument, Circumstances} from './document.ts';
-import {changesSection, costSection, regressionsSection} from './notes.ts';
+import {changesSection, costSection, regressionsSections} from './notes.ts';
 import {listsSection, problemSections} from './problems.ts';
 import {readSection, statesSection} from './read.ts';
 import {scopeSection} from './scope.ts';
@@ -17,7 +17,7 @@ export function answerDocument(answer: UpgradeAnswer, circumstances: Circumstanc
     listsSection(answer),
     binariesSection(answer),
     configurationSection(answer),
-    regressionsSection(answer),
+    ...regressionsSections(answer),
     changesSection(answer),
     costSection(answer),
     scopeSection(answer, circumstances),

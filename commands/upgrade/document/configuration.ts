@@ -13,6 +13,7 @@ import {isOn, isOwnSetting, readingOf, usesFile} from '../config/rules.ts';
 import type {Problem} from '../solve.ts';
 import type {AnswerSection} from './document.ts';
 import {bullets} from './document.ts';
+import {otherRouteText} from './problems.ts';
 
 const FORMS: Readonly<Record<MemberConfig['form'], string>> = {
   'static-pod': 'a static pod',
@@ -63,9 +64,17 @@ export const unreadItems = ({unreadSettings = []}: UpgradeAnswer): string[] =>
   });
 
 /** For the verdict, because they say what to do with the images. */
-export const imageItems = ({configChanges = [], configs = []}: UpgradeAnswer): string[] => {
+export const imageItems = ({configChanges = [], configs = [], upgrade}: UpgradeAnswer): string[] => {
+  const unpublished = [...new Set(configChanges.flatMap(({image}) => image.unpublished ?? []))];
   const harmless = configs[0]?.choices.harmless ?? [];
   return [
+    ...(unpublished.length === 0
+      ? []
+      : [
+          `Docker Hub has no new tags of Bitnami's image, so do not count on ${listed(unpublished, 'or')}. ` +
+            `etcd's own image needs other settings; to change to it, ask again with --to quay.io/coreos/etcd:v${upgrade.route.at(-1)?.release}. ` +
+            'If you have the image, give it with --binary, or add --harmless image.',
+        ]),
     ...configChanges.flatMap(({image}) => image.notes),
     ...(harmless.length === 0 ? [] : [`Harmless, as you say: ${listed(harmless)}.`]),
   ].map(printable);
@@ -143,7 +152,9 @@ function differences(configs: readonly MemberConfig[], release: string): string[
     : [`The members differ in ${listed(names)}. All simulated members have the first value that was given.`];
 }
 
-export function configurationSection({configs = [], configChanges = [], upgrade}: UpgradeAnswer): AnswerSection {
+export function configurationSection(answer: UpgradeAnswer): AnswerSection {
+  const {configs = [], configChanges = [], upgrade} = answer;
+  const route = otherRouteText(answer);
   const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
   const changes = changeItems(configChanges, configs);
   const isChanged = configChanges.some(
@@ -152,6 +163,7 @@ export function configurationSection({configs = [], configChanges = [], upgrade}
   const items = [
     ...configs.flatMap((config) => readItems(config, now)),
     ...differences(configs, now),
+    ...(changes.length === 0 || route === undefined ? [] : [`These changes are for the recommended route, ${route}:`]),
     ...changes,
     ...(isChanged ? ['The upgrade was simulated with these changes.'] : []),
   ];

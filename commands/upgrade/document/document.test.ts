@@ -3,7 +3,11 @@
 import {expect, test} from 'vitest';
 import {upgradeLines} from '../answer-text.ts';
 import {completeAnswer} from '../complete-answer.ts';
+import {fileOf} from '../config/form-of.ts';
+import {configsOf} from '../config/read-config.ts';
+import {planOf} from '../plan/plan-of.ts';
 import {alternatives} from '../route.ts';
+import {stepsOf} from '../steps.ts';
 import {answerDocument} from './answer-document.ts';
 import {verdictOf} from './verdict.ts';
 
@@ -167,4 +171,49 @@ test('the verdict and the table say which clusters were chosen', async () => {
   const [verdict, table] = textOf(answer, {chosen}).split('\n\n');
   expect(verdict).toContain('only for the clusters that were chosen: 3 members; joined as learners.');
   expect(table).toMatch(/3 members, joined as learners +fails/);
+});
+
+/** With that state, no run measures the cost. */
+const UNMEASURED = [{kind: 'alarm', what: 'an alarm is active', advice: 'Disarm it', preventsVerdict: true}];
+
+test("etcd's guide is applied to the requested route, and each sentence about another one names it", async () => {
+  const recommended = ['3.5.21', '3.5.37', '3.6.18'].map((release) => ({release}));
+  const answer = await answerOf(['3.5.21', '3.6.9'], {recommended, states: UNMEASURED, safety: 'not-safe'});
+  expect(answer.notes).toMatchObject({to: '3.6.9', minimumPatches: [{release: '3.5.21', isMet: false}]});
+  expect(answer.recommendedNotes).toMatchObject({to: '3.6.18', minimumPatches: [{isMet: true}]});
+  const text = textOf(answer);
+  expect(text.split('\n\n')[0]).toContain('3.5.32 or newer before 3.6, not 3.5.21');
+  expect(text).toContain("Only the recommended route, 3.5.21 -> 3.5.37 -> 3.6.18, has what etcd's upgrade guide");
+  expect(text).toContain('Bugs that 3.6.9 has and 3.5.21 has not');
+  const plan = planOf({...answer, states: [], steps: stepsOf(recommended, answer.upgrade)}).join('\n');
+  expect(plan).toContain('for the recommended route, 3.5.21 -> 3.5.37 -> 3.6.18, and not for 3.5.21 -> 3.6.9');
+  expect(plan).toMatch(/Only to restore.*First copy the data directory.*etcdsim recover.*systemctl stop/s);
+});
+
+test('a route that meets one of two demands does not meet the guide', async () => {
+  expect(textOf(await answerOf(['3.5.21', '3.6.18', '3.7.5']))).not.toContain("has what etcd's upgrade guide");
+});
+
+test.each([
+  [1, true],
+  [2, true],
+  [3, false],
+])('the verdict says whether %i members are down during a restart', async (count, isDown) => {
+  const answer = await answerOf(['3.6.13', '3.6.14']);
+  const upgrade = {...answer.upgrade, size: {counts: [count], source: 'option', notes: []}};
+  expect(
+    textOf({...answer, upgrade})
+      .split('\n\n')[0]
+      .includes('is down during each restart'),
+  ).toBe(isDown);
+});
+
+test('the question for the own data keeps the route, and names the directory of a StatefulSet', async () => {
+  const container = {image: 'quay.io/coreos/etcd:v3.5.33', command: ['etcd', '--data-dir=/claim/etcd']};
+  const set = {kind: 'StatefulSet', metadata: {name: 'e'}, spec: {template: {spec: {containers: [container]}}}};
+  const configs = configsOf([fileOf('set.yaml', JSON.stringify(set))]);
+  const answer = await answerOf(['3.5.33', '3.6.14', '3.7.1'], {configs, safety: 'undecided'});
+  const text = textOf(answer).replaceAll('\n', ' ');
+  expect(text).toMatch(/copy \/claim\/etcd of .* --from 3.5.33 --via 3.6.14 --to 3.7.1 --config set.yaml --data-dir/);
+  expect(text).not.toContain('add --config');
 });

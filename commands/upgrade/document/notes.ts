@@ -8,8 +8,10 @@ import type {UpgradeAnswer} from '../answer.ts';
 import type {Cost, Interruption} from '../cost.ts';
 import type {KeptLog} from '../raft-log.ts';
 import type {ChangeNote, MinimumPatch, Regression, ReleaseNotes} from '../release-notes.ts';
+import type {Method} from '../setting.ts';
 import type {AnswerSection} from './document.ts';
 import {bullets} from './document.ts';
+import {otherRouteText, requestedText} from './problems.ts';
 
 const REGRESSIONS_MAX = 6;
 const FLAGS_MAX = 6;
@@ -17,11 +19,27 @@ const FLAGS_MAX = 6;
 const TYPICAL_ENTRIES_MIN = 1000;
 
 /** A bug that a run has shown is a problem already. */
-export const regressionsOf = ({notes, problems}: UpgradeAnswer): Regression[] =>
-  (notes?.regressions ?? []).filter(({id}) => !problems.some(({cause}) => cause.ids.includes(id)));
+export const regressionsOf = ({problems}: UpgradeAnswer, notes: ReleaseNotes): Regression[] =>
+  notes.regressions.filter(({id}) => !problems.some(({cause}) => cause.ids.includes(id)));
 
-export function regressionsSection(answer: UpgradeAnswer): AnswerSection {
-  const all = regressionsOf(answer);
+/** Those of the requested target, and of the recommended one if that is another. */
+export function notesOfTargets({
+  notes,
+  recommendedNotes: other,
+}: UpgradeAnswer): {notes: ReleaseNotes; target: string}[] {
+  if (notes === undefined) return [];
+  const own = {notes, target: notes.to};
+  return other === undefined || other.to === notes.to
+    ? [own]
+    : [own, {notes: other, target: `${other.to}, the end of the recommended route,`}];
+}
+
+export const regressionsSections = (answer: UpgradeAnswer): AnswerSection[] =>
+  notesOfTargets(answer).map(({notes, target}) =>
+    regressionsSection(regressionsOf(answer, notes), `Bugs that ${target} has and ${notes.from} has not`),
+  );
+
+function regressionsSection(all: readonly Regression[], heading: string): AnswerSection {
   const rest = all.slice(REGRESSIONS_MAX).map(({id}) => bugLabel(id)?.replace('etcd ', '') ?? id);
   const items = all.slice(0, REGRESSIONS_MAX).map(({id, title, fixedIn}) => {
     const fix = fixedIn === undefined ? 'no later patch has a fix' : `fixed in ${fixedIn}`;
@@ -29,7 +47,7 @@ export function regressionsSection(answer: UpgradeAnswer): AnswerSection {
   });
   return {
     name: 'regressions',
-    title: `Bugs that ${answer.notes?.to} has and ${answer.notes?.from} has not`,
+    title: heading,
     blocks: bullets([
       ...items,
       ...(rest.length === 0 ? [] : [`${rest.length} more, which --json describes: ${rest.join(', ')}.`]),
@@ -37,7 +55,8 @@ export function regressionsSection(answer: UpgradeAnswer): AnswerSection {
   };
 }
 
-export function changesSection({notes, facts, recommended}: UpgradeAnswer): AnswerSection {
+export function changesSection(answer: UpgradeAnswer): AnswerSection {
+  const {notes, recommendedNotes: other, facts, recommended} = answer;
   if (notes === undefined) return {name: 'changes', blocks: []};
   // A configuration has all settings, and each was checked for each release.
   const hasConfig = facts?.sources.includes('config') === true;
@@ -46,7 +65,9 @@ export function changesSection({notes, facts, recommended}: UpgradeAnswer): Answ
     ...(hasConfig ? ['requiresCompactionMode'] : []),
   ];
   const changes = notes.changes.filter(({name}) => !settled.includes(name));
-  const met = notes.minimumPatches.filter(({isMet}) => isMet);
+  const more = (other?.changes ?? []).filter(
+    ({name}) => ![...settled, ...changes.map((one) => one.name)].includes(name),
+  );
   const texts = (has: (note: ChangeNote) => boolean): string[] => changes.filter(has).map(({text}) => text);
   const auth = texts(({needs}) => needs === 'auth');
   const items = [
@@ -54,15 +75,34 @@ export function changesSection({notes, facts, recommended}: UpgradeAnswer): Answ
     ...texts(({kind}) => kind === 'default'),
     ...texts(({kind, needs}) => kind === 'clients' && needs !== 'auth'),
     ...(auth.length === 0 ? [] : [`With authentication: ${auth.join(' ')}`]),
-    ...(met.length === 0 ? [] : [`The route has what etcd's upgrade guide demands: ${listed(met.map(demandText))}.`]),
+    ...more.map(({text}) => `Only with ${other?.to}, the end of the recommended route: ${text}`),
+    ...(meetsGuide(notes)
+      ? [guideText(`Your route, ${requestedText(answer)},`, notes)]
+      : other !== undefined && meetsGuide(other)
+        ? [guideText(`Only the recommended route, ${otherRouteText(answer)},`, other)]
+        : []),
   ];
   return {name: 'changes', title: `What changes from ${notes.from} to ${notes.to}`, blocks: bullets(items)};
 }
 
 const demandText = ({minimum, next}: MinimumPatch): string => `${minimum} or newer before ${minorOf(next)}`;
 
-export const minimumText = (unmet: MinimumPatch): string =>
-  `etcd's guide demands ${demandText(unmet)}, not ${unmet.release}: ${unmet.guide}`;
+const meetsGuide = ({minimumPatches}: ReleaseNotes): boolean =>
+  minimumPatches.length > 0 && minimumPatches.every(({isMet}) => isMet);
+
+const guideText = (route: string, {minimumPatches}: ReleaseNotes): string =>
+  `${route} has what etcd's upgrade guide demands: ${listed(minimumPatches.map(demandText))}.`;
+
+/** For the verdict. What both routes lack is said once. */
+export function minimumItems({notes, recommendedNotes}: UpgradeAnswer): string[] {
+  const textsOf = (some: ReleaseNotes | undefined): string[] =>
+    (some?.minimumPatches ?? [])
+      .filter(({isMet}) => !isMet)
+      .map((unmet) => `etcd's guide demands ${demandText(unmet)}, not ${unmet.release}: ${unmet.guide}`);
+  const own = textsOf(notes);
+  const others = textsOf(recommendedNotes).filter((text) => !own.includes(text));
+  return [...own, ...others.map((text) => `On the recommended route, ${text}`)];
+}
 
 /** Flags with the same first word are named together if none of them remains. */
 function removedFlags({to, removedFlags: names}: ReleaseNotes): string[] {
@@ -77,15 +117,16 @@ function removedFlags({to, removedFlags: names}: ReleaseNotes): string[] {
   return all.length === 0 ? [] : [`${to} does not start with ${listed(shown, 'or')}.`];
 }
 
-export function costSection({cost = {}, problems, facts}: UpgradeAnswer): AnswerSection {
+export function costSection(answer: UpgradeAnswer): AnswerSection {
+  const {cost = {}, facts, upgrade} = answer;
   const isYoung = facts?.hasRaftSnapshot === false && (facts.entriesSinceSnapshot ?? 0) < TYPICAL_ENTRIES_MIN;
   const {interruption, unmeasured, raftLog} = cost;
   const rows = [
-    ...(interruption === undefined ? [] : interruptionRows(interruption)),
+    ...(interruption === undefined ? [] : interruptionRows(interruption, upgrade.by)),
     ...(unmeasured === undefined ? [] : [{label: 'not measured', text: unmeasured}]),
     ...(raftLog === undefined ? [] : [{label: 'raft log in memory', text: raftLogText(raftLog, isYoung)}]),
   ];
-  const route = problems.some(({workaround}) => workaround?.route !== undefined) ? ' of the recommended route' : '';
+  const route = otherRouteText(answer) === undefined ? '' : ' of the recommended route';
   const how =
     interruption === undefined
       ? ''
@@ -93,19 +134,23 @@ export function costSection({cost = {}, problems, facts}: UpgradeAnswer): Answer
   return {name: 'cost', title: `Cost${route}${how}`, blocks: rows.length === 0 ? [] : [{kind: 'facts', rows}]};
 }
 
-function interruptionRows({
-  memberCount,
-  leaderChangeCount,
-  leaderlessUs,
-  rejectedCount,
-  requestCount,
-  slowestUs,
-  load,
-}: Interruption) {
+/** When a cluster of that size has no quorum. Undefined: the others keep it. */
+export function downtimeOf(memberCount: number, by: Method): string | undefined {
+  if (by === 'replacing')
+    return memberCount === 1
+      ? 'from each `member add` until the new member runs, because the only member is then no quorum'
+      : undefined;
+  if (by === 'restoring' || memberCount > 2) return undefined;
+  return `during each restart, because ${memberCount === 1 ? 'there is only one member' : 'one of two members is no quorum'}`;
+}
+
+function interruptionRows(
+  {memberCount, leaderChangeCount, leaderlessUs, rejectedCount, requestCount, slowestUs, load}: Interruption,
+  by: Method,
+) {
   // A simulated start takes almost no time, and a single real member shortens its first election. So the figures would mislead.
-  if (memberCount === 1)
-    return [{label: 'without a leader', text: 'during each restart, because there is only one member'}];
-  const more = memberCount === 2 ? '; a real member needs time to restart' : '';
+  const downtime = downtimeOf(memberCount, by);
+  if (downtime !== undefined) return [{label: 'without a leader', text: downtime}];
   const isLost = slowestUs >= load.timeoutSeconds * SECOND_US && slowestUs > leaderlessUs;
   const slowest = isLost
     ? `a write that is lost in a leader change waits for the client's timeout (${load.timeoutSeconds} s)`
@@ -113,7 +158,7 @@ function interruptionRows({
   return [
     {
       label: 'without a leader',
-      text: `${duration(leaderlessUs)} in ${counted(leaderChangeCount, 'leader change')}${more}`,
+      text: `${duration(leaderlessUs)} in ${counted(leaderChangeCount, 'leader change')}`,
     },
     {
       label: 'rejected writes',

@@ -5,6 +5,7 @@ import type {Problem, UpgradeAnswer} from '../answer.ts';
 import type {Cause, Occurrence} from '../explore.ts';
 import {isPossible} from '../explore.ts';
 import type {Stage} from '../route.ts';
+import {stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
 import type {Property, Setting} from '../setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from '../setting.ts';
@@ -120,6 +121,15 @@ export const routeText = (route: Upgrade['route']): string =>
       return done.length === 0 ? stage.release : `${stage.release} (${done.join(', ')})`;
     })
     .join(' -> ');
+
+/** From the present release on. */
+export const requestedText = ({upgrade}: UpgradeAnswer): string => routeText(stagesFrom(upgrade.route, upgrade.now));
+
+/** The recommended route, for a sentence that is about it. Undefined: there is none, or it is the requested one. */
+export function otherRouteText(answer: UpgradeAnswer): string | undefined {
+  const text = answer.recommended && routeText(stagesFrom(answer.recommended, answer.upgrade.now));
+  return text === requestedText(answer) ? undefined : text;
+}
 
 /** A value that does not fail alone can fail together with another one. */
 function resultOf(setting: Setting, property: Property, ways: readonly Occurrence[], answer: UpgradeAnswer): string {

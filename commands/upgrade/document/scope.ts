@@ -6,8 +6,10 @@ import {shellWord} from '../../../reports/reproduce.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {isOnlySnapshot} from '../cluster-facts.ts';
+import {dataDirInside} from '../config/data-place.ts';
 import {uncheckedFlags} from '../flags.ts';
 import {isGivenToBinaries} from '../on-binaries/member-settings.ts';
+import {COPY_BEFORE_RESTORE} from '../plan/recover-first.ts';
 import {stagesFrom} from '../route.ts';
 import type {Allowed} from '../setting.ts';
 import {valuesIn} from '../setting.ts';
@@ -51,7 +53,7 @@ function originText({upgrade: {route, earlier = []}, recommended}: UpgradeAnswer
   return `${created} or on ${earlier[0]}; both were tried. If you know its earlier releases, add --was with them, or --was none.`;
 }
 
-function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
+function tried({settings, runCount, allowed, facts, upgrade}: UpgradeAnswer): Block[] {
   const limits = limitsOf(allowed);
   return [
     paragraph(
@@ -64,7 +66,9 @@ function tried({settings, runCount, allowed, facts}: UpgradeAnswer): Block[] {
       : [
           paragraph(
             `${limits.join(' ')}.`,
-            facts?.members === undefined ? 'Only what you chose was tried' : 'Only what fits your cluster was tried',
+            facts?.members === undefined && upgrade.size?.source !== 'config'
+              ? 'Only what you chose was tried'
+              : 'Only what fits your cluster was tried',
           ),
         ]),
   ];
@@ -77,7 +81,7 @@ function triedWithData({runCount, allowed, facts, upgrade}: UpgradeAnswer): Bloc
     const text = `${counted(runCount, 'simulated restore')} of your snapshot on ${counted(upgrade.data?.length ?? 0, 'member')}, followed by ${then}.`;
     return [
       paragraph(`${text} The file was only read.`, 'Tried'),
-      paragraph('all writes after the snapshot, and all keys of the v2 API.', 'A restore loses'),
+      paragraph(`all writes after the snapshot, and all keys of the v2 API. ${COPY_BEFORE_RESTORE}`, 'A restore loses'),
     ];
   }
   if (isOnlySnapshot(facts))
@@ -130,18 +134,22 @@ const UNTRIED: Readonly<Partial<Record<LeftOutName, string>>> = {
   leases: 'leases',
 };
 
-function notTried({upgrade: {data, flags}, leftOut = [], binaries}: UpgradeAnswer): string[] {
+function notTried({upgrade: {data, flags}, leftOut = [], binaries, configs = []}: UpgradeAnswer): string[] {
   return [
     ...leftOut.flatMap(({name}) => UNTRIED[name] ?? []),
     ...(binaries?.hasTls === true ? [] : ['connections with TLS']),
     data === undefined ? 'databases above 100 MB' : 'your own clients',
-    Object.keys(flags).length === 0
+    Object.keys(flags).length + configs.length === 0
       ? 'your flags (add --config or --flags: a release can reject them)'
       : 'flags that you did not give',
   ];
 }
 
-function nextStep({upgrade: {data, route, by}, safety, configs = []}: UpgradeAnswer, hasPlan: boolean): Block[] {
+function nextStep(answer: UpgradeAnswer, hasPlan: boolean): Block[] {
+  const {
+    safety,
+    upgrade: {data, by},
+  } = answer;
   if (safety === 'no-problem-found' && (hasPlan || by === 'restoring')) return [];
   if (safety === 'no-problem-found')
     return [
@@ -150,9 +158,26 @@ function nextStep({upgrade: {data, route, by}, safety, configs = []}: UpgradeAns
         'Before you start',
       ),
     ];
-  if (data !== undefined) return [];
-  const dir = printable(shellWord(configs[0]?.dataDir ?? '/var/lib/etcd', false));
-  return [paragraph(`etcdsim upgrade --to ${route.at(-1)?.release} --data-dir ${dir}`, 'Your own data')];
+  return data === undefined ? [paragraph(printable(questionWithData(answer)), 'Your own data')] : [];
+}
+
+/** The same route and files. A path in a container is none on this machine, so it only says what to copy. */
+function questionWithData({upgrade: {route, now, by}, configs = []}: UpgradeAnswer): string {
+  const [from = '', ...next] = stagesFrom(route, now).map(({release}) => release);
+  const [config] = configs;
+  const inside = config?.dataDir === undefined ? config && dataDirInside(config, from) : undefined;
+  const given = configs.flatMap(({files}) => files).filter(({path, isNamed}) => isNamed !== true && path !== '--flags');
+  const paths = new Set(given.map(({path}) => path));
+  const words = [
+    ...['--from', from],
+    ...(next.length > 1 ? ['--via', next.slice(0, -1).join()] : []),
+    ...['--to', config?.choices.targetImage ?? next.at(-1) ?? from],
+    ...(by === 'in-place' ? [] : ['--by', by]),
+    ...[...paths].flatMap((path) => ['--config', path]),
+    ...['--data-dir', inside === undefined ? (config?.dataDir ?? '/var/lib/etcd') : 'COPY'],
+  ];
+  const command = `etcdsim upgrade ${words.map((word) => shellWord(word, false)).join(' ')}`;
+  return inside === undefined ? command : `copy ${inside} of a member's container to this machine, and ask: ${command}`;
 }
 
 /** What the user has excluded from the search, as options. */

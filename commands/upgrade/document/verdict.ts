@@ -6,6 +6,7 @@ import {counted, listed} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
+import type {Regression} from '../release-notes.ts';
 import type {Alternative} from '../route.ts';
 import {beginsWith, capitalized, stagesFrom} from '../route.ts';
 import type {Upgrade} from '../runs.ts';
@@ -15,7 +16,7 @@ import {choiceText, chosenIn} from '../words.ts';
 import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
-import {minimumText, regressionsOf} from './notes.ts';
+import {downtimeOf, minimumItems, notesOfTargets, regressionsOf} from './notes.ts';
 import {hasManyFlags, pathText, routeText} from './problems.ts';
 import {stateText} from './read.ts';
 
@@ -38,7 +39,7 @@ interface Reason {
 }
 
 export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}: Circumstances): Verdict {
-  const {safety, upgrade, notes, states = []} = answer;
+  const {safety, upgrade, states = []} = answer;
   const need = downgradeNeed(upgrade);
   const reasons = reasonsOf(answer);
   // What every cluster needs decides the verdict. It is listed in the order in which it is done.
@@ -63,8 +64,11 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
     ...untriedItems(answer),
     ...unreadItems(answer),
     ...imageItems(answer),
-    ...(notes?.minimumPatches ?? []).filter(({isMet}) => !isMet).map(minimumText),
-    ...regressionWarning(answer),
+    ...minimumItems(answer),
+    ...notesOfTargets(answer).flatMap(({notes, target}) =>
+      regressionWarning(regressionsOf(answer, notes), target, notes.from),
+    ),
+    ...sizeItems(upgrade),
     ...chosenClusters(chosen),
   ];
   return {safety, ...headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
@@ -160,6 +164,17 @@ const alsoItems = (reasons: readonly Reason[], headline?: Reason): string[] =>
     return `${conditions === '' ? 'Also' : `Also if ${conditions}`}: ${text}.`;
   });
 
+/** No run fails for the downtime of a small cluster, so the verdict does not show it. */
+function sizeItems({size, by}: Upgrade): string[] {
+  if (size === undefined) return [];
+  const downtimes = size.counts.flatMap((count) => {
+    const when = downtimeOf(count, by);
+    const subject = size.counts.length === 1 ? 'The cluster' : `A cluster of ${counted(count, 'member')}`;
+    return when === undefined ? [] : [`${subject} is down ${when}.`];
+  });
+  return [...size.notes.map(printable), ...downtimes];
+}
+
 /** The reader of a page has not seen the options. What the inputs have ruled out is no limit of the answer. */
 function chosenClusters(chosen: Allowed): string[] {
   const texts = chosenIn(chosen).map((name) => choiceText(chosen, name));
@@ -167,15 +182,12 @@ function chosenClusters(chosen: Allowed): string[] {
 }
 
 /** The runs do not show regressions. Those with a fix decide which patch to take. */
-function regressionWarning(answer: UpgradeAnswer): string[] {
-  const all = regressionsOf(answer);
+function regressionWarning(all: readonly Regression[], target: string, from: string): string[] {
   const fixes = all.flatMap(({fixedIn}) => fixedIn ?? []).sort((a, b) => compareReleases(releaseOf(a), releaseOf(b)));
   if (fixes.length === 0) return [];
   const which = fixes.length < all.length ? `${fixes.length} of them` : all.length === 1 ? 'it' : 'them';
   const fix = ` ${fixes.at(-1)} fixes ${which}.`;
-  return [
-    `${answer.notes?.to} has ${counted(all.length, 'bug')} that ${answer.notes?.from} has not (see below).${fix}`,
-  ];
+  return [`${target} has ${counted(all.length, 'bug')} that ${from} has not (see below).${fix}`];
 }
 
 /** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */

@@ -6,6 +6,7 @@ import {apiOf, revisionBumpOf} from '../steps.ts';
 import {clusterLines, urlsOfSavedList} from './client.ts';
 import {byHand, prose, shell, wordOr} from './lines.ts';
 import {linesOf} from './manager.ts';
+import {COPY_BEFORE_RESTORE} from './recover-first.ts';
 import type {Site} from './site.ts';
 
 export const MEMBER_COUNT = '"$(grep -c . backup.members)"';
@@ -107,6 +108,7 @@ export function restorePart(release: string, site: Site, isReplaced: boolean): P
       prose(
         `These commands were not simulated. The cluster is down while they run.${lost} Restart clients with a cache afterwards.`,
       ),
+      prose(api === 'v3' ? COPY_BEFORE_RESTORE : 'First copy the data directory of each stopped member.'),
       prose('For each member:'),
       ...stop,
       ...(api === 'v3' ? ofV3 : ofV2),

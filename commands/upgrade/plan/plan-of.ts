@@ -3,19 +3,30 @@ import {printable} from '../../../base/printable.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import type {UpgradeAnswer} from '../answer.ts';
+import {dataDirInside} from '../config/data-place.ts';
+import {DATA_MUST_SURVIVE} from '../config/restart-problems.ts';
+import {otherRouteText, requestedText} from '../document/problems.ts';
 import {planLines, planParts} from '../instructions.ts';
+import type {Site} from './site.ts';
 import {siteOf} from './site-of.ts';
 
 /** As text. */
 export function planOf(answer: UpgradeAnswer): string[] {
   const steps = stepsIn(answer);
-  return steps === undefined ? [whyNone(answer)] : planLines(steps, siteOf(answer));
+  return steps === undefined ? [whyNone(answer)] : planLines(steps, siteOnRoute(answer));
 }
 
 /** For the page: its parts, or why there are none. */
 export function planPartsOf(answer: UpgradeAnswer): PlanPart[] | string {
   const steps = stepsIn(answer);
-  return steps === undefined ? whyNone(answer) : planParts(steps, siteOf(answer));
+  return steps === undefined ? whyNone(answer) : planParts(steps, siteOnRoute(answer));
+}
+
+function siteOnRoute(answer: UpgradeAnswer): Site {
+  const route = otherRouteText(answer);
+  const routeNote =
+    route && `These steps are for the recommended route, ${route}, and not for ${requestedText(answer)}.`;
+  return {...siteOf(answer), routeNote};
 }
 
 const isUntried = ({states = []}: UpgradeAnswer): boolean => states.some((state) => state.preventsVerdict);
@@ -26,12 +37,33 @@ const openKeys = ({unreadSettings = []}: UpgradeAnswer): string[] => [
   ...new Set(unreadSettings.flatMap(({key}) => key ?? [])),
 ];
 
-const stepsIn = (answer: UpgradeAnswer): UpgradeAnswer['steps'] =>
-  isUntried(answer) || needsOtherFile(answer) || openKeys(answer).length > 0 ? undefined : answer.steps;
+const lacksImage = ({configChanges = []}: UpgradeAnswer): boolean =>
+  configChanges.some(({image}) => image.unpublished !== undefined);
+
+/** Undefined: there are none that may be followed. */
+export const stepsIn = (answer: UpgradeAnswer): UpgradeAnswer['steps'] =>
+  isUntried(answer) || needsOtherFile(answer) || lacksImage(answer) || openKeys(answer).length > 0
+    ? undefined
+    : answer.steps;
+
+/** In words, because a stop alone already ends a tmpfs, a pod's emptyDir, and a container with --rm. */
+function howToMoveData({configs = [], upgrade}: UpgradeAnswer): string {
+  const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
+  const dirs = new Set(configs.flatMap((config) => dataDirInside(config, now) ?? []));
+  return printable(
+    'No plan: its steps would replace a container, and delete its data. Save a backup with `etcdctl snapshot save` while the member runs. ' +
+      `Then, one member at a time, copy ${dirs.size === 1 ? [...dirs].join() : 'the data directory'} and any --wal-dir from the stopped container to a volume, and point the settings there. ` +
+      'Do not stop a pod, or a container with tmpfs or --rm: add a member that has a volume in its place, or restore the backup onto one. Then ask again.',
+  );
+}
 
 /** Never the steps of a route on which a problem remains. */
 function whyNone(answer: UpgradeAnswer): string {
   if (isUntried(answer)) return 'No plan: the cluster fails before the upgrade, so no step was tried.';
+  if (answer.restartProblems?.some(({condition}) => condition === DATA_MUST_SURVIVE) === true)
+    return howToMoveData(answer);
+  if (lacksImage(answer))
+    return 'No plan: its steps would pull an image that is not published. See above for how to go on.';
   if (needsOtherFile(answer))
     return 'No plan: your file does not work with the new image. Change it as the answer says, and ask again.';
   const keys = openKeys(answer);

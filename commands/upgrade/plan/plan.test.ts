@@ -160,8 +160,8 @@ test("Flatcar's wrapper gets another tag, and no binary", () => {
 });
 
 test('a state of the cluster comes before the first command, and one that prevents the runs leaves no plan', () => {
-  const upgrade = {by: 'in-place', flags: {}};
-  const answer = {upgrade, problems: [], steps: stepsOf([{release: '3.5.33'}, {release: '3.6.14'}], upgrade)};
+  const upgrade = {route: [{release: '3.5.33'}, {release: '3.6.14'}], by: 'in-place', flags: {}};
+  const answer = {upgrade, problems: [], steps: stepsOf(upgrade.route, upgrade)};
   const state = {what: 'a is a learner', advice: 'Promote it'};
   expect(planOf({...answer, states: [state]})[1]).toBe('   First: a is a learner. Promote it.');
   const problem = {what: 'it has expired', advice: 'Replace a certificate first: it has expired'};

@@ -6,6 +6,7 @@ import {clusterLines, shellLines} from './client.ts';
 import {byHand, prose} from './lines.ts';
 import {MachineLines} from './machine.ts';
 import {linesOf} from './manager.ts';
+import {COPY_BEFORE_RESTORE} from './recover-first.ts';
 import type {Site} from './site.ts';
 
 export function restorePlan({from, release, skipsHashCheck, configure, steps}: Restore, site: Site): PlanLine[] {
@@ -20,6 +21,7 @@ export function restorePlan({from, release, skipsHashCheck, configure, steps}: R
     prose(
       'The cluster is down during these steps. It loses all writes after the snapshot, and all keys of the v2 API.',
     ),
+    prose(COPY_BEFORE_RESTORE),
     prose(`Put ${tools.join(' and ')} from etcd's release archives on the PATH of each machine.`),
     prose("On each member's machine, as root, in a bash that stays open:"),
     byHand('copy your snapshot, unpacked, to backup.db in the folder of this shell'),

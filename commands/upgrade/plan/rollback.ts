@@ -5,6 +5,7 @@ import type {Move, WayBack} from '../steps.ts';
 import {apiOf} from '../steps.ts';
 import {clusterLines, onEach} from './client.ts';
 import {prose, shell} from './lines.ts';
+import {COPY_IF_BROKEN} from './recover-first.ts';
 import type {Site} from './site.ts';
 
 const has = ({waysBack}: Move, ...kinds: readonly WayBack['kind'][]): boolean =>
@@ -76,7 +77,7 @@ export function rollbackPart(move: Move, {number, isReplaced, turn}: Rollback, s
     lines: [
       prose(
         isReplaced
-          ? `These commands were not simulated. If a new member does not start, first start it with etcd ${from} and an empty data directory, and finish its turn.`
+          ? `These commands were not simulated. If a new member does not start, copy its data directory, start it with etcd ${from} and an empty one, and finish its turn. ${COPY_IF_BROKEN}`
           : 'These commands were not simulated. If the cluster has lost its quorum, continue with the next member while a command waits.',
       ),
       ...(first.length === 0 ? [] : [prose('On one machine:'), ...first.map(shell)]),

@@ -36,6 +36,8 @@ export interface Site {
   /** Absent: the log is in the data directory. */
   readonly wal?: {readonly dir: string | undefined};
   readonly configs: readonly MemberConfig[];
+  /** A sentence, if the steps are not those of the requested route. */
+  readonly routeNote?: string | undefined;
   /** What the operator must end before the first step. */
   readonly states?: readonly Pick<ClusterState, 'what' | 'advice'>[] | undefined;
   /** The advice of each says what is wrong. */
