@@ -53,7 +53,10 @@ async function answered(outage: Outage, state: OutageState, given: RecoverGiven)
   const rehearsal = await rehearse(outage, chosen, outage.build.file);
   if (rehearsal?.works === true) return {...answer, rehearsal};
   const steps = 'No steps. To rehearse another recovery, add --use NAME.';
-  return {...answer, verdict: 'none-found', chosen: undefined, rehearsal, steps};
+  const recoveries = answer.recoveries.map((one) =>
+    one === chosen.shown ? {...one, result: 'fails' as const, failure: rehearsal?.failure} : one,
+  );
+  return {...answer, verdict: 'none-found', recoveries, chosen: undefined, rehearsal, steps};
 }
 
 export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {

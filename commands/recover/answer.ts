@@ -68,7 +68,7 @@ export async function answerOf(
 /** If none of the inputs can be read. */
 export const emptyAnswerOf = (inputs: readonly Input[]): RecoveryAnswer => ({
   verdict: 'none-found',
-  ...{release: '', isReleaseAssumed: true, engine: 'model', committedIndex: 0, lastIndex: 0},
+  ...{release: '', isReleaseAssumed: true, engine: 'model', committedIndex: 0, lastIndex: 0, acknowledgedIndex: 0},
   inputs: inputs.map((input) => inputStateOf(input, undefined)),
   ...{members: [], alarms: [], notes: [], recoveries: [], steps: NONE},
 });

@@ -71,12 +71,16 @@ export class Candidates {
     );
   }
 
+  private repairsOf(input: Input, lastIndex: number): Repair[] {
+    return repairsOf(input, this.reference, lastIndex, this.outage.release);
+  }
+
   private inPlace(): Candidate[] {
     const withLog = this.outage.machines.filter(hasOwnLog);
     const working = withLog.filter((machine) => this.worksAsItIs(machine));
     const broken = withLog
       .filter((machine) => !working.includes(machine))
-      .map((machine) => [machine, repairsOf(machine.input as Input, this.reference, logOf(machine).lastIndex)] as const)
+      .map((machine) => [machine, this.repairsOf(machine.input as Input, logOf(machine).lastIndex)] as const)
       .filter(([, repairs]) => repairs.length > 0);
     const count = Math.min(REPAIRS_MAX, Math.max(0, ...broken.map(([, repairs]) => repairs.length)));
     const repairsAt = (at: number): Map<Machine, Repair> =>
@@ -152,11 +156,7 @@ export class Candidates {
     if (input?.log === undefined) return [];
     const keptIndex = Math.min(input.log.committedIndex, input.log.lastIndex);
     const isAhead = (input.survey.db?.content.consistentIndex ?? 0) > keptIndex;
-    const repairs = this.worksAsItIs(machine)
-      ? isAhead
-        ? []
-        : [undefined]
-      : repairsOf(input, this.reference, keptIndex);
+    const repairs = this.worksAsItIs(machine) ? (isAhead ? [] : [undefined]) : this.repairsOf(input, keptIndex);
     return repairs.slice(0, 1).map((repair) => {
       const title = [
         ...(repair === undefined ? [] : [repairText(member, repair)]),

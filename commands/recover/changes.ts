@@ -21,7 +21,7 @@ function* differing<T>(older: ReadonlyMap<string, T>, newer: ReadonlyMap<string,
   for (const key of older.keys()) if (!newer.has(key)) yield [key, 'deletedCount'];
 }
 
-export const countIn = (one: PrefixChanges): number => one.createdCount + one.changedCount + one.deletedCount;
+const countIn = (one: PrefixChanges): number => one.createdCount + one.changedCount + one.deletedCount;
 
 /** `alsoChanged`: keys that requests after `newer` write. */
 export function changesBetween(older: Contents, newer: Contents, alsoChanged: Iterable<ByteString> = []): Changes {

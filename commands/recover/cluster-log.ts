@@ -2,7 +2,7 @@
 import type {ByteString} from '../../base/byte-string.ts';
 import {WireError} from '../../base/wire.ts';
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
-import type {RequestOp} from '../../server-core/etcdserverpb/types.ts';
+import {NO_LEASE, type RequestOp} from '../../server-core/etcdserverpb/types.ts';
 import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
 import type {Entry} from '../../server-core/raftpb/types.ts';
 import {committedIn, type Input} from './inputs.ts';
@@ -42,6 +42,7 @@ export class ClusterLog {
   readonly lastIndex: number;
   /** It has its first entry, and the cluster began without data. */
   readonly beginsEmpty: boolean;
+  private readonly firstIndex: number;
   private readonly entries = new Map<number, Entry>();
 
   /** What is not committed comes from the log that would win an election. */
@@ -54,6 +55,7 @@ export class ClusterLog {
         const isKnown = index >= log.firstIndex && (log === newest || index <= log.committedIndex);
         if (isKnown) this.entries.set(index, entry);
       }
+    this.firstIndex = Math.min(...logs.map(({firstIndex}) => firstIndex));
     this.committedIndex = Math.max(...inputs.map(committedIn));
     this.lastIndex = Math.max(this.committedIndex, newest?.lastIndex ?? 0);
     this.beginsEmpty = this.entries.has(1) && !logs.some(({isRestored}) => isRestored);
@@ -80,7 +82,7 @@ export class ClusterLog {
 
   /** After `from`, and up to `to`. */
   *between(from: number, to: number): Generator<Entry> {
-    for (let index = from + 1; index <= to; index++) {
+    for (let index = Math.max(from + 1, this.firstIndex); index <= to; index++) {
       const entry = this.entries.get(index);
       if (entry !== undefined) yield entry;
     }
@@ -88,7 +90,7 @@ export class ClusterLog {
 
   /** The last of those entries that can change a database; `from` if there is none. */
   lastChange(from: number, to: number): number {
-    for (let index = to; index > from; index--) {
+    for (let index = to; index > from && index >= this.firstIndex; index--) {
       const entry = this.entries.get(index);
       if (entry !== undefined && hasEffect(entry)) return index;
     }
@@ -104,6 +106,16 @@ export class ClusterLog {
   /** The entries that ask to write a key. Each takes a revision, unless it is rejected. */
   writeCount(from: number, to: number): number {
     return [...this.between(from, to)].filter(({index}) => !this.writes(index - 1, index).next().done).length;
+  }
+
+  /** The keys of the puts that need no lease and no earlier value. */
+  *plainPuts(to: number): Generator<ByteString> {
+    for (const entry of this.between(0, to)) {
+      const body = requestIn(entry);
+      if (body?.kind !== 'put') continue;
+      const {key, lease, ignoreLease, ignoreValue} = body.request;
+      if (lease === NO_LEASE && !ignoreLease && !ignoreValue) yield key;
+    }
   }
 
   /** What the requests of those entries ask to write, in their order. */

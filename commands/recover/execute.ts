@@ -7,6 +7,7 @@ import {bytesOf, type FileData} from '../../env/file-image.ts';
 import type {Client} from '../../library/api/client.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
+import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
 import {Clients} from '../upgrade/clients.ts';
 import {untilServed} from '../upgrade/start-order.ts';
 import {type Contents, contentsOfFile} from './contents.ts';
@@ -34,6 +35,8 @@ export interface Recovered {
 }
 
 const SLOW = '10m';
+/** Up to 3.5, raft seeds its election timeouts with the time. Members that start in one virtual instant would split every vote. */
+const START_GAP = '37ms';
 
 export class RecoveryExecutor {
   private readonly cluster: Cluster;
@@ -123,6 +126,7 @@ export class RecoveryExecutor {
     for (const member of members) {
       this.cluster.join(member.name);
       member.launch(options);
+      await this.cluster.sleep(START_GAP);
     }
     await untilServed(this.cluster, members);
   }
@@ -227,5 +231,5 @@ export class RecoveryExecutor {
 }
 
 function unlessCompacted(error: unknown): void {
-  if (!(error instanceof Error && error.message.includes('has been compacted'))) throw error;
+  if (!(error instanceof Error && error.message.includes(ERR_COMPACTED.message))) throw error;
 }

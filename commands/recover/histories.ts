@@ -1,6 +1,5 @@
 // commands/recover/histories.ts: which inputs belong together. Ids cannot decide that: a forced start keeps them, and so
 // does a cluster that is founded or restored again with the same URLs and token.
-import {equalBytes} from '../../base/byte-string.ts';
 import {readDb} from '../../server-core/datadir/db-file.ts';
 import type {Entry} from '../../server-core/raftpb/types.ts';
 import {ClusterLog, hasEffect} from './cluster-log.ts';
@@ -8,6 +7,9 @@ import {committedIn, DATABASE, databaseOf, type Input} from './inputs.ts';
 import type {MemberLog} from './member-log.ts';
 
 const NO_DATA = new Uint8Array(0);
+
+/** Logs have hundreds of megabytes, which Node compares many times faster than a loop. */
+const equalBytes = (a: Uint8Array, b: Uint8Array): boolean => Buffer.compare(a, b) === 0;
 
 const isSameEntry = (a: Entry, b: Entry): boolean =>
   a.term === b.term && equalBytes(a.data ?? NO_DATA, b.data ?? NO_DATA);

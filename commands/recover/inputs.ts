@@ -6,6 +6,7 @@ import {InputError} from '../../base/input-error.ts';
 import {bytesOf, type FileData} from '../../env/file-image.ts';
 import {kindOf, pathBelow, type Survey, surveyFiles} from '../../server-core/datadir/inspect.ts';
 import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';
+import {purged} from '../../server-core/datadir/purged.ts';
 import {archivePlace, isTar} from '../etcd-files/archive.ts';
 import {damageText} from '../etcd-files/damaged-dir.ts';
 import {readUserFiles, stepsWith, type UserFiles} from '../etcd-files/data-dir-files.ts';
@@ -51,6 +52,10 @@ const DEPTH_MAX = 4;
 const NO_LOG = 'it has no WAL; if the member runs with --wal-dir, give that folder too';
 
 export const databaseOf = ({files, survey}: Input): FileData | undefined => survey.db && files.get(DATABASE);
+
+/** Without the segments that a start does not need, which can be most of its bytes. */
+export const filesForStart = ({files, survey}: Input, release: string): DataFiles =>
+  purged(new Map(files), [release], () => survey.wal?.damage !== undefined);
 
 /** The last entry that the input shows as committed. */
 export const committedIn = ({survey, log}: Input): number =>

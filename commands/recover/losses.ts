@@ -1,6 +1,6 @@
 // commands/recover/losses.ts: what a recovery loses, may lose, and cannot be known to keep.
 import {printable} from '../../base/printable.ts';
-import {grouped, listed} from '../../reports/format.ts';
+import {counted, grouped, listed} from '../../reports/format.ts';
 import type {Loss, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
 import {revisionBumpOf} from '../upgrade/steps.ts';
 import type {Candidate} from './candidates.ts';
@@ -36,6 +36,11 @@ function doubtsOf(outage: Outage, reference: Reference, {isNewCluster}: Candidat
       : []),
     ...(isAlone && reference.at(log.lastIndex).alarms.has('corrupt')
       ? ['The cluster has the CORRUPT alarm, and there is nothing to compare this database with.']
+      : []),
+    ...(reference.oddKeyCount > 0
+      ? [
+          `${counted(reference.oddKeyCount, 'key has', 'keys have')} another value than the log has put, so the database may be corrupt.`,
+        ]
       : []),
     ...(running.length > 0 && (isNewCluster || !machines.some(({input}) => input?.isRunning === true))
       ? [`A member runs on ${listed(running.map(({path}) => path))}, and can commit more. Stop it, and ask again.`]

@@ -24,6 +24,8 @@ export interface MemberLog {
   readonly isRestored: boolean;
   /** The indexes from which etcd can read it: those of its .snap files, and 0 if it has its first segment. */
   readonly starts: readonly number[];
+  /** Of the newest snapshot that it records. */
+  readonly snapshotIndex: number;
 }
 
 /** Undefined: no record says whose log it is. */
@@ -56,6 +58,7 @@ export function memberLogOf({wal, db, snapshots}: Survey): MemberLog | undefined
     isUsable: damage === undefined || isTorn,
     // Only the restore tool saves a snapshot before the first election.
     isRestored: wal.snapshots.some(({index, term}) => index > 0 && term === 1),
+    snapshotIndex: saved.at(-1)?.index ?? 0,
     starts: [0, ...withFile.filter((index) => saved.some((one) => one.index === index))].filter((at) => at >= oldest),
   };
 }

@@ -26,8 +26,7 @@ export function inputStateOf(input: Input, outage: Outage | undefined): InputSta
   const {history = [], foreign = [], machines = [], starts} = outage ?? {};
   const start = starts?.get(input);
   const hasEntries = log !== undefined && log.lastIndex > 0;
-  const newest = history.length > 0 ? newestOf(history) : undefined;
-  const endOf = (one: Input): number => Math.max(committedIn(one), one.log?.lastIndex ?? 0);
+  const lacksNothing = ({log: all}: Outage): boolean => all.changeCount(all.sharedEnd(input), all.lastIndex) === 0;
   return {
     path,
     kind,
@@ -39,7 +38,7 @@ export function inputStateOf(input: Input, outage: Outage | undefined): InputSta
     database: survey.db && {index: survey.db.content.consistentIndex, revision: Math.max(1, survey.db.revision)},
     committedIndex: committedIn(input),
     log: hasEntries ? {firstIndex: log.firstIndex, lastIndex: log.lastIndex} : undefined,
-    isNewest: newest !== undefined && history.includes(input) && (outage?.log.sharedEnd(input) ?? 0) >= endOf(newest),
+    isNewest: outage !== undefined && history.includes(input) && lacksNothing(outage),
   };
 }
 
@@ -76,6 +75,7 @@ export function outageStateOf(outage: Outage): OutageState {
     })),
     committedIndex: log.committedIndex,
     lastIndex: log.lastIndex,
+    acknowledgedIndex: outage.acknowledged.lastIndex,
     alarms: [...new Set(stateIn(newestOf(history), history).alarms.map(({alarm}) => alarm.toUpperCase()))],
     notes: notesOf(outage),
   };

@@ -3,7 +3,6 @@ import {InputError} from '../../base/input-error.ts';
 import {onBuilds} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed as inWords} from '../../reports/format.ts';
-import {purged} from '../../server-core/datadir/purged.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {type DamagedStart, startOn} from '../etcd-files/damaged-dir.ts';
 import {DEFAULT_RELEASES} from '../etcd-files/import-data.ts';
@@ -11,7 +10,7 @@ import type {MemberConfig} from '../upgrade/config/member-config.ts';
 import {type Acknowledged, acknowledgedIn} from './acknowledged.ts';
 import {ClusterLog} from './cluster-log.ts';
 import {historiesOf} from './histories.ts';
-import type {Input} from './inputs.ts';
+import {filesForStart, type Input} from './inputs.ts';
 import {
   isSameMember,
   type ListedMember,
@@ -89,7 +88,7 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   const starts = inputs
     .filter((input) => input.kind === 'directory' && input.survey.wal !== undefined)
     .map(
-      (input) => [input, startOn({root: '', files: purged(new Map(input.files), [release])}, release, engine)] as const,
+      (input) => [input, startOn({root: '', files: new Map(filesForStart(input, release))}, release, engine)] as const,
     );
   return {
     ...{inputs, configs, build, ...chosen, history, foreign, log, listed},

@@ -81,16 +81,18 @@ export async function recoveriesOf(
     const {name, method, title, keptIndex} = candidate;
     // Another database under the same logs is of interest only if the first does not fit.
     const isReplayed = recoveries.some(
-      ({shown}) => shown.method === 'replay' && shown.result === 'works' && byLoss(shown, one) <= 0,
+      ({shown}) => shown.method === 'replay' && shown.result !== 'fails' && byLoss(shown, one) <= 0,
     );
-    if (method === 'replay' && isReplayed) continue;
+    if (method === 'replay' && isReplayed && name !== wanted) continue;
     const steps = candidate.steps(one.revisions === 'raised' ? revisionBumpOf(outage.release) : 0);
     const misfit = misfitOf(outage, steps);
     const isBeaten = recoveries.some(({shown}) => shown.result === 'works' && byLoss(shown, one) <= 0);
     let trial: Trial | undefined = misfit === undefined ? undefined : {failure: misfit};
     if (trial === undefined && (!isLarge(outage) || !isBeaten || name === wanted)) {
       onProgress(`trying to ${printable(title)}`);
-      const onStep = isLarge(outage) ? ({kind}: RecoveryStep) => onProgress(`  ${kind}`) : undefined;
+      const onStep = isLarge(outage)
+        ? ({kind}: RecoveryStep) => onProgress(`  step: ${kind.replaceAll('-', ' ')}`)
+        : undefined;
       trial = await tryRecovery(outage, steps, hasAuth || candidate.contents.hasAuth, onStep);
     }
     const recovered = trial !== undefined && 'contents' in trial ? trial : undefined;

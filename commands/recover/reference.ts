@@ -4,7 +4,7 @@ import {must} from '../../base/assert.ts';
 import {withModel} from '../../cluster/specification/model-state.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
 import {areEqual} from './changes.ts';
-import type {ClusterLog} from './cluster-log.ts';
+import {type ClusterLog, hasEffect} from './cluster-log.ts';
 import {type Contents, contentsIn, contentsOfFile, hasValue, NO_CONTENTS} from './contents.ts';
 import {DATABASE, databaseOf, type Input} from './inputs.ts';
 
@@ -29,6 +29,8 @@ export class Reference {
   readonly lastIndex: number;
   /** Undefined: nothing differs. */
   readonly basis: Basis | undefined;
+  /** If no database can be compared with another: its keys that contradict the log. */
+  readonly oddKeyCount: number;
   /** Those that are not known to be wrong. */
   readonly bases: readonly Base[];
   private readonly log: ClusterLog;
@@ -46,14 +48,27 @@ export class Reference {
     ];
     const readable = this.all.filter((base) => this.replayed(base, base.index) !== undefined);
     for (const base of this.all) if (!readable.includes(base)) this.verdicts.set(base.input, false);
-    this.lastIndex = Math.max(0, ...readable.map(({index}) => log.reachFrom(index)));
-    this.basis = this.decide(readable.filter(({index}) => log.reachFrom(index) === this.lastIndex));
+    const reachOf = (base: Base): number => log.reachFrom(base.index);
+    const reachedBy = (base: Base): boolean => this.replayed(base, reachOf(base)) !== undefined;
+    const farthest = readable.toSorted((a, b) => reachOf(b) - reachOf(a) || b.index - a.index).find(reachedBy);
+    this.lastIndex = Math.max(farthest === undefined ? 0 : reachOf(farthest), ...readable.map(({index}) => index));
+    this.basis = this.decide(readable.filter((base) => reachOf(base) >= this.lastIndex));
     this.bases = readable.filter(({input}) => this.verdicts.get(input) !== false);
+    this.oddKeyCount = [...this.verdicts.values()].includes(true) ? 0 : this.countOddKeys();
   }
 
   /** Undefined: nothing can be compared with its database. */
   agrees(input: Input): boolean | undefined {
     return this.verdicts.get(input);
+  }
+
+  /** Keys whose value is none that the log has put, although it has put one without a condition. Only a rejection could explain that. */
+  private countOddKeys(): number {
+    const {keys, alarms} = this.at(this.lastIndex);
+    const odd = new Set(alarms.has('nospace') ? [] : this.log.plainPuts(this.lastIndex));
+    for (const [key, value] of odd.size === 0 ? [] : this.log.writes(0, this.lastIndex))
+      if (!keys.has(key) || (value !== undefined && hasValue(keys.get(key), value))) odd.delete(key);
+    return odd.size;
   }
 
   baseOf(input: Input): Base | undefined {
@@ -87,7 +102,7 @@ export class Reference {
       if (to === from) return file === undefined ? NO_CONTENTS : contentsOfFile(DATABASE, file);
       return withModel({release: this.release}, file, (state) => {
         for (const entry of this.log.between(from, to)) {
-          if (entry.type === 'EntryNormal') state.apply(entry);
+          if (hasEffect(entry)) state.apply(entry);
           state.events.length = 0;
         }
         return contentsIn(state.applier.backend.batch);

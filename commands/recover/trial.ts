@@ -6,11 +6,10 @@ import {MemberExited} from '../../library/run/errors.ts';
 import {EtcdError} from '../../library/run/etcd-error.ts';
 import {type ClusterOptions, runCase} from '../../library/run/simulate.ts';
 import {StepFailed, WaitedInVain} from '../../library/run/step-failed.ts';
-import {purged} from '../../server-core/datadir/purged.ts';
 import {TlsFiles} from '../upgrade/on-binaries/tls-files.ts';
 import {UserDeployment} from '../upgrade/on-binaries/user-deployment.ts';
 import {type Recovered, RecoveryExecutor, RecoveryFailed, type Script} from './execute.ts';
-import {databaseOf} from './inputs.ts';
+import {databaseOf, filesForStart} from './inputs.ts';
 import type {Outage} from './outage.ts';
 import type {RecoveryStep} from './steps.ts';
 
@@ -35,8 +34,9 @@ export function dataOf({machines, release}: Outage, steps: readonly RecoveryStep
       ? steps.some((step) => step.kind === 'run-alone' && step.source.kind === 'force' && step.source.member === name)
       : steps.some((step) => step.kind === 'start' && step.members.includes(name));
   const data = machines.map(({name, peerUrls, clientUrls, input}) => {
-    const files = new Map(isUsed(name) ? input?.files : []);
-    return {name, addresses: {peerUrls, clientUrls}, files: isReplayed(name) ? files : purged(files, [release])};
+    const addresses = {peerUrls, clientUrls};
+    if (input === undefined || !isUsed(name)) return {name, addresses, files: new Map()};
+    return {name, addresses, files: isReplayed(name) ? input.files : filesForStart(input, release)};
   });
   const scheme = machines[0]?.peerUrls[0]?.startsWith('https:') === true ? 'https' : 'http';
   const addresses = {peerUrls: [`${scheme}://${ALONE}:2380`], clientUrls: [`http://${ALONE}:2379`]};

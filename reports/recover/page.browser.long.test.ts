@@ -33,7 +33,7 @@ inChromium((browser) => {
     const rehearsal = {works: false, failure: 'm1 exits'};
     const failed = {...SAMPLE_ANSWER, verdict: 'none-found', chosen: undefined, rehearsal, steps: 'No steps.'} as const;
     await browser.open('failed', await renderRecoveryPage(failed));
-    expect(await find('.summary p').first().textContent()).toMatch(/^DO NOT FOLLOW.*m1 exits/);
+    expect(await find('.summary p').first().textContent()).toMatch(/^The recovery has failed.*m1 exits/);
     expect(await find('.steps, .badge').count()).toBe(0);
     expect(browser.complaints).toEqual([]);
   });

@@ -65,7 +65,7 @@ function inputBar({use, database, log, committedIndex, agrees}: InputState): Bar
   return parts.length > 0 ? {parts} : {parts, blank: 'empty'};
 }
 
-function recoveryBar(recovery: TriedRecovery, {committedIndex, lastIndex}: RecoveryAnswer): Bar {
+function recoveryBar(recovery: TriedRecovery, {committedIndex, acknowledgedIndex}: RecoveryAnswer): Bar {
   const {result, keptIndex, loss, possibleLoss, doubts} = recovery;
   if (result === 'fails') return {parts: [], blank: 'fails'};
   const isAltered = loss !== undefined && keptIndex >= committedIndex;
@@ -73,7 +73,7 @@ function recoveryBar(recovery: TriedRecovery, {committedIndex, lastIndex}: Recov
     ...part(isAltered ? 'altered' : 'kept', 0, Math.min(keptIndex, committedIndex)),
     ...part('revived', committedIndex, keptIndex),
     ...part(loss === undefined ? 'dropped' : 'lost', keptIndex, committedIndex),
-    ...(possibleLoss === undefined ? [] : part('at-risk', Math.max(keptIndex, committedIndex), lastIndex)),
+    ...(possibleLoss === undefined ? [] : part('at-risk', Math.max(keptIndex, committedIndex), acknowledgedIndex)),
   ];
   return {parts, isUntried: result === 'not-tried', hasDoubts: doubts.length > 0};
 }

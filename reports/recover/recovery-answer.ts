@@ -39,6 +39,8 @@ export interface OutageState {
   /** The last entry that any input shows as committed, and the last one that any has. */
   readonly committedIndex: number;
   readonly lastIndex: number;
+  /** The last one that a quorum may have had, so that a client may have seen it succeed. */
+  readonly acknowledgedIndex: number;
   readonly alarms: readonly string[];
   /** Sentences. */
   readonly notes: readonly string[];

@@ -75,7 +75,7 @@ export function dataText({use, database, log, committedIndex, isNewest}: InputSt
 }
 
 /** `3 revisions, 2 keys and 1 lease`. */
-export function amountText(changes: Changes & Partial<Loss>): string {
+function amountText(changes: Changes & Partial<Loss>): string {
   const {
     revisionCount,
     keyCount,
@@ -158,5 +158,5 @@ export function rehearsalText({rehearsal}: RecoveryAnswer): string | undefined {
   if (rehearsal === undefined) return undefined;
   return rehearsal.works
     ? 'Real servers have executed the steps on copies, in a network namespace without a way out. They end with the expected keys.'
-    : `DO NOT FOLLOW THESE STEPS. They have failed on real servers with copies of your data: ${rehearsal.failure}.`;
+    : `The recovery has failed on real servers with copies of your data: ${rehearsal.failure}.`;
 }

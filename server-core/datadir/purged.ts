@@ -14,13 +14,17 @@ import {hasDamage, nameOf} from './wal-dump.ts';
  * A log that was never purged is complete: some releases need that (#14469), so it stays as it is, unless `readers` names all releases that will
  * start on it. A damaged one stays, too: newer releases read all segments when they start, and exit (ValidSnapshotEntries).
  */
-export function purged(files: Map<string, FileData>, readers?: readonly string[]): Map<string, FileData> {
+export function purged(
+  files: Map<string, FileData>,
+  readers?: readonly string[],
+  isDamaged = hasDamage,
+): Map<string, FileData> {
   const segments = [...files.keys()].filter((path) => parseWalName(nameOf(path)) !== undefined).sort();
   const names = segments.map(nameOf);
   const needed = segmentsFrom(names, newestSnapshot(files));
   const needsAll = readers?.some((release) => switchesOf(WAL_CHANGES, release).exitsAfterPurge) ?? true;
   if (needed === undefined || (needsAll && parseWalName(names[0] ?? '')?.sequence === 0)) return files;
-  if (needed.length < names.length && hasDamage(files)) return files;
+  if (needed.length < names.length && isDamaged(files)) return files;
   return new Map([...files].filter(([path]) => !segments.includes(path) || needed.includes(nameOf(path))));
 }
 

@@ -2,7 +2,7 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
-// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments, which need --binary PATH.
+// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments and recover, which need --binary PATH.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -24,6 +24,7 @@ import type {Figure} from './figure.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
+import {recoveryBenches} from './recovery.ts';
 import {releaseCosts} from './release-costs.ts';
 import {upgradeBenches} from './upgrade-on-binaries.ts';
 
@@ -181,12 +182,11 @@ async function main(): Promise<void> {
   const others =
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000, values.quick)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
-  const hasExperiments = values.only === 'experiments';
-  if (hasExperiments && values.binary === undefined) {
-    console.error('bench: experiments need a binary: add --binary PATH');
+  if (['experiments', 'recover'].includes(values.only) && values.binary === undefined) {
+    console.error(`bench: --only ${values.only} needs a binary: add --binary PATH`);
     process.exitCode = 2;
   }
-  const benchesOfBinary = hasExperiments ? experimentBenches : binaryBenches;
+  const benchesOfBinary = {experiments: experimentBenches, recover: recoveryBenches}[values.only] ?? binaryBenches;
   const ofBinary = values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
   const ofReleases =

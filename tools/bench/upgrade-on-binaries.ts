@@ -70,7 +70,7 @@ async function putMegabyte(endpoint: Endpoint, prefix: string): Promise<unknown>
 }
 
 /** Real members write them in real time. */
-async function largeDirectories(etcd: string, megabytes: number): Promise<string[]> {
+export async function largeDirectories(etcd: string, megabytes: number): Promise<string[]> {
   const folder = temporaryFolder();
   const reserved = await reservePorts(2 * MEMBERS.length);
   const url = (index: number): string => `http://127.0.0.1:${reserved.ports[index]}`;

@@ -1,6 +1,7 @@
 // commands/recover/plan/set-up.ts: the variables and functions that the printed steps use, for the shell on each machine.
 import {listed} from '../../../reports/format.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
+import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
 import {fileTool} from '../../upgrade/plan/backup.ts';
 import {credentialLines} from '../../upgrade/plan/client.ts';
 import {prose, shell, word, wordOr} from '../../upgrade/plan/lines.ts';
@@ -23,7 +24,7 @@ const FUNCTIONS: Readonly<Record<string, string>> = {
   is_unused: '[ ! -e "$dir/member/snap/db" ] || flock -n "$dir/member/snap/db" true',
   is_closed: `! timeout 3 bash -c ': </dev/tcp/$0/$1' "$@" 2>/dev/null || { echo "STOP: a member still listens on $1:$2" >&2; false; }`,
   revision: `etcdctl endpoint status -w fields | awk -F' : ' '/^"Revision"/ {print $2; exit}' | grep .`,
-  compact: `local said; said=$(slowly etcdctl compaction --physical "$(revision)" 2>&1) || echo "$said" | grep 'has been compacted'`,
+  compact: `local said; said=$(slowly etcdctl compaction --physical "$(revision)" 2>&1) || echo "$said" | grep -F ${word(ERR_COMPACTED.message)}`,
   remove_member:
     'local list; list=$(etcdctl member list) && { ! echo "$list" | grep -q "^$1," || etcdctl member remove "$1"; }',
   add_member:

@@ -23,7 +23,13 @@ const recovery = (name: string, keptIndex: number, fields: Partial<TriedRecovery
 
 export const SAMPLE_ANSWER: RecoveryAnswer = {
   ...{verdict: 'may-lose', release: '3.5.16', isReleaseAssumed: false, engine: 'model', alarms: [], notes: [MARKUP]},
-  ...{committedIndex: COMMITTED, lastIndex: COMMITTED + 2, chosen: 'force-m1', rehearsal: {works: true}},
+  ...{
+    committedIndex: COMMITTED,
+    lastIndex: COMMITTED + 2,
+    acknowledgedIndex: COMMITTED + 2,
+    chosen: 'force-m1',
+    rehearsal: {works: true},
+  },
   members: [{name: 'm1', peerUrl: 'http://127.0.0.1:2380'}],
   inputs: [
     input('m1', {

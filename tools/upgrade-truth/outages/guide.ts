@@ -28,7 +28,10 @@ async function lostAfter(
     return (await writer.keptBy(cluster, machine)).lostCount;
   };
   // Members that differ keep only what all have.
-  const ofAll = async (): Promise<number> => Math.max(...(await Promise.all(running().map(lost))));
+  const ofAll = async (): Promise<number> => {
+    watch();
+    return Math.max(...(await Promise.all(running().map(lost))));
+  };
   const count = await eventually('a read', ofAll, {watch, seconds: SERVE_SECONDS}).catch(() => undefined);
   await cluster.killAll();
   return count;

@@ -1,0 +1,79 @@
+// `recover` as a command: what it takes, its exit codes, and that it leaves its inputs alone.
+import {readdirSync, readFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {gzipSync} from 'node:zlib';
+import {zipSync} from 'fflate';
+import {beforeAll, expect, onTestFinished, test, vi} from 'vitest';
+import {filesOf, happen, save} from '../../commands/recover/testing/outages.ts';
+import {recoverCommand} from './recover-command.ts';
+
+const had = {};
+beforeAll(async () => {
+  await happen({members: 1, release: '3.5.16'}, async ({cluster, client}) => {
+    const [m1] = cluster.members;
+    await client.put('a', '1');
+    had.backup = cluster.driver.snapshot((await m1.snapshot()).id);
+    await client.put('b', '2');
+    const other = await cluster.another({members: 1});
+    await Promise.all([m1.stop(), other.members[0].stop()]);
+    Object.assign(had, {m1: filesOf(m1), other: filesOf(other.members[0])});
+  });
+});
+
+async function recover(folder, names, given = {}) {
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  const code = await recoverCommand(
+    names.map((name) => join(folder, name)),
+    {config: [], ...given},
+  );
+  return {code, text: log.mock.calls.join('\n').replaceAll(`${folder}/`, '')};
+}
+
+const contentOf = (folder) =>
+  readdirSync(folder, {recursive: true, withFileTypes: true}).map((one) => [
+    one.name,
+    one.isFile() && readFileSync(join(one.parentPath, one.name), 'base64'),
+  ]);
+
+test('a folder with a directory, a packed backup and a log is read, and stays as it is', async () => {
+  const log = '{"level":"info","msg":"starting an etcd server","etcd-version":"3.5.21"}\n';
+  const folder = save({m1: had.m1, 'backup.db.gz': gzipSync(had.backup), 'etcd.log': log});
+  const before = contentOf(folder);
+  const {code, text} = await recover(folder, ['.']);
+  expect(code).toBe(0);
+  expect(text).toMatch(/^etcd 3\.5\.21 with 1 member\..*m1: would start.*NOTHING IS LOST\./s);
+  expect(text).toMatch(/restore-backup\.db\.gz +loses 1 revision and 1 key/);
+  expect(contentOf(folder)).toEqual(before);
+});
+
+test('an archive can have directories and backups, and the exit code is that of the chosen recovery', async () => {
+  const files = {
+    ...Object.fromEntries([...had.m1].map(([path, bytes]) => [`m1/${path}`, bytes])),
+    'backup.db': had.backup,
+  };
+  const {code, text} = await recover(save({'all.zip': zipSync(files)}), ['all.zip'], {
+    use: 'restore-all.zip',
+    json: true,
+  });
+  expect([code, JSON.parse(text).verdict]).toEqual([1, 'loses']);
+});
+
+test('with only a damaged backup, there is no recovery', async () => {
+  const {code, text} = await recover(save({'backup.db': had.backup.slice(0, -700)}), ['backup.db']);
+  expect([code, text]).toEqual([3, expect.stringMatching(/cut off or damaged.*NO RECOVERY WAS FOUND/s)]);
+});
+
+test.each([
+  [['missing'], {}, /missing: cannot be read/],
+  [['etcd.log'], {}, /a text file; add the data directories/],
+  [['m1', 'other'], {}, /no member in common with .*; give the files of one cluster/],
+  [['m1'], {use: 'luck'}, /^--use luck: there is no such recovery; use start, /],
+  [['m1'], {rehearse: true}, /add --binary/],
+])('%j with %j is bad input', async (names, given, message) => {
+  const folder = save({m1: had.m1, other: had.other, 'etcd.log': 'a line\n'});
+  await expect(recover(folder, names, given)).rejects.toMatchObject({
+    name: 'InputError',
+    message: expect.stringMatching(message),
+  });
+});

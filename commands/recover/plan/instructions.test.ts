@@ -1,0 +1,46 @@
+// The printed steps in a real bash: what they may do, and what stops them. `upgrade-truth --outages` follows them to their end.
+import {spawnSync} from 'node:child_process';
+import {readdirSync} from 'node:fs';
+import {join} from 'node:path';
+import {beforeAll, expect, test} from 'vitest';
+import {answerFor, filesOf, happen, save, without} from '../testing/outages.ts';
+
+const NAME = "it's $(touch hit)";
+const saved = {};
+
+beforeAll(() =>
+  happen({members: 1, release: '3.5.16', flags: {'snapshot-count': '5'}}, async ({cluster, client}) => {
+    const [m1] = cluster.members;
+    await m1.restart({flags: {name: NAME}});
+    for (let i = 0; i < 8; i++) await client.put(`k${i}`, 'value');
+    saved['backup.db'] = cluster.driver.snapshot((await m1.snapshot()).id);
+    await m1.stop();
+    saved.m1 = without(filesOf(m1), '/db');
+  }),
+);
+
+const scriptOf = ({steps}) =>
+  steps.flatMap(({lines}) => lines.flatMap(({kind, text}) => (kind === 'shell' ? text : []))).join('\n');
+
+test.each(['replay', `force-${NAME}`, 'restore-backup.db'])(
+  '%s copies first, deletes nothing, and is valid bash',
+  async (name) => {
+    const answer = await answerFor(saved, name);
+    const script = scriptOf(answer).replace('<DATA-DIR>', 'm1');
+    expect(JSON.stringify(answer.steps[1])).toContain('cp -aLT');
+    expect(script).not.toMatch(/\b(?:rm|rmdir|unlink|truncate|shred)\b/);
+    expect(spawnSync('bash', ['-n'], {input: script, encoding: 'utf8'}).stderr).toBe('');
+  },
+);
+
+test.runIf(process.platform === 'linux').each([
+  ['the member cannot be stopped', 'false', 'the next step on it.*is 1, not 2'],
+  ['the backup is another file', 'true', 'the next step on it.*is 2, not 3'],
+])('if %s, no later step runs', async (_, systemctl, stop) => {
+  const script = scriptOf(await answerFor(saved, 'restore-backup.db')).replace('<DATA-DIR>', 'm1');
+  const cwd = save({m1: saved.m1, 'given.db': 'another file'});
+  const {stderr} = spawnSync('bash', ['-c', `systemctl() { ${systemctl}; }\n${script}`], {cwd, encoding: 'utf8'});
+  expect(stderr).toMatch(new RegExp(`STOP: ${stop}`));
+  expect(readdirSync(join(cwd, 'm1'))).toEqual(['member']);
+  expect(readdirSync(cwd)).not.toContain('hit');
+});

@@ -1,0 +1,58 @@
+// commands/recover/testing/outages.ts: directories and backups of simulated clusters, saved as an operator has them.
+import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {onTestFinished} from 'vitest';
+import {sizeWithoutZeros} from '../../../base/byte-string.ts';
+import type {Member} from '../../../library/run/member.ts';
+import {type ClusterOptions, type Context, runCase} from '../../../library/run/simulate.ts';
+import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
+import {writeDataFiles} from '../../etcd-files/data-dir-files.ts';
+import {readConfigs} from '../../upgrade/config/read-config.ts';
+import {answerOf} from '../answer.ts';
+import {readInputs} from '../inputs.ts';
+import {outageOf} from '../outage.ts';
+import {outageStateOf} from '../outage-state.ts';
+
+export type Files = Map<string, Uint8Array>;
+/** By name: a directory, or a file. */
+export type Saved = Record<string, Files | Uint8Array | string>;
+
+const ROOM_BYTES = 4096;
+
+/** Without most of the zeros that a segment has preallocated. */
+export function filesOf({files}: Member): Files {
+  const shortened = (path: string, bytes = files.read(path) as Uint8Array): Uint8Array =>
+    bytes.slice(0, path.endsWith('.wal') ? sizeWithoutZeros(bytes) + ROOM_BYTES : undefined);
+  return new Map(files.list().flatMap((path) => (path.endsWith('.tmp') ? [] : [[path, shortened(path)]])));
+}
+
+export async function happen(options: ClusterOptions, body: (context: Context) => Promise<void>): Promise<void> {
+  const {failure} = await runCase({...options, endsBroken: 'it is an outage'}, body);
+  if (failure !== undefined) throw failure;
+}
+
+export const without = (files: Files, end: string): Files =>
+  new Map([...files].filter(([path]) => !path.endsWith(end)));
+
+/** Returns the folder, which is removed after the test. */
+export function save(saved: Saved): string {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-outage-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  for (const [name, content] of Object.entries(saved))
+    if (content instanceof Map) writeDataFiles(join(folder, name), content);
+    else writeFileSync(join(folder, name), content);
+  return folder;
+}
+
+/** Texts are configurations. Paths in the answer have only their names. */
+export async function answerFor(saved: Saved, wanted?: string): Promise<RecoveryAnswer> {
+  const folder = save(saved);
+  const pathsOf = (isText: boolean): string[] =>
+    Object.keys(saved).flatMap((name) => ((typeof saved[name] === 'string') === isText ? [join(folder, name)] : []));
+  const {inputs} = await readInputs(pathsOf(false));
+  const outage = outageOf({inputs, configs: readConfigs(pathsOf(true), [], {}), seenReleases: ['3.6.18', '3.7.5']});
+  if (outage === undefined) throw new Error('no input can be read');
+  const {answer} = await answerOf(outage, outageStateOf(outage), {wanted, onProgress: () => undefined});
+  return JSON.parse(JSON.stringify(answer).replaceAll(`${folder}/`, ''));
+}
