@@ -29,6 +29,13 @@ function change(member: Member, path: string | undefined, edit: (bytes: Uint8Arr
 const usedBytes = (segment: Uint8Array): number => segment.findLastIndex((byte) => byte !== 0) + 1;
 const segmentOf = (member: Member): string | undefined => named(member, '.wal')[0];
 
+/** The first two children of each branch become the same page. */
+function shareChild(bytes: Uint8Array): Uint8Array {
+  for (let at = 8_192; at < bytes.length; at += 4_096)
+    if (bytes[at + 8] === 1) bytes.copyWithin(at + 40, at + 24, at + 32);
+  return bytes;
+}
+
 /** What is done to the directory, and the last message of 3.5.16; undefined: it runs; null: that depends on the pages. */
 const DAMAGES: readonly [string, string | undefined | null, (member: Member, old: Uint8Array) => void][] = [
   ['an old database', NO_DATABASE, (member, old) => member.files.write(DB, old)],
@@ -37,6 +44,11 @@ const DAMAGES: readonly [string, string | undefined | null, (member: Member, old
   ['a cut database', 'fatal error: fault', (member) => change(member, DB, (bytes) => bytes.subarray(0, 8_192))],
   ['half a database', null, (member) => change(member, DB, (bytes) => bytes.subarray(0, 20_480))],
   ['a database without metas', 'invalid database', (member) => change(member, DB, (bytes) => bytes.fill(0, 0, 8_192))],
+  [
+    'a page that is used twice',
+    'freepages: failed to get all reachable pages',
+    (member) => change(member, DB, shareChild),
+  ],
   ['a lost WAL', undefined, (member) => member.files.remove('member/wal')],
   [
     'an empty segment',
@@ -70,21 +82,23 @@ const DAMAGES: readonly [string, string | undefined | null, (member: Member, old
   ],
 ];
 
-/** Writes so much that the member takes snapshots; returns the database of the beginning. */
+/** Writes so much that the member takes snapshots and its keys need a branch page; returns the database of the beginning. */
 async function use({cluster, client}: Context): Promise<Uint8Array> {
   const [member] = cluster.members;
   await client.put('a', 'first');
   await member.stop();
   const old = read(member, DB);
   await member.start();
-  for (let i = 0; i < 60; i++) await client.put('a', `${i}`);
+  for (let i = 0; i < 60; i++) await client.put('a', `${i}`.padEnd(100));
   await member.stop();
   return old;
 }
 
-/** Some loggers add the path. */
+/** Some loggers add the path, and each bbolt describes a page in its own way. */
 const plain = (said: string | boolean | undefined): string | boolean | undefined =>
-  typeof said === 'string' ? said.replace(/^cannot open database at \S+ \((.*)\)$/, '$1') : said;
+  typeof said === 'string'
+    ? said.replace(/^cannot open database at \S+ \((.*)\)$/, '$1').replace(/^(freepages: .*?) \(.*/, '$1')
+    : said;
 
 /** Its last message, or whether it accepts writes. */
 async function tried(member: Member, context: Context): Promise<string | boolean> {
@@ -122,7 +136,7 @@ test.runIf(REAL.size > 0).each(RELEASES)('a real %s does what the simulation say
       const [start] = startsOn({root: '', files}, [release]);
       const real = await tried(member, context);
       expect.soft(plain(start?.exit ?? start?.acceptsWrites), name).toEqual(plain(real));
-      if (release === '3.5.16' && exit !== null) expect.soft(start?.exit, name).toBe(exit);
+      if (release === '3.5.16' && exit !== null) expect.soft(plain(start?.exit), name).toBe(exit);
       await member.wipe();
       await member.putData(whole);
     }

@@ -151,6 +151,9 @@ function databaseLines(
   if (found !== undefined && !isSince(config.release, '3.3.0')) return [`panic: invalid page type: ${found}: 0`];
   if (found !== undefined)
     return [`panic: freepages: failed to get all reachable pages (page ${found}: invalid type: unknown<00>)`];
+  // bbolt: DB.freepages, checkBucket. It finds this while it collects the free pages.
+  if (reason.startsWith('page is used twice') && isSince(config.release, '3.3.0'))
+    return [`panic: freepages: failed to get all reachable pages (page ${page}: multiple references)`];
   const plain = `mvcc/backend: cannot open database at ${file} (invalid database)`;
   const fields = {path: file, error: 'invalid database'};
   return panicking(config, ending('panic', 'backend/backend.go', 'failed to open database', plain, fields));
