@@ -1,6 +1,7 @@
 // cli/data-dir/data-dir-program.ts: `etcdsim data-dir …`, registered with the program.
 import type {Command} from 'commander';
 import {Option} from 'commander';
+import {InputError} from '../../base/input-error.ts';
 import {collect} from '../options/values.ts';
 import type {ExportArguments} from './data-dir-export.ts';
 import type {ImportArguments} from './data-dir-import.ts';
@@ -26,10 +27,15 @@ export function addDataDir(program: Command, exits: Exits): void {
     .option('--full', 'like --list, with long keys and values of logged requests completely')
     .option('--json', 'print one JSON document')
     .addHelpText('after', '\nExample: etcdsim data-dir inspect /var/lib/etcd')
+    .allowExcessArguments()
     .action(
-      exits(async (path: string, given: InspectArguments) =>
-        (await import('./data-dir-inspect.ts')).dataDirInspectCommand(path, given),
-      ),
+      exits(async (path: string, given: InspectArguments, {args}: Command) => {
+        if (args.length > 1)
+          throw new InputError(
+            `data-dir inspect reads one path. To compare members and find the newest data, run \`etcdsim recover ${args.join(' ')}\``,
+          );
+        return (await import('./data-dir-inspect.ts')).dataDirInspectCommand(path, given);
+      }),
     );
   dataDir
     .command('export')

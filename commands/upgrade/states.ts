@@ -1,5 +1,6 @@
 // commands/upgrade/states.ts: what is wrong with a cluster before its first member is upgraded. It is never a problem of the upgrade.
 
+import {copyFirst} from '../../base/copy-first.ts';
 import {InputError} from '../../base/input-error.ts';
 import {sizeText} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -51,7 +52,7 @@ function alarmState({alarm, member}: AlarmFacts): ClusterState {
   const isFull = alarm === 'NOSPACE';
   const remedy = isFull
     ? 'Compact and defragment, or raise --quota-backend-bytes'
-    : 'Replace the member whose data differs, or restore a snapshot';
+    : copyFirst('Replace the member whose data differs from the log');
   return {
     kind: 'alarm',
     alarm,
@@ -66,7 +67,7 @@ const learnerState = (member: string): ClusterState => ({
   kind: 'learner',
   member,
   what: `${member} is a learner`,
-  advice: 'Promote or remove it before the upgrade. The answer is for the cluster without it',
+  advice: copyFirst('Promote or remove it before the upgrade. The answer is for the cluster without it'),
   preventsVerdict: false,
 });
 
@@ -90,7 +91,7 @@ function quotaStates(facts: ClusterFacts, flags: UserFlags): ClusterState[] {
 
 /** Of a run on the user's data in which no member got another release. */
 export function stateOfFailure({member = 'a member', exit, message}: WalkFailure, release: string): ClusterState {
-  const advice = `If the members run ${release}, with the flags given here, repair that first. If not, correct --from or --config`;
+  const advice = `If the members run ${release}, with the flags given here, repair that first: copy their directories, and give them to \`etcdsim recover\`. If not, correct --from or --config`;
   const state = {release, advice, preventsVerdict: true};
   if (exit === undefined) {
     const what = `Without any upgrade, the cluster fails on ${release}: ${message}`;

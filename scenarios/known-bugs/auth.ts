@@ -1,4 +1,5 @@
 // scenarios/known-bugs/auth.ts: known bugs of users and permissions.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const AUTH_BUGS = {
@@ -55,7 +56,7 @@ export const AUTH_BUGS = {
     releases: '3.0-3.2, 3.3.0-3.3.20, 3.4.0-3.4.7',
     affects:
       'Members that crash after a change of users or roles. They reject writes that the others accept, so the data differs.',
-    workaround: 'Upgrade to 3.3.21, 3.4.8 or newer. Replace a member whose revision differs.',
+    workaround: copyFirst('Upgrade to 3.3.21, 3.4.8 or newer. Replace a member whose revision differs.'),
     story:
       'Changes of users did not store the applied index, so they were applied again. The auth revision of this member is then higher, and requests of other members are "old".',
     sources: '#11651 #11652; auth/store.go: commitRevision',
@@ -85,8 +86,9 @@ export const AUTH_BUGS = {
     releases: '3.4.20-3.4.21, 3.5.5',
     affects:
       'Clusters with authentication after a member was added or has caught up. Its data differs more and more from the others.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 3.4.22, 3.5.6 or newer. Any change of a user or a role repairs the permissions; replace the member, because its data is wrong.',
+    ),
     story: 'Permissions are kept in memory, and were not read again after a snapshot.',
     sources: '#14571 #14574 #14648 #14649; auth/store.go: Recover',
     case: 'auth-lost-in-snapshot-14571',
@@ -95,8 +97,9 @@ export const AUTH_BUGS = {
     title: 'With authentication, a member that was restarted rejects all writes',
     releases: '3.4.20',
     affects: 'Clusters with authentication on 3.4.20, at each restart of a member. Its data differs from then on.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 3.4.22 or newer. Any change of a user or a role repairs the permissions; replace the member, because its data is wrong.',
+    ),
     story: 'Permissions are kept in memory, and were not read at the start.',
     sources: '#14355 #14358 #14410; auth/store.go: NewAuthStore',
     case: 'auth-lost-at-restart-14355',

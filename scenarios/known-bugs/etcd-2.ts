@@ -1,4 +1,5 @@
 // scenarios/known-bugs/etcd-2.ts: known bugs of etcd 0.4 and 2.0 to 2.3, of the v2 API, and of the upgrades from 0.4 and to 3.0.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const ETCD_2_BUGS = {
@@ -36,7 +37,9 @@ export const ETCD_2_BUGS = {
     releases: '0.4',
     affects:
       'Clusters in which the disk of the leader fails or is full for a moment. After its next start, that member lacks acknowledged writes, has other data than the others, or does not catch up.',
-    workaround: 'Upgrade to 2.0, which exits at such an error. Until then, replace a member whose disk has failed.',
+    workaround: copyFirst(
+      'Upgrade to 2.0, which exits at such an error. Until then, replace a member whose disk has failed.',
+    ),
     story:
       'The leader treats the entries as stored, and appends others. The log has a gap then. The next start removes everything after the gap without a message.',
     sources: 'third_party/github.com/goraft/raft/server.go: processAppendEntriesResponse, and log.go: open, 0.4.9',
@@ -46,7 +49,9 @@ export const ETCD_2_BUGS = {
     title: 'A member of 0.4 skips an entry that was written in part, and has other data from then on',
     releases: '0.4',
     affects: 'Members that lose power, or whose fsync fails, while they write to the log.',
-    workaround: 'Upgrade to 2.1 or newer, which has checksums and repairs the log. Until then, replace such a member.',
+    workaround: copyFirst(
+      'Upgrade to 2.1 or newer, which has checksums and repairs the log. Until then, replace such a member.',
+    ),
     story:
       'The log has no checksums. Index and term of the entry are right, so the leader does not send it again. Its command cannot be read, and the member continues with the next one.',
     sources: 'third_party/github.com/goraft/raft/log.go: open, setCommitIndex, 0.4.9',
@@ -69,8 +74,9 @@ export const ETCD_2_BUGS = {
     releases: '2.0-2.1',
     affects:
       'Members of 0.4 whose clients have read with quorum=true since the last snapshot. The first start ends with `unregistered command type etcd:get`; the second one has no keys and no leader.',
-    workaround:
+    workaround: copyFirst(
       'Take a snapshot on 0.4 before the upgrade. To recover, delete `snap`, `wal` and `member` in the data directory, start 0.4 again, and write 250 keys.',
+    ),
     story:
       'The conversion does not support this entry and ends halfway. The next start treats the new, empty files as complete.',
     sources: 'migrate/log.go: NewCommand4, 2.0.13; seen on real 0.4.9 with 2.0.13',
@@ -82,7 +88,7 @@ export const ETCD_2_BUGS = {
     releases: '2.0-2.1',
     affects:
       'Services that announce themselves with a time to live: those that ended during the upgrade remain listed.',
-    workaround: 'Take a snapshot on 0.4 before the upgrade, or delete these keys afterwards.',
+    workaround: copyFirst('Take a snapshot on 0.4 before the upgrade, or delete these keys afterwards.'),
     story:
       'The time of the end is converted from the log in seconds, but read in nanoseconds. That is in 1970, which means never.',
     sources: 'migrate/log.go: UnixTimeOrPermanent, 2.0.13',
@@ -94,8 +100,9 @@ export const ETCD_2_BUGS = {
     releases: '0.4, 2.0.0',
     affects:
       'Clusters whose clients write with prevIndex, as locks do. A member that has read a snapshot rejects writes that the others execute, and has other data and indexes from then on.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 2.0.1 or newer, and replace members whose data differs. Until then, compare with prevValue.',
+    ),
     story:
       'A snapshot is made of a copy of the store. In that copy, each key had the index of its creation as that of its last change.',
     sources: '#2245; store/node.go: Clone; seen on real 0.4.9',
@@ -114,7 +121,9 @@ export const ETCD_2_BUGS = {
     title: 'After a crash or with a full disk, a member does not start: "read wal error: unexpected EOF"',
     releases: '2.0',
     affects: 'Members that lose power, or have no space left, while they write to the log.',
-    workaround: 'Start the member with 2.1 or newer, which removes the rest of the last record. Or replace the member.',
+    workaround: copyFirst(
+      'Start the member with 2.1 or newer, which removes the rest of the last record. Or replace the member.',
+    ),
     story: 'The last record can be cut off, which is normal: no client has a response for it yet. 2.0 had no repair.',
     sources: '#2819 #3186 #2597; wal/repair.go',
     case: 'cut-off-log-record-2819',
@@ -174,8 +183,9 @@ export const ETCD_2_BUGS = {
     releases: '2.3',
     affects:
       "Upgrades to 3.0 that are stopped halfway. Upstream's guide says that members can return as long as one of them runs 2.3, but they exit: `experimental-v3demo cannot be disabled once it is enabled`.",
-    workaround:
+    workaround: copyFirst(
       'Continue the upgrade. To return, replace the members: remove each, delete its data, and add it again with 2.3.',
+    ),
     story:
       '3.0 creates a database and writes its log in another format. 2.3 treats the database as its own preview of the v3 API.',
     sources: '#6883 #6457; etcdserver/server.go: NewServer, 2.3.8',
@@ -227,8 +237,9 @@ export const ETCD_2_BUGS = {
     releases: '3.6-3.7',
     affects:
       'Clusters in which a client has ever written with the v2 API, also if the keys were migrated: `detected disallowed`.',
-    workaround:
-      'On 3.5, delete the keys of the v2 API (--enable-v2), start each member once with --snapshot-count=10 and write 15 keys. Check with `etcdutl check v2store`.',
+    workaround: copyFirst(
+      'On 3.5, delete the keys of the v2 API (--enable-v2), start each member once with --snapshot-count=10 and write 15 keys. Check with `etcdutl check v2store` (3.5.18 or newer).',
+    ),
     story: 'The v2 API was removed in 3.6. A member that ignored the keys would hide their loss, so it exits.',
     sources: '#12913 #18994 #20351; etcdserver/bootstrap.go',
     case: 'v2-keys-in-3.6-12913',

@@ -1,4 +1,5 @@
 // scenarios/known-bugs/lease.ts: known bugs of leases and locks.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const LEASE_BUGS = {
@@ -7,7 +8,7 @@ export const LEASE_BUGS = {
     releases: '3.0.0-3.0.5',
     affects:
       'Keys that got another lease, or none, while their first lease still exists. A restarted member deletes them when that lease ends; the others keep them.',
-    workaround: 'Upgrade to 3.0.6 or newer. Replace a member whose revision differs.',
+    workaround: copyFirst('Upgrade to 3.0.6 or newer. Replace a member whose revision differs.'),
     story: 'The start attached a key to the lease of each of its revisions. 3.0.6 uses only the newest one.',
     sources: '#6098, 2e9277977; mvcc/kvstore.go: restore',
     case: 'former-lease-deletes-key-6098-restart',
@@ -17,7 +18,7 @@ export const LEASE_BUGS = {
     releases: '3.0.0-3.0.5',
     affects:
       'Members that joined or caught up while keys had leases. Their data differs when such a lease ends, and they exit at the next change of one of its keys.',
-    workaround: 'Upgrade to 3.0.6 or newer. Replace a member whose revision differs.',
+    workaround: copyFirst('Upgrade to 3.0.6 or newer. Replace a member whose revision differs.'),
     story: 'The keys were attached first. Then the leases were read again, without keys. 3.0.6 reads the leases first.',
     sources: '#6098, a7d6e2927; etcdserver/server.go: applySnapshot',
     case: 'leased-key-remains-6098-snapshot',

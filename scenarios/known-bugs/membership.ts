@@ -1,4 +1,5 @@
 // scenarios/known-bugs/membership.ts: known bugs of changes of the members.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const MEMBERSHIP_BUGS = {
@@ -16,7 +17,7 @@ export const MEMBERSHIP_BUGS = {
     title: 'An update of its peer URL makes a learner look like a voter',
     releases: '3.4, 3.5.0-3.5.30, 3.6.0-3.6.11',
     affects: 'Learners whose peer URL is changed. They serve clients, but cannot be promoted any more.',
-    workaround: 'Upgrade to 3.5.31, 3.6.12 or newer. Remove the learner and add it again.',
+    workaround: copyFirst('Upgrade to 3.5.31, 3.6.12 or newer. Remove the learner and add it again.'),
     story: 'The update replaced the whole record, without the mark that it is a learner.',
     sources: '#21694 #21736 #21737; membership/cluster.go: UpdateRaftAttributes',
     case: 'member-update-learner-21694',
@@ -34,8 +35,9 @@ export const MEMBERSHIP_BUGS = {
     title: 'A member cannot be added while another one is down',
     releases: '3.1-3.4, 3.5.0-3.5.29, 3.6.0-3.6.10',
     affects: 'Operators that want to replace a dead member: `etcdserver: unhealthy cluster`.',
-    workaround:
+    workaround: copyFirst(
       'Remove the dead member first, then add the new one. From 3.5.30 and 3.6.11 on, a quorum of connected members is enough, also after the addition.',
+    ),
     story: 'The check required a connection to all voters.',
     sources: '#21640 #21667 #21669; etcdserver/server.go: mayAddMember',
     case: 'add-while-one-is-down-21667',

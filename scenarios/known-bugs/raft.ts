@@ -1,4 +1,5 @@
 // scenarios/known-bugs/raft.ts: known bugs of replication, linearizable reads, the log and snapshots.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const RAFT_BUGS = {
@@ -101,7 +102,9 @@ export const RAFT_BUGS = {
     title: 'A member that crashes while it receives a snapshot cannot start again',
     releases: '3.0-3.2, 3.3.0-3.3.20, 3.4.0-3.4.7',
     affects: 'Members that are killed or lose power while they install a snapshot of the leader.',
-    workaround: 'Upgrade to 3.3.21, 3.4.8 or newer. Replace the member: remove it, delete its data, add it again.',
+    workaround: copyFirst(
+      'Upgrade to 3.3.21, 3.4.8 or newer. Replace the member: remove it, delete its data, add it again.',
+    ),
     story:
       'The state of raft was saved before the snapshot. After a crash in between, it names an index that neither the log nor a snapshot has. The fixed releases save the snapshot first.',
     sources: '#10219 #8935 #5664 #11888; etcdserver/raft.go: start',

@@ -1,4 +1,5 @@
 // scenarios/known-bugs/store.ts: known bugs of the key-value store, compaction and the database.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const STORE_BUGS = {
@@ -7,8 +8,9 @@ export const STORE_BUGS = {
     releases: '3.5.0-3.5.2',
     affects:
       'Every cluster of 3.5.0 to 3.5.2. A member that is killed or loses power under load has other data than its peers from then on, without any error.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 3.5.3 or newer. Compare the members first (`etcdctl endpoint hashkv --cluster`); replace a member that differs.',
+    ),
     story:
       'The applied index is stored with every commit of the database. 3.5.0 announced the index of an entry before it held the lock of the batch. If another commit came in between, the database contained the index without the data. After a crash, the member skips that entry. 3.5.3 announces the index while it holds the lock.',
     sources: '#13766 #13854 #13908; etcdserver/server.go: applyEntryNormal',
@@ -19,7 +21,7 @@ export const STORE_BUGS = {
     releases: '3.5.0-3.5.5',
     affects:
       'Members that are killed or lose power shortly after a defragmentation started. Their revisions are higher than those of their peers.',
-    workaround: 'Upgrade to 3.5.6 or newer. Replace a member whose revision or hash differs.',
+    workaround: copyFirst('Upgrade to 3.5.6 or newer. Replace a member whose revision or hash differs.'),
     story:
       'A defragmentation first commits the open batch. This commit did not run the hook that stores the applied index. After a crash, the member applied those entries a second time. 3.5.6 runs the hook there, too.',
     sources: '#14685 #14733; mvcc/backend/backend.go: defrag',
@@ -119,8 +121,9 @@ export const STORE_BUGS = {
     releases: '3.0-3.1, 3.2.0-3.2.28, 3.3.0-3.3.18, 3.4.0-3.4.3',
     affects:
       'Members that were killed during a defragmentation and are defragmented again. Deleted keys, users or members reappear on this member only.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 3.2.29, 3.3.19, 3.4.4 or newer. Before a defragmentation, delete `member/snap/db.tmp*` while the member is stopped.',
+    ),
     story:
       'A defragmentation copies the data into a file with a fixed name. If the file existed already, the new data was added to the old. The fixed releases use a new file each time, and delete leftovers at the start.',
     sources: '#11613; mvcc/backend/backend.go: defrag',
@@ -164,8 +167,9 @@ export const STORE_BUGS = {
     releases: '3.0-3.3, 3.4.0-3.4.19, 3.5.0-3.5.6',
     affects:
       'Clusters whose database has reached the quota. Kubernetes cannot delete objects to make room, because it uses transactions.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade to 3.4.20, 3.5.7 or newer. Until then: raise --quota-backend-bytes, disarm the alarm, then delete, compact and defragment.',
+    ),
     story:
       'The quota was checked for every transaction, whatever it contained, and raised the NOSPACE alarm. The fixed releases let transactions without a put pass.',
     sources: '#13435 #14884 #14254; etcdserver/quota.go: Available',

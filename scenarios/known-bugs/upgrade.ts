@@ -1,4 +1,5 @@
 // scenarios/known-bugs/upgrade.ts: known bugs of upgrades and downgrades.
+import {copyFirst} from '../../base/copy-first.ts';
 import type {KnownBugs} from './known-bug.ts';
 
 export const UPGRADE_BUGS = {
@@ -18,8 +19,9 @@ export const UPGRADE_BUGS = {
     releases: '3.5.0-3.5.25',
     affects:
       'Clusters that were once restored with etcdctl 3.4 or older, or started with --force-new-cluster. The cluster version stays at 3.5, and members cannot be added.',
-    workaround:
+    workaround: copyFirst(
       'Upgrade every member to the newest 3.5 first, and wait until all of them run it. On 3.6, remove the members with `member remove`.',
+    ),
     story:
       'The database keeps a copy of the member list that 3.5 never reads, but 3.6 starts from. Older tools left members there. 3.5.26 removes them.',
     sources: '#20967 #20995; membership/cluster.go',
@@ -41,7 +43,7 @@ export const UPGRADE_BUGS = {
     releases: '3.6.0-3.6.4',
     affects:
       'Clusters that were created by 3.4 or older and never changed their members since. They work, but cannot be downgraded.',
-    workaround: 'Upgrade to 3.6.5 or newer, or add and remove a member.',
+    workaround: copyFirst('Upgrade to 3.6.5 or newer, or add and remove a member.'),
     story: '3.6 expected a record that 3.5 writes only with a change of the members.',
     sources: '#20494 #20495 #20496; storage/schema/schema.go: UnsafeDetectSchemaVersion',
     case: 'storage-version-unknown-20494',
@@ -52,7 +54,7 @@ export const UPGRADE_BUGS = {
     affects:
       'Clusters whose /health was requested over HTTP on 3.4, by a kubelet or a load balancer, and that are upgraded to 3.6 within 100,000 log entries: `detected disallowed v2 WAL`.',
     workaround:
-      'Use 3.4.29 or newer before 3.5. On 3.5, check with `etcdutl check v2store`, and start each member once with a small --snapshot-count.',
+      'Use 3.4.29 or newer before 3.5. On 3.5, check with `etcdutl check v2store` (3.5.18 or newer), and start each member once with a small --snapshot-count.',
     story: 'The probe read the v2 store, which leaves an entry in the log that 3.6 does not accept.',
     sources: '#17009 #20870 #21849; etcdhttp/metrics.go: checkHealth',
     case: 'health-probe-of-3.4-17009',
@@ -63,7 +65,7 @@ export const UPGRADE_BUGS = {
     affects:
       'Clusters with --enable-v2 whose /health was requested on the client port since their last raft snapshot, even if they have no v2 keys. 3.6 exits with `detected disallowed v2 WAL`.',
     workaround:
-      'On 3.5, restart each member without --enable-v2 and with a small --snapshot-count, write some keys, and check with `etcdutl check v2store`. A snapshot alone does not help while probes run.',
+      'On 3.5, restart each member without --enable-v2 and with a small --snapshot-count, write some keys, and check with `etcdutl check v2store` (3.5.18 or newer). A snapshot alone does not help while probes run.',
     story: 'With the v2 API, the probe reads the v2 store. That leaves an entry in the log that 3.6 does not accept.',
     sources: '#20809 #20870 #21849; etcdhttp/health.go: HandleHealthForV2',
     case: 'health-probe-with-v2-api-20809',
