@@ -1,9 +1,9 @@
 // cli/diagnose/diagnose-command.ts: `etcdsim diagnose`: from a message or logs to the causes that fit.
 import {existsSync, readdirSync} from 'node:fs';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {isFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
-import {evidenceIn, withQuotedParts} from '../../commands/diagnose/evidence.ts';
+import {asMessage, evidenceIn} from '../../commands/diagnose/evidence.ts';
 import {fileSource, type LogSource} from '../../commands/diagnose/log-source.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
@@ -21,12 +21,18 @@ interface DiagnoseGiven extends ReproduceGiven {
 const MESSAGE = 'the message';
 const STANDARD_INPUT: LogSource = {name: 'standard input', open: () => process.stdin};
 const LIKE_PATH = /^\S*(?:[/\\]\S*|\.(?:log|txt|gz|json|out))$/;
+const IN_DATA_DIR = /(?:^|[/\\])member[/\\](?:snap|wal)$/;
 
 function sourcesOf(word: string): LogSource[] {
   if (word === '-') return [STANDARD_INPUT];
   if (!existsSync(word)) throw new InputError(`${word}: no such file; check the path, or put a message in quotes`);
   if (isFolder(word) !== true) return [fileSource(word)];
   const paths = readdirSync(word, {recursive: true, encoding: 'utf8'}).map((name) => join(word, name));
+  const inData = paths.find((path) => IN_DATA_DIR.test(path));
+  if (inData !== undefined)
+    throw new InputError(
+      `${dirname(dirname(inData))}: is a data directory, and etcd keeps no log of its messages there. \`etcdsim recover DIRS… BACKUPS…\` says whether each member would start, and tries the recoveries on copies`,
+    );
   return paths
     .filter((path) => isFolder(path) === false)
     .sort()
@@ -56,15 +62,15 @@ export async function diagnoseCommand(typed: readonly string[], given: DiagnoseG
   const sources =
     text === undefined
       ? (words.length === 0 ? ['-'] : words).flatMap(sourcesOf)
-      : [{name: MESSAGE, open: () => [Buffer.from(text.replace(/\s+/g, ' '))]}];
+      : [{name: MESSAGE, open: () => [Buffer.from(text)]}];
   const signatures = readSignatures();
-  const wanted = allPhrases(signatures, text !== undefined);
+  const wanted = allPhrases(signatures);
   const read = await evidenceIn(sources, wanted);
   if (read.lineCount === 0)
     throw new InputError(
       `${words.join(' ') || STANDARD_INPUT.name}: is empty; etcd logs to standard error, so add 2>&1 to the command that prints the log`,
     );
-  const seen = text === undefined ? read : withQuotedParts(read, {source: MESSAGE, number: 1, text}, wanted);
+  const seen = text === undefined ? read : asMessage(read, {source: MESSAGE, number: 1, text}, wanted);
   if (text !== undefined && !/\s/.test(text) && seen.phrases.size === 0)
     throw new InputError(`${text}: no such file; check the path, or give the whole message in quotes`);
   const evidence = release === undefined ? seen : {...seen, releases: [release]};

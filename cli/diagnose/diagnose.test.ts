@@ -1,5 +1,5 @@
 // `etcdsim diagnose` on logs as people have them.
-import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
@@ -7,6 +7,7 @@ import * as fc from 'fast-check';
 import {afterAll, afterEach, expect, test, vi} from 'vitest';
 import {PhraseSearch} from '../../commands/diagnose/phrase-search.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {squeezed} from '../../commands/diagnose/squeezed.ts';
 import {TROUBLES} from '../../commands/diagnose/troubles.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {diagnoseCommand} from './diagnose-command.ts';
@@ -52,6 +53,105 @@ test.each([
   expect(causes).toMatchObject([{id: 'already-bootstrapped', certainty: 'likely', lines: [{number: 3, count: 1}]}]);
 });
 
+const cutAt = (width) => LOG.replace(new RegExp(`.{${width}}(?!\n)`, 'g'), '$&\n');
+const inColour = (line) => JSON.stringify(JSON.parse(line), undefined, 2).replace(/"[^"]*"/g, '\x1b[0;32m$&\x1b[0m');
+
+test.each([
+  ...[40, 47, 61, 80].map((width) => [`cut at column ${width}`, cutAt(width)]),
+  ['wrapped at words', LOG.replace(/(.{30,}?) /g, '$1\n')],
+  ['with no-break spaces', LOG.replaceAll(' ', '\u00a0')],
+  ['with typographic quotes', LOG.replace(/"([^"]*)"/g, '“$1”')],
+  ['through jq -C', eachLine(inColour)],
+])('a pasted log %s', async (_, content) => {
+  const {releases, causes, stories} = await diagnosed([saved(content)]);
+  expect([releases, causes]).toMatchObject([['3.5.16'], [{id: 'already-bootstrapped', certainty: 'likely'}]]);
+  expect(stories[0].processes).toMatchObject([{end: {how: 'fatal', text: expect.stringMatching(/8e9e05c5/)}}]);
+});
+
+const SIGNAL = json('info', 'received signal; shutting down', {signal: 'terminated'});
+const READY = json('info', 'ready to serve client requests');
+const sync = (took) => json('warn', 'slow fdatasync', {took});
+const ofLines = (...lines) => [saved(lines.flat().join('\n'))];
+
+test('each process is told with its end, and a loop is one item', async () => {
+  const panic = [json('panic', 'something new', {error: 'a "reason"'}), 'panic: something new'];
+  const loop = Array.from({length: 500}, () => [START, ...panic]).flat();
+  const log = ofLines(START, READY, sync('1.5s'), sync('1m2s'), sync('900ms'), SIGNAL, START, loop, START, READY);
+  expect((await diagnosed(log)).stories[0].processes).toMatchObject([
+    {hasServed: true, stalls: [{took: '1m2s', seconds: 62, number: 4}], end: {how: 'signal', text: 'SIGTERM'}},
+    {start: {number: 7}, count: 1},
+    {count: 1, end: {how: 'panic'}},
+    {count: 499, end: {how: 'panic', text: 'something new: a "reason"'}},
+    {hasServed: true},
+  ]);
+  expect(await printed(log)).toMatch(/by SIGTERM.*without an end.*498 more times.*log ends.*No known cause/s);
+});
+
+test('a story has a limited size, and keeps an exit that occurs once', async () => {
+  const turns = Array.from({length: 50}, () => [START, SIGNAL, START, FATAL]).flat();
+  const {stories} = await diagnosed(ofLines(turns, START, json('fatal', 'only once'), turns));
+  expect(stories[0]).toMatchObject({processes: {length: 20}, omittedCount: 181});
+  expect(stories[0].processes.map(({end}) => end.text)).toContain('only once');
+});
+
+test('the members in one log have their own stories', async () => {
+  const {stories} = await diagnosed(ofLines(`a-1 | ${START}`, `b-1 | ${START}`, `a-1 | ${FATAL}`, `b-1 | ${SIGNAL}`));
+  expect(stories.map(({member, processes}) => [member, processes.map(({end}) => end.how)])).toEqual([
+    ['a-1', ['fatal']],
+    ['b-1', ['signal']],
+  ]);
+});
+
+test('the journal has no levels up to 3.4, so the line before an exit is quoted', async () => {
+  const lines = [
+    'etcd[7]: etcd Version: 3.3.25',
+    'etcd[7]: a reason',
+    'systemd[1]: etcd.service: Main process exited, code=exited',
+  ];
+  expect(await printed(ofLines(lines.map((line) => `Jan 01 00:00:00 node ${line}`)))).toMatch(
+    /started 3.3.25.*after: a reason/s,
+  );
+});
+
+test('only an exit at the line makes a cause likely', async () => {
+  const error = 'listen tcp 127.0.0.1:2380: bind: address already in use';
+  const certainty = async (...lines) => (await diagnosed(ofLines(...lines))).causes[0].certainty;
+  expect(await certainty(json('fatal', 'discovery failed', {error}))).toBe('likely');
+  expect(await certainty(json('warn', 'failed', {error}), json('fatal', 'something else'))).toBe('possible');
+});
+
+test('a cause comes before what follows from it, unless it is later', async () => {
+  const full = (ts) => json('warn', 'failed to save', {ts, error: 'write: no space left on device'});
+  const damaged = json('fatal', 'failed to read WAL, cannot be repaired', {error: 'walpb: crc mismatch'});
+  expect((await diagnosed(ofLines(full('2025-12-31T23:00:00Z'), damaged))).causes).toMatchObject([
+    {id: 'disk-full'},
+    {id: 'damaged-wal', follows: 'disk-full'},
+  ]);
+  expect((await idsFor(ofLines(damaged, full('2026-01-02T00:00:00Z'))))[0]).toBe('damaged-wal');
+});
+
+const opening = (error) => [json('panic', 'failed to open database', {error}), 'panic: failed to open database'];
+const ELECTION = json('info', '1a2b is starting a new election at term 2');
+
+test.each([
+  ['slow-disk', [sync('20s'), json('warn', 'failed to apply request', {error: 'lease not found'}), SIGNAL]],
+  ['stopped-from-outside', [START, READY, json('warn', 'apply request took too long', {took: '120ms'}), SIGNAL]],
+  [undefined, [START, SIGNAL, START, READY]],
+  ['no-quorum', [ELECTION, ELECTION, SIGNAL]],
+  [undefined, [ELECTION, json('info', 'raft.node: 1a2b elected leader 1a2b at term 3')]],
+  [undefined, [json('warn', 'failed', {error: 'dial tcp [::1]:2380: connect: cannot assign requested address'})]],
+  ['locked-database', [START, json('info', 'db file is flocked by another process, or taking too long')]],
+  ['unfit-file-system', opening('errno 524')],
+  ['data-directory', opening('open /data/member/snap/db: permission denied')],
+  ['20494', [json('error', 'failed to update storage version', {error: 'missing confstate information'})]],
+  ['change-rejected', ['Error: etcdserver: unhealthy cluster']],
+  [
+    'changed-address',
+    ['INFO[0005] Failed to test data store connection: this server is a not a member of the etcd cluster.'],
+  ],
+  ['unknown-host', ['etcd 01:02:03.04 ERROR ==> Headless service domain does not have an IP per initial member']],
+])('the first cause is %s (%#)', async (id, lines) => expect((await idsFor(ofLines(lines)))[0]).toBe(id));
+
 test('lines are found across the pieces of a stream, and in several files', async () => {
   const paths = [saved(`${START}\n`), saved(`${`${USUAL}\n${FATAL}\n`.repeat(20_000)}`)];
   const {causes, lineCount} = await diagnosed(paths);
@@ -86,6 +186,9 @@ test.each([
   [() => ['missing'], {}, 'no such file'],
   [() => [saved('')], {}, 'is empty'],
   [() => [saved(Buffer.alloc(4096))], {}, 'neither text nor gzip'],
+  [() => [saved(Buffer.from('28b52ffd2400616263646566', 'hex'))], {}, 'zstdcat'],
+  [() => [saved(gzipSync(`${'m1.log'.padEnd(257, '\0')}ustar`))], {}, 'is an archive'],
+  [() => [join(mkdirSync(join(root, 'm1/member/wal'), {recursive: true}))], {}, 'etcdsim recover'],
   [() => ['a message'], {release: '3.5'}, 'with its patch'],
   [() => [], {reproduce: 'other'}, 'use one of'],
   [() => [], {reproduce: 'quota'}, 'add --binary'],
@@ -95,20 +198,22 @@ test.each([
 
 test('the signatures are those of the present causes', () => {
   const {troubles, bugs} = readSignatures();
-  expect(Object.keys(troubles)).toEqual([...TROUBLES.keys()]);
+  expect(Object.keys(troubles)).toEqual([...TROUBLES].flatMap(([id, {provocations}]) => (provocations ? id : [])));
+  expect([...TROUBLES.values()].flatMap(({leadsTo = []}) => leadsTo).filter((id) => !TROUBLES.has(id))).toEqual([]);
   expect(Object.keys(bugs).filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
 });
 
 test('the search finds each occurrence of each phrase once', () => {
-  const phrases = allPhrases(readSignatures(), true);
+  const phrases = allPhrases(readSignatures());
   const search = new PhraseSearch(phrases);
+  const forms = phrases.map(squeezed);
   const part = fc.oneof(fc.constantFrom(...phrases), fc.stringMatching(/^[a-z ]{0,12}$/));
   const property = fc.property(fc.array(part), (parts) => {
-    const text = parts.join('');
+    const text = squeezed(parts.join(''));
     const found = [];
-    search.each(Buffer.from(text.toUpperCase()), (phrase, at) => found.push(`${at} ${phrase}`));
+    search.each(Buffer.from(text), (phrase, at) => found.push(`${at} ${phrase}`));
     const expected = [...text].flatMap((_, at) =>
-      phrases.filter((one) => text.startsWith(one, at)).map((one) => `${at} ${one}`),
+      phrases.filter((_, i) => text.startsWith(forms[i], at)).map((one) => `${at} ${one}`),
     );
     expect(found.sort()).toEqual(expected.sort());
   });

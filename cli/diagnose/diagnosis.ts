@@ -3,18 +3,21 @@ import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
 import type {Evidence} from '../../commands/diagnose/evidence.ts';
 import type {FittingCause} from '../../commands/diagnose/rank.ts';
+import type {MemberStory} from '../../commands/diagnose/story.ts';
 import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isReleased, newestOf, releaseOfMinorBefore, SIMULATED} from '../../server-core/release/released.ts';
 import {field} from '../output/field.ts';
 import {programName} from '../program-name.ts';
+import {storyLines} from './story-lines.ts';
 
 interface NamedCause extends FittingCause {
   readonly title: string;
   /** How to tell it from the others. */
   readonly check: string;
   readonly remedy: string;
+  /** Empty if no run provokes it. */
   readonly reproduce: string;
   /** Of a bug. */
   readonly releases?: string;
@@ -25,6 +28,7 @@ interface Diagnosis {
   readonly lineCount: number;
   /** The most likely one first. */
   readonly causes: readonly NamedCause[];
+  readonly stories: readonly MemberStory[];
 }
 
 function named(cause: FittingCause, releases: readonly string[]): NamedCause {
@@ -35,6 +39,7 @@ function named(cause: FittingCause, releases: readonly string[]): NamedCause {
     return {...cause, title: bug.title, releases: bug.releases, check: bug.affects, remedy: bug.workaround, reproduce};
   }
   const {title, check, remedy, provocations, needsOlder} = must(TROUBLES.get(id), 'a signature has its cause', {id});
+  if (provocations === undefined) return {...cause, title, check, remedy, reproduce: ''};
   const canRun = (release: string): boolean =>
     isReleased(release) && provocations.some((one) => canRunOn(one, release));
   const release = [...[...SIMULATED.values()].flat(), ...releases].findLast(canRun) ?? newestOf();
@@ -43,15 +48,17 @@ function named(cause: FittingCause, releases: readonly string[]): NamedCause {
   return {...cause, title, check, remedy, reproduce};
 }
 
-export const diagnosisOf = ({releases, lineCount}: Evidence, causes: readonly FittingCause[]): Diagnosis => ({
+export const diagnosisOf = ({releases, lineCount, stories}: Evidence, causes: readonly FittingCause[]): Diagnosis => ({
   releases,
   lineCount,
   causes: causes.map((cause) => named(cause, releases)),
+  stories,
 });
 
 function causeLines(
-  {kind, id, certainty, title, lines, releases, check, remedy, reproduce}: NamedCause,
+  {kind, id, certainty, title, lines, releases, check, remedy, reproduce, follows}: NamedCause,
   i: number,
+  all: readonly NamedCause[],
 ): string[] {
   const shown = lines.map(({source, number, count, text}) =>
     printable(`  ${source}:${number}${count === 1 ? '' : ` (${grouped(count)} times)`}: ${text}`),
@@ -61,20 +68,42 @@ function causeLines(
     `${i + 1}. ${certainty === 'likely' ? 'Likely' : 'Possibly'}${kind === 'bug' ? ` the known bug ${id}` : ''}: ${title}`,
     ...shown,
     ...(releases === undefined ? [] : field('releases', releases)),
+    ...(follows === undefined
+      ? []
+      : field(
+          'follows',
+          `It can be a consequence of ${all.findIndex((one) => one.id === follows) + 1}, so begin there.`,
+        )),
     ...field('to tell', check),
     ...field('what to do', remedy),
-    `reproduce   ${reproduce}`,
+    ...(reproduce === '' ? [] : [`reproduce   ${reproduce}`]),
   ];
 }
 
-export function diagnosisLines({releases, lineCount, causes}: Diagnosis): string[] {
+/** The place of the last exit, if no cause has the line of any. */
+function unexplainedExit(stories: readonly MemberStory[], causes: readonly NamedCause[]): string | undefined {
+  const explained = new Set(causes.flatMap(({lines}) => lines.map(({source, number}) => `${source}:${number}`)));
+  const exitsOf = ({source, processes}: MemberStory): string[] =>
+    processes.flatMap(({end}) => (end?.how === 'fatal' || end?.how === 'panic' ? `${source}:${end.number}` : []));
+  // Members that exit alike share the one line that is shown.
+  const exits = stories.flatMap(exitsOf);
+  return exits.some((place) => explained.has(place)) ? undefined : exits.at(-1);
+}
+
+export function diagnosisLines({releases, lineCount, causes, stories}: Diagnosis): string[] {
   const release =
     releases.length === 0 ? 'The release is not shown; add --release to rule out bugs.' : `etcd ${listed(releases)}.`;
-  const read = `Read ${counted(lineCount, 'line')}. ${release}`;
-  if (causes.length > 0) return [read, ...causes.flatMap(causeLines)];
+  const read = [`Read ${counted(lineCount, 'line')}. ${release}`, ...storyLines(stories)];
+  const unknown = unexplainedExit(stories, causes);
+  if (unknown !== undefined)
+    read.push(
+      '',
+      printable(`No known cause has the words of the exit at ${unknown}. Begin with them: they are its reason.`),
+    );
+  if (causes.length > 0 || unknown !== undefined) return [...read, ...causes.flatMap(causeLines)];
   const bugs = `${programName()} known-bugs${releases.length === 0 ? '' : ` --release ${releases.at(-1)}`}`;
   return [
-    read,
+    ...read,
     '',
     'Nothing known fits. Lines that healthy clusters print too, such as lost connections and elections, are no evidence.',
     `Add the logs of the other members, from before the trouble began. Many bugs leave no line at all; \`${bugs}\` lists them.`,

@@ -22,8 +22,11 @@ export async function reproduce(
   {reproduce: id, binary = [], out = DEFAULT_OUT}: ReproduceGiven,
 ): Promise<string> {
   if (id === undefined) throw new InputError('--binary and --out are for --reproduce; add it, or omit them');
-  const trouble = TROUBLES.get(id);
-  if (trouble === undefined) throw new InputError(`--reproduce ${id}: use one of ${[...TROUBLES.keys()].join(', ')}`);
+  const provocations = TROUBLES.get(id)?.provocations;
+  if (provocations === undefined) {
+    const ids = [...TROUBLES].flatMap(([one, trouble]) => (trouble.provocations === undefined ? [] : one));
+    throw new InputError(`--reproduce ${id}: use one of ${ids.join(', ')}`);
+  }
   if (logs.length > 0) throw new InputError('--reproduce makes its own logs; omit the other arguments');
   if (binary.length === 0) throw new InputError('--reproduce runs real etcd; add --binary with a release or a path');
   requireFolder(out, '--out');
@@ -32,11 +35,9 @@ export async function reproduce(
     [...binaries.keys()].sort((a, b) => compareReleases(releaseOf(a), releaseOf(b))).at(-1),
     'there is a binary',
   );
-  const possible = trouble.provocations.filter((one) => canRunOn(one, release));
+  const possible = provocations.filter((one) => canRunOn(one, release));
   if (possible.length === 0)
-    throw new InputError(
-      `--reproduce ${id}: ${release} cannot have it; use ${trouble.provocations[0]?.since ?? newestOf()}`,
-    );
+    throw new InputError(`--reproduce ${id}: ${release} cannot have it; use ${provocations[0]?.since ?? newestOf()}`);
   const texts: [string, string][] = [];
   for (const [i, provocation] of possible.entries())
     for (const [member, text] of await provoke(provocation, release, binaries))

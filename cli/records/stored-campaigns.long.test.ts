@@ -111,7 +111,9 @@ test('the same message has the diagnosis of 0.4.0', async () => {
   const {stdout} = await etcdsim('diagnose', 'mvcc: database space exceeded', '--json');
   // The package was started with npx.
   const stored = readFileSync(unpackStored()('0.4.0/diagnose.json'), 'utf8').replaceAll('npx etcdsim', programName());
-  expect(JSON.parse(stdout)).toMatchObject(JSON.parse(stored));
+  // Advice may get better.
+  const anyRemedy = (key, value) => (key === 'remedy' ? expect.any(String) : value);
+  expect(JSON.parse(stdout)).toMatchObject(JSON.parse(stored, anyRemedy));
 });
 
 test.skipIf(programs === undefined)('the dump of a queue has all its results, and serves a new campaign', async () => {

@@ -10,7 +10,7 @@ import {diagnosisOf} from '../diagnose/diagnosis.ts';
 export async function seenInLogs(paths: readonly string[]): Promise<{releases: string[]; notes: string[]}> {
   if (paths.length === 0) return {releases: [], notes: []};
   const signatures = readSignatures();
-  const evidence = await evidenceIn(paths.map(fileSource), allPhrases(signatures, false));
+  const evidence = await evidenceIn(paths.map(fileSource), allPhrases(signatures));
   const [first] = diagnosisOf(evidence, fittingCauses(evidence, signatures)).causes;
   const found = first === undefined ? 'no cause that is known' : `a ${first.certainty} cause: ${first.title}`;
   const note = `The logs show ${found}. \`etcdsim diagnose\` has more; a recovery does not remove a cause outside the data.`;

@@ -1,7 +1,11 @@
-// commands/diagnose/evidence.ts: what logs contain: the phrases of signatures, and the releases. Nothing is parsed, so
-// it does not matter what journalctl, kubectl or Compose put around a line, or where it is cut off.
+// commands/diagnose/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story of each member.
+// Only the few entries with such a phrase are examined, so it does not matter what else is around them.
+import {beginsEntry, ENTRY_LINES_MAX, entryAt, type Level, levelOf, memberOf, timeOf} from './entry.ts';
+import {EVENT_PHRASES, type Event, eachLevelMark, isStall, releaseIn, tell, tookAfter} from './events.ts';
 import {bytesOfLog, type LogSource} from './log-source.ts';
 import {PhraseSearch} from './phrase-search.ts';
+import {SqueezedLines, squeezed} from './squeezed.ts';
+import {type MemberStory, StoryWriter} from './story.ts';
 
 export interface SeenLine {
   readonly source: string;
@@ -9,81 +13,165 @@ export interface SeenLine {
   readonly text: string;
 }
 
+/** An entry with a phrase. */
+export interface Sample extends SeenLine {
+  readonly level: Level;
+  readonly time: string | undefined;
+}
+
+export interface Sighting {
+  /** The first entries that have the phrase, and the first exits. */
+  readonly samples: Sample[];
+  count: number;
+  /** By source: the number of its last line. */
+  readonly lastLines: Map<string, number>;
+}
+
 export interface Evidence {
-  /** By phrase: its first line, and how often it occurs. */
-  readonly phrases: ReadonlyMap<string, {readonly first: SeenLine; readonly count: number}>;
+  readonly phrases: ReadonlyMap<string, Sighting>;
   /** In the order in which they appear. */
   readonly releases: readonly string[];
   readonly lineCount: number;
+  readonly stories: readonly MemberStory[];
+  /** The user has singled this text out. */
+  readonly isMessage?: true;
 }
 
-/** What stands before the release at each start. The second one is also escaped, in the JSON of Docker and journalctl. */
-const BEFORE_RELEASE = ['etcd version: ', 'etcd-version', 'local-server-version', 'starting server... [version: '];
-const RELEASE = /^[\\": ]*(\d\.\d{1,2}\.\d{1,3})\b/;
 const RELEASES_MAX = 20;
+const MEMBERS_MAX = 20;
+const SAMPLES_MAX = 12;
 const NEWLINE = 10;
+const ESCAPE = 27;
 /** A longer line is searched in pieces. */
 const LINE_SIZE_MAX = 1 << 20;
-/** How much of a line is kept before and after its phrase. */
+/** How much of an entry is kept before and after its phrase. */
 const SHOWN = {before: 220, after: 260};
+const COLOUR = new RegExp(`${String.fromCharCode(ESCAPE)}\\[[\\d;]*[mK]`, 'g');
 
-function countLines(bytes: Buffer, end: number): number {
-  let count = 0;
-  for (let at = bytes.indexOf(NEWLINE); at >= 0 && at < end; at = bytes.indexOf(NEWLINE, at + 1)) count++;
-  return count;
+export const isExit = ({level}: {readonly level: Level}): boolean => level === 'fatal' || level === 'panic';
+
+function textAround(text: string, phrase: string): string {
+  const letters = [...phrase.replace(/[^a-z\d]/g, '')].join('\\W*');
+  const at = Math.max(0, text.search(new RegExp(letters, 'i')));
+  const [from, to] = [Math.max(0, at - SHOWN.before), at + SHOWN.after];
+  const shown = `${from > 0 ? '…' : ''}${text.slice(from, to)}${to < text.length ? '…' : ''}`;
+  // A slice would keep its whole entry in memory.
+  return Buffer.from(shown.replace(/, ?"stacktrace":.*/, '…')).toString();
 }
 
-function textAround(bytes: Buffer, at: number): string {
-  const start = bytes.lastIndexOf(NEWLINE, at) + 1;
-  const next = bytes.indexOf(NEWLINE, at);
-  const end = next < 0 ? bytes.length : next;
-  const [from, to] = [Math.max(start, at - SHOWN.before), Math.min(end, at + SHOWN.after)];
-  const text = `${from > start ? '…' : ''}${bytes.toString('utf8', from, to).trim()}${to < end ? '…' : ''}`;
-  return text.replace(/,\\?"stacktrace\\?":.*/s, '…');
+const withoutColours = (bytes: Buffer): Buffer =>
+  bytes.includes(ESCAPE) ? Buffer.from(bytes.toString('latin1').replace(COLOUR, ''), 'latin1') : bytes;
+
+/** Before the last entry, which may go on in the next chunk. */
+function endOfWholeEntries(bytes: Buffer): number {
+  const lastLine = bytes.lastIndexOf(NEWLINE) + 1;
+  if (bytes.length - lastLine > LINE_SIZE_MAX * 2) return bytes.length - LINE_SIZE_MAX;
+  for (let [end, i] = [lastLine, 0]; end > 1 && i < ENTRY_LINES_MAX && lastLine - end < LINE_SIZE_MAX; i++) {
+    const start = bytes.lastIndexOf(NEWLINE, end - 2) + 1;
+    if (beginsEntry(withoutColours(bytes.subarray(start, end - 1)).toString())) return start;
+    end = start;
+  }
+  return lastLine;
+}
+
+async function* piecesOf(source: LogSource): AsyncGenerator<SqueezedLines> {
+  let rest: Buffer = Buffer.alloc(0);
+  for await (const chunk of bytesOfLog(source)) {
+    const bytes = Buffer.concat([rest, chunk]);
+    const end = endOfWholeEntries(bytes);
+    yield new SqueezedLines(withoutColours(bytes.subarray(0, end)));
+    rest = bytes.subarray(end);
+  }
+  yield new SqueezedLines(withoutColours(rest));
+}
+
+type Hit = readonly [phrase: string, start: number, end: number];
+
+/** By the index of each of their lines. */
+function eventsIn(lines: SqueezedLines, hits: readonly Hit[]): Map<number, Event> {
+  const events = new Map<number, Event>();
+  const eventAt = (offset: number): Event => {
+    const index = lines.indexAt(offset);
+    const known = events.get(index);
+    if (known !== undefined) return known;
+    const entry = entryAt(lines, index);
+    const before = (): string | undefined => (entry.first === 0 ? undefined : entryAt(lines, entry.first - 1).text);
+    const event = {entry, level: levelOf(entry.text), phrases: [], took: undefined, before};
+    for (let i = entry.first; i <= entry.last; i++) if (!events.has(i)) events.set(i, event);
+    return event;
+  };
+  eachLevelMark(lines.bytes, eventAt);
+  for (const [phrase, start, end] of hits) {
+    const took = isStall(phrase) ? tookAfter(lines.bytes, end) : undefined;
+    if (isStall(phrase) && took === undefined) continue;
+    const event = eventAt(start);
+    event.phrases.push(phrase);
+    event.took ??= took;
+  }
+  return events;
 }
 
 /** Throws InputError. */
 export async function evidenceIn(sources: readonly LogSource[], wanted: readonly string[]): Promise<Evidence> {
-  const search = new PhraseSearch([...wanted, ...BEFORE_RELEASE]);
-  const phrases = new Map<string, {readonly first: SeenLine; count: number}>();
+  const [ofCauses, ofEvents] = [new Set(wanted), new Set(EVENT_PHRASES)];
+  const search = new PhraseSearch([...new Set([...ofCauses, ...ofEvents])]);
+  const phrases = new Map<string, Sighting>();
   const releases = new Set<string>();
+  const stories: MemberStory[] = [];
   let lineCount = 0;
   for (const source of sources) {
+    const {name} = source;
     const linesBefore = lineCount;
-    const scan = (bytes: Buffer): void => {
-      search.each(bytes, (phrase, at) => {
-        const known = phrases.get(phrase);
-        if (known !== undefined) known.count++;
-        else if (BEFORE_RELEASE.includes(phrase)) {
-          const [, release] = RELEASE.exec(bytes.toString('latin1', at + phrase.length, at + phrase.length + 20)) ?? [];
-          if (release !== undefined && releases.size < RELEASES_MAX) releases.add(release);
-        } else {
-          const number = lineCount - linesBefore + countLines(bytes, at) + 1;
-          phrases.set(phrase, {first: {source: source.name, number, text: textAround(bytes, at)}, count: 1});
-        }
-      });
-      lineCount += countLines(bytes, bytes.length);
+    const writers = new Map<string | undefined, StoryWriter>();
+    const writerOf = (text: string): StoryWriter => {
+      const named = memberOf(text);
+      const member = writers.size < MEMBERS_MAX || writers.has(named) ? named : undefined;
+      const writer = writers.get(member) ?? new StoryWriter(name, member);
+      writers.set(member, writer);
+      return writer;
     };
-    let rest: Buffer = Buffer.alloc(0);
-    for await (const chunk of bytesOfLog(source)) {
-      const bytes = Buffer.concat([rest, chunk]);
-      const end = Math.max(
-        bytes.lastIndexOf(NEWLINE) + 1,
-        bytes.length > LINE_SIZE_MAX * 2 ? bytes.length - LINE_SIZE_MAX : 0,
+    for await (const lines of piecesOf(source)) {
+      const firstNumber = lineCount - linesBefore + 1;
+      const hits: Hit[] = [];
+      search.each(lines.bytes, (...hit) => hits.push(hit));
+      const events = eventsIn(
+        lines,
+        hits.filter(([phrase]) => ofEvents.has(phrase)),
       );
-      scan(bytes.subarray(0, end));
-      rest = bytes.subarray(end);
+      for (const event of [...new Set(events.values())].sort((a, b) => a.entry.first - b.entry.first)) {
+        const release = releaseIn(event.entry);
+        if (release !== undefined && releases.size < RELEASES_MAX) releases.add(release);
+        tell(() => writerOf(event.entry.text), event, firstNumber + event.entry.first);
+      }
+      for (const [phrase, start] of hits) {
+        if (!ofCauses.has(phrase)) continue;
+        const index = lines.indexAt(start);
+        const seen: Sighting = phrases.get(phrase) ?? {samples: [], count: 0, lastLines: new Map()};
+        if (seen.count++ === 0) phrases.set(phrase, seen);
+        seen.lastLines.set(name, firstNumber + index);
+        const event = events.get(index);
+        if (seen.samples.length >= SAMPLES_MAX * (event !== undefined && isExit(event) ? 2 : 1)) continue;
+        const {first, text} = event?.entry ?? entryAt(lines, index);
+        const place = {source: name, number: firstNumber + first, time: timeOf(text)};
+        seen.samples.push({...place, text: textAround(text, phrase), level: levelOf(text)});
+      }
+      lineCount += lines.count;
     }
-    if (rest.length > 0) scan(Buffer.concat([rest, Buffer.of(NEWLINE)]));
+    stories.push(...[...writers.values()].map((writer) => writer.finish()));
   }
-  return {phrases, releases: [...releases], lineCount};
+  return {phrases, releases: [...releases], lineCount, stories};
 }
 
 /** People also quote only a part of a message. */
-export function withQuotedParts(evidence: Evidence, line: SeenLine, wanted: readonly string[]): Evidence {
-  const quoted = line.text.toLowerCase().replace(/\s+/g, ' ').trim();
+export function asMessage(evidence: Evidence, line: SeenLine, wanted: readonly string[]): Evidence {
+  const quoted = squeezed(line.text);
   const isPart = (phrase: string): boolean =>
-    quoted.includes(' ') && phrase.includes(quoted) && 2 * quoted.length >= phrase.length;
-  const parts = wanted.filter(isPart).map((phrase) => [phrase, {first: line, count: 1}] as const);
-  return {...evidence, phrases: new Map([...parts, ...evidence.phrases])};
+    /\S\s+\S/.test(line.text) && squeezed(phrase).includes(quoted) && 2 * quoted.length >= squeezed(phrase).length;
+  const seen: Sighting = {
+    samples: [{...line, level: 'unknown', time: undefined}],
+    count: 1,
+    lastLines: new Map([[line.source, line.number]]),
+  };
+  const parts = wanted.filter(isPart).map((phrase) => [phrase, seen] as const);
+  return {...evidence, phrases: new Map([...parts, ...evidence.phrases]), isMessage: true};
 }

@@ -4,7 +4,7 @@ import {pipeline} from 'node:stream';
 import {constants, createGunzip} from 'node:zlib';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {InputError} from '../../base/input-error.ts';
-import {formatOfHead} from '../etcd-files/file-format.ts';
+import {type FileFormat, formatOfHead} from '../etcd-files/file-format.ts';
 
 export interface LogSource {
   readonly name: string;
@@ -15,6 +15,15 @@ const CHUNK_SIZE = 1 << 20;
 const HEAD_SIZE = 512;
 /** A power cut can leave some zeros in a log. */
 const CONTROL_PART_MAX = 0.1;
+
+const ARCHIVE =
+  'is an archive; unpack it, and give the logs in it. If it has a data directory or a backup, give it to `etcdsim recover`';
+const REFUSALS: Partial<Readonly<Record<FileFormat, string>>> = {
+  tar: ARCHIVE,
+  zip: ARCHIVE,
+  packed: 'is compressed, but not with gzip; unpack it, or pipe in what `zstdcat`, `xzcat` or `bzcat` prints',
+  bolt: 'is a database or a backup, not a log; `etcdsim data-dir inspect` examines it, and `etcdsim recover` tries to recover from it',
+};
 
 export const fileSource = (path: string): LogSource => ({
   name: path,
@@ -44,7 +53,10 @@ const isText = (head: Buffer): boolean =>
 
 async function* decoded(chunks: ReturnType<LogSource['open']>, name: string): AsyncGenerator<Buffer> {
   const [head, all] = await peeked(chunks);
-  if (formatOfHead(head) === 'gzip') {
+  const format = formatOfHead(head);
+  const refusal = REFUSALS[format];
+  if (refusal !== undefined) throw new InputError(`${name}: ${refusal}`);
+  if (format === 'gzip') {
     // With this, a file that was cut off gives what it has.
     const gunzip = createGunzip({chunkSize: CHUNK_SIZE, finishFlush: constants.Z_SYNC_FLUSH});
     return yield* decoded(

@@ -3,6 +3,7 @@ import type {Client} from '../../library/api/client.ts';
 import type {Flags} from '../../library/api/member.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
+import type {MemberStory} from './story.ts';
 
 /** What is wrong with the certificate of a member. */
 export type BadCertificate = 'other-ca' | 'other-name' | 'no-name' | 'expired' | 'server-only' | 'other-key';
@@ -46,16 +47,38 @@ export interface Provocation {
   readonly run: (stage: Stage) => Promise<unknown>;
 }
 
+/** In lower case. With further words, it counts only in an entry that has one of them too. */
+export type ReportedPhrase = string | readonly [phrase: string, ...words: string[]];
+
+/** Phrases that no run here prints, or that say more than a run can show. They come from source code and public reports. */
+export interface Reported {
+  /** They count like the words of an exit. */
+  readonly decisive?: readonly ReportedPhrase[];
+  readonly other?: readonly ReportedPhrase[];
+  /** They count if there is little else. */
+  readonly weak?: readonly ReportedPhrase[];
+  /** The phrases above do not count if one of these follows them in their log. */
+  readonly until?: readonly string[];
+  /** An entry with one of these words is no evidence for the cause, whatever its phrase. */
+  readonly except?: readonly string[];
+}
+
 export interface Trouble {
   readonly title: string;
   /** How to tell it from similar causes. */
   readonly check: string;
+  /** With `copyFirst`, if it removes or overwrites data. */
   readonly remedy: string;
   /** Other causes often lead to it, so its lines are weaker evidence, and no evidence for them. */
   readonly isSymptom?: true;
   /** Its runs need a binary of the previous minor release too. */
   readonly needsOlder?: true;
-  readonly provocations: readonly Provocation[];
+  readonly provocations?: readonly Provocation[];
+  readonly reported?: Reported;
+  /** Ids of the causes that can follow from it. It is ranked above them, unless it appears later. */
+  readonly leadsTo?: readonly string[];
+  /** A factor for its phrases, in place of that of a symptom. Below 1, it explains no other cause. */
+  readonly weigh?: (stories: readonly MemberStory[]) => number;
 }
 
 export type Troubles = Readonly<Record<string, Trouble>>;

@@ -4,12 +4,15 @@ import {isSince} from '../../server-core/release/release.ts';
 import type {Provocation, Trouble} from './trouble.ts';
 import {CERTIFICATE_TROUBLES} from './troubles/certificates.ts';
 import {FILE_TROUBLES} from './troubles/files.ts';
+import {MACHINE_TROUBLES} from './troubles/machine.ts';
 import {MEMBER_TROUBLES} from './troubles/members.ts';
 import {OPERATION_TROUBLES} from './troubles/operation.ts';
 import {REQUEST_TROUBLES} from './troubles/requests.ts';
 import {SETTING_TROUBLES} from './troubles/settings.ts';
+import {TOOL_TROUBLES} from './troubles/tools.ts';
+import {WRAPPER_TROUBLES} from './troubles/wrappers.ts';
 
-export const TROUBLES: ReadonlyMap<string, Trouble> = new Map(
+export const TROUBLES: ReadonlyMap<string, Trouble> = new Map<string, Trouble>(
   Object.entries({
     ...SETTING_TROUBLES,
     ...MEMBER_TROUBLES,
@@ -17,6 +20,9 @@ export const TROUBLES: ReadonlyMap<string, Trouble> = new Map(
     ...OPERATION_TROUBLES,
     ...REQUEST_TROUBLES,
     ...CERTIFICATE_TROUBLES,
+    ...MACHINE_TROUBLES,
+    ...WRAPPER_TROUBLES,
+    ...TOOL_TROUBLES,
   }),
 );
 

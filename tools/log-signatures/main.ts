@@ -47,10 +47,11 @@ await runTool('log-signatures', async () => {
   const healthy = (await logsOf('healthy', HEALTHY_RUNS)).map(([, log]) => log);
   const troubles = new Map<string, Complaint[]>();
   for (const [id, {provocations}] of TROUBLES)
-    troubles.set(
-      id,
-      (await logsOf(id, provocations)).flatMap(([member, log]) => complaintsIn(log, member)),
-    );
+    if (provocations !== undefined)
+      troubles.set(
+        id,
+        (await logsOf(id, provocations)).flatMap(([member, log]) => complaintsIn(log, member)),
+      );
   const bugs = new Map<string, BugRun>();
   for (const [id, bug] of KNOWN_BUGS)
     if (bug.case !== undefined) bugs.set(id, await kept(`bug-${id}`, () => runOfBug(id)));

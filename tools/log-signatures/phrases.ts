@@ -1,6 +1,6 @@
 // tools/log-signatures/phrases.ts: the parts of etcd's warnings and errors that are the same in every cluster.
 import {isAboutFlags} from '../../cluster/binary/last-words.ts';
-import {PHRASE_LENGTH_MIN} from '../../commands/diagnose/phrase-search.ts';
+import {isLongEnough} from '../../commands/diagnose/phrase-search.ts';
 
 export interface Complaint {
   readonly text: string;
@@ -45,6 +45,7 @@ const VARIABLE =
 /** Errors are wrapped in others, in different ways in each release. */
 const BETWEEN_PARTS = /\0|[:;,.?] |[()"\n\u00a0]|[^ -~]/;
 
+const LENGTH_MIN = 12;
 /** A shorter phrase can occur in any log by chance. */
 const DISTINCT_LENGTH = 21;
 
@@ -66,6 +67,6 @@ export function phrasesIn({text, isHeading = false}: Complaint): string[] {
   // A client gets an error with more words than the one that a healthy member logs.
   const whole = /^etcdserver: [a-z ]+: [a-z ]+$/.test(text) ? [text] : [];
   return [...whole, ...distinct, ...short.filter((part) => part.includes(' ')).map(withPackage)].filter(
-    (part) => part.length >= PHRASE_LENGTH_MIN && part.includes(' '),
+    (part) => part.length >= LENGTH_MIN && isLongEnough(part) && part.includes(' '),
   );
 }

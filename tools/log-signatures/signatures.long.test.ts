@@ -16,15 +16,19 @@ const signatures = readSignatures();
 
 async function causesOf(texts, isMessage = false) {
   const sources = [...texts].map((text) => ({name: 'log', open: () => [Buffer.from(text)]}));
-  return fittingCauses(await evidenceIn(sources, allPhrases(signatures, isMessage)), signatures).map(({id}) => id);
+  const evidence = await evidenceIn(sources, allPhrases(signatures));
+  return fittingCauses({...evidence, ...(isMessage && {isMessage})}, signatures).map(({id}) => id);
 }
 
 const withBinaries = test.skipIf(BINARIES.size < 2);
 
-withBinaries.each([...TROUBLES])('the logs of %s name it first', async (id, {provocations: [first]}) => {
-  const logs = await provoke(first, RELEASE, BINARIES);
-  expect((await causesOf(logs.values(), signatures.troubles[id].other.length === 0))[0]).toBe(id);
-});
+withBinaries.each([...TROUBLES].filter(([, {provocations}]) => provocations !== undefined))(
+  'the logs of %s name it first',
+  async (id, {provocations: [first]}) => {
+    const logs = await provoke(first, RELEASE, BINARIES);
+    expect((await causesOf(logs.values(), signatures.troubles[id].other.length === 0))[0]).toBe(id);
+  },
+);
 
 withBinaries('the logs of a cluster with restarts name nothing', async () => {
   expect(await causesOf((await provoke(HEALTHY_RUNS[0], RELEASE, BINARIES)).values())).toEqual([]);

@@ -16,13 +16,18 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'Run `openssl verify -CAfile CA CERTIFICATE` with the files of both sides. "remote error" is the view of the side that was rejected.',
     remedy:
-      'Give all members and clients the same CA, and certificates from it. Put intermediate CAs into the file of the certificate.',
+      'If the files are right, restart etcd: it reads a new certificate for each connection, but its CA only at the start. Otherwise give all members and clients the same CA, and certificates from it. Put intermediate CAs into the file of the certificate.',
+    reported: {other: ['tls: unknown certificate authority']},
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [restartedWith({certificate: 'other-ca'})],
   },
   'expired-certificate': {
     title: 'A certificate has expired, or the clock is wrong',
     check: 'Compare `openssl x509 -noout -dates -in CERTIFICATE` with `date`, also for the CA and for clients.',
-    remedy: 'Renew it, with kubeadm by `kubeadm certs renew all`, and restart the programs that use it.',
+    remedy:
+      'Renew it, with kubeadm by `kubeadm certs renew all`, and restart the programs that use it. k3s and RKE2 renew theirs at a restart.',
+    reported: {decisive: ['certificate has expired or is not yet valid'], other: ['tls: expired certificate']},
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [restartedWith({certificate: 'expired'})],
   },
   'certificate-names': {
@@ -30,6 +35,7 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'Compare `openssl x509 -noout -ext subjectAltName` with the URLs, and with the address from which the peer connects.',
     remedy: 'Issue it again with all names and addresses as subject alternative names. The CN does not count.',
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [
       restartedWith({certificate: 'other-name'}),
       restartedWith({certificate: 'no-name'}),
@@ -50,6 +56,7 @@ export const CERTIFICATE_TROUBLES = {
     check:
       '`openssl x509 -noout -ext extendedKeyUsage` lacks "Web Client Authentication". A member is also a client of its peers and of itself.',
     remedy: 'Issue it again with both serverAuth and clientAuth.',
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [restartedWith({certificate: 'server-only'})],
   },
   'no-client-certificate': {
@@ -57,6 +64,8 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'The address in the message shows who it is. With a trusted CA, etcd demands a certificate even without --client-cert-auth.',
     remedy: 'Give it a certificate, as with `etcdctl --cert --key`. Let probes use a URL of --listen-metrics-urls.',
+    reported: {other: ['tls: certificate required']},
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [
       restartedWith({
         flags: {'peer-cert-file': undefined, 'peer-key-file': undefined, 'listen-peer-urls': 'http://0.0.0.0:2390'},
@@ -67,6 +76,13 @@ export const CERTIFICATE_TROUBLES = {
     title: 'The certificate or its key is missing, or they do not belong together',
     check: 'Look at the paths as the process sees them, and compare the public keys of both files with `openssl`.',
     remedy: 'Give each https listener a certificate with its own key, in files that the user of etcd can read.',
+    reported: {
+      decisive: [
+        ['no such file or directory', '.crt:', '.key:', '.pem:'],
+        ['permission denied', '.crt:', '.key:', '.pem:'],
+        'keyfile and certfile must both be present',
+      ],
+    },
     provocations: [
       restartedWith({certificate: 'other-key'}),
       restartedWith({flags: {'peer-cert-file': '/missing.crt'}}),
@@ -79,6 +95,16 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'Compare the schemes of the listen URLs with those of the clients and of `etcdctl member list`, which keeps the URLs of the first start.',
     remedy: 'Use https on both sides. Change a stored peer URL with `etcdctl member update`.',
+    // What clients see. etcd-io/etcd#12234.
+    reported: {
+      other: [
+        'server gave http response to https client',
+        'malformed http response',
+        'error reading server preface',
+        ['latest balancer error', 'connection closed'],
+      ],
+    },
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [
       {
         members: 2,

@@ -1,6 +1,9 @@
 // commands/diagnose/troubles/files.ts: damaged files and failing disks.
+
 import {must} from '../../../base/assert.ts';
+import {copyFirst} from '../../../base/copy-first.ts';
 import type {Files} from '../../../library/api/member.ts';
+import {ERR_CORRUPT} from '../../../server-core/rpctypes/errors.ts';
 import type {Provocation, Troubles} from '../trouble.ts';
 
 const DATABASE = 'member/snap/db';
@@ -45,8 +48,9 @@ const sharedChild = (page: Buffer): void => {
   if (page[8] === BRANCH_FLAG) page.copy(page, 40, 24, 32);
 };
 
-const REPLACE =
-  'If the other members have a quorum, remove this one, delete its directory, and add it again. Otherwise restore a backup with `etcdutl snapshot restore`.';
+const REPLACE = copyFirst(
+  'If the other members are healthy and have a quorum, remove this one, and add it again on an empty directory. Otherwise remove nothing, and follow the steps of `recover`: the log often still has every write, which a backup has not.',
+);
 const AFTER_POWER_LOSS =
   'It usually follows a power cut on a disk that ignores fsync, a full disk, or a copy of a running member.';
 
@@ -62,8 +66,23 @@ const failing = (kind: 'disk-full' | 'fsync-error'): Provocation => ({
 export const FILE_TROUBLES = {
   'damaged-wal': {
     title: 'The write-ahead log is damaged or incomplete',
-    check: `\`etcdsim data-dir DIR\` names the file and the place. ${AFTER_POWER_LOSS}`,
+    check: `\`etcdsim data-dir inspect DIR\` names the file and the place. ${AFTER_POWER_LOSS}`,
     remedy: REPLACE,
+    // etcd: wal/wal.go, etcdserver/storage.go, raft.
+    reported: {
+      decisive: [
+        'wal: crc mismatch',
+        'failed to read wal, cannot be repaired',
+        'read wal error',
+        'wal: snapshot not found',
+        'wal: snapshot mismatch',
+        'wal: conflicting metadata',
+        'wal: slice bounds out of range',
+        ['is out of range [', 'state.commit'],
+      ],
+      except: ['file already locked', 'permission denied'],
+    },
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       damaged(changed('.wal', inValue)),
       damaged(changed('.wal', (bytes) => bytes.fill(0x7f, SECOND_RECORD, SECOND_RECORD + 7))),
@@ -81,8 +100,34 @@ export const FILE_TROUBLES = {
   },
   'damaged-database': {
     title: 'The database, member/snap/db, is damaged',
-    check: `\`etcdsim data-dir DIR\` or \`bbolt check\` names the pages. ${AFTER_POWER_LOSS}`,
+    check: `\`etcdsim data-dir inspect DIR\` or \`bbolt check\` names the pages. ${AFTER_POWER_LOSS}`,
     remedy: REPLACE,
+    // bbolt, and etcd's mvcc. etcd-io/etcd#10010, #13406, #15498, #16222.
+    reported: {
+      decisive: [
+        'already freed',
+        'invalid page type',
+        'signal sigbus',
+        'unexpected type/flags',
+        'invalid freelist page',
+        'mvcc.bytestorev',
+        // A key in place of a revision.
+        'slice bounds out of range [:8] with capacity',
+        'cannot find rev',
+        'failed to unmarshal mvccpb.keyvalue',
+        'with an unexpected smaller revision',
+        ['failed to open database', 'checksum error', 'version mismatch'],
+      ],
+      other: [
+        'unexpected fault address',
+        'range failed to find revision pair',
+        'bolt.(*cursor)',
+        'bolt.(*freelist)',
+        'bolt.(*node)',
+        'bolt.(*tx).check',
+      ],
+    },
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       damaged(changed(DATABASE, (bytes) => bytes.fill(0, 0, 2 * PAGE_SIZE))),
       damaged(changed(DATABASE, (bytes) => bytes.subarray(0, PAGE_SIZE))),
@@ -96,6 +141,8 @@ export const FILE_TROUBLES = {
     title: 'The database is missing, or older than the last raft snapshot',
     check: `member/snap/db was deleted or replaced, or has lost its last writes. ${AFTER_POWER_LOSS}`,
     remedy: REPLACE,
+    reported: {other: ['failed to find [snapshot-index].snap.db', 'of the backend is missing']},
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [damaged(removed(DATABASE), true)],
   },
   'damaged-snapshot': {
@@ -117,7 +164,11 @@ export const FILE_TROUBLES = {
     title: "A member's data differs from that of the others",
     check:
       '`etcdctl endpoint hashkv --cluster` shows which one. `etcdsim known-bugs --release X.Y.Z` lists the bugs that can cause it.',
-    remedy: 'Remove that member, delete its directory, and add it again. Then run `etcdctl alarm disarm`.',
+    remedy: copyFirst(
+      '`recover` also says which members agree with the log; the majority can be wrong. Remove a member that does not, and add it again on an empty directory. Then run `etcdctl alarm disarm`.',
+    ),
+    reported: {decisive: [ERR_CORRUPT.message, 'alarm:corrupt']},
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [{'experimental-initial-corrupt-check': true}, {'experimental-corrupt-check-time': '2s'}].map(
       (flags): Provocation => ({
         members: 3,
@@ -139,6 +190,16 @@ export const FILE_TROUBLES = {
     title: 'The disk of the data directory is full',
     check: 'Run `df -h` and `df -i` on it. This is not the quota of etcd, whose message is "database space exceeded".',
     remedy: 'Free some space or enlarge the volume, and start the member. Never delete files in member/ by hand.',
+    reported: {decisive: ['no space left on device', 'disk quota exceeded']},
+    leadsTo: [
+      'damaged-wal',
+      'damaged-database',
+      'missing-database',
+      'damaged-snapshot',
+      'data-directory',
+      'no-quorum',
+      'no-answer',
+    ],
     provocations: [
       failing('disk-full'),
       {
@@ -154,7 +215,9 @@ export const FILE_TROUBLES = {
   'disk-error': {
     title: 'The disk reports errors',
     check: '`dmesg` shows them. Network volumes fail like this when they are detached.',
-    remedy: `Repair or replace the disk. ${REPLACE}`,
+    remedy: `${REPLACE} Before that, repair the disk or take another.`,
+    reported: {decisive: [['input/output error', 'member/', 'failed to', 'cannot'], 'structure needs cleaning']},
+    leadsTo: ['damaged-wal', 'damaged-database', 'missing-database', 'no-quorum', 'slow-disk'],
     provocations: [failing('fsync-error')],
   },
 } satisfies Troubles;

@@ -1,5 +1,7 @@
 // commands/diagnose/troubles/members.ts: members that do not fit their cluster, and changes that a cluster rejects.
+import {copyFirst} from '../../../base/copy-first.ts';
 import type {Member} from '../../../library/run/member.ts';
+import {ERR_TOO_MANY_LEARNERS} from '../../../server-core/rpctypes/errors.ts';
 import type {Troubles} from '../trouble.ts';
 
 async function emptied(member: Member): Promise<void> {
@@ -7,14 +9,16 @@ async function emptied(member: Member): Promise<void> {
   await member.wipe();
 }
 
-const REPLACE =
-  'Remove the member with `etcdctl member remove`, add it again with `member add`, and start it on an empty directory with --initial-cluster-state=existing.';
+const REPLACE = copyFirst(
+  'Only if the other members have a quorum and the data that you want: remove the member with `etcdctl member remove`, add it again with `etcdctl member add`, and start it on an empty directory with --initial-cluster-state=existing.',
+);
 
 export const MEMBER_TROUBLES = {
   'already-bootstrapped': {
     title: 'A member that the cluster already knows has started on an empty data directory',
     check: 'Look for a changed --data-dir, a volume that is not mounted, or a pod without a persistent volume.',
-    remedy: `Give it its data back. If that is lost: ${REPLACE}`,
+    remedy: `Give it its data back, unless that is lost. ${REPLACE}`,
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [{members: 3, run: ({last, restart}) => emptied(last).then(() => restart(last))}],
   },
   'lost-log': {
@@ -22,6 +26,7 @@ export const MEMBER_TROUBLES = {
     check:
       'Its directory was emptied or replaced by an older copy, or its disk ignores fsync. Index 0 in the message means an empty log.',
     remedy: REPLACE,
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
         members: 3,
@@ -37,7 +42,15 @@ export const MEMBER_TROUBLES = {
   'removed-member': {
     title: 'A member that was removed from the cluster still starts on its old data',
     check: '`etcdctl member list` on another member does not have its id. A stop hook can remove members.',
-    remedy: 'Delete its data directory, run `etcdctl member add`, and start it with --initial-cluster-state=existing.',
+    remedy: copyFirst(
+      "If the other members have a quorum, run `etcdctl member add`, and start it on an empty directory with --initial-cluster-state=existing. In Bitnami's chart, set removeMemberOnContainerTermination=false. k3s and RKE2 join again at their next start.",
+    ),
+    // The others are those of Bitnami's script and of k3s.
+    reported: {
+      decisive: ['the member has been permanently removed from the cluster'],
+      other: ['remote member id is different from the local member id', 'this node has been removed from the cluster'],
+    },
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
         members: 3,
@@ -55,6 +68,9 @@ export const MEMBER_TROUBLES = {
     check:
       '`etcdctl endpoint status -w json` shows different cluster ids. The member once started alone, or with another --initial-cluster, token or snapshot.',
     remedy: `Later changes of --initial-cluster have no effect on existing data. ${REPLACE}`,
+    // The second one is Bitnami's.
+    reported: {decisive: ['cluster id mismatch', 'remote cluster id is different from the local cluster id']},
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
         members: 3,
@@ -65,6 +81,15 @@ export const MEMBER_TROUBLES = {
         },
       },
     ],
+  },
+  'other-id': {
+    title: 'A member runs under another id than the one by which the others know it',
+    check:
+      'Compare local-member-id in its log with `etcdctl member list`. It was added again but has kept its old data, or has started empty with the state `new`, or two members have the same peer URL.',
+    remedy: REPLACE,
+    // etcd: rafthttp/http.go. etcd-io/etcd#9613.
+    reported: {other: ['ignored streaming request; id mismatch', 'streaming request ignored (id mismatch']},
+    leadsTo: ['no-quorum', 'no-answer'],
   },
   'join-mismatch': {
     title: 'The --initial-cluster of a joining member differs from the member list of the cluster',
@@ -97,7 +122,9 @@ export const MEMBER_TROUBLES = {
   'change-rejected': {
     title: 'etcd rejects a change of the members because it could lose the quorum',
     check: '`etcdctl member list` and `endpoint health --cluster` show a member that is down or has never started.',
-    remedy: 'Remove that member first, or start it. After a restart, wait five seconds before a change.',
+    remedy: copyFirst(
+      'Start that member, or remove it if it is lost for good. After a restart, wait five seconds before a change.',
+    ),
     provocations: [
       {
         members: 3,
@@ -119,16 +146,27 @@ export const MEMBER_TROUBLES = {
     ],
   },
   'member-exists': {
-    title: 'The member list still has an entry with this peer URL',
+    title: 'The member list still has an entry with this peer URL or name',
     check: '`etcdctl member list` shows it, often from a machine that was reset without `member remove`.',
-    remedy: 'Remove that entry, and then add the member again.',
+    remedy: copyFirst(
+      'If that entry is not a running member, remove it with `etcdctl member remove`, in k3s and RKE2 with `kubectl delete node`, and join again. If it is, give the new machine another name and address.',
+    ),
+    // k3s-io/k3s#4210.
+    reported: {decisive: ['duplicate node name found']},
     provocations: [{run: ({client, first, refused}) => refused(client.memberAdd({peerUrls: [first.peerUrl]}))}],
   },
   'open-learner': {
     title: 'A learner has not started or has not caught up',
     check:
       '`etcdctl member list -w table` shows a learner. A cluster accepts one by default, and it answers only serializable reads.',
-    remedy: 'Start the learner and promote it when it has caught up, or remove it. Send clients to voting members.',
+    remedy: copyFirst(
+      'Start the learner, open its peer port, and promote it when it has caught up; or remove it. Send clients to voting members.',
+    ),
+    // The panic of a bug has these words too, but not from etcdserver. k3s-io/k3s#7510, #8446.
+    reported: {
+      decisive: [[ERR_TOO_MANY_LEARNERS.message, 'etcdserver: ']],
+      other: ['stalled at raftappliedindex'],
+    },
     provocations: [
       {
         since: '3.4.0',

@@ -1,5 +1,11 @@
 // commands/diagnose/troubles/operation.ts: what happens to a running cluster: its quota, its disks, its network and its clocks.
+import {copyFirst} from '../../../base/copy-first.ts';
+import {ERR_NO_LEADER, ERR_NO_SPACE, ERR_TOO_MANY_REQUESTS} from '../../../server-core/rpctypes/errors.ts';
+import {longestSync} from '../story.ts';
 import type {Stage, Troubles} from '../trouble.ts';
+
+/** About the time after which a request fails. */
+const LONG_SYNC_SECONDS = 5;
 
 /** Writes and reads through each member for some time, whatever the answers are. */
 async function keepUsing({cluster, refused}: Stage, seconds: number): Promise<void> {
@@ -11,8 +17,11 @@ export const OPERATION_TROUBLES = {
   quota: {
     title: 'The database has reached its quota, and the alarm NOSPACE blocks writes',
     check: '`etcdctl alarm list` prints NOSPACE. `endpoint status` shows the size, and how much of it is in use.',
-    remedy:
-      'Compact, run `etcdctl defrag` on one member after the other, and then `alarm disarm`. Set --auto-compaction-retention, and raise --quota-backend-bytes if the live data needs it.',
+    remedy: copyFirst(
+      'Run `etcdctl compact` with the present revision, `etcdctl defrag` on one member after the other, and `etcdctl alarm disarm`. If no member stays up, as with k3s, run `etcdutl defrag --data-dir DIR` on each stopped member, start all with a larger --quota-backend-bytes (k3s: --etcd-arg), and disarm the alarm. Then set --auto-compaction-retention.',
+    ),
+    reported: {decisive: [ERR_NO_SPACE.message, 'alarm:nospace']},
+    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
         flags: {'quota-backend-bytes': 100_000},
@@ -31,6 +40,24 @@ export const OPERATION_TROUBLES = {
     remedy:
       'Give etcd an SSD of its own and enough CPU. Longer --heartbeat-interval and --election-timeout only prevent elections.',
     isSymptom: true,
+    // Kubernetes and k3s exit when they cannot renew a lease in time. k3s-io/k3s#2853.
+    reported: {
+      other: ['sync duration of'],
+      weak: ['leaderelection lost', ERR_TOO_MANY_REQUESTS.message, 'took too long ('],
+    },
+    leadsTo: [
+      'expired-lease',
+      'no-quorum',
+      'no-answer',
+      'stopped-from-outside',
+      'compacted-revision',
+      'clock-difference',
+    ],
+    // Requests are slow for many reasons, but a slow fdatasync is the disk itself.
+    weigh: (stories) => {
+      const seconds = longestSync(stories);
+      return seconds >= LONG_SYNC_SECONDS ? 1.4 : seconds > 0 ? 1 : 0.5;
+    },
     provocations: [
       {
         members: 3,
@@ -55,9 +82,24 @@ export const OPERATION_TROUBLES = {
     title: 'The member cannot reach a majority of the cluster',
     check:
       'Request /version on each peer URL from its machine. "connection refused" means that no member listens there, and a timeout means a firewall, a wrong address or a machine that is off.',
-    remedy:
-      'Start the other members, and open the peer port between all of them. If a majority is lost for good, restore a backup, or start one member once with --force-new-cluster.',
+    remedy: `Start the other members, and open the peer port between all of them; the cluster then recovers by itself. ${copyFirst('Only if a majority is lost for good, follow the steps of `recover`, which finds the member or backup with the newest data.')}`,
     isSymptom: true,
+    // raft's elections, and Bitnami's scripts. bitnami/containers#23531.
+    reported: {
+      other: [
+        'is starting a new election',
+        ERR_NO_LEADER.message,
+        'raft no leader',
+        'cluster not healthy, not adding self',
+        'cluster not responding',
+      ],
+      weak: [
+        ['prober detected unhealthy status', 'connection refused', 'timeout', 'no route'],
+        ['health check for peer', 'connection refused', 'timeout', 'no route'],
+      ],
+      until: ['elected leader', 'became leader', 'changed leader from', 'became active'],
+    },
+    leadsTo: ['no-answer', 'stopped-from-outside', 'expired-lease'],
     provocations: (['kill', 'power-off'] as const).map((kind) => ({
       members: 3,
       run: async (stage) => {
@@ -76,7 +118,14 @@ export const OPERATION_TROUBLES = {
     title: 'The host name of a member does not resolve',
     check:
       'Look the name up on this machine. In Kubernetes, a pod has its name only when it is ready, unless the Service publishes others too.',
-    remedy: 'Correct the name or the DNS. Give the headless Service `publishNotReadyAddresses: true`.',
+    remedy:
+      'Correct the name or the DNS. Give the headless Service `publishNotReadyAddresses: true`, and a chart the right clusterDomain.',
+    // milvus-io/milvus-helm#450.
+    reported: {
+      decisive: ['headless service domain does not have an ip'],
+      other: ['temporary failure in name resolution', 'server misbehaving'],
+    },
+    leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered', 'join-mismatch', 'initial-cluster'],
     provocations: [
       {
         members: 3,

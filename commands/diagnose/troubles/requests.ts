@@ -1,4 +1,5 @@
 // commands/diagnose/troubles/requests.ts: requests that a healthy cluster rejects.
+import {copyFirst} from '../../../base/copy-first.ts';
 import type {Client} from '../../../library/api/client.ts';
 import type {Troubles} from '../trouble.ts';
 
@@ -47,14 +48,15 @@ export const REQUEST_TROUBLES = {
     title: 'A client asks for a revision that the member has not reached',
     check:
       'The cluster was restored from an older backup, or the member lags. `etcdctl endpoint status --cluster -w json` shows the revisions.',
-    remedy:
-      'Restart the clients. Restore with --bump-revision and --mark-compacted, so that they notice it themselves.',
+    remedy: `Restart the clients. ${copyFirst('At the next restore, add --bump-revision and --mark-compacted, so that clients notice it themselves.')}`,
     provocations: [{run: ({client, refused}) => refused(client.get('k', {revision: 100}))}],
   },
   'expired-lease': {
     title: 'A client uses a lease that has expired or was revoked',
     check: 'Its keep-alives did not arrive within the TTL: the client was paused or cut off, or the cluster was slow.',
     remedy: 'The client must grant a new lease and put its keys again. A longer TTL makes it rarer.',
+    // A revocation that finds no lease is the second one for it, after the first has waited too long.
+    reported: {except: ['lease_revoke', 'failed to revoke lease']},
     provocations: [{run: ({client, refused}) => refused(client.put('k', 'v', {lease: '0000000000000001'}))}],
   },
   'invalid-token': {

@@ -17,7 +17,7 @@ export const SETTING_TROUBLES = {
     title: 'The command line has a flag that this release does not know',
     check: 'The message names the flag. After an upgrade, it is usually one that was removed or renamed.',
     remedy:
-      'Remove or replace the flag. `etcdsim upgrade --config FILE` lists what a release rejects, with the replacements.',
+      'Omit the flag, or use its successor. `etcdsim upgrade --config FILE --to X.Y` lists what a release rejects, with the replacements.',
     provocations: [restartedWith({flags: {'no-such-flag': '1'}})],
   },
   'stray-argument': {
@@ -50,7 +50,9 @@ export const SETTING_TROUBLES = {
     check:
       'Compare --listen-peer-urls and --listen-client-urls with `ip address`. They take no host name except localhost.',
     remedy:
-      'Listen on an address of the machine or on 0.0.0.0. Names and outside addresses belong in the advertised URLs.',
+      'If the address of the machine has changed, give it the old one back, or change it in all URLs and certificates. Listen on an address of the machine or on 0.0.0.0; names and outside addresses belong in the advertised URLs.',
+    // A connection that finds no local port gets the same error.
+    reported: {except: ['dial tcp']},
     provocations: ['m1', '192.0.2.1'].map((host) =>
       restartedWith({flags: {'listen-peer-urls': `http://${host}:2380`}}),
     ),
@@ -65,6 +67,8 @@ export const SETTING_TROUBLES = {
     title: '--initial-cluster does not contain this member, with its name and its advertised peer URL',
     check: 'Compare its entry with --name and --initial-advertise-peer-urls, including the scheme and the port.',
     remedy: 'Make the three agree. All members need the same --initial-cluster.',
+    // etcd: config/config.go.
+    reported: {decisive: ['but missing from --initial-cluster', 'to match --initial-cluster', 'has duplicate url']},
     provocations: [
       createdWith({flags: {name: 'other'}}),
       createdWith({flags: {'initial-advertise-peer-urls': 'http://127.0.0.1:2390'}}),
@@ -75,7 +79,15 @@ export const SETTING_TROUBLES = {
     title: 'etcd cannot use its data directory',
     check: 'The end of the message gives the reason. Compare the owner of the directory with the user of the process.',
     remedy:
-      'Give the directory to that user with `chown -R`. In a pod, check runAsUser, fsGroup, and whether the volume is read-only.',
+      'For "permission denied", give the directory to the user of etcd with `chown -R` and the mode 700; in a pod, check runAsUser, fsGroup and SELinux, and in Bitnami\'s chart volumePermissions.enabled. For "read-only file system", look at the mount and at `dmesg`. The data needs no repair.',
+    // apache/apisix-helm-chart#23, bitnami/bitnami-docker-etcd#10.
+    reported: {
+      decisive: [
+        ['permission denied', '/member', 'mkdir', 'data dir', '/etcd/data', '.touch'],
+        'read-only file system',
+        ['without desired file permission', 'cannot access'],
+      ],
+    },
     provocations: [
       restartedWith({flags: {'data-dir': '/etcdsim/file/data'}}),
       ...(['open', 'mkdir'] as const).map(

@@ -1,0 +1,84 @@
+// commands/diagnose/clues.ts: the phrases of one cause that the logs have, and how much each of them says.
+import {READY} from './events.ts';
+import {type Evidence, isExit, type Sample, type Sighting} from './evidence.ts';
+import type {Signature} from './signatures.ts';
+import type {Reported, ReportedPhrase} from './trouble.ts';
+
+export interface Clue {
+  readonly phrase: string;
+  /** An exit, if there is one. */
+  readonly sample: Sample;
+  readonly count: number;
+  readonly weight: number;
+  /** With the other words of its entry, no other cause has it. */
+  readonly isNarrowed: boolean;
+  /** It only supports other evidence. */
+  readonly isCommon: boolean;
+}
+
+export const WEIGHTS = {
+  decisive: 3,
+  other: 1,
+  weak: 0.4,
+  /** The errors that clients get from a bug mostly have ordinary reasons. */
+  bugWithoutExit: 0.3,
+  /** A factor: the member has become ready for clients since. */
+  over: 0.5,
+};
+
+/** Go, Linux and etcd say this for all kinds of reasons. */
+const COMMON_WORDS =
+  /^(?:no such file or directory|not a directory|context (?:deadline exceeded|canceled)|i\/o timeout|permission denied|server is stopping|failed to heartbeat|error reading from server|is not supported|not implemented|assertion failed|interface conversion|invalid argument|invalid value|invalid syntax|parse error|unexpected eof|invalid memory address.*|index out of range.*|slice bounds out of range)$/;
+
+/** Of etcdctl, and of programs with etcd's client. */
+const CLIENT_LINE = /(?:^|\s)Error: |rpc error|retrying of unary invoker|level=(?:error|fatal)|^(?:ERRO|FATA)\[/;
+
+/** Quotes count here: they tell etcdctl's "Error: …" from a field of a log. */
+const unspaced = (text: string): string => text.replaceAll(' ', '').toLowerCase();
+const has = ({text}: Sample, words: readonly string[]): boolean =>
+  words.some((word) => unspaced(text).includes(unspaced(word)));
+
+export function cluesOf(
+  {phrases, isMessage}: Evidence,
+  {fatal, other, received}: Signature,
+  {decisive = [], other: usual = [], weak = [], until = [], except = []}: Reported,
+  isBug: boolean,
+): Clue[] {
+  const isFollowedBy = ({lastLines}: Sighting, later: readonly string[]): boolean =>
+    [...lastLines].every(([source, last]) =>
+      later.some((phrase) => (phrases.get(phrase)?.lastLines.get(source) ?? 0) > last),
+    );
+  const clues = new Map<string, Clue>();
+  const add = (given: ReportedPhrase, weigh: (sample: Sample) => number): void => {
+    const [phrase, ...words] = typeof given === 'string' ? [given] : given;
+    const seen = phrases.get(phrase);
+    if (seen === undefined) return;
+    const isNarrowed = words.length > 0;
+    const fitting = seen.samples.filter(
+      (one) => (!isNarrowed || has(one, words)) && !has(one, except) && weigh(one) > 0,
+    );
+    const sample = fitting.find(isExit) ?? fitting[0];
+    if (sample === undefined) return;
+    const isCommon = !isNarrowed && COMMON_WORDS.test(phrase);
+    const own = isCommon ? Math.min(weigh(sample), WEIGHTS.other) : weigh(sample);
+    const weight = own * (isFollowedBy(seen, [READY]) ? WEIGHTS.over : 1);
+    // Only the samples are known to have the other words.
+    const count = fitting.length === seen.samples.length ? seen.count : fitting.length;
+    if (weight >= (clues.get(phrase)?.weight ?? 0))
+      clues.set(phrase, {phrase, sample, count, weight, isNarrowed, isCommon});
+  };
+  const lesser = isBug ? WEIGHTS.bugWithoutExit : WEIGHTS.other;
+  for (const phrase of fatal) add(phrase, ({level}) => (level === 'running' ? lesser : WEIGHTS.decisive));
+  for (const phrase of other) add(phrase, () => lesser);
+  for (const phrase of received) add(phrase, ({text}) => (isMessage === true || CLIENT_LINE.test(text) ? lesser : 0));
+  for (const [list, weight] of [
+    [decisive, WEIGHTS.decisive],
+    [usual, WEIGHTS.other],
+    [weak, WEIGHTS.weak],
+  ] as const)
+    for (const given of list) {
+      const seen = phrases.get(typeof given === 'string' ? given : given[0]);
+      if (seen !== undefined && !isFollowedBy(seen, until)) add(given, () => weight);
+    }
+  return [...clues.values()];
+}
