@@ -9,7 +9,7 @@ import {readUserFiles} from './data-dir-files.ts';
 import {isFolder} from './data-dir-place.ts';
 
 const isSegment = (path: string): boolean => path.endsWith('.wal');
-const isLog = ({files, root}: UserFiles): boolean => kindOf(files, root) === 'wal';
+export const isLog = ({files, root}: UserFiles): boolean => kindOf(files, root) === 'wal';
 
 export const lacksLog = ({files, root}: UserFiles): boolean =>
   kindOf(files, root) === 'data-dir' && ![...files.keys()].some(isSegment);
@@ -51,7 +51,10 @@ export function withLogs(
     );
   return dirs.map((dir) => {
     const log = found[paired.indexOf(dir)];
-    return log === undefined ? dir : joined(dir, log);
+    if (log === undefined) return dir;
+    const whole = joined(dir, log);
+    requireOwnLog(whole, log.path);
+    return whole;
   });
 }
 
@@ -60,7 +63,8 @@ function requireLog(log: UserFiles): UserFiles {
   return log;
 }
 
-function joined(dir: UserFiles, log: UserFiles): UserFiles {
+/** Throws InputError if the first is no data directory. */
+export function joined(dir: UserFiles, log: UserFiles): UserFiles {
   const {root, path} = dir;
   if (kindOf(dir.files, root) !== 'data-dir')
     throw new InputError(`--wal-dir ${log.path}: ${path} is no data directory`);
@@ -74,9 +78,7 @@ function joined(dir: UserFiles, log: UserFiles): UserFiles {
     files.set(joinedFile, data);
     origins.set(joinedFile, file);
   }
-  const whole = {path, root, files, origins};
-  requireOwnLog(whole, log.path);
-  return whole;
+  return {path, root, files, origins};
 }
 
 /** In one directory these would be damage. With two folders, a wrong pair is more likely. */

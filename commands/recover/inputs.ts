@@ -13,7 +13,7 @@ import {readUserFiles, stepsWith, type UserFiles} from '../etcd-files/data-dir-f
 import {isFolder} from '../etcd-files/data-dir-place.ts';
 import {formatOf} from '../etcd-files/file-format.ts';
 import {packedDatabases, packedDirs} from '../etcd-files/packed-data.ts';
-import {withLogs} from '../etcd-files/separate-log.ts';
+import {isLog, joined, lacksLog} from '../etcd-files/separate-log.ts';
 import {checkedDatabase} from '../etcd-files/snapshot-file.ts';
 import {areLocked} from './locks.ts';
 import {type MemberLog, memberLogOf} from './member-log.ts';
@@ -117,7 +117,7 @@ function directoryOf(dir: UserFiles): Input {
     log: memberLogOf(survey),
     problems: files.size === 0 ? ['it has no files of etcd'] : problems,
     isRunning,
-    hasWalDir: origins !== undefined,
+    hasWalDir: origins !== undefined || isLog(dir),
   };
 }
 
@@ -132,6 +132,33 @@ function backupOf({path, files: given}: UserFiles): Input {
   return {path, kind: 'backup', files, file, survey, log: undefined, problems, isRunning: false, hasWalDir: false};
 }
 
+function sharedLength(a: string, b: string): number {
+  let length = 0;
+  while (length < a.length && a[length] === b[length]) length++;
+  return length;
+}
+
+/** The folders of --wal-dir belong to the directories in their order. If some are lost, only the paths can tell. Throws InputError. */
+function withSeparateLogs(all: readonly UserFiles[]): UserFiles[] {
+  const [logs, lacking] = [all.filter(isLog), all.filter(lacksLog)];
+  const nearest = (log: UserFiles, among: readonly UserFiles[]): UserFiles | undefined => {
+    const lengths = among.map(({path}) => sharedLength(path, log.path));
+    const best = Math.max(...lengths);
+    if (lengths.indexOf(best) === lengths.lastIndexOf(best)) return among[lengths.indexOf(best)];
+    throw new InputError(
+      `${log.path}: it is not clear whose WAL this is; copy it to member/wal in the copy of that member's directory`,
+    );
+  };
+  const dirs = all.filter((one) => !isLog(one));
+  const owners = logs.map((log, at) =>
+    logs.length === lacking.length ? lacking[at] : lacking[0] && nearest(log, dirs),
+  );
+  const logOf = (dir: UserFiles): UserFiles | undefined =>
+    lacking.includes(dir) ? logs[owners.indexOf(dir)] : undefined;
+  const whole = dirs.map((dir) => (logOf(dir) === undefined ? dir : joined(dir, logOf(dir) as UserFiles)));
+  return [...whole, ...logs.filter((log) => !dirs.some((dir) => logOf(dir) === log))];
+}
+
 /** Throws InputError for a path that cannot be read. */
 export async function readInputs(paths: readonly string[]): Promise<Inputs> {
   const found: Found = {dirs: [], backups: [], logs: []};
@@ -143,7 +170,6 @@ export async function readInputs(paths: readonly string[]): Promise<Inputs> {
       throw new InputError(`${(error as NodeJS.ErrnoException).path ?? path}: cannot be read: ${reasonOf(error)}`);
     }
   }
-  const hasSeparateLogs = found.dirs.some(({files, root}) => kindOf(files, root) === 'wal');
-  const dirs = hasSeparateLogs ? withLogs(found.dirs) : found.dirs;
+  const dirs = withSeparateLogs(found.dirs);
   return {inputs: [...dirs.map(directoryOf), ...found.backups.map(backupOf)], logs: found.logs};
 }

@@ -112,7 +112,7 @@ export class StepLines {
       case 'run-alone':
         return [this.runAlone(step)];
       case 'restore':
-        return [this.restore(step)];
+        return [...this.distribute(step), this.restore(step)];
       case 'check':
         return [
           ...this.onFirst('Check that the cluster has its data, takes a write, and has equal hashes', [
@@ -286,18 +286,23 @@ export class StepLines {
     };
   }
 
+  /** A step of its own, because the file can be in a directory that the restore moves. */
+  private distribute({file}: Of<'restore'>): PrintedStep[] {
+    if (file === undefined) return [];
+    const {byHand, checks: commands} = this.given(file.path, true);
+    return [{title: 'Bring the data to each machine', blocks: [{machines: this.outage.machines, byHand, commands}]}];
+  }
+
   private restore({file, token, bump}: Of<'restore'>): PrintedStep {
     const {machines} = this.outage;
-    const fromAlone =
-      machines.length > 1 ? [`copy ${SAVED} from the shell of ${this.savedOn?.name} to the folder of this shell`] : [];
-    const {byHand, checks} = file === undefined ? {byHand: fromAlone, checks: []} : this.given(file.path, true);
+    const isSaved = file === undefined && machines.length > 1;
+    const byHand = isSaved ? [`copy ${SAVED} from the shell of ${this.savedOn?.name} to the folder of this shell`] : [];
     const options = [
       '--name "$name" --initial-advertise-peer-urls "$peer"',
       `--initial-cluster ${word(clusterText(machines))} --initial-cluster-token ${token}`,
       ...(bump === 0 ? [] : [`--bump-revision ${bump} --mark-compacted`]),
     ];
     const commands = [
-      ...checks,
       ...this.closedChecks(),
       'mkdir -p -m 700 "$aside"',
       'work=$(mktemp -d "$aside/restored-XXXX")',
