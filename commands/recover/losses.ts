@@ -25,7 +25,7 @@ function doubtsOf(outage: Outage, reference: Reference, {isNewCluster}: Candidat
     ...(names === ''
       ? []
       : [
-          `The whole log of ${names} is not here, and that is a quorum. It may have committed entries after ${grouped(log.lastIndex)}.`,
+          `The whole log of ${names} is not here, and that is a quorum. It may have committed entries after ${grouped(log.lastIndex)}. If a directory of theirs still exists, give it too.`,
         ]),
     ...hasData.map(({path, survey: {db}}) => {
       const revision = db === undefined ? '' : `, at revision ${grouped(db.revision)}`;

@@ -34,10 +34,12 @@ test.each(['replay', `force-${NAME}`, 'restore-backup.db'])(
 );
 
 test.runIf(process.platform === 'linux').each([
-  ['the member cannot be stopped', 'false', 'the next step on it.*is 1, not 2'],
-  ['the backup is another file', 'true', 'the next step on it.*is 2, not 3'],
-])('if %s, no later step runs', async (_, systemctl, stop) => {
-  const script = scriptOf(await answerFor(saved, 'restore-backup.db')).replace('<DATA-DIR>', 'm1');
+  ['the member cannot be stopped', 'false', 'the next step on it.*is 1, not 2', true],
+  ['the backup is another file', 'true', 'the next step on it.*is 2, not 3', true],
+  ['the machine has a log that was not given', 'true', '.* has a log that was not examined.*\n.*is 1, not 2', false],
+])('if %s, no later step runs', async (_, systemctl, stop, givesDirectory) => {
+  const given = givesDirectory ? saved : {'backup.db': saved['backup.db']};
+  const script = scriptOf(await answerFor(given, 'restore-backup.db')).replace('<DATA-DIR>', 'm1');
   const cwd = save({m1: saved.m1, 'given.db': 'another file'});
   const {stderr} = spawnSync('bash', ['-c', `systemctl() { ${systemctl}; }\n${script}`], {cwd, encoding: 'utf8'});
   expect(stderr).toMatch(new RegExp(`STOP: ${stop}`));

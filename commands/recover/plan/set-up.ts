@@ -22,6 +22,7 @@ const FUNCTIONS: Readonly<Record<string, string>> = {
   slowly: 'ETCDCTL_COMMAND_TIMEOUT=1h "$@"',
   answers: 'etcdctl alarm list >/dev/null',
   is_unused: '[ ! -e "$dir/member/snap/db" ] || flock -n "$dir/member/snap/db" true',
+  has_no_log: `! ls "\${wal:-$dir/member/wal}"/*.wal >/dev/null 2>&1 || { echo "STOP: $name has a log that was not examined, and it may have newer data. Ask again, with this directory too." >&2; false; }`,
   is_closed: `! timeout 3 bash -c ': </dev/tcp/$0/$1' "$@" 2>/dev/null || { echo "STOP: a member still listens on $1:$2" >&2; false; }`,
   revision: `etcdctl endpoint status -w fields | awk -F' : ' '/^"Revision"/ {print $2; exit}' | grep .`,
   compact: `local said; said=$(slowly etcdctl compaction --physical "$(revision)" 2>&1) || echo "$said" | grep -F ${word(ERR_COMPACTED.message)}`,

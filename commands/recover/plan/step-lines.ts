@@ -131,9 +131,17 @@ export class StepLines {
   }
 
   private stopAndCopy({unlessHealthy}: Of<'stop-and-copy'>): PrintedStep {
-    const {machines} = this.outage;
+    const {machines, inputs, acknowledged} = this.outage;
     const folders = [['dir', 'data'], ...(this.hasWalDir ? [['wal', 'wal']] : [])];
-    const commandsOf = ({name, input}: Machine): string[] => [
+    // A directory whose owner is not known can be on any machine.
+    const knowsAll = inputs.every(({log, survey}) => log !== undefined || survey.wal === undefined);
+    const mustBeLost = ({listed: own, input, foreign}: Machine): boolean =>
+      knowsAll && (input ?? foreign) === undefined && acknowledged.unknown.some(({id}) => id === own?.id);
+    const commandsOf = (machine: Machine): string[] => [
+      ...(mustBeLost(machine) ? ['has_no_log'] : []),
+      ...copying(machine),
+    ];
+    const copying = ({name, input}: Machine): string[] => [
       input === undefined ? `mkdir -p -m 700 ${folders.map(([one]) => `"$${one}"`).join(' ')}` : 'ls -d "$dir/member"',
       ...(unlessHealthy.includes(name)
         ? ['{ answers 2>/dev/null || { stop_member && within is_unused; }; }']
