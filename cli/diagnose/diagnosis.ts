@@ -1,7 +1,7 @@
 // cli/diagnose/diagnosis.ts: the answer of `etcdsim diagnose`, as data and as text.
 import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
-import type {Evidence} from '../../commands/diagnose/evidence.ts';
+import type {Evidence, SeenLine} from '../../commands/diagnose/evidence.ts';
 import type {FittingCause} from '../../commands/diagnose/rank.ts';
 import type {MemberStory} from '../../commands/diagnose/story.ts';
 import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
@@ -55,8 +55,13 @@ export const diagnosisOf = ({releases, lineCount, stories}: Evidence, causes: re
   stories,
 });
 
+function alikeText(ids: readonly string[]): string {
+  const bugs = ids.map((id) => `${id} (${must(KNOWN_BUGS.get(id), 'a signature has its bug', {id}).releases})`);
+  return `Without any such mistake or damage, etcd exits with the same words in the known ${bugs.length === 1 ? 'bug' : 'bugs'} ${listed(bugs)}. Compare your release first, above all if several members have failed alike.`;
+}
+
 function causeLines(
-  {kind, id, certainty, title, lines, releases, check, remedy, reproduce, follows}: NamedCause,
+  {kind, id, certainty, title, lines, releases, check, remedy, reproduce, follows, alike}: NamedCause,
   i: number,
   all: readonly NamedCause[],
 ): string[] {
@@ -75,14 +80,21 @@ function causeLines(
           `It can be a consequence of ${all.findIndex((one) => one.id === follows) + 1}, so begin there.`,
         )),
     ...field('to tell', check),
+    ...(alike === undefined ? [] : field('or a bug', alikeText(alike))),
     ...field('what to do', remedy),
     ...(reproduce === '' ? [] : [`reproduce   ${reproduce}`]),
   ];
 }
 
+/** The top of a stack follows its panic at once. */
+const STACK_DISTANCE_MAX = 12;
+const STACK = /goroutine \d+ \[|\.go:\d+ \+0x|\.\(\*\w+\)\./;
+
 /** The place of the last exit, if no cause has the line of any. */
 function unexplainedExit(stories: readonly MemberStory[], causes: readonly NamedCause[]): string | undefined {
-  const explained = new Set(causes.flatMap(({lines}) => lines.map(({source, number}) => `${source}:${number}`)));
+  const placesOf = ({source, number, text}: SeenLine): string[] =>
+    Array.from({length: STACK.test(text) ? STACK_DISTANCE_MAX : 1}, (_, back) => `${source}:${number - back}`);
+  const explained = new Set(causes.flatMap(({lines}) => lines.flatMap(placesOf)));
   const exitsOf = ({source, processes}: MemberStory): string[] =>
     processes.flatMap(({end}) => (end?.how === 'fatal' || end?.how === 'panic' ? `${source}:${end.number}` : []));
   // Members that exit alike share the one line that is shown.
@@ -98,7 +110,9 @@ export function diagnosisLines({releases, lineCount, causes, stories}: Diagnosis
   if (unknown !== undefined)
     read.push(
       '',
-      printable(`No known cause has the words of the exit at ${unknown}. Begin with them: they are its reason.`),
+      printable(
+        `No known cause has the words of the exit at ${unknown}. Begin with them: they are its reason.${causes.length > 0 ? ' What follows fits other lines.' : ''}`,
+      ),
     );
   if (causes.length > 0 || unknown !== undefined) return [...read, ...causes.flatMap(causeLines)];
   const bugs = `${programName()} known-bugs${releases.length === 0 ? '' : ` --release ${releases.at(-1)}`}`;

@@ -38,10 +38,18 @@ const unspaced = (text: string): string => text.replaceAll(' ', '').toLowerCase(
 const has = ({text}: Sample, words: readonly string[]): boolean =>
   words.some((word) => unspaced(text).includes(unspaced(word)));
 
+/** A leader probes a follower a few times after each restart. */
+const STUCK_COUNT_MIN = 4;
+
+function isStuck(samples: readonly Sample[], pattern: RegExp): boolean {
+  const values = samples.flatMap(({text}) => pattern.exec(text)?.[0] ?? []);
+  return values.some((value) => values.filter((other) => other === value).length >= STUCK_COUNT_MIN);
+}
+
 export function cluesOf(
   {phrases, isMessage}: Evidence,
   {fatal, other, received}: Signature,
-  {decisive = [], other: usual = [], weak = [], until = [], except = []}: Reported,
+  {decisive = [], other: usual = [], weak = [], stuck = [], until = [], except = []}: Reported,
   isBug: boolean,
 ): Clue[] {
   const isFollowedBy = ({lastLines}: Sighting, later: readonly string[]): boolean =>
@@ -80,5 +88,7 @@ export function cluesOf(
       const seen = phrases.get(typeof given === 'string' ? given : given[0]);
       if (seen !== undefined && !isFollowedBy(seen, until)) add(given, () => weight);
     }
+  for (const [phrase, pattern] of stuck)
+    if (isStuck(phrases.get(phrase)?.samples ?? [], pattern)) add(phrase, () => WEIGHTS.other);
   return [...clues.values()];
 }

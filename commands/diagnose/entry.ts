@@ -21,7 +21,7 @@ const HEAD_LENGTH = 200;
 const BEGINNING = new RegExp(
   [
     /^[\s>│]*(?:$|\{\s*$|\{\W{0,3}(?:level|log)\b|time=|[A-Z]{4}\[\d|[IWEF]\d{4} |\d{4}[-/]\d\d[^\s"“”]*\s)/,
-    /^[\s>│]*(?:panic:|fatal error:|Error:|goroutine \d|\[pod\/|[\w.-]+\s+\|\s)/,
+    /^[\s>│]*(?:panic:|fatal error:|Error:|goroutine \d|\S+ exited with code |\[pod\/|[\w.-]+\s+\|\s)/,
     /^[^"“”]{0,60}\s\d\d:\d\d:\d\d/,
     /\{["“”]level["“”]:/,
   ]
@@ -37,10 +37,15 @@ function continues(before: string, line: string): boolean {
   return /^\s+["“”}\]]/.test(line) || (before !== '' && before.length + line.search(/\s|$/) >= WIDTH_MIN);
 }
 
+const isOpen = (line: string): boolean =>
+  line.split(/["“”]/).length % 2 === 0 || line.lastIndexOf('{') > line.lastIndexOf('}');
+
 /** A terminal fills each line and breaks words; a mail breaks between words. */
 function joined(lines: readonly string[]): string {
   const width = Math.max(...lines.map(({length}) => length));
-  const isCut = lines.slice(0, -1).every(({length}) => length >= width - 1);
+  const full = lines.slice(0, -1);
+  // Of any two lines, one is the longer. So one line alone shows a cut only if it ends within quotes or braces.
+  const isCut = full.every(({length}) => length >= width - 1) && (full.length > 1 || isOpen(full[0] ?? ''));
   return lines.map((line) => (isCut && line.length === width ? line : `${line} `)).join('');
 }
 
@@ -84,6 +89,16 @@ export function levelOf(text: string): Level {
   if (named !== undefined || OTHER_LEVEL.test(text)) return 'running';
   return GO_PANIC.test(text) ? 'panic' : 'unknown';
 }
+
+/** A client's line says nothing about the server, so only the server's packages count. */
+const FORMATS: readonly (readonly [release: string, pattern: RegExp])[] = [
+  ['3.5.0', /etcd\/server\/v3\b/],
+  ['3.4.0', /"caller" ?: ?"(?:etcdserver|etcdmain|embed|rafthttp|membership|mvcc|backend|wal|snap)\//],
+];
+
+/** The first release that writes an entry in this form. */
+export const firstReleaseOf = (text: string): string | undefined =>
+  FORMATS.find(([, pattern]) => pattern.test(text))?.[0];
 
 const TIME = /\d{4}[-/]\d\d[-/]\d\d[T ]\d\d:\d\d:\d\d|\b[A-Z][a-z]{2} \d\d? \d\d:\d\d:\d\d|\b\d\d:\d\d:\d\d/;
 

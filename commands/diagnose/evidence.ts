@@ -1,6 +1,6 @@
 // commands/diagnose/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story of each member.
 // Only the few entries with such a phrase are examined, so it does not matter what else is around them.
-import {beginsEntry, ENTRY_LINES_MAX, entryAt, type Level, levelOf, memberOf, timeOf} from './entry.ts';
+import {beginsEntry, ENTRY_LINES_MAX, entryAt, firstReleaseOf, type Level, levelOf, memberOf, timeOf} from './entry.ts';
 import {EVENT_PHRASES, type Event, eachLevelMark, isStall, releaseIn, tell, tookAfter} from './events.ts';
 import {bytesOfLog, type LogSource} from './log-source.ts';
 import {PhraseSearch} from './phrase-search.ts';
@@ -17,6 +17,8 @@ export interface SeenLine {
 export interface Sample extends SeenLine {
   readonly level: Level;
   readonly time: string | undefined;
+  /** No earlier release writes an entry in this form. */
+  readonly firstRelease?: string | undefined;
 }
 
 export interface Sighting {
@@ -66,12 +68,14 @@ const withoutColours = (bytes: Buffer): Buffer =>
 function endOfWholeEntries(bytes: Buffer): number {
   const lastLine = bytes.lastIndexOf(NEWLINE) + 1;
   if (bytes.length - lastLine > LINE_SIZE_MAX * 2) return bytes.length - LINE_SIZE_MAX;
-  for (let [end, i] = [lastLine, 0]; end > 1 && i < ENTRY_LINES_MAX && lastLine - end < LINE_SIZE_MAX; i++) {
+  let end = lastLine;
+  for (let i = 0; end > 1 && i < ENTRY_LINES_MAX && lastLine - end < LINE_SIZE_MAX; i++) {
     const start = bytes.lastIndexOf(NEWLINE, end - 2) + 1;
     if (beginsEntry(withoutColours(bytes.subarray(start, end - 1)).toString())) return start;
     end = start;
   }
-  return lastLine;
+  // A short text without any beginning of an entry stays together.
+  return end === 0 ? 0 : lastLine;
 }
 
 async function* piecesOf(source: LogSource): AsyncGenerator<SqueezedLines> {
@@ -153,7 +157,12 @@ export async function evidenceIn(sources: readonly LogSource[], wanted: readonly
         if (seen.samples.length >= SAMPLES_MAX * (event !== undefined && isExit(event) ? 2 : 1)) continue;
         const {first, text} = event?.entry ?? entryAt(lines, index);
         const place = {source: name, number: firstNumber + first, time: timeOf(text)};
-        seen.samples.push({...place, text: textAround(text, phrase), level: levelOf(text)});
+        seen.samples.push({
+          ...place,
+          text: textAround(text, phrase),
+          level: levelOf(text),
+          firstRelease: firstReleaseOf(text),
+        });
       }
       lineCount += lines.count;
     }

@@ -3,7 +3,7 @@
 import {must} from '../../base/assert.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {minorOf} from '../../server-core/release/release.ts';
+import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {type Clue, cluesOf, WEIGHTS} from './clues.ts';
 import {secondsBetween} from './entry.ts';
@@ -19,6 +19,8 @@ export interface FittingCause {
   readonly lines: readonly (SeenLine & {readonly count: number})[];
   /** The id of an earlier cause in the list that can explain it. */
   readonly follows?: string;
+  /** Of an ordinary cause: the ids of the known bugs that end in the same exit, and that the logs do not rule out. */
+  readonly alike?: readonly string[];
 }
 
 const FACTORS = {
@@ -56,6 +58,12 @@ function hasBug(id: string, {exitsOn}: Signature, release: string): boolean {
   return affected.includes(isNewerThanTables(release) ? modelOf(release) : release) || exitsOn === minorOf(release);
 }
 
+function canWrite(id: string, {exitsOn}: Signature, {sample: {firstRelease}}: Clue): boolean {
+  if (firstRelease === undefined) return true;
+  const affected = releasesIn(must(KNOWN_BUGS.get(id), 'a signature has its bug', {id}).releases, id);
+  return [...affected, ...(exitsOn === undefined ? [] : [`${exitsOn}.0`])].some((one) => isSince(one, firstRelease));
+}
+
 function candidatesOf(evidence: Evidence, {troubles, bugs}: Signatures): Candidate[] {
   const {releases} = evidence;
   const ordinary = [...TROUBLES].map(([id, {reported = {}}]): Candidate => {
@@ -64,7 +72,8 @@ function candidatesOf(evidence: Evidence, {troubles, bugs}: Signatures): Candida
   const ofBugs = Object.keys({...bugs, ...REPORTED_OF_BUGS}).flatMap((id): Candidate[] => {
     const signature = bugs[id] ?? NO_SIGNATURE;
     if (releases.length > 0 && !releases.some((release) => hasBug(id, signature, release))) return [];
-    return [{kind: 'bug', id, clues: cluesOf(evidence, signature, REPORTED_OF_BUGS[id] ?? {}, true)}];
+    const clues = cluesOf(evidence, signature, REPORTED_OF_BUGS[id] ?? {}, true);
+    return [{kind: 'bug', id, clues: clues.filter((clue) => canWrite(id, signature, clue))}];
   });
   return [...ordinary, ...ofBugs];
 }
@@ -112,9 +121,11 @@ function isRuledOut(one: Scored, all: readonly Scored[]): boolean {
 /** Slow requests are logged when they end, so a cause can appear a little after what it has caused. */
 const LATE_SECONDS_MAX = 60;
 
+const canFollow = (effect: Candidate, cause: Candidate): boolean =>
+  TROUBLES.get(cause.id)?.leadsTo?.some((id) => id === effect.id || id === TROUBLES.get(effect.id)?.refines) === true;
+
 function leadsTo(cause: Scored, effect: Scored): boolean {
-  if (!cause.canLead || effect.kind === 'bug' || TROUBLES.get(cause.id)?.leadsTo?.includes(effect.id) !== true)
-    return false;
+  if (!cause.canLead || effect.kind === 'bug' || !canFollow(effect, cause)) return false;
   const to = effect.best.sample;
   return cause.own.some(({sample: from}) => {
     const seconds = secondsBetween(to.time, from.time);
@@ -122,10 +133,30 @@ function leadsTo(cause: Scored, effect: Scored): boolean {
   });
 }
 
+const isUndecided = ({id}: Candidate): boolean => TROUBLES.get(id)?.isUndecided === true;
+const isRefined = ({id}: Scored, all: readonly Scored[]): boolean =>
+  all.some((other) => TROUBLES.get(other.id)?.refines === id);
+
+/** What to say first, if the best cause has nothing that tells it from its rivals. */
+function inPlaceOfGuess(best: Scored | undefined, undecided: readonly Scored[]): Scored[] {
+  const covers = (one: Scored): boolean =>
+    best === undefined ||
+    canFollow(best, one) ||
+    best.clues.every(({phrase, isCommon}) => isCommon || one.clues.some((clue) => clue.phrase === phrase));
+  return undecided.filter(covers).slice(0, 1);
+}
+
+function bugsAlike({kind, best}: Scored, all: readonly Scored[]): string[] {
+  if (kind === 'bug' || !isExit(best.sample)) return [];
+  return all.filter((one) => one.kind === 'bug' && isSameLine(one.best, best)).map(({id}) => id);
+}
+
 export function fittingCauses(evidence: Evidence, signatures: Signatures): FittingCause[] {
-  const candidates = candidatesOf(evidence, signatures).filter(({clues}) => clues.length > 0);
+  const seen = candidatesOf(evidence, signatures).filter(({clues}) => clues.length > 0);
+  const candidates = seen.filter((one) => !isUndecided(one));
+  const undecided = seen.filter(isUndecided).flatMap((one) => scored(one, [one], evidence));
   const all = candidates.flatMap((one) => scored(one, candidates, evidence));
-  const ranked = all.filter((one) => !isRuledOut(one, all));
+  const ranked = all.filter((one) => !isRuledOut(one, all) && !isRefined(one, all));
   const links = ranked.flatMap((cause) =>
     ranked.filter((one) => leadsTo(cause, one)).map((effect) => ({cause, effect})),
   );
@@ -136,7 +167,10 @@ export function fittingCauses(evidence: Evidence, signatures: Signatures): Fitti
   const [first] = ranked;
   const scoreMin =
     SCORE_PART_MIN * (first !== undefined && isExit(first.best.sample) ? first.score : Math.min(1, first?.score ?? 0));
-  const shown = ranked.filter(({score}) => score >= scoreMin).slice(0, CAUSES_MAX);
+  const shown = [...inPlaceOfGuess(first, undecided), ...ranked.filter(({score}) => score >= scoreMin)].slice(
+    0,
+    CAUSES_MAX,
+  );
   return shown.map((one, i) => {
     const {kind, id, clues, own} = one;
     const isTelling = (clue: Clue): boolean =>
@@ -150,6 +184,8 @@ export function fittingCauses(evidence: Evidence, signatures: Signatures): Fitti
       .slice(0, LINES_MAX)
       .map(({sample: {source, number, text}, count}) => ({source, number, text, count}));
     const cause = shown.slice(0, i).find((earlier) => leadsTo(earlier, one));
-    return {kind, id, certainty: isLikely ? 'likely' : 'possible', lines, ...(cause && {follows: cause.id})};
+    const alike = bugsAlike(one, all);
+    const certainty = isLikely ? 'likely' : 'possible';
+    return {kind, id, certainty, lines, ...(cause && {follows: cause.id}), ...(alike.length > 0 && {alike})};
   });
 }

@@ -57,6 +57,8 @@ export interface Reported {
   readonly other?: readonly ReportedPhrase[];
   /** They count if there is little else. */
   readonly weak?: readonly ReportedPhrase[];
+  /** They count only if several of their entries agree in what the pattern finds, which shows that nothing moves. */
+  readonly stuck?: readonly (readonly [phrase: string, pattern: RegExp])[];
   /** The phrases above do not count if one of these follows them in their log. */
   readonly until?: readonly string[];
   /** An entry with one of these words is no evidence for the cause, whatever its phrase. */
@@ -71,6 +73,10 @@ export interface Trouble {
   readonly remedy: string;
   /** Other causes often lead to it, so its lines are weaker evidence, and no evidence for them. */
   readonly isSymptom?: true;
+  /** The id of a vaguer symptom. This one is shown in its place, and follows from the same causes. */
+  readonly refines?: string;
+  /** Its phrases do not tell several causes apart. It is shown only if the first of those would be a guess. */
+  readonly isUndecided?: true;
   /** Its runs need a binary of the previous minor release too. */
   readonly needsOlder?: true;
   readonly provocations?: readonly Provocation[];

@@ -3,12 +3,15 @@
 import {isSince} from '../../server-core/release/release.ts';
 import type {Provocation, Trouble} from './trouble.ts';
 import {CERTIFICATE_TROUBLES} from './troubles/certificates.ts';
+import {CONNECTION_TROUBLES} from './troubles/connections.ts';
 import {FILE_TROUBLES} from './troubles/files.ts';
+import {LAUNCH_TROUBLES} from './troubles/launch.ts';
 import {MACHINE_TROUBLES} from './troubles/machine.ts';
 import {MEMBER_TROUBLES} from './troubles/members.ts';
 import {OPERATION_TROUBLES} from './troubles/operation.ts';
 import {REQUEST_TROUBLES} from './troubles/requests.ts';
 import {SETTING_TROUBLES} from './troubles/settings.ts';
+import {SYMPTOM_TROUBLES} from './troubles/symptoms.ts';
 import {TOOL_TROUBLES} from './troubles/tools.ts';
 import {WRAPPER_TROUBLES} from './troubles/wrappers.ts';
 
@@ -23,6 +26,9 @@ export const TROUBLES: ReadonlyMap<string, Trouble> = new Map<string, Trouble>(
     ...MACHINE_TROUBLES,
     ...WRAPPER_TROUBLES,
     ...TOOL_TROUBLES,
+    ...LAUNCH_TROUBLES,
+    ...CONNECTION_TROUBLES,
+    ...SYMPTOM_TROUBLES,
   }),
 );
 

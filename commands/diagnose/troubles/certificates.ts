@@ -17,7 +17,8 @@ export const CERTIFICATE_TROUBLES = {
       'Run `openssl verify -CAfile CA CERTIFICATE` with the files of both sides. "remote error" is the view of the side that was rejected.',
     remedy:
       'If the files are right, restart etcd: it reads a new certificate for each connection, but its CA only at the start. Otherwise give all members and clients the same CA, and certificates from it. Put intermediate CAs into the file of the certificate.',
-    reported: {other: ['tls: unknown certificate authority']},
+    // The second one is OpenSSL's: apache/apisix#4333.
+    reported: {other: ['tls: unknown certificate authority', ['certificate verify failed', 'etcd', '2379']]},
     leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [restartedWith({certificate: 'other-ca'})],
   },
@@ -35,6 +36,8 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'Compare `openssl x509 -noout -ext subjectAltName` with the URLs, and with the address from which the peer connects.',
     remedy: 'Issue it again with all names and addresses as subject alternative names. The CN does not count.',
+    // Go: crypto/x509. apache/apisix#5650.
+    reported: {other: ['certificate relies on legacy common name field', 'certificate host mismatch']},
     leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered'],
     provocations: [
       restartedWith({certificate: 'other-name'}),
@@ -95,11 +98,12 @@ export const CERTIFICATE_TROUBLES = {
     check:
       'Compare the schemes of the listen URLs with those of the clients and of `etcdctl member list`, which keeps the URLs of the first start.',
     remedy: 'Use https on both sides. Change a stored peer URL with `etcdctl member update`.',
-    // What clients see. etcd-io/etcd#12234.
+    // What clients see. etcd-io/etcd#12234, and Go's crypto/tls.
     reported: {
       other: [
         'server gave http response to https client',
         'malformed http response',
+        'oversized record received',
         'error reading server preface',
         ['latest balancer error', 'connection closed'],
       ],

@@ -102,11 +102,13 @@ export const FILE_TROUBLES = {
     title: 'The database, member/snap/db, is damaged',
     check: `\`etcdsim data-dir inspect DIR\` or \`bbolt check\` names the pages. ${AFTER_POWER_LOSS}`,
     remedy: REPLACE,
-    // bbolt, and etcd's mvcc. etcd-io/etcd#10010, #13406, #15498, #16222.
+    // bbolt, and etcd's mvcc. etcd-io/etcd#10010, #13406, #15498, #16222, #10466, rancher/rancher#19464.
     reported: {
       decisive: [
         'already freed',
         'invalid page type',
+        'invalid page allocation',
+        'above high water mark',
         'signal sigbus',
         'unexpected type/flags',
         'invalid freelist page',
@@ -139,7 +141,7 @@ export const FILE_TROUBLES = {
   },
   'missing-database': {
     title: 'The database is missing, or older than the last raft snapshot',
-    check: `member/snap/db was deleted or replaced, or has lost its last writes. ${AFTER_POWER_LOSS}`,
+    check: `member/snap/db was deleted or replaced, or has lost its last writes. ${AFTER_POWER_LOSS} Bugs of some releases leave an intact database with too low an index.`,
     remedy: REPLACE,
     reported: {other: ['failed to find [snapshot-index].snap.db', 'of the backend is missing']},
     leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],

@@ -42,15 +42,17 @@ export const MACHINE_TROUBLES = {
       '`dmesg` or OOMKilled in `kubectl describe pod` confirm it. etcd needs memory for its database, for large ranges, and for the entries since its last raft snapshot.',
     remedy:
       'Raise the limit of memory. Then lower --snapshot-count, compact, and let clients read in pages. A 32-bit system cannot map a large database.',
+    // Linux names no program in the line about the limit of a cgroup v1: etcd-io/etcd#8780.
     reported: {
       decisive: [
+        ['killed process', '(etcd)', '(k3s', '(rke2'],
         'runtime: out of memory',
         'fatal error: out of memory',
         'cannot allocate memory',
         'reason: oomkilled',
         ['out of memory: kill', 'etcd', 'k3s', 'rke2'],
       ],
-      other: [['code=killed, status=9', 'etcd', 'k3s', 'rke2']],
+      other: ['killed as a result of limit of', ['code=killed, status=9', 'etcd', 'k3s', 'rke2']],
     },
     leadsTo: ['no-quorum', 'slow-disk', 'no-answer'],
   },

@@ -24,8 +24,14 @@ export const MEMBER_TROUBLES = {
   'lost-log': {
     title: 'A member has lost log entries that it had acknowledged',
     check:
-      'Its directory was emptied or replaced by an older copy, or its disk ignores fsync. Index 0 in the message means an empty log.',
+      'Its directory was emptied or replaced by an older copy, or its disk ignores fsync. Index 0 in the message means an empty log. A follower that rejects entries at the same index again and again shows the same, unless it soon catches up.',
     remedy: REPLACE,
+    // The view of the leader, in raft. etcd-io/etcd#3453.
+    reported: {
+      stuck: ['received msgapp rejection', 'received msgappresp(rejected'].map(
+        (phrase) => [phrase, /(?:lastindex:|hint: \(index) \d+[^)]*\)+ from \w+/] as const,
+      ),
+    },
     leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
@@ -62,6 +68,13 @@ export const MEMBER_TROUBLES = {
         },
       },
     ],
+  },
+  'no-voter-left': {
+    title: 'A new cluster was forced from the data of a member that had been removed',
+    check: 'It follows --force-new-cluster, or --cluster-reset of k3s, on such a member. etcd does not support that.',
+    remedy: copyFirst('Use the directory of a member that still belonged to the cluster, or a backup.'),
+    // etcd-io/etcd#13848.
+    reported: {decisive: ['removed all voters']},
   },
   'other-cluster': {
     title: 'A member has the data of another cluster',

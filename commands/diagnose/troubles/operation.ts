@@ -40,10 +40,15 @@ export const OPERATION_TROUBLES = {
     remedy:
       'Give etcd an SSD of its own and enough CPU. Longer --heartbeat-interval and --election-timeout only prevent elections.',
     isSymptom: true,
-    // Kubernetes and k3s exit when they cannot renew a lease in time. k3s-io/k3s#2853.
+    // milvus-io/milvus#39241. etcd prints the steps of a request only if it is slow: k3s-io/k3s#2938.
     reported: {
-      other: ['sync duration of'],
-      weak: ['leaderelection lost', ERR_TOO_MANY_REQUESTS.message, 'took too long ('],
+      other: ['sync duration of', 'slow etcd operation'],
+      weak: [
+        'range keys from in-memory index tree',
+        'agreement among raft nodes before',
+        ERR_TOO_MANY_REQUESTS.message,
+        'took too long (',
+      ],
     },
     leadsTo: [
       'expired-lease',
@@ -52,6 +57,7 @@ export const OPERATION_TROUBLES = {
       'stopped-from-outside',
       'compacted-revision',
       'clock-difference',
+      'leader-change',
     ],
     // Requests are slow for many reasons, but a slow fdatasync is the disk itself.
     weigh: (stories) => {
@@ -90,6 +96,7 @@ export const OPERATION_TROUBLES = {
         'is starting a new election',
         ERR_NO_LEADER.message,
         'raft no leader',
+        'since quorum is not active',
         'cluster not healthy, not adding self',
         'cluster not responding',
       ],
@@ -119,11 +126,17 @@ export const OPERATION_TROUBLES = {
     check:
       'Look the name up on this machine. In Kubernetes, a pod has its name only when it is ready, unless the Service publishes others too.',
     remedy:
-      'Correct the name or the DNS. Give the headless Service `publishNotReadyAddresses: true`, and a chart the right clusterDomain.',
-    // milvus-io/milvus-helm#450.
+      'Correct the name or the DNS. Give the headless Service `publishNotReadyAddresses: true`, and a chart the right clusterDomain. Give APISIX the full name of the Service.',
+    // milvus-io/milvus-helm#450. Python reports the words of glibc. apache/apisix#2129, #8652.
     reported: {
       decisive: ['headless service domain does not have an ip'],
-      other: ['temporary failure in name resolution', 'server misbehaving'],
+      other: [
+        'temporary failure in name resolution',
+        'server misbehaving',
+        ['could not be resolved', 'etcd'],
+        ['failed to parse domain', 'etcd', ':2379'],
+        ['name or service not known', ':2379', 'port=2379'],
+      ],
     },
     leadsTo: ['no-quorum', 'no-answer', 'stopped-from-outside', 'join-unanswered', 'join-mismatch', 'initial-cluster'],
     provocations: [

@@ -15,9 +15,14 @@ async function enableUsers(client: Client): Promise<void> {
 
 export const REQUEST_TROUBLES = {
   'large-request': {
-    title: 'A request is larger than etcd accepts',
+    title: 'A request or a response is larger than etcd or its client accepts',
     check: 'The limits are --max-request-bytes, 1.5 MiB by default, and --max-txn-ops, 128 by default.',
-    remedy: 'Split the value or the transaction. If you raise a limit, do it on all members.',
+    remedy:
+      'Split the value or the transaction. If you raise a limit, do it on all members. If a response is too large, read in pages, or raise the limit of the client, which is often 4 MiB.',
+    // etcd-io/etcd#13054, #11145, etcd-io/jetcd#745.
+    reported: {
+      other: ['trying to send message larger than max', 'grpc: message too large', 'message exceeds maximum size'],
+    },
     provocations: [
       {
         flags: {'max-request-bytes': 1_000},

@@ -43,6 +43,8 @@ export const SETTING_TROUBLES = {
     check:
       '`ss -ltnp` names the process. It is often a second etcd, or a listener on 0.0.0.0 next to one on 127.0.0.1.',
     remedy: 'Stop that process, or give each listener an address of its own.',
+    // kubernetes/kubeadm#76.
+    reported: {other: ['port 2379 is in use']},
     provocations: [restartedWith({flags: {'listen-client-urls': 'http://0.0.0.0:2380'}})],
   },
   'listen-address': {
@@ -85,8 +87,8 @@ export const SETTING_TROUBLES = {
       decisive: [
         ['permission denied', '/member', 'mkdir', 'data dir', '/etcd/data', '.touch'],
         'read-only file system',
-        ['without desired file permission', 'cannot access'],
       ],
+      except: ['without desired file permission'],
     },
     provocations: [
       restartedWith({flags: {'data-dir': '/etcdsim/file/data'}}),
@@ -110,5 +112,50 @@ export const SETTING_TROUBLES = {
         }),
       ),
     ],
+  },
+  'directory-mode': {
+    title: 'This release demands the mode 700 for its data directory',
+    check: 'The message has both modes. 3.4.10 introduced this, and later patches only warn.',
+    remedy:
+      'Run `chmod 700` on the directory, or use the newest patch. If a volume resets the mode, point --data-dir to a folder within it, after you have moved the data there.',
+    // etcd-io/etcd#12144.
+    reported: {decisive: [['without desired file permission', 'cannot access']]},
+  },
+  'two-bootstraps': {
+    title: 'More than one of --initial-cluster, --discovery and --discovery-srv is set',
+    check: 'Look at the ETCD_ variables too. With --config-file, old releases count the default of initial-cluster.',
+    remedy: 'Keep one of them, and set the others to an empty string.',
+    // etcd-io/etcd#7516.
+    reported: {decisive: ['multiple discovery or bootstrap flags are set']},
+  },
+  'used-discovery': {
+    title: 'The discovery token was used before',
+    check:
+      'A token serves for one start of one cluster. A member that has lost its data, or one too many, cannot use it.',
+    remedy:
+      'For a new cluster, give all members a new token. To join a running one, use `etcdctl member add` and no discovery.',
+    // etcd: etcdmain/etcd.go, v2discovery. coreos/bugs#1254.
+    reported: {
+      decisive: ['has previously registered with discovery service', 'discovery: cluster is full'],
+      other: ['but failed to bootstrap the cluster'],
+    },
+  },
+  'config-file': {
+    title: 'The file of --config-file is no valid YAML, or a value has the wrong type',
+    check: 'The message names the line or the field. etcd takes lists of URLs as one string with commas.',
+    remedy: 'Correct the file. Variables in the form NAME=value belong in an environment file.',
+    // sigs.k8s.io/yaml, as etcd reports it.
+    reported: {
+      decisive: ['error converting yaml to json', 'error unmarshaling json'].map(
+        (phrase) => [phrase, 'verifying flags', 'verify flags'] as const,
+      ),
+    },
+  },
+  'election-timeout': {
+    title: '--election-timeout is too long, or too short for --heartbeat-interval',
+    check: 'The message has the values, in milliseconds.',
+    remedy: 'Use at least five heartbeats, usually ten, and the same values on all members.',
+    // etcd: embed/config.go.
+    reported: {decisive: ['should be at least as 5 times as', 'is too long, and should be set less than']},
   },
 } satisfies Troubles;

@@ -3,18 +3,19 @@ import {copyFirst} from '../../../base/copy-first.ts';
 import {ERR_MEMBER_NOT_FOUND} from '../../../server-core/rpctypes/errors.ts';
 import {DEADLINE_EXCEEDED} from '../../../server-core/rpctypes/grpc-errors.ts';
 import type {Troubles} from '../trouble.ts';
+import {ANSWERS} from './connections.ts';
 
 export const TOOL_TROUBLES = {
   'no-answer': {
     title: 'A client gets no answer: etcd is not running there, has no quorum, or the endpoint is wrong',
     check:
-      '"connection refused" means that nothing listens at that address; without --endpoints, etcdctl asks 127.0.0.1:2379. A timeout also follows from http in place of https, and from a missing certificate.',
+      'These lines lack the error of the connection; `curl -v` on /health of the endpoint shows it. A timeout also follows from http in place of https, and from a missing certificate.',
     remedy:
       'Give the client a URL of --advertise-client-urls, and for https --cacert, --cert and --key. If etcd is down, diagnose its own log; RKE2 and kubeadm have it in /var/log/pods.',
     isSymptom: true,
-    // etcd-io/etcd#15836, #12234, rancher/rke2#4121.
+    // etcd-io/etcd#15836, #12234, rancher/rke2#4121, apache/apisix#9026, #10139, #3190, patroni/patroni#1207, #3314,
+    // milvus-io/milvus#41106, #33085, rancher/rancher#24184, kubernetes/kubeadm#719.
     reported: {
-      other: [['error while dialing', '2379: connect', '2379: i/o']],
       weak: [
         [
           DEADLINE_EXCEEDED.message,
@@ -27,9 +28,20 @@ export const TOOL_TROUBLES = {
         'failed to check local etcd status',
         'waiting for etcd server to become available',
         'cluster is unavailable or misconfigured',
+        ['latest balancer error', 'retrying of unary invoker'],
+        'no healthy etcd endpoint available',
+        'all etcd nodes are unavailable',
+        'got malformed version message',
+        'failed to get list of machines',
+        'error communicating with dcs',
+        ['read timed out', 'port=2379'],
+        'failed to create etcd client',
+        'connect to etcd failed',
+        'failed to bring up etcd plane',
+        "couldn't parse external etcd version",
       ],
       except: ['etcdserver/', 'etcdhttp/'],
-      until: ['ready to serve client requests', 'etcd data store connection ok', 'connection to etcd is ready'],
+      until: ANSWERS,
     },
   },
   'dead-member': {
@@ -39,8 +51,8 @@ export const TOOL_TROUBLES = {
     remedy: copyFirst(
       'If that member should run, start it and open its ports. If it is gone and the others have a quorum, run `etcdctl member remove`, and join again.',
     ),
-    // kubeadm: the phase check-etcd.
-    reported: {other: ['error execution phase check-etcd', 'etcd cluster is not healthy']},
+    // kubeadm: the phase check-etcd. RKE has the second phrase for every failure of etcd: rancher/rancher#24184.
+    reported: {other: ['error execution phase check-etcd', 'etcd cluster is not healthy'], except: ['etcd plane']},
     leadsTo: ['no-answer'],
   },
   'damaged-backup': {

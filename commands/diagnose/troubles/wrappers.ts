@@ -55,4 +55,11 @@ export const WRAPPER_TROUBLES = {
       decisive: ['there was no snapshot to restore', 'snapshot path does not exist', 'snapshot path must be a file'],
     },
   },
+  'other-settings': {
+    title: 'A joining server of k3s or RKE2 has other settings than the first one',
+    check: 'The lines before it name the settings, such as the CIDRs, the flannel backend or what is disabled.',
+    remedy: 'Give all servers the same values for them. etcd has not failed.',
+    // k3s-io/k3s#12745.
+    reported: {decisive: ['critical configuration value mismatch'], other: ['critical configuration mismatched']},
+  },
 } satisfies Troubles;
