@@ -28,9 +28,11 @@ export interface Change {
 }
 
 /** In a fork, the project's own remote is usually `upstream`, and the default branch of `origin` is out of date. */
-const DEFAULT_BRANCHES = ['upstream', 'origin']
-  .flatMap((remote) => [`${remote}/HEAD`, `${remote}/main`, `${remote}/master`])
-  .concat('main', 'master');
+const REMOTES = ['upstream', 'origin'];
+const DEFAULT_BRANCHES = REMOTES.flatMap((remote) => [`${remote}/HEAD`, `${remote}/main`, `${remote}/master`]).concat(
+  'main',
+  'master',
+);
 
 /** Other untracked files are mostly reports, builds and notes. */
 const NEW_SOURCES = [
@@ -78,14 +80,34 @@ export function readChange(folder: string, given: string | undefined, ci: CiJob)
 }
 
 function targetOf(root: string, given: string | undefined, {base, head}: CiJob): NonNullable<CiJob['base']> {
-  if (given !== undefined) return {ref: given, source: `--base ${given}`};
+  if (given !== undefined) {
+    // A clone has a local branch only for what was checked out.
+    const names = [given, ...REMOTES.map((remote) => `${remote}/${given}`)];
+    return {ref: names.find((name) => commitOf(root, name) !== undefined) ?? given, source: `--base ${given}`};
+  }
   // GitHub checks out a merge into the newest commit of the target branch, which can be newer than that of the event.
   if (base !== undefined)
     return head !== undefined && commitOf(root, 'HEAD^2') === head ? {...base, ref: 'HEAD^1'} : base;
-  const ref = DEFAULT_BRANCHES.find((name) => commitOf(root, name) !== undefined);
-  if (ref === undefined)
+  const main = DEFAULT_BRANCHES.find((name) => commitOf(root, name) !== undefined);
+  if (main === undefined)
     throw new InputError(`${root} has no default branch; name the branch that your change is for with --base`);
+  const ref = nearestOf(root, [main, ...releaseBranches(root)]);
   return {ref, source: ref};
+}
+
+/** Those of one remote. A local one can be the change itself. */
+function releaseBranches(root: string): string[] {
+  const ofRemote = (remote: string): string =>
+    git(root, ['for-each-ref', '--format=%(refname:short)', `refs/remotes/${remote}/release-[0-9].[0-9]`]);
+  return REMOTES.map(ofRemote).find(Boolean)?.split('\n') ?? [];
+}
+
+/** The first of those to which HEAD adds the fewest commits, so a backport is compared with its release. */
+function nearestOf(root: string, refs: readonly string[]): string {
+  const counts = refs.map((ref) =>
+    Number(askGit(root, ['rev-list', '--count', `${ref}..HEAD`]) ?? Number.POSITIVE_INFINITY),
+  );
+  return refs[counts.indexOf(Math.min(...counts))] as string;
 }
 
 /** A diff shows new files only if the index knows them, so they are added to a copy of it. */
