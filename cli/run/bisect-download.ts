@@ -36,7 +36,7 @@ export async function downloadForBisect(
     } catch (error) {
       // A tag without an archive must not prevent the answer for all other releases.
       if (!(error instanceof MissingRelease)) throw error;
-      console.error(`etcd ${release} is left out, because the server has no archive of it.`);
+      console.error(`etcd ${release} is left out, because the server has no archive of it with a checksum.`);
     }
   }
   if (![...tested].some((release) => release in builds))

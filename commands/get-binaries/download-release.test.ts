@@ -6,7 +6,7 @@ import {afterEach, beforeEach, expect, test, vi} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {cacheFolder, releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
 import {newestOf} from '../../server-core/release/released.ts';
-import {downloadRelease} from './download-release.ts';
+import {downloadRelease, MissingRelease} from './download-release.ts';
 import {getRelease} from './get-release.ts';
 import {archivePath, type Mirror, type Served, startMirror} from './testing/mirror.ts';
 
@@ -94,9 +94,10 @@ test.each<[string, () => unknown, RegExp]>([
   ['cache is a file', () => writeFileSync(join(cache, 'etcdsim'), ''), /XDG_CACHE_HOME chooses another folder/],
 ])('%s: one message, and nothing in the cache', async (name, spoil, message) => {
   await spoil();
-  const error = await download('3.9.4', ['stalled', 'silent'].includes(name) ? 1000 : undefined).catch(
-    (thrown) => thrown,
-  );
+  const error = await download(
+    '3.9.4',
+    ['stalled', 'silent', 'cut', 'refused'].includes(name) ? 1000 : undefined,
+  ).catch((thrown) => thrown);
   expect(error).toBeInstanceOf(InputError);
   expect(error.message).toMatch(/^HERE: [^\n]*$/);
   expect(error.message).toMatch(message);
@@ -143,6 +144,29 @@ test.each(['http_proxy', 'HTTP_PROXY'])('%s is used, unless NO_PROXY names the h
   expect(mirror.requests).toEqual([CLOSED + SUMS, CLOSED + ARCHIVE]);
   vi.stubEnv(variable === 'http_proxy' ? 'no_proxy' : 'NO_PROXY', 'example.test,127.0.0.1');
   await expect(download()).rejects.toThrow('ECONNREFUSED');
+});
+
+test('a range in NO_PROXY includes the mirror', async () => {
+  vi.stubEnv('HTTP_PROXY', CLOSED).stubEnv('NO_PROXY', '10.0.0.0/8,fd00::/8');
+  await expect(download()).rejects.toThrow('ECONNREFUSED');
+  vi.stubEnv('NO_PROXY', '10.0.0.0/8,127.0.0.0/8');
+  await download();
+  expect(cached()).toEqual(['v3.9.4']);
+});
+
+test('a server that is overloaded, and then cuts the download off, is asked again', async () => {
+  const answers: Served[] = [(to) => to.writeHead(503).end(), half(true), (to) => to.end(archive)];
+  mirror.files.set(ARCHIVE, (...request) => (answers.shift() as (...all: unknown[]) => void)(...request));
+  await download('3.9.4', 1000);
+  expect([answers, cached()]).toEqual([[], ['v3.9.4']]);
+});
+
+test('403 means that a file is missing, and a release without its checksum counts as missing', async () => {
+  await mirror.publish('3.3.10', PROGRAMS);
+  for (const path of ['/v3.3.10/SHA256SUMS', SUMS]) mirror.files.set(path, (to) => to.writeHead(403).end());
+  await download('3.3.10');
+  await expect(download()).rejects.toBeInstanceOf(MissingRelease);
+  expect(cached()).toEqual(['v3.3.10']);
 });
 
 test('nothing is downloaded that could not run', async () => {

@@ -13,10 +13,11 @@ import {formatOf} from '../etcd-files/file-format.ts';
 import {temporaryFolder} from '../etcd-files/temporary-folder.ts';
 import {addToCache, PROGRAMS} from './cache-entry.ts';
 import type {ReleaseServer, RemoteFile} from './release-server.ts';
+import {whileBusy} from './server-busy.ts';
 
 export type DownloadOutput = Pick<UserOutput, 'progress' | 'warn'>;
 
-/** The server has no archive of a release. Some tags of etcd never got one. */
+/** The server has no archive of a release, or no checksum for it. Some tags of etcd never got one, or an incomplete list (#19268). */
 export class MissingRelease extends InputError {}
 
 /** The script of 3.4.0 used the second name. */
@@ -31,12 +32,14 @@ const SILENCE_MS = 30_000;
 export const numbersOf = (release: string): string => release.replace(/-.*/, '');
 
 /** Throws InputError. */
-export async function downloadRelease(
+export const downloadRelease = (
   release: string,
   place: string,
   output: DownloadOutput,
   silenceMs: number = SILENCE_MS,
-): Promise<void> {
+): Promise<void> => whileBusy(() => downloadOnce(release, place, output, silenceMs), silenceMs, output.warn);
+
+async function downloadOnce(release: string, place: string, output: DownloadOutput, silenceMs: number): Promise<void> {
   // Loading undici takes time that commands without a download should not spend.
   const server = new (await import('./release-server.ts')).ReleaseServer(place, silenceMs);
   const name = `etcd-v${release}-linux-amd64`;
@@ -48,10 +51,10 @@ export async function downloadRelease(
     const remote = await server.open(path);
     if (remote === undefined)
       throw new MissingRelease(
-        `${place}: etcd ${release} was not found at ${url}; check the name of the release, or give the path of a binary`,
+        `${place}: etcd ${release} was not found at ${url}; check the name of the release and your access to the server, or give the path of a binary`,
       );
     if (published === undefined && isSince(numbersOf(release), FIRST_WITH_CHECKSUMS))
-      throw new InputError(
+      throw new MissingRelease(
         `${place}: ${server.urlOf(`v${release}/SHA256SUMS`)} is missing or does not list ${name}.tar.gz, so the archive ` +
           'cannot be checked; add that file to the mirror, or download the archive yourself and give its path',
       );

@@ -64,6 +64,9 @@ async function programsOf(path: string): Promise<Record<string, string>> {
 const ETCD = 'usr/local/bin/etcd';
 const BOTH = {[ETCD]: 'server', [`${ETCD}ctl`]: 'client'};
 const zstd = (zlib as unknown as {zstdCompressSync: (layer: Buffer) => Buffer}).zstdCompressSync;
+const SKIPPABLE_FRAME = Buffer.from('502a4d18020000000102', 'hex');
+const chunked = (layer: Buffer) =>
+  Buffer.concat([zstd(layer.subarray(0, 300)), SKIPPABLE_FRAME, zstd(layer.subarray(300)), SKIPPABLE_FRAME]);
 const withBoth = () => imageOf([{[ETCD]: 'old'}, {}, BOTH]);
 
 // Elsewhere nothing is unpacked, because no binary could run.
@@ -82,6 +85,7 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('on Linux
       'an OCI archive with plain layers',
       async () => tarFile(ociFiles({...(await withBoth()), compress: (one) => one})),
     ],
+    ['zstd with many frames', async () => tarFile(ociFiles({...(await withBoth()), compress: chunked}))],
     ['zstd', async () => tarFile(ociFiles({...(await withBoth()), compress: zstd}))],
     [
       'several platforms',

@@ -7,17 +7,21 @@ import {printable} from '../../base/printable.ts';
 import {TAR_BLOCK_SIZE} from '../etcd-files/archive.ts';
 import {formatOfHead, isZstd} from '../etcd-files/file-format.ts';
 import {type Layer, type Layout, missingError} from './image-manifest.ts';
+import {unzstd} from './zstd-frames.ts';
 
 const OPTIONS = {chunkSize: 1 << 18};
 
+type Decompressor = (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
+
 /** The first bytes decide, because `docker save` gives no media type. Undefined: the layer is not compressed. */
-function decompressorFor(head: Buffer, place: string): Transform | undefined {
+function decompressorFor(head: Buffer, place: string): Decompressor | undefined {
   const format = formatOfHead(head);
-  if (format === 'gzip') return zlib.createGunzip(OPTIONS);
+  if (format === 'gzip') return (chunks) => pipeline(chunks, zlib.createGunzip(OPTIONS), () => undefined);
   if (format !== 'packed') return undefined;
   // The types are those of Node 20, which lacks this function.
   const {createZstdDecompress} = zlib as {createZstdDecompress?: (options: object) => Transform};
-  if (isZstd(head) && createZstdDecompress !== undefined) return createZstdDecompress(OPTIONS);
+  if (isZstd(head) && createZstdDecompress !== undefined)
+    return (chunks) => unzstd(chunks, () => createZstdDecompress(OPTIONS));
   const problem = isZstd(head) ? 'zstd, which needs Node 22.15 or newer' : 'a format other than gzip and zstd';
   throw new InputError(
     `${place}: a layer is compressed with ${problem}; \`skopeo copy SOURCE docker-archive:etcd.tar\` writes plain layers`,
@@ -28,12 +32,12 @@ function decompressorFor(head: Buffer, place: string): Transform | undefined {
 export async function* layerBytes(layout: Layout, {name, digest}: Layer, place: string): AsyncGenerator<Buffer> {
   const file = layout(name);
   if (file === undefined) throw missingError(place, name);
-  let decompressor: Transform | undefined;
+  let decompressor: Decompressor | undefined;
   for await (const head of file.open()) {
     decompressor = decompressorFor(head, place);
     break;
   }
-  const chunks = decompressor === undefined ? file.open() : pipeline(file.open(), decompressor, () => undefined);
+  const chunks = decompressor?.(file.open()) ?? file.open();
   const [algorithm = '', expected] = digest.split(':');
   const hash = createHash(algorithm);
   let size = 0;

@@ -1,14 +1,19 @@
 // commands/get-binaries/release-server.ts: reads files from the server that has etcd's releases, through the user's proxy.
 // Node's own fetch ignores the proxy variables before Node 24, so this uses undici.
+import {BlockList, isIP} from 'node:net';
 import {unescape as unescapeQuery} from 'node:querystring';
-import {type Dispatcher, EnvHttpProxyAgent, request} from 'undici';
+import {Agent, type Dispatcher, EnvHttpProxyAgent, request} from 'undici';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {ServerBusy} from './server-busy.ts';
 
 /** From the notes of each release (etcd's scripts/release_notes.tpl.txt). */
 const OFFICIAL = 'https://github.com/etcd-io/etcd/releases/download';
 const REDIRECTS = [301, 302, 303, 307, 308];
 const REDIRECT_COUNT_MAX = 10;
+/** A bucket that may not be listed answers 403 for a file that it lacks. */
+const MISSING = [403, 404];
+const BUSY = [408, 429, 500, 502, 503, 504];
 
 export interface RemoteFile {
   /** Undefined: the server does not say. */
@@ -33,11 +38,24 @@ function proxyIn(variable: string, place: string): string {
   return url.href;
 }
 
+const familyOf = (address: string): 'ipv4' | 'ipv6' => (isIP(address) === 6 ? 'ipv6' : 'ipv4');
+
+/** The entries of NO_PROXY such as 10.0.0.0/8, which curl and Go know and undici does not. */
+function rangesIn(noProxy: string): BlockList {
+  const ranges = new BlockList();
+  for (const [, address = '', bits] of noProxy.matchAll(/([\da-f.:]+)\/(\d+)/gi))
+    if (isIP(address) !== 0 && Number(bits) <= (isIP(address) === 6 ? 128 : 32))
+      ranges.addSubnet(address, Number(bits), familyOf(address));
+  return ranges;
+}
+
 export class ReleaseServer {
   private readonly base: URL;
   private readonly authorization: string | undefined;
   private readonly hasProxy: boolean;
   private readonly dispatcher: Dispatcher;
+  private readonly direct = new Agent();
+  private readonly withoutProxy: BlockList;
   private readonly place: string;
   private readonly silenceMs: number;
 
@@ -54,6 +72,7 @@ export class ReleaseServer {
     const [httpProxy, httpsProxy] = [proxyIn('HTTP_PROXY', place), proxyIn('HTTPS_PROXY', place)];
     this.hasProxy = httpProxy !== '' || (httpsProxy !== '' && base.protocol === 'https:');
     const noProxy = process.env['no_proxy'] || process.env['NO_PROXY'] || '';
+    this.withoutProxy = rangesIn(noProxy);
     // Many proxies allow tunnels only to the port of HTTPS.
     this.dispatcher = new EnvHttpProxyAgent({httpProxy, httpsProxy, noProxy, proxyTunnel: false});
   }
@@ -72,7 +91,12 @@ export class ReleaseServer {
       if (statusCode === 200)
         return {size: Number(headers['content-length']) || undefined, chunks: this.chunksOf(body, shown)};
       body.on('error', () => undefined).destroy();
-      if (statusCode === 404) return undefined;
+      if (MISSING.includes(statusCode)) return undefined;
+      if (BUSY.includes(statusCode))
+        throw new ServerBusy(
+          this.failure(`${shown} answers with HTTP status ${statusCode}`).message,
+          Number(headers['retry-after']),
+        );
       if (!REDIRECTS.includes(statusCode) || typeof headers['location'] !== 'string')
         throw this.failure(`${shown} answers with HTTP status ${statusCode}`);
       const next = httpUrl(headers['location'], url);
@@ -83,12 +107,15 @@ export class ReleaseServer {
     throw this.failure(`${shown} redirects more than ${REDIRECT_COUNT_MAX} times`);
   }
 
-  close(): Promise<void> {
-    return this.dispatcher.destroy();
+  async close(): Promise<void> {
+    await Promise.all([this.dispatcher.destroy(), this.direct.destroy()]);
   }
 
   private async get(url: URL, shown: string): Promise<Dispatcher.ResponseData> {
-    const {dispatcher, authorization, silenceMs} = this;
+    const {authorization, silenceMs} = this;
+    const host = url.hostname.replace(/^\[|\]$/g, '');
+    const dispatcher =
+      isIP(host) !== 0 && this.withoutProxy.check(host, familyOf(host)) ? this.direct : this.dispatcher;
     // The password of a mirror must not follow a redirect to another host.
     const user = authorization !== undefined && url.origin === this.base.origin ? {authorization} : {};
     const headers = {'user-agent': 'etcdsim', ...user};
@@ -102,6 +129,7 @@ export class ReleaseServer {
     } catch (error) {
       const {message, code = ''} = error as NodeJS.ErrnoException;
       const problem = `cannot reach ${shown} (${printable(message || code)})`;
+      if (/^(?:ECONNRESET|UND_ERR_SOCKET)$/.test(code)) throw new ServerBusy(this.failure(problem).message);
       if (!/CERT|SIGNATURE/.test(code)) throw this.failure(problem);
       throw new InputError(`${this.place}: ${problem}; NODE_EXTRA_CA_CERTS names a file with further certificates`);
     } finally {
@@ -115,7 +143,8 @@ export class ReleaseServer {
     } catch (error) {
       const isStalled = (error as NodeJS.ErrnoException).code === 'UND_ERR_BODY_TIMEOUT';
       const problem = isStalled ? `has stalled for ${this.silenceMs / 1000} s` : 'was cut off';
-      throw new InputError(`${this.place}: the download of ${shown} ${problem}; try again`);
+      const message = `${this.place}: the download of ${shown} ${problem}; try again`;
+      throw isStalled ? new InputError(message) : new ServerBusy(message);
     }
   }
 
