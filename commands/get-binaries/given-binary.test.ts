@@ -66,7 +66,7 @@ const BOTH = {[ETCD]: 'server', [`${ETCD}ctl`]: 'client'};
 const zstd = (zlib as unknown as {zstdCompressSync: (layer: Buffer) => Buffer}).zstdCompressSync;
 const SKIPPABLE_FRAME = Buffer.from('502a4d18020000000102', 'hex');
 const chunked = (layer: Buffer) =>
-  Buffer.concat([zstd(layer.subarray(0, 300)), SKIPPABLE_FRAME, zstd(layer.subarray(300)), SKIPPABLE_FRAME]);
+  Buffer.concat([zstd(layer.subarray(0, 300)), SKIPPABLE_FRAME, zstd(layer.subarray(300, -512)), SKIPPABLE_FRAME]);
 const withBoth = () => imageOf([{[ETCD]: 'old'}, {}, BOTH]);
 
 // Elsewhere nothing is unpacked, because no binary could run.

@@ -1,5 +1,5 @@
 // commands/get-binaries/image-layer.ts: the uncompressed bytes of a layer, checked against its digest.
-import {createHash} from 'node:crypto';
+import {createHash, type Hash} from 'node:crypto';
 import {pipeline, type Transform} from 'node:stream';
 import zlib from 'node:zlib';
 import {InputError} from '../../base/input-error.ts';
@@ -10,6 +10,7 @@ import {type Layer, type Layout, missingError} from './image-manifest.ts';
 import {unzstd} from './zstd-frames.ts';
 
 const OPTIONS = {chunkSize: 1 << 18};
+const BLOCKS_IN_RECORD = 20;
 
 type Decompressor = (chunks: AsyncIterable<Buffer>) => AsyncIterable<Buffer>;
 
@@ -26,6 +27,15 @@ function decompressorFor(head: Buffer, place: string): Decompressor | undefined 
   throw new InputError(
     `${place}: a layer is compressed with ${problem}; \`skopeo copy SOURCE docker-archive:etcd.tar\` writes plain layers`,
   );
+}
+
+/** tar fills its last record with zeros. skopeo 1.9 leaves those out of a layer in zstd:chunked, and keeps the digest. */
+function hasDigest(hash: Hash, expected: string | undefined): boolean {
+  for (let count = 0; count < BLOCKS_IN_RECORD; count++) {
+    if (hash.copy().digest('hex') === expected) return true;
+    hash.update(Buffer.alloc(TAR_BLOCK_SIZE));
+  }
+  return false;
 }
 
 /** Throws, at the latest at the end of a damaged layer. */
@@ -46,7 +56,7 @@ export async function* layerBytes(layout: Layout, {name, digest}: Layer, place: 
     size += chunk.length;
     yield chunk;
   }
-  if (hash.digest('hex') !== expected) throw new Error(`the layer ${printable(name)} has a wrong checksum`);
+  if (!hasDigest(hash, expected)) throw new Error(`the layer ${printable(name)} has a wrong checksum`);
   // `umoci insert` omits the padding and the end of the tar file. The digest has shown that nothing is cut off.
   yield Buffer.alloc(3 * TAR_BLOCK_SIZE - (size % TAR_BLOCK_SIZE));
 }
