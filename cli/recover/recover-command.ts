@@ -69,6 +69,8 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
     throw new InputError(
       `${logs[0]}: a text file; add the data directories or a backup, and give a configuration with --config`,
     );
+  if (inputs.every(({kind, files}) => kind === 'directory' && files.size === 0))
+    throw new InputError(`${inputs[0]?.path}: no files of etcd; give the folder that contains member/, or a backup`);
   const seen = await seenInLogs(logs);
   const seenReleases = [...seen.releases, ...configs.flatMap(({release}) => release ?? [])];
   const outage = outageOf({inputs, configs, seenReleases, ...program});

@@ -5,7 +5,7 @@ import {binaryOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
 
 const AFTER = `
-Example: etcdsim recover m1 m2 m3 backup.db --config etcd.service
+Example: etcdsim recover m1 m2 m3 backup.db
 Exit codes: 0 the recovery provably loses nothing, 1 it loses something or may, 3 none was found`;
 
 export function addRecover(program: Command, exits: Exits): void {

@@ -1,5 +1,5 @@
 // `recover` as a command: what it takes, its exit codes, and that it leaves its inputs alone.
-import {readdirSync, readFileSync} from 'node:fs';
+import {mkdirSync, readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {zipSync} from 'fflate';
@@ -66,12 +66,14 @@ test('with only a damaged backup, there is no recovery', async () => {
 
 test.each([
   [['missing'], {}, /missing: cannot be read/],
+  [['empty'], {}, /no files of etcd; give the folder/],
   [['etcd.log'], {}, /a text file; add the data directories/],
   [['m1', 'other'], {}, /no member in common with .*; give the files of one cluster/],
   [['m1'], {use: 'luck'}, /^--use luck: there is no such recovery; use start, /],
   [['m1'], {rehearse: true}, /add --binary/],
 ])('%j with %j is bad input', async (names, given, message) => {
   const folder = save({m1: had.m1, other: had.other, 'etcd.log': 'a line\n'});
+  mkdirSync(join(folder, 'empty'));
   await expect(recover(folder, names, given)).rejects.toMatchObject({
     name: 'InputError',
     message: expect.stringMatching(message),

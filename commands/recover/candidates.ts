@@ -176,7 +176,9 @@ export class Candidates {
     const base = this.reference.baseOf(input);
     const contents = base && this.reference.replayed(base, base.index);
     if (base === undefined || contents === undefined) return undefined;
-    const own = this.outage.machines.find((machine) => machine.input === input)?.name ?? basename(path);
+    const own =
+      this.outage.machines.find((machine) => machine.input === input)?.name ??
+      (kind === 'backup' ? basename(path) : path);
     const title = `restore ${kind === 'backup' ? path : `the database of ${path}`}`;
     const source = {kind: 'file', path, skipsHashCheck: !hasTrailer(file?.length ?? 0)} as const;
     return this.newCluster({name: `restore-${own}`, method: 'restore', title}, source, base.index, contents);

@@ -10,7 +10,6 @@ const LOCKS = '/proc/locks';
 export function areLocked(paths: readonly string[]): boolean {
   if (!existsSync(LOCKS)) return false;
   const locked = new Set([...readFileSync(LOCKS, 'utf8').matchAll(/ \w+:\w+:(\d+) /g)].map(([, inode]) => inode));
-  const isLocked = (path: string): boolean =>
-    locked.has(`${statSync(path, {bigint: true, throwIfNoEntry: false})?.ino}`);
+  const isLocked = (path: string): boolean => existsSync(path) && locked.has(`${statSync(path, {bigint: true}).ino}`);
   return ['/db', '.wal'].every((end) => paths.some((path) => path.endsWith(end) && isLocked(path)));
 }

@@ -25,6 +25,8 @@ export function inputStateOf(input: Input, outage: Outage | undefined): InputSta
   const {path, kind, isRunning, survey, log} = input;
   const {history = [], foreign = [], machines = [], starts} = outage ?? {};
   const start = starts?.get(input);
+  // It learns that from its first peer.
+  const isRemoved = machines.some((one) => one.input === input && !hasOwnLog(one));
   const hasEntries = log !== undefined && log.lastIndex > 0;
   const lacksNothing = ({log: all}: Outage): boolean => all.changeCount(all.sharedEnd(input), all.lastIndex) === 0;
   return {
@@ -33,7 +35,7 @@ export function inputStateOf(input: Input, outage: Outage | undefined): InputSta
     use: history.includes(input) ? 'used' : foreign.includes(input) ? 'other-history' : 'unreadable',
     member: machines.find((one) => one.input === input)?.name ?? ownerOf(input)?.name,
     isRunning,
-    start: kind === 'backup' ? undefined : {works: start?.acceptsWrites === true, exit: start?.exit},
+    start: kind === 'backup' ? undefined : {works: start?.acceptsWrites === true && !isRemoved, exit: start?.exit},
     problems: [...input.problems, ...(outage === undefined ? [] : problemsAmong(outage, input))].map(printable),
     database: survey.db && {index: survey.db.content.consistentIndex, revision: Math.max(1, survey.db.revision)},
     committedIndex: committedIn(input),
@@ -48,7 +50,11 @@ function notesOf({machines, listed: members}: Outage): string[] {
   const learners = members.filter(({isLearner, isUnstarted}) => isLearner && !isUnstarted);
   const unstarted = members.filter((one) => one.isUnstarted && !machines.some((machine) => machine.listed === one));
   const assumed = machines.filter(({listed: own, config}) => own?.isUrlAssumed === true && config === undefined);
+  const isRunning = machines.length > 0 && machines.every(({input}) => input?.isRunning === true);
   return [
+    ...(isRunning
+      ? ['All members are running. If they serve clients and have no alarm, you may need no recovery.']
+      : []),
     ...(missing.length > 0 ? [`No input has the log of ${namesOf(missing)}.`] : []),
     ...machines.filter(hasMoved).map(({name, peerUrls}) => `${name} has the new peer URL ${peerUrls.join()}.`),
     ...unstarted.map(

@@ -49,7 +49,7 @@ export function stateText({
 /** What has tried the recoveries. */
 export function engineText({engine, release, isReleaseAssumed}: OutageState): string {
   if (engine === 'binary') return `Your binary of etcd ${release} has tried them on copies, with its default settings.`;
-  const patch = isReleaseAssumed ? ' No input shows your patch.' : '';
+  const patch = isReleaseAssumed ? ' No input shows your exact release; --release names it.' : '';
   return `The model of etcd ${release} has tried them on copies.${patch} With --binary PATH, your own etcd decides.`;
 }
 
@@ -64,7 +64,9 @@ export function startText({kind, use, start, isRunning}: InputState): string {
 export function dataText({use, database, log, committedIndex, isNewest}: InputState): string {
   const parts = [
     ...(log === undefined ? [] : [`committed up to entry ${grouped(committedIndex)}`]),
-    ...(log !== undefined && log.lastIndex !== committedIndex ? [`log up to ${grouped(log.lastIndex)}`] : []),
+    ...(log !== undefined && log.lastIndex !== committedIndex
+      ? [`log ${log.lastIndex < committedIndex ? 'can be read only ' : ''}up to ${grouped(log.lastIndex)}`]
+      : []),
     ...(database === undefined
       ? []
       : [`database at entry ${grouped(database.index)}, revision ${grouped(database.revision)}`]),

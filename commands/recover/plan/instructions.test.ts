@@ -46,3 +46,37 @@ test.runIf(process.platform === 'linux').each([
   expect(readdirSync(join(cwd, 'm1'))).toEqual(['member']);
   expect(readdirSync(cwd)).not.toContain('hit');
 });
+
+test.runIf(process.platform === 'linux')(
+  'a member joins only after its removal, and loses its files only until it has joined',
+  async () => {
+    const three = {};
+    await happen({release: '3.5.16'}, async ({cluster}) => {
+      for (const member of cluster.members) await member.stop();
+      Object.assign(three, {m1: filesOf(cluster.members[0]), m2: filesOf(cluster.members[1])});
+    });
+    const {steps} = await answerFor({...three, 'etcd.sh': 'etcd --name m1 --data-dir /of-m1\n'});
+    const scriptOfPart = (part) => scriptOf({steps: [part]});
+    const joining = steps.findIndex(({title}) => title.startsWith('Add m3'));
+    const [, old] = /is_removed (\w+)/.exec(scriptOfPart(steps[joining]));
+    expect(scriptOfPart(steps[0])).toMatch(/name=m1 .* dir=\/of-m1 .*\nname=m2 .* dir=<DATA-DIR> /);
+    const cwd = save({m3: three.m1});
+    // Each start leaves files, and the member never answers.
+    const tools = `systemctl() { [ "$1" != start ] || mkdir m3/member; }; etcdctl() { [ "$1" = member ] && echo "$listed"; }`;
+    const paste = (listed) =>
+      `listed='${listed}'; todo='${joining} none'\n${scriptOfPart(steps[joining])}\nls m3/aside-* | wc -l`;
+    const [waiting, started] = ['unstarted', 'started'].map((state) => `1234, ${state}, m3, http://m3:2380`);
+    const setUp = scriptOfPart(steps[0]).replaceAll('<DATA-DIR>', 'm3').replace('SECONDS + 300', 'SECONDS');
+    const script = [
+      tools,
+      setUp,
+      ...[`${old}, started, m3, http://m3:2380`, waiting, waiting, started].map(paste),
+    ].join('\n');
+    expect(spawnSync('bash', ['-c', script], {cwd, encoding: 'utf8'}).stdout.split('\n', 4)).toEqual([
+      '0',
+      '1',
+      '2',
+      '2',
+    ]);
+  },
+);

@@ -7,6 +7,7 @@ import {credentialLines} from '../../upgrade/plan/client.ts';
 import {prose, shell, word, wordOr} from '../../upgrade/plan/lines.ts';
 import {linesOf} from '../../upgrade/plan/manager.ts';
 import type {Site} from '../../upgrade/plan/site.ts';
+import {siteOf} from '../../upgrade/plan/site-of.ts';
 import type {Machine} from '../members.ts';
 import type {Outage} from '../outage.ts';
 import {PROBE_KEY, type RecoveryStep} from '../steps.ts';
@@ -17,7 +18,11 @@ const WAIT_SECONDS = 300;
 const FUNCTIONS: Readonly<Record<string, string>> = {
   step: `[ "\${todo%% *}" = "$1" ] || { echo "STOP: the next step on $name is \${todo%% *}, not $1" >&2; false; }`,
   finish: `echo "Step \${todo%% *} is done on $name."; todo=\${todo#* }`,
-  within: `local end=$((SECONDS + ${WAIT_SECONDS})); until "$@"; do [ "$SECONDS" -lt "$end" ] || { echo "STOP: $* still fails. Read the log of etcd." >&2; return 1; }; sleep 2; done`,
+  within: [
+    `local said end=$((SECONDS + ${WAIT_SECONDS})); until said=$("$@" 2>&1); do`,
+    `[ "$SECONDS" -lt "$end" ] || { echo "STOP: $* still fails. Read the log of etcd, check the lines with #, and paste the step again." >&2; return 1; };`,
+    `echo "Waiting for $*. $(echo "$said" | tail -n 1)"; sleep 2; done`,
+  ].join(' '),
   by_hand: `read -rp "Now $1. Then press Enter. " </dev/tty`,
   slowly: 'ETCDCTL_COMMAND_TIMEOUT=1h "$@"',
   answers: 'etcdctl alarm list >/dev/null',
@@ -28,22 +33,26 @@ const FUNCTIONS: Readonly<Record<string, string>> = {
   compact: `local said; said=$(slowly etcdctl compaction --physical "$(revision)" 2>&1) || echo "$said" | grep -F ${word(ERR_COMPACTED.message)}`,
   remove_member:
     'local list; list=$(etcdctl member list) && { ! echo "$list" | grep -q "^$1," || etcdctl member remove "$1"; }',
+  is_removed: 'local list; list=$(etcdctl member list) && ! echo "$list" | grep "^$1,"',
+  has_joined: `[ "$added" ] && etcdctl member list | grep -Fw "$peer" | grep -q ', started,'`,
   add_member:
     'local list; list=$(etcdctl member list) && { echo "$list" | grep -Fw "$peer" || etcdctl member add "$name" --peer-urls "$peer"; }',
   agree: [
-    'local hashes at; local -x ETCDCTL_ENDPOINTS=$all;',
+    'local hashes at; local -x ETCDCTL_ENDPOINTS=$all; etcdctl endpoint health &&',
     `at=$(etcdctl put ${PROBE_KEY} ok -w fields | awk -F' : ' '/^"Revision"/ {print $2}' | grep .) && etcdctl del ${PROBE_KEY} >/dev/null &&`,
-    `hashes=$(slowly etcdctl endpoint hashkv --rev "$at") && [ "$(echo "$hashes" | cut -d, -f2 | sort -u | wc -l)" = 1 ] &&`,
-    'etcdctl endpoint health',
+    `hashes=$(ETCDCTL_COMMAND_TIMEOUT=2m etcdctl endpoint hashkv --rev "$at") && [ "$(echo "$hashes" | cut -d, -f2 | sort -u | wc -l)" = 1 ] ||`,
+    '{ [ ! "$hashes" ] || echo "The members have different hashes."; false; }',
   ].join(' '),
 };
 
 const inOneLine = (lines: readonly PlanLine[]): string =>
-  lines.map(({kind, text}) => (kind === 'shell' ? text : `by_hand ${word(text)}`)).join(' && ') || 'true';
+  lines
+    .map(({kind, text}) => (kind === 'shell' ? text.replace(word('$unit'), '"$unit"') : `by_hand ${word(text)}`))
+    .join(' && ') || 'true';
 
 /** A StatefulSet stops all pods or none. If only members are added again, the others keep running, and those do not start anyway. */
 function managerFunctions(site: Site, {machines}: Outage, steps: readonly RecoveryStep[]): Record<string, string> {
-  const manager = linesOf(site.manager);
+  const manager = linesOf(site.manager.kind === 'systemd' ? {...site.manager, unit: '$unit'} : site.manager);
   const [first] = steps;
   const keepsRunning =
     site.manager.kind === 'stateful-set' && first?.kind === 'stop-and-copy' && first.unlessHealthy.length > 0;
@@ -73,10 +82,13 @@ function functionLines(all: Readonly<Record<string, string>>, text: string): Pla
   return Object.entries(all).flatMap(([name, body]) => (used.has(name) ? [shell(`${name}() { ${body}; }`)] : []));
 }
 
-function ownVariables(site: Site, machine: Machine, hasWalDir: boolean): string[] {
+function ownVariables({site, outage, hasWalDir}: SetUp, machine: Machine): string[] {
   const {manager} = site;
   const {name, peerUrls, clientUrls, config} = machine;
   const runner = config?.runner;
+  // The file of one member says nothing about another machine.
+  const common = outage.machines.some((one) => one.config !== undefined) ? undefined : site;
+  const own = config === undefined ? common?.manager : siteOf({upgrade: {flags: {}}, configs: [config]}).manager;
   // Where a volume is mounted on the host, no file says.
   const pathOf = (path: string | undefined): string | undefined =>
     path?.startsWith('/') ? path.replace(/(?<=.)\/+$/, '') : undefined;
@@ -85,8 +97,9 @@ function ownVariables(site: Site, machine: Machine, hasWalDir: boolean): string[
     `name=${word(name)}`,
     `peer=${word(peerUrls.join())}`,
     `client=${word(clientUrls[0] ?? '')}`,
-    `dir=${wordOr(pathOf(config?.dataDir ?? site.dataDir), 'DATA-DIR')}`,
-    ...(hasWalDir ? [`wal=${wordOr(pathOf(config?.walDir ?? site.wal?.dir), 'WAL-DIR')}`] : []),
+    `dir=${wordOr(pathOf(config?.dataDir ?? common?.dataDir), 'DATA-DIR')}`,
+    ...(hasWalDir ? [`wal=${wordOr(pathOf(config?.walDir ?? common?.wal?.dir), 'WAL-DIR')}`] : []),
+    ...(manager.kind === 'systemd' ? [`unit=${word(own?.kind === 'systemd' ? own.unit : manager.unit)}`] : []),
     ...(manager.kind === 'compose'
       ? [`service=${wordOr(runner?.kind === 'compose' ? runner.service : undefined, 'SERVICE')}`]
       : []),
@@ -138,22 +151,24 @@ function introduction({outage: {release, isReleaseAssumed, machines}, site, text
       ? [prose('If a machine is gone, give its address to a new one, or ask again with the --config of the new one.')]
       : []),
     prose(
-      'Paste one step at a time, and go on when it has printed "is done" on each machine that it names. A step that has failed can be pasted again. After a failure, no later step runs on that machine.',
+      'Check the values of each machine, and fill in those in <…>. Paste one step at a time, after you have done its lines with #, and go on when it has printed "is done" on each machine that it names. A step that has failed can be pasted again. After a failure, no later step runs on that machine.',
     ),
   ];
 }
 
 export function setUpLines(setUp: SetUp): PlanLine[] {
-  const {outage, site, steps, hasWalDir, text, todoOf} = setUp;
+  const {outage, site, steps, text, todoOf} = setUp;
   const {machines, release} = outage;
   return [
     ...introduction(setUp),
     ...machines.flatMap((machine) => [
       prose(`On ${machine.name}:`),
-      shell([...ownVariables(site, machine, hasWalDir), `todo='${[...todoOf(machine), 'none'].join(' ')}'`].join(' ')),
+      shell([...ownVariables(setUp, machine), `todo='${[...todoOf(machine), 'none'].join(' ')}'`].join(' ')),
     ]),
     prose('On each machine:'),
-    shell(`all=${word(machines.map(({clientUrls}) => clientUrls[0]).join())} stamp=$(date +%Y%m%d-%H%M%S) stopped=`),
+    shell(
+      `all=${word(machines.map(({clientUrls}) => clientUrls[0]).join())} stamp=$(date +%Y%m%d-%H%M%S) stopped= added=`,
+    ),
     shell('copy=$PWD/etcd-copy-$name-$stamp aside=$dir/aside-$stamp'),
     shell(`export ${release.startsWith('3.3.') ? 'ETCDCTL_API=3 ' : ''}ETCDCTL_ENDPOINTS=$client`),
     ...functionLines({...FUNCTIONS, ...managerFunctions(site, outage, steps)}, text),

@@ -206,16 +206,22 @@ export class StepLines {
     const unknown = machines.some(({config}) => config === undefined)
       ? ['make sure that its configuration has no force-new-cluster']
       : [];
+    // Otherwise, members with older logs could elect one of themselves.
+    const after = this.running.length === 0 ? [] : [`${endpointsOf(this.running)} within answers`];
     this.running.push(...machines);
     const isChanged = byHand.length > 0 && this.manager.together === undefined;
-    const commands = [isChanged ? '{ [ ! "$stopped" ] || start_changed; }' : 'start_member', 'within answers'];
+    const commands = [
+      ...after,
+      isChanged ? '{ [ ! "$stopped" ] || start_changed; }' : 'start_member',
+      'within answers',
+    ];
     const title = `Start ${listed(machines.map(({name}) => name))}`;
     return {title, order: 'together', blocks: [{machines, byHand: [...byHand, ...unknown], commands}]};
   }
 
   private setAside(): string[] {
     return [
-      'is_unused',
+      'within is_unused',
       'mkdir -p -m 700 "$aside"',
       '{ [ ! -e "$dir/member" ] || mv --backup=numbered "$dir/member" "$aside"; }',
       ...(this.hasWalDir ? ['{ [ ! -e "$wal" ] || mv -T --backup=numbered "$wal" "$wal.$stamp"; }'] : []),
@@ -229,10 +235,18 @@ export class StepLines {
       ...flags.map((flag) => `set ${writtenIn(machine.config, this.outage.release, flag)} in ${this.file}`),
       ...this.changesOf(machine),
     ];
-    // A member that has joined must never lose its files, so a step that is pasted again does not move them again.
-    const once = `{ [ "$added" ] || { ${[...this.setAside(), `${endpointsOf(this.running)} within add_member`].join(' && ')} && added=1; }; }`;
+    const ofOthers = endpointsOf(this.running);
+    const {listed: old} = machine;
+    // A start with wrong settings leaves files that must go. A member that has joined must never lose its own.
+    const commands = [
+      ...(old === undefined ? [] : [`{ [ "$added" ] || ${ofOthers} within is_removed ${old.id}; }`]),
+      `{ ${ofOthers} has_joined || { stop_member`,
+      ...this.setAside().map((command) => `  ${command}`),
+      `  { [ "$added" ] || ${ofOthers} within add_member; }`,
+      '  added=1 && start_changed; }; }',
+      'within answers',
+    ];
     this.running.push(machine);
-    const commands = [once, 'stop_member', 'start_changed', 'within answers'];
     return {title: `Add ${member} again, without its files`, blocks: [{machines: [machine], byHand, commands}]};
   }
 
