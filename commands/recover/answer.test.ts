@@ -165,14 +165,18 @@ test('3.7 takes only a database that is as new as the last snapshot in its WAL',
     saved['backup.db'] = cluster.driver.snapshot((await m1.snapshot()).id);
     await write(context, 'later', 3);
     await m1.stop();
-    saved.m1 = without(filesOf(m1), '/db');
+    saved.whole = filesOf(m1);
   });
-  const answer = await answerFor(saved);
+  const answer = await answerFor({m1: without(saved.whole, '/db'), 'backup.db': saved['backup.db']});
   expect([answer.verdict, chosenIn(answer).title]).toEqual([
     'loses-nothing',
     'replay the log of m1 on the database of backup.db; start m1',
   ]);
   expect(answer.recoveries.map(({result}) => result)).not.toContain('fails');
+  // Without the backup nothing can be replayed, so the member keeps its wrong value and all later writes.
+  const wrong = await answerFor({m1: changed(saved.whole, '/db', `${VALUE} k5.`)});
+  expect(chosenIn(wrong)).toMatchObject({revision: 26, loss: {revisionCount: 0, keyCount: 1}});
+  expect(recovery(wrong, 'start')).toMatchObject({result: 'works', loss: {keyCount: 1}});
 });
 
 describe('a single member', () => {

@@ -63,12 +63,19 @@ export class Candidates {
     });
   }
 
-  private worksAsItIs({input}: Machine): boolean {
-    return (
-      input !== undefined &&
-      this.outage.starts.get(input)?.acceptsWrites === true &&
-      this.reference.agrees(input) !== false
-    );
+  private starts({input}: Machine): boolean {
+    return input !== undefined && this.outage.starts.get(input)?.acceptsWrites === true;
+  }
+
+  private worksAsItIs(machine: Machine): boolean {
+    return this.starts(machine) && this.reference.agrees(machine.input as Input) !== false;
+  }
+
+  /** What a member has at that entry without a repair, which differs from the reference if its database is wrong. */
+  private contentsOf({input}: Machine, index: number): Contents {
+    const base =
+      input !== undefined && this.reference.agrees(input) === false ? this.reference.baseOf(input) : undefined;
+    return (base && this.reference.replayed(base, index)) ?? this.reference.at(index);
   }
 
   private repairsOf(input: Input, lastIndex: number): Repair[] {
@@ -86,7 +93,12 @@ export class Candidates {
     const repairsAt = (at: number): Map<Machine, Repair> =>
       new Map(broken.map(([machine, repairs]) => [machine, (repairs[at] ?? repairs[0]) as Repair]));
     const ways = [new Map<Machine, Repair>(), ...Array.from({length: count}, (_, at) => repairsAt(at))];
-    return ways.flatMap((repairs) => this.withKept([...working, ...repairs.keys()], repairs) ?? []);
+    // If no repair fits, a few wrong keys can be the smallest loss.
+    const wrong = withLog.filter((machine) => this.starts(machine) && !working.includes(machine));
+    return [
+      ...ways.flatMap((repairs) => this.withKept([...working, ...repairs.keys()], repairs) ?? []),
+      ...[this.withKept(wrong, new Map()) ?? []].flat(),
+    ];
   }
 
   /** The first quorum needs the vote of the newest log, so no older one can win the election and replace its entries. */
@@ -98,8 +110,9 @@ export class Candidates {
     const newestFirst = reachable.toSorted((a, b) => compareLogs(logOf(b), logOf(a)));
     const first = newestFirst.slice(0, quorumOf(voters.length));
     if (first.length < quorumOf(voters.length)) return undefined;
-    const keptIndex = log.sharedWith(logOf(first[0] as Machine));
-    const contents = this.reference.at(keptIndex);
+    const newest = first[0] as Machine;
+    const keptIndex = log.sharedWith(logOf(newest));
+    const contents = repairs.has(newest) ? this.reference.at(keptIndex) : this.contentsOf(newest, keptIndex);
     const cleaning = cleaningOf(contents);
     const [rest, joining] = [kept.filter((one) => !first.includes(one)), machines.filter((one) => !kept.includes(one))];
     const staying = listed.filter(
@@ -124,19 +137,20 @@ export class Candidates {
       ...listed
         .filter((one) => !staying.includes(one))
         .map(({name, id}) => ({kind: 'remove-member', name, id}) as const),
-      ...(cleaning.disarms ? [{kind: 'clean', members: namesOf(kept), cleaning} as const] : []),
       ...joining.map(({name: member}, at) => {
         const others = [...peers, ...joining.slice(0, at)].map(({name, peerUrls}) => ({name, peerUrls}));
         return {kind: 'join', member, others} as const;
       }),
+      // A member that joins can get the whole log, and be as full as the others were.
+      ...(cleaning.disarms ? [{kind: 'clean', cleaning} as const] : []),
       {kind: 'check', revision: contents.revision},
     ];
     const parts = [
       ...[...repairs].map(([{name}, repair]) => repairText(name, repair)),
       `start ${inWords(namesOf(kept))}`,
       ...kept.filter(hasMoved).map(({name}) => `give ${name} its new address`),
-      ...(cleaning.disarms ? [cleaning.freesSpace ? 'compact, defragment and disarm' : 'disarm'] : []),
       ...(joining.length > 0 ? [`add ${inWords(namesOf(joining))} again`] : []),
+      ...(cleaning.disarms ? [cleaning.freesSpace ? 'compact, defragment and disarm' : 'disarm'] : []),
     ];
     const method = repairs.size > 0 ? 'replay' : joining.length > 0 ? 'replace' : 'start';
     return {
@@ -156,8 +170,9 @@ export class Candidates {
     if (input?.log === undefined) return [];
     const keptIndex = Math.min(input.log.committedIndex, input.log.lastIndex);
     const isAhead = (input.survey.db?.content.consistentIndex ?? 0) > keptIndex;
-    const repairs = this.worksAsItIs(machine) ? (isAhead ? [] : [undefined]) : this.repairsOf(input, keptIndex);
-    return repairs.slice(0, 1).map((repair) => {
+    const repairs = this.worksAsItIs(machine) ? [] : this.repairsOf(input, keptIndex);
+    const ways = [...repairs, ...(this.starts(machine) && !isAhead ? [undefined] : [])];
+    return ways.slice(0, 1).map((repair) => {
       const title = [
         ...(repair === undefined ? [] : [repairText(member, repair)]),
         `force a new cluster on a copy of ${member}`,
@@ -167,7 +182,8 @@ export class Candidates {
         method: 'force',
         title: `${title.join('; ')}; restore all from it`,
       } as const;
-      return this.newCluster(described, {kind: 'force', member, repair}, keptIndex, this.reference.at(keptIndex));
+      const contents = repair === undefined ? this.contentsOf(machine, keptIndex) : this.reference.at(keptIndex);
+      return this.newCluster(described, {kind: 'force', member, repair}, keptIndex, contents);
     });
   }
 

@@ -27,7 +27,7 @@ export type RecoveryStep =
   | {readonly kind: 'start'; readonly members: readonly string[]}
   | {readonly kind: 'update-member'; readonly member: string; readonly id: string}
   | {readonly kind: 'remove-member'; readonly name: string; readonly id: string}
-  | {readonly kind: 'clean'; readonly members: readonly string[]; readonly cleaning: Cleaning}
+  | {readonly kind: 'clean'; readonly cleaning: Cleaning}
   /** `others`: the members that the cluster lists before. */
   | {readonly kind: 'join'; readonly member: string; readonly others: readonly ListedPeer[]}
   /** A temporary member runs alone on a copy, and saves a snapshot. */
