@@ -51,6 +51,10 @@ beforeAll(async () => {
     await m3.stop();
     had.forcedAndUsed = filesOf(m3);
     await m3.wipe();
+    m3.launch({initialCluster: [m1, m2, m3], initialClusterState: 'existing'});
+    await cluster.sleep('30s');
+    had.notJoined = filesOf(m3);
+    await m3.wipe();
     m3.launch({initialCluster: [m1, m2, m3], initialClusterState: 'new'});
     await cluster.sleep('3s');
     await m3.kill();
@@ -99,7 +103,7 @@ describe('nothing is provably lost only if a quorum could not have gone on alone
       () => ({m1: changed(had.m1, '.wal', '/registry/secrets/29'), m3: had.m3}),
       'may-lose restore-m1',
     ],
-    ['the other member was wiped and started again', () => ({m1: had.m1, m3: had.foundedAgain}), 'may-lose replace'],
+    ['the other member was wiped and started again', () => ({m1: had.m1, m3: had.foundedAgain}), 'may-lose force-m1'],
   ])('%s', async (_, inputs, expected) => {
     expect(summaryOf(await answerFor(inputs()))).toBe(expected);
   });
@@ -177,6 +181,29 @@ test('3.7 takes only a database that is as new as the last snapshot in its WAL',
   const wrong = await answerFor({m1: changed(saved.whole, '/db', `${VALUE} k5.`)});
   expect(chosenIn(wrong)).toMatchObject({revision: 26, loss: {revisionCount: 0, keyCount: 1}});
   expect(recovery(wrong, 'start')).toMatchObject({result: 'works', loss: {keyCount: 1}});
+});
+
+test('the database of a restored cluster still names the old voters, which do not count', async () => {
+  const saved = {};
+  await happen({release: '3.6.18'}, async (context) => {
+    const {cluster} = context;
+    await write(context, 'k', 3);
+    await cluster.restore(await cluster.members[0].snapshot(), {members: ['m1', 'm2', 'm3']});
+    await write(context, 'restored', 3);
+    const [m1, , m3] = cluster.members;
+    await m3.stop();
+    await write(context, 'later', 3);
+    await m1.stop();
+    Object.assign(saved, {m1: without(filesOf(m1), '.wal'), m3: filesOf(m3)});
+  });
+  const answer = await answerFor(saved);
+  expect([answer.verdict, answer.members.map(({name}) => name)]).toEqual(['may-lose', ['m1', 'm2', 'm3']]);
+  expect(chosenIn(answer).doubts).toEqual([expect.stringContaining('The whole log of m1 and m2 is not here')]);
+});
+
+test('the empty database that a failed start leaves has nothing to lose', async () => {
+  const answer = await answerFor({m1: had.m1, m2: had.m2, m3: had.notJoined});
+  expect(summaryOf(answer)).toBe('loses-nothing replace');
 });
 
 describe('a single member', () => {

@@ -120,7 +120,8 @@ export function historiesOf(inputs: readonly Input[], mentioned: (input: Input) 
 
 /** Has a directory of another history taken any request that this log lacks? A forced start by itself takes none. */
 export function hasOwnData({survey: {db}, log: own}: Input, log: ClusterLog): boolean {
-  if (own === undefined) return true;
+  // A start that fails leaves an empty database.
+  if (own === undefined) return db !== undefined && (db.revision > 1 || db.content.consistentIndex > 0);
   const entries = [...own.entries.values()];
   const isShared = (entry: Entry): boolean =>
     [...log.between(entry.index - 1, entry.index)].some((one) => isSameEntry(one, entry));

@@ -18,6 +18,8 @@ export const sizeOfLoss = (loss: Loss | undefined): number =>
 function doubtsOf(outage: Outage, reference: Reference, {isNewCluster}: Candidate): string[] {
   const {acknowledged, foreign, history, machines, log} = outage;
   const names = listed(acknowledged.unknown.map(({name}) => name));
+  const lacking = acknowledged.unknown.filter((one) => !machines.some(({listed, input}) => listed === one && input));
+  const hint = lacking.length > 0 ? ' If a directory of theirs still exists, give it too.' : '';
   const hasData = foreign.filter((input) => hasOwnData(input, log));
   const running = history.filter(({isRunning}) => isRunning);
   const isAlone = history.every((input) => reference.agrees(input) === undefined);
@@ -25,7 +27,7 @@ function doubtsOf(outage: Outage, reference: Reference, {isNewCluster}: Candidat
     ...(names === ''
       ? []
       : [
-          `The whole log of ${names} is not here, and that is a quorum. It may have committed entries after ${grouped(log.lastIndex)}. If a directory of theirs still exists, give it too.`,
+          `The whole log of ${names} is not here, and that is a quorum. It may have committed entries after ${grouped(log.lastIndex)}.${hint}`,
         ]),
     ...hasData.map(({path, survey: {db}}) => {
       const revision = db === undefined ? '' : `, at revision ${grouped(db.revision)}`;

@@ -4,7 +4,7 @@ import {listed} from '../../reports/format.ts';
 import type {InputState, OutageState} from '../../reports/recover/recovery-answer.ts';
 import {isTrusted} from './acknowledged.ts';
 import {committedIn, type Input} from './inputs.ts';
-import {hasMoved, hasOwnLog, newestOf, ownerOf, stateIn} from './members.ts';
+import {hasMoved, hasOwnLog, isSameMember, newestOf, ownerOf, stateIn} from './members.ts';
 import type {Outage} from './outage.ts';
 
 /** What only the other inputs show. */
@@ -48,7 +48,7 @@ function notesOf({machines, listed: members}: Outage): string[] {
   const namesOf = (some: readonly {readonly name: string}[]): string => listed(some.map(({name}) => name));
   const missing = machines.filter(({input, foreign}) => input === undefined && foreign === undefined);
   const learners = members.filter(({isLearner, isUnstarted}) => isLearner && !isUnstarted);
-  const unstarted = members.filter((one) => one.isUnstarted && !machines.some((machine) => machine.listed === one));
+  const unstarted = members.filter((one) => one.isUnstarted && !machines.some((machine) => isSameMember(machine, one)));
   const assumed = machines.filter(({listed: own, config}) => own?.isUrlAssumed === true && config === undefined);
   const isRunning = machines.length > 0 && machines.every(({input}) => input?.isRunning === true);
   return [

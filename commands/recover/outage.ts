@@ -82,6 +82,9 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   const state = stateIn(newest, history);
   const listed = membersOf(history, state);
   const committed = log.committedIndex < log.lastIndex ? [listedIn(stateIn(newest, history, log.committedIndex))] : [];
+  // A database alone can have the configuration of the cluster from which it was restored.
+  const logged = newest.log === undefined ? history.filter((input) => input.log !== undefined) : [];
+  const lists = [listed, ...committed, ...logged.map((input) => listedIn(stateIn(input, history)))];
   const chosen = releaseOf(given, history, state.clusterVersion);
   const {release} = chosen;
   const engine = build && onBuilds({[release]: build});
@@ -93,7 +96,7 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   return {
     ...{inputs, configs, build, ...chosen, history, foreign, log, listed},
     machines: machinesOf(listed, history, foreign, configs),
-    acknowledged: acknowledgedIn(history, log, [listed, ...committed]),
+    acknowledged: acknowledgedIn(history, log, lists),
     v2KeyCount: state.log?.v2KeyCount ?? 0,
     starts: new Map(starts),
   };

@@ -29,7 +29,7 @@ export interface StoredMember extends Member {
 export interface StoredState {
   /** Voters and learners, by id. */
   readonly members: readonly StoredMember[];
-  /** False: a database without raft's configuration, as before 3.5. Its list can have members of the cluster from which it was restored. */
+  /** False: a database without raft's own configuration, as before 3.5 or after a restore. Before 3.5, its list can have members of the old cluster. */
   readonly hasRaftMembers: boolean;
   /** Only in the database. */
   readonly extraMembers: readonly Member[];
@@ -64,8 +64,11 @@ const unnamed = (id: MemberId): Member => ({id, name: '', peerUrls: [], clientUr
 function stateOfDatabase(content: DbContent): State {
   const stored = storedMembers(content);
   const [voters, learners] = [idsIn(content.confState, 'voters'), idsIn(content.confState, 'learners')];
-  const hasRaftMembers = voters.length > 0;
-  const ids = hasRaftMembers ? [...voters, ...learners].sort() : stored.map(({id}) => id);
+  const [raftIds, storedIds] = [[...voters, ...learners].sort(), stored.map(({id}) => id)];
+  // A restore writes the new members, but leaves the old cluster's configuration until the next change of members.
+  const isOfOldCluster = raftIds.some((id) => !storedIds.includes(id)) && storedIds.some((id) => !raftIds.includes(id));
+  const hasRaftMembers = voters.length > 0 && !isOfOldCluster;
+  const ids = hasRaftMembers ? raftIds : storedIds;
   const members = ids.map((id): StoredMember => {
     const member = stored.find((one) => one.id === id) ?? unnamed(id);
     const isLearner = hasRaftMembers ? learners.includes(id) : member.isLearner;
