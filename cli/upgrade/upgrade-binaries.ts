@@ -7,7 +7,7 @@ import {canDownload, howToAdd} from '../../commands/upgrade/on-binaries/binary-r
 import {BinaryWorld} from '../../commands/upgrade/on-binaries/binary-world.ts';
 import {decidedByBinaries} from '../../commands/upgrade/on-binaries/decide.ts';
 import {releasesWanted, runRoutes} from '../../commands/upgrade/on-binaries/run-routes.ts';
-import type {Upgrade} from '../../commands/upgrade/runs.ts';
+import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
 import {stagesRun} from '../../commands/upgrade/walk.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed} from '../../reports/format.ts';

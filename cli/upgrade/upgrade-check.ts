@@ -7,7 +7,7 @@ import {checkOnCopies, replacedOnCopies, requireRehearsal} from '../../commands/
 import type {Binaries, RealRun} from '../../commands/upgrade/check-on-real.ts';
 import {checkOnReal, releasesWithoutBinary} from '../../commands/upgrade/check-on-real.ts';
 import {uncheckedFlags} from '../../commands/upgrade/flags.ts';
-import type {Upgrade} from '../../commands/upgrade/runs.ts';
+import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
 import {conditionOf} from '../../commands/upgrade/words.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {parseBinary} from '../options/values.ts';

@@ -6,9 +6,9 @@ import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts'
 import {minorBefore} from '../../commands/upgrade/earlier-releases.ts';
 import {possibleSettings} from '../../commands/upgrade/explore.ts';
 import {pathThrough} from '../../commands/upgrade/route.ts';
-import type {Upgrade} from '../../commands/upgrade/runs.ts';
 import type {Allowed, Method, Property, Setting} from '../../commands/upgrade/setting.ts';
 import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../commands/upgrade/setting.ts';
+import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
 import type {UserData} from '../../commands/upgrade/user-data.ts';
 import {allowedWith} from '../../commands/upgrade/user-data.ts';
 import {listed} from '../../reports/format.ts';

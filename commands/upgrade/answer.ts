@@ -17,7 +17,7 @@ import type {BinaryResults} from './on-binaries/binary-run.ts';
 import type {ReleaseNotes} from './release-notes.ts';
 import type {Stage} from './route.ts';
 import {stagesFrom} from './route.ts';
-import type {RunsOptions, Upgrade} from './runs.ts';
+import type {RunsOptions} from './runs.ts';
 import {Runs, unchanged} from './runs.ts';
 import type {Allowed} from './setting.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
@@ -28,6 +28,7 @@ import {requireRelease, statesOf} from './states.ts';
 import type {Section} from './steps.ts';
 import {stepsOf} from './steps.ts';
 import type {TlsExamination} from './tls/examination.ts';
+import type {Upgrade} from './upgrade.ts';
 import {flagAdvice, problemOf} from './words.ts';
 
 /** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, a setting is not simulated or not known, or a release is not known. */

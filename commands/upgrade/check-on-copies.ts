@@ -11,8 +11,8 @@ import type {RehearsalFailure} from './rehearsal/job.ts';
 import type {LoadResult} from './rehearsal/load.ts';
 import {rehearse, rehearseLoad, requireIsolation} from './rehearsal/rehearse.ts';
 import type {Stage} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import {stepsOf} from './steps.ts';
+import type {Upgrade} from './upgrade.ts';
 
 const WORKER = workerNamed('rehearsal-worker', import.meta.url);
 

@@ -2,10 +2,10 @@
 import type {Problem, UpgradeAnswer} from './answer.ts';
 import type {WalkFailure} from './failure.ts';
 import type {Stage} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import {unchanged} from './runs.ts';
 import type {Setting} from './setting.ts';
 import {usualIn} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 import {failureOf} from './walk.ts';
 
 /** Real binaries by release. */

@@ -16,11 +16,12 @@ import {upgradeRepeatable} from './repeatable.ts';
 import {restoreAlternatives} from './restoring.ts';
 import type {Alternative, Stage} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
-import type {Failed, Runs, Upgrade} from './runs.ts';
+import type {Failed, Runs} from './runs.ts';
 import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
 import type {ClusterState} from './states.ts';
 import {stateOfFailure} from './states.ts';
+import type {Upgrade} from './upgrade.ts';
 import {avoidanceOf, conditionOf, problemOf} from './words.ts';
 
 export interface SearchResult {

@@ -3,11 +3,12 @@
 import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
 import type {SearchResult} from './data-search.ts';
 import {explore} from './explore.ts';
-import type {Runs, Upgrade} from './runs.ts';
+import type {Runs} from './runs.ts';
 import type {Allowed} from './setting.ts';
 import {usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
 import {onRouteOf, solve, withHiddenProblems} from './solve.ts';
+import type {Upgrade} from './upgrade.ts';
 import {conditionOf} from './words.ts';
 
 /** The newest patch of the minor before. Empty up to 3.0, and if that minor is not known. */

@@ -12,9 +12,10 @@ import {eventOf} from './event.ts';
 import {mayHaveCaused, type WalkFailure} from './failure.ts';
 import {upgradeRepeatable} from './repeatable.ts';
 import {stagesFrom} from './route.ts';
-import type {Attempt, Failed, Runs, Upgrade} from './runs.ts';
+import type {Attempt, Failed, Runs} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 
 export type {Failed};
 

@@ -5,9 +5,9 @@ import type {ClusterFacts} from './cluster-facts.ts';
 import {staleLearners, voterCountOf} from './cluster-facts.ts';
 import {possibleSettings} from './explore.ts';
 import {stagesFrom} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {isLimited, PROPERTIES, sizeValueOf} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 
 /** From this release on, a promotion reaches the database (#19557). */
 const STORES_PROMOTIONS = '3.5.20';

@@ -1,26 +1,12 @@
 // commands/upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
 import {Pool, workerNamed} from '../../base/host/pool.ts';
 import {type CountedLeftOut, type LeftOutName, summedLeftOut} from '../../history/left-out.ts';
-import type {ClusterFacts} from './cluster-facts.ts';
-import type {ClusterSize} from './cluster-size.ts';
 import type {WalkFailure} from './failure.ts';
-import type {FlagStep, UserFlags} from './flags.ts';
+import type {FlagStep} from './flags.ts';
 import type {Allowed, Setting} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 import type {Walk, WalkOptions, WalkResult} from './walk.ts';
 import {resultOf} from './walk.ts';
-
-/** An upgrade whose setting is still open. */
-export type Upgrade = Omit<Walk, 'setting'> & {
-  /** Those of `flags` that are on a command line. Default: all. */
-  readonly commandLine?: UserFlags;
-} & {
-  /** What the user's inputs show about the cluster. */
-  readonly facts?: ClusterFacts;
-  /** Absent: no input shows it. */
-  readonly size?: ClusterSize;
-  /** Releases that the cluster may have run before the first one of its route, the oldest first. */
-  readonly earlier?: readonly string[];
-};
 
 /** The upgrade to the release that rejects flags, by an operator who does not change them. */
 export const unchanged = (upgrade: Upgrade, {from, release}: FlagStep): Upgrade => ({

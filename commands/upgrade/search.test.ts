@@ -5,11 +5,11 @@ import type {Cause} from './explore.ts';
 import {explore} from './explore.ts';
 import {fitting} from './fitting.ts';
 import {stageIn} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import {Runs} from './runs.ts';
 import type {Setting} from './setting.ts';
 import {allSettings, bundled, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
 import {solve} from './solve.ts';
+import type {Upgrade} from './upgrade.ts';
 
 const routeOf = (path: string) => path.split(' ').map((release) => ({release}));
 const upgradeOf = (path: string): Upgrade => ({route: routeOf(path), by: 'in-place', flags: {}});

@@ -4,8 +4,8 @@ import {summedLeftOut} from '../../history/left-out.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
 import {safetyOf} from './answer.ts';
 import {beginsWith} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import type {Allowed} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 import type {UserData} from './user-data.ts';
 import {allowedWith} from './user-data.ts';
 

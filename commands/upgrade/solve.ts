@@ -7,8 +7,9 @@ import type {FlagStep} from './flags.ts';
 import {luckOf} from './luck.ts';
 import type {Alternative, Stage} from './route.ts';
 import {mergedRoute, stageIn} from './route.ts';
-import type {Runs, Upgrade} from './runs.ts';
+import type {Runs} from './runs.ts';
 import {isPast, PROPERTIES, usualIn} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 import {avoidableIn, avoidanceOf, conditionOf, problemOf} from './words.ts';
 import {attemptsFor, workaroundFor} from './workaround.ts';
 

@@ -9,9 +9,9 @@ import {eventOf} from './event.ts';
 import type {Cause, Deciding, Occurrence} from './explore.ts';
 import type {FlagStep, UserFlags} from './flags.ts';
 import type {Stage} from './route.ts';
-import type {Upgrade} from './runs.ts';
 import type {Allowed, Property, Setting} from './setting.ts';
 import {isLimited, valuesIn} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 
 interface Words {
   /** After "NOT SAFE IF". */

@@ -4,8 +4,9 @@ import type {Cause, Failed} from './explore.ts';
 import {isPossible, isSame} from './explore.ts';
 import type {Alternative} from './route.ts';
 import {alternativesFrom, stageIn} from './route.ts';
-import type {Attempt, Runs, Upgrade} from './runs.ts';
+import type {Attempt, Runs} from './runs.ts';
 import {valuesIn} from './setting.ts';
+import type {Upgrade} from './upgrade.ts';
 
 /** What avoids a problem: another route, or another method; undefined: nothing that was tried. Another problem can be behind it. */
 export async function workaroundFor(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<Alternative | undefined> {

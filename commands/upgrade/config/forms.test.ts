@@ -7,9 +7,10 @@ import {clusterSize} from '../cluster-size.ts';
 import {planLines} from '../instructions.ts';
 import {siteOf} from '../plan/site-of.ts';
 import {stepsOf} from '../steps.ts';
+import {withConfigs} from '../with-configs.ts';
 import {changedConfig} from './changed-config.ts';
 import {fileOf} from './form-of.ts';
-import {flagsOfConfigs, withConfigs} from './on-route.ts';
+import {flagsOfConfigs} from './on-route.ts';
 import {configsOf} from './read-config.ts';
 import {AS_FLAG, AS_KEY, AS_VARIABLE, compose, HIDDEN_WAYS, IMAGE, statefulSet, unit} from './testing/ways.ts';
 

@@ -1,18 +1,13 @@
-// commands/upgrade/config/on-route.ts: the members' configurations on the way of an upgrade: the flags of the simulation, and what they add to the answer.
-import {groupBy} from '../../../base/group-by.ts';
+// commands/upgrade/config/on-route.ts: the members' configurations on the way of an upgrade, and the flags of the simulation.
 import {InputError} from '../../../base/input-error.ts';
 import {nearestNames} from '../../../base/nearest.ts';
 import {flagNamed, flagsOf} from '../../../server-core/release/flags.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import type {UpgradeAnswer} from '../answer.ts';
-import {mergeFacts} from '../cluster-facts.ts';
 import type {UserFlags} from '../flags.ts';
-import {stagesFrom} from '../route.ts';
-import type {ChangedConfig, ConfigProblem, SettingChange} from './changed-config.ts';
+import type {ChangedConfig} from './changed-config.ts';
 import {changedConfig} from './changed-config.ts';
 import type {MemberConfig} from './member-config.ts';
 import {placeOf} from './member-config.ts';
-import {problemsOfDiffs, problemsOfUrls, problemsOfUses, restartProblemsOf} from './restart-problems.ts';
 import {readingOf, usesFile} from './rules.ts';
 
 /** One change for each release after the first. */
@@ -66,57 +61,4 @@ export function flagsOfConfigs(configs: readonly MemberConfig[], releases: reado
     }
   }
   return {flags, commandLine};
-}
-
-/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. */
-export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfig[]): UpgradeAnswer {
-  if (configs.length === 0) return answer;
-  const {upgrade, recommended, problems} = answer;
-  const releases = stagesFrom(recommended ?? upgrade.route, upgrade.now).map(({release}) => release);
-  const configChanges = configs.flatMap((config) => changesOnRoute(config, releases));
-  const isShown = ({setting}: SettingChange, to: string): boolean =>
-    setting.source === 'flag' &&
-    problems.some(
-      ({flags}) =>
-        flags !== undefined &&
-        minorOf(flags.release) === minorOf(to) &&
-        [...flags.removed, ...flags.replaced].some((one) => one.split('=')[0] === setting.written),
-    );
-  const configProblems = configChanges.flatMap(({to, rejected, warned, ignored}) =>
-    [
-      ...rejected.filter((one) => !isShown(one, to)),
-      ...[...warned, ...ignored].filter(({loses}) => loses !== undefined),
-    ].map((change): ConfigProblem => ({...change, release: to})),
-  );
-  const ofFiles = groupBy(
-    [
-      ...configChanges.flatMap(({image}) => image.problems),
-      ...restartProblemsOf(configs, upgrade.flags, upgrade.size?.counts),
-    ],
-    ({what}) => what,
-  );
-  const restartProblems = [
-    ...[...ofFiles.values()].flatMap((same) => same.slice(0, 1)),
-    ...problemsOfUrls(configs, releases),
-    ...problemsOfDiffs(configChanges.flatMap(({harmed}) => harmed)),
-    ...problemsOfUses(upgrade.flags, releases, answer.facts?.v2KeyCount !== undefined),
-    ...(answer.restartProblems ?? []),
-  ];
-  const isFatal =
-    answer.safety === 'not-safe' ||
-    configProblems.some(({effect}) => effect === 'rejected') ||
-    restartProblems.some(({condition}) => condition === undefined);
-  const quotaBytes = Number(upgrade.flags['quota-backend-bytes']);
-  const facts = mergeFacts(answer.facts, {
-    sources: ['config'],
-    ...(quotaBytes > 0 ? {quotaBytes} : {}),
-    cannotShow: configs.some(({release}) => release !== undefined) ? [] : ['release'],
-  });
-  const unread = [...configs, ...configChanges.map(({image}) => image)]
-    .flatMap(({unread}) => unread)
-    .filter(({flag = ''}) => !(flag in upgrade.flags));
-  const isOpen = unread.length > 0 || configChanges.some(({image}) => image.unpublished !== undefined);
-  const known = isOpen && answer.safety === 'no-problem-found' ? 'undecided' : answer.safety;
-  const safety = configProblems.length + restartProblems.length === 0 ? known : isFatal ? 'not-safe' : 'not-safe-if';
-  return {...answer, safety, facts, configs, configChanges, configProblems, restartProblems, unreadSettings: unread};
 }

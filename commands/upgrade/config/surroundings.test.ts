@@ -7,7 +7,8 @@ import {afterAll, describe, expect, test} from 'vitest';
 import {verdictOf} from '../document/verdict.ts';
 import {planOf} from '../plan/plan-of.ts';
 import {stepsOf} from '../steps.ts';
-import {flagsOfConfigs, withConfigs} from './on-route.ts';
+import {withConfigs} from '../with-configs.ts';
+import {flagsOfConfigs} from './on-route.ts';
 import {readConfigs} from './read-config.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'etcdsim-surroundings-'));

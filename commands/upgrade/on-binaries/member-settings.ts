@@ -4,7 +4,7 @@ import {flagsWith} from '../../../server-core/release/flag-forms.ts';
 import type {MemberConfig} from '../config/member-config.ts';
 import {changesOnRoute, flagsOfConfigs} from '../config/on-route.ts';
 import {formsInUse, type UserFlags} from '../flags.ts';
-import type {Upgrade} from '../runs.ts';
+import type {Upgrade} from '../upgrade.ts';
 import {type Written, withValues} from './written-settings.ts';
 
 /** An upgrade with the configurations of its members. */

@@ -3,12 +3,12 @@
 import type {UpgradeAnswer} from '../answer.ts';
 import {wantedOfProblems} from '../check-on-real.ts';
 import type {MemberConfig} from '../config/member-config.ts';
-import {withConfigs} from '../config/on-route.ts';
 import type {WalkFailure} from '../failure.ts';
 import type {DataSetting} from '../on-data.ts';
 import {currentStage} from '../route.ts';
 import {usualIn, valuesIn} from '../setting.ts';
 import {stagesRun} from '../walk.ts';
+import {withConfigs} from '../with-configs.ts';
 import type {BinaryRun} from './binary-run.ts';
 import type {BinaryWorld} from './binary-world.ts';
 import type {Configured} from './member-settings.ts';

@@ -10,9 +10,9 @@ import type {Story} from '../../../reports/story/story.ts';
 import type {Problem} from '../answer.ts';
 import {staleLearners} from '../cluster-facts.ts';
 import {isPossible} from '../explore.ts';
-import type {Upgrade} from '../runs.ts';
 import type {Setting} from '../setting.ts';
 import {PROPERTIES, usualIn} from '../setting.ts';
+import type {Upgrade} from '../upgrade.ts';
 import type {Walk} from '../walk.ts';
 import {failureOf} from '../walk.ts';
 
