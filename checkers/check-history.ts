@@ -40,7 +40,7 @@ export interface CheckHistoryOptions {
 }
 
 export interface CheckedHistory {
-  /** A report of etcd's robustness tests has several files, so commands/etcd-files/robustness-check.ts reads it. */
+  /** A report of etcd's robustness tests has several files, so deployment/files/robustness-check.ts reads it. */
   readonly format: HistoryFormat | 'robustness-report';
   readonly model: HistoryModel;
   readonly operationCount: number;

@@ -2,12 +2,12 @@
 // Everything above this file is written once. Clients, etcdctl and curl are fibers on a `Host`, and are the same code
 // for every engine.
 
+import type {Env} from '../base/env/env.ts';
+import type {Fiber, Waitable} from '../base/env/fiber.ts';
+import type {FileData} from '../base/env/file-image.ts';
+import type {Promised} from '../base/env/sync.ts';
 import type {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
-import type {Env} from '../env/env.ts';
-import type {Fiber, Waitable} from '../env/fiber.ts';
-import type {FileData} from '../env/file-image.ts';
-import type {Promised} from '../env/sync.ts';
 import type {Engine} from '../history/engine.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {Generation, RunRecord} from '../history/run-record.ts';

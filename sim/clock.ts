@@ -3,7 +3,7 @@
 // steps (the wall clock jumps). The monotonic clock never goes back and ignores steps.
 // Not modelled: leap seconds, suspend.
 import {assert} from '../base/assert.ts';
-import type {Clock} from '../env/env.ts';
+import type {Clock} from '../base/env/env.ts';
 import type {Kernel} from './kernel.ts';
 
 const PARTS = 1_000_000;

@@ -1,11 +1,12 @@
 // sim/disk-device.ts: what all processes of a machine share of its disk: the tree, the queue, the faults. Operations
 // run one after the other: each is queued after earlier ones, so a slow fsync delays everything else. If a process is
 // killed during a write, the write may be present, in whole pages from its start, or absent.
+
+import type {DiskFaultCode} from '../base/env/disk.ts';
+import type {Trace} from '../base/env/env.ts';
+import type {Fiber, Waitable} from '../base/env/fiber.ts';
+import {condition} from '../base/env/fiber.ts';
 import type {Random} from '../base/random.ts';
-import type {DiskFaultCode} from '../env/disk.ts';
-import type {Trace} from '../env/env.ts';
-import type {Fiber, Waitable} from '../env/fiber.ts';
-import {condition} from '../env/fiber.ts';
 import type {FateOf, SectorFate} from './disk-content.ts';
 import {FileContent} from './disk-content.ts';
 import type {DiskOperation, DiskPlace} from './disk-faults.ts';

@@ -1,7 +1,7 @@
 import {describe, expect, test} from 'vitest';
-import type {Disk, DiskFile} from '../env/disk.ts';
-import {readWholeFile} from '../env/disk.ts';
-import type {Fiber} from '../env/fiber.ts';
+import type {Disk, DiskFile} from '../base/env/disk.ts';
+import {readWholeFile} from '../base/env/disk.ts';
+import type {Fiber} from '../base/env/fiber.ts';
 import type {DiskOperation} from './disk-faults.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
 import {bytesOf, faultOf, filled, textOf} from './testing/disk-laws.ts';

@@ -3,8 +3,8 @@
 // medium (lost, misdirected, corrupted writes) stay hidden by the page cache until a power cut or dropCaches(), as on a
 // real machine.
 import {assert} from '../base/assert.ts';
+import {Signal} from '../base/env/fiber.ts';
 import type {Random, Ratio} from '../base/random.ts';
-import {Signal} from '../env/fiber.ts';
 
 export type DiskOperation =
   | 'open'

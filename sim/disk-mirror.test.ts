@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {DiskFault} from '../env/disk.ts';
+import {DiskFault} from '../base/env/disk.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
 import {filled} from './testing/disk-laws.ts';
 

@@ -2,10 +2,10 @@
 // durable, for each directory the states it may be in.
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
+import type {Disk, DiskFile} from '../base/env/disk.ts';
+import {readWholeFile} from '../base/env/disk.ts';
+import type {Fiber} from '../base/env/fiber.ts';
 import {Random} from '../base/random.ts';
-import type {Disk, DiskFile} from '../env/disk.ts';
-import {readWholeFile} from '../env/disk.ts';
-import type {Fiber} from '../env/fiber.ts';
 import type {DiskOptions} from './disk.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
 import {textOf} from './testing/disk-laws.ts';

@@ -5,8 +5,8 @@
 // stored only. Not modelled: hard and symbolic links, times.
 
 import {assert} from '../base/assert.ts';
+import {DiskFault} from '../base/env/disk.ts';
 import {remembered} from '../base/remembered.ts';
-import {DiskFault} from '../env/disk.ts';
 import type {FileContent} from './disk-content.ts';
 import type {PowerCut} from './disk-power-cut.ts';
 

@@ -34,7 +34,7 @@ export interface DiskOptions {
   /** After a power cut, later names of a directory may be present while earlier ones are missing (no journal). */
   readonly metadataReordered: boolean;
   /**
-   * What makes a new name durable. 'directory-only': syncDirectory() of its directory, as env/disk.ts requires.
+   * What makes a new name durable. 'directory-only': syncDirectory() of its directory, as base/env/disk.ts requires.
    * 'file-too': also fsync of the file, and with it all earlier changes in its directory. ext4, XFS and btrfs behave
    * like this, and etcd relies on it: wal.Create never syncs the directory in which it creates the first segment,
    * snap.Snapshotter never the one of the .snap files, bbolt never the one of the db. In both cases the names of the

@@ -3,8 +3,8 @@
 // base buffer are meaningful.
 
 import {pooledBytes, pooledCopy} from '../base/byte-pool.ts';
+import type {FileImage} from '../base/env/file-image.ts';
 import type {Random} from '../base/random.ts';
-import type {FileImage} from '../env/file-image.ts';
 
 export const SECTOR_SIZE = 512;
 export const PAGE_SIZE = 4096;

@@ -1,7 +1,7 @@
 // What a power cut may leave when several operations were in progress: corner cases that random tests seldom reach.
 import {expect, test} from 'vitest';
-import type {Disk, DiskFile} from '../env/disk.ts';
-import type {Fiber} from '../env/fiber.ts';
+import type {Disk, DiskFile} from '../base/env/disk.ts';
+import type {Fiber} from '../base/env/fiber.ts';
 import type {DiskOptions} from './disk.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
 import {filled} from './testing/disk-laws.ts';

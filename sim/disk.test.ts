@@ -1,9 +1,9 @@
 import {expect, test} from 'vitest';
+import type {Disk} from '../base/env/disk.ts';
+import {readWholeFile} from '../base/env/disk.ts';
+import type {Fiber} from '../base/env/fiber.ts';
+import type {FileData} from '../base/env/file-image.ts';
 import {Random} from '../base/random.ts';
-import type {Disk} from '../env/disk.ts';
-import {readWholeFile} from '../env/disk.ts';
-import type {Fiber} from '../env/fiber.ts';
-import type {FileData} from '../env/file-image.ts';
 import type {DiskOptions} from './disk.ts';
 import {SimDiskBench} from './testing/disk-bench.ts';
 import {bytesOf, diskLaws, filled, textOf} from './testing/disk-laws.ts';

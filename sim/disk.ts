@@ -7,11 +7,11 @@
 // in their order.
 import {assert} from '../base/assert.ts';
 import {isZero} from '../base/byte-string.ts';
+import type {Disk, DiskFile} from '../base/env/disk.ts';
+import {DiskFault} from '../base/env/disk.ts';
+import type {Trace} from '../base/env/env.ts';
+import type {FileData, FileImage} from '../base/env/file-image.ts';
 import type {Random} from '../base/random.ts';
-import type {Disk, DiskFile} from '../env/disk.ts';
-import {DiskFault} from '../env/disk.ts';
-import type {Trace} from '../env/env.ts';
-import type {FileData, FileImage} from '../env/file-image.ts';
 import type {FileMirror} from './disk-content.ts';
 import {DiskDevice} from './disk-device.ts';
 import {durableBytes} from './disk-durable.ts';

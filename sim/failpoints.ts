@@ -1,10 +1,10 @@
 // sim/failpoints.ts: etcd's named failpoints (gofail), armed from outside a process. Unarmed failpoints cost one
 // boolean test. Each arming defines what happens, and how often before it disarms itself.
 import {assert} from '../base/assert.ts';
-import type {Failpoints} from '../env/env.ts';
-import {FailpointError} from '../env/env.ts';
-import type {Fiber, MonotonicClock} from '../env/fiber.ts';
-import {sleepUs} from '../env/fiber.ts';
+import type {Failpoints} from '../base/env/env.ts';
+import {FailpointError} from '../base/env/env.ts';
+import type {Fiber, MonotonicClock} from '../base/env/fiber.ts';
+import {sleepUs} from '../base/env/fiber.ts';
 
 /** What an armed failpoint does to the fiber that reaches it: gofail's `panic`, `sleep` and `return`. */
 export type FailpointAction =

@@ -1,6 +1,6 @@
 // sim/function-traps.ts: faults that wait for a real program to reach a function. They belong to the machine, so they
 // also act in the next process, for example while it recovers.
-import type {Waitable} from '../env/fiber.ts';
+import type {Waitable} from '../base/env/fiber.ts';
 
 /** One line of a stack of Go. */
 export interface GoFrame {

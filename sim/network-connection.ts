@@ -3,11 +3,11 @@
 // before. A reset overtakes frames in transit and drops them. Bytes that the reader has not taken use up the sender's
 // buffer.
 import {assert, must} from '../base/assert.ts';
+import type {Fiber, Task, Waitable} from '../base/env/fiber.ts';
+import {Signal} from '../base/env/fiber.ts';
+import type {Connection, Frame} from '../base/env/network.ts';
+import {NetworkError} from '../base/env/network.ts';
 import {Fifo} from '../base/fifo.ts';
-import type {Fiber, Task, Waitable} from '../env/fiber.ts';
-import {Signal} from '../env/fiber.ts';
-import type {Connection, Frame} from '../env/network.ts';
-import {NetworkError} from '../env/network.ts';
 import type {Kernel, KernelEvent} from './kernel.ts';
 import type {Link} from './link.ts';
 import type {Process} from './process.ts';

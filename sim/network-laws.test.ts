@@ -1,10 +1,10 @@
 // What a connection guarantees with any links, partitions, congestion and crashes, and the effect of each of these.
 import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
-import type {Env} from '../env/env.ts';
-import {sleepUs, until} from '../env/fiber.ts';
-import type {Connection} from '../env/network.ts';
-import {NetworkError} from '../env/network.ts';
+import type {Env} from '../base/env/env.ts';
+import {sleepUs, until} from '../base/env/fiber.ts';
+import type {Connection} from '../base/env/network.ts';
+import {NetworkError} from '../base/env/network.ts';
 import type {LinkOptions} from './link.ts';
 import type {Direction} from './network.ts';
 import {World} from './world.ts';

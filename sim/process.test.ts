@@ -2,10 +2,10 @@
 // documented.
 import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
-import type {Fiber} from '../env/fiber.ts';
-import {after, select, sleepUs, until} from '../env/fiber.ts';
-import {Cell, Channel, Mutex, Promised} from '../env/sync.ts';
-import {Ticker} from '../env/ticker.ts';
+import type {Fiber} from '../base/env/fiber.ts';
+import {after, select, sleepUs, until} from '../base/env/fiber.ts';
+import {Cell, Channel, Mutex, Promised} from '../base/env/sync.ts';
+import {Ticker} from '../base/env/ticker.ts';
 import {Bench} from './testing/run-fibers.ts';
 
 describe('channel', () => {

@@ -5,11 +5,11 @@
 
 import {assert, must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
+import type {Env} from '../base/env/env.ts';
+import type {Fiber, FiberEnd, FiberHandle, Task, Wait, Waitable} from '../base/env/fiber.ts';
+import {Promised} from '../base/env/sync.ts';
 import {HostLimit} from '../base/input-error.ts';
 import {type Random, scaled} from '../base/random.ts';
-import type {Env} from '../env/env.ts';
-import type {Fiber, FiberEnd, FiberHandle, Task, Wait, Waitable} from '../env/fiber.ts';
-import {Promised} from '../env/sync.ts';
 import type {MachineClock} from './clock.ts';
 import type {Kernel, KernelEvent} from './kernel.ts';
 

@@ -1,7 +1,7 @@
 // sim/trace.ts: the trace of a run. Marks and the acts of known bugs are always kept; lines are kept only in a traced run (a replay).
 // Guarantee: tracing changes nothing: the same seed gives the same digest with and without it.
 import type {ActSubject, Withdraw} from '../base/act.ts';
-import type {Trace} from '../env/env.ts';
+import type {Trace} from '../base/env/env.ts';
 import type {Kernel} from './kernel.ts';
 
 /**

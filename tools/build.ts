@@ -13,7 +13,7 @@ const DIST = join(ROOT, 'dist');
 
 /** The programs of threads, see workerNamed() in base/host/pool.ts. */
 const workers = Object.fromEntries(
-  ['commands', 'explain', 'cli'].flatMap((folder) =>
+  ['commands', 'runs', 'explain', 'cli'].flatMap((folder) =>
     readdirSync(join(ROOT, folder), {recursive: true, encoding: 'utf8'})
       .filter((name) => name.endsWith('worker.ts') && !name.includes('testing'))
       .map((name) => [basename(name, '.ts'), `${folder}/${name}`]),

@@ -1,4 +1,4 @@
-// tools/marks.ts: `node tools/marks.ts` writes commands/campaign/results/known-marks.ts: every mark that the code can hit, so that a campaign can say which
+// tools/marks.ts: `node tools/marks.ts` writes runs/results/known-marks.ts: every mark that the code can hit, so that a campaign can say which
 // it never did. A test keeps the file as the code is. Marks whose names are put together at run time are not listed.
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -12,7 +12,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   'disk: stored data corrupted': 'disk.corrupt(',
 };
 
-/** The text of commands/campaign/results/known-marks.ts for this code. */
+/** The text of runs/results/known-marks.ts for this code. */
 export function knownMarksText(files: readonly Pick<SourceFile, 'path' | 'text'>[] = sourceFiles()): string {
   const names = new Set<string>();
   const product = files.filter(({path}) => !path.endsWith('.test.ts'));
@@ -28,12 +28,11 @@ export function knownMarksText(files: readonly Pick<SourceFile, 'path' | 'text'>
     }
   }
   const lines = [...names].sort().map((name) => `  '${name}',`);
-  const head =
-    '// commands/campaign/results/known-marks.ts: marks that the code can hit; written by `node tools/marks.ts`.';
+  const head = '// runs/results/known-marks.ts: marks that the code can hit; written by `node tools/marks.ts`.';
   return `${head}\nexport const KNOWN_MARKS: readonly string[] = [\n${lines.join('\n')}\n];\n`;
 }
 
 /** Where it belongs. */
-export const KNOWN_MARKS_PATH = join(ROOT, 'commands', 'campaign', 'results', 'known-marks.ts');
+export const KNOWN_MARKS_PATH = join(ROOT, 'runs', 'results', 'known-marks.ts');
 
 if (process.argv[1] === import.meta.filename) writeFileSync(KNOWN_MARKS_PATH, knownMarksText());

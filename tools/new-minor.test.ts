@@ -50,6 +50,6 @@ test.each([
   expect(withNewMinor(code)).toBe(expected);
 });
 
-test.each(['commands/etcd-files/import-data.ts', 'README.md'])('%s names it', (path) => {
+test.each(['deployment/files/import-data.ts', 'README.md'])('%s names it', (path) => {
   expect(readFileSync(join(ROOT, path), 'utf8')).toContain(path.endsWith('.md') ? newest : `'${newest}'`);
 });

@@ -12,7 +12,7 @@ import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
 import {findRealBinaries} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {type Mirror, startMirror} from '../commands/get-binaries/testing/mirror.ts';
+import {type Mirror, startMirror} from '../deployment/binaries/testing/mirror.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import type {Example} from './readme-examples.ts';
 import {differenceFrom, examplesIn} from './readme-examples.ts';

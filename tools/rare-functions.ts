@@ -5,9 +5,9 @@ import {InputError} from '../base/input-error.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
 import {EXIT_OK} from '../cli/exit-code.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
-import {RARE_FUNCTIONS_FILE, type RareFunctions, tableName} from '../commands/campaign/guide/rare-functions.ts';
-import {runJob} from '../commands/campaign/runs/job.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
+import {RARE_FUNCTIONS_FILE, type RareFunctions, tableName} from '../runs/guide/rare-functions.ts';
+import {runJob} from '../runs/jobs/job.ts';
 import {runTool} from './run-tool.ts';
 
 /** A function that more of the runs execute needs no help. */

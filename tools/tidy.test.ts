@@ -19,16 +19,16 @@ test('the tree is tidy', () => {
 
 test.each([
   ['sim/a.ts', "import {x} from '../server-core/raft/node.ts';", 'sim/ must not import server-core/'],
-  ['base/a.ts', "import type {Env} from '../env/env.ts';", 'base/ must not import env/'],
+  ['base/a.ts', "import type {Env} from '../base/env/env.ts';", 'base/ must not import env/'],
   ['server-core/wal/a.ts', "import {x} from '../mvcc/store.ts';", 'server-core/wal must not import server-core/mvcc'],
   ['checkers/a.ts', "import {\n  x,\n} from '../server-core/a.ts';", 'checkers/ must not import server-core/'],
-  ['env/a.ts', "import {x} from './fiber';", 'imports name the file with its ending'],
+  ['base/env/a.ts', "import {x} from './fiber';", 'imports name the file with its ending'],
 ])('a breach of layers is found: %s imports %s', (path, text, reason) => {
   expect(layerBreaches(path, text).map((breach) => breach.reason)).toEqual([reason]);
 });
 
 test('imports that point down are fine, and tests of server-core may run on sim', () => {
-  expect(layerBreaches('sim/a.ts', "import {x} from '../env/fiber.ts';")).toEqual([]);
+  expect(layerBreaches('sim/a.ts', "import {x} from '../base/env/fiber.ts';")).toEqual([]);
   expect(layerBreaches('server-core/wal/a.test.ts', "import {x} from '../../sim/disk.ts';")).toEqual([]);
 });
 

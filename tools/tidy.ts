@@ -6,7 +6,7 @@ import {sentenceReaders} from './sentence-readers.ts';
 import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './source-files.ts';
 
 /** Layers in which a run must be a pure function of plan, seed and code. */
-const DETERMINISTIC = ['base', 'env', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
+const DETERMINISTIC = ['base', 'history', 'sim', 'server-core', 'checkers', 'scenarios'];
 /** All of cluster/ runs on fibers, except for what finds binaries, starts real processes or reads the .proto files. */
 const DETERMINISTIC_IN_CLUSTER =
   /^cluster\/(?!binary\/|real\/|generator\/codec\.ts)|^commands\/fidelity\/conformance\//;
@@ -21,11 +21,11 @@ const BANNED: readonly {readonly pattern: RegExp; readonly instead: string; read
   },
   {
     pattern: /\b(setTimeout|setInterval|setImmediate|queueMicrotask|requestAnimationFrame)\b/,
-    instead: 'sleepUs() or after() of env/fiber.ts',
+    instead: 'sleepUs() or after() of base/env/fiber.ts',
   },
   {pattern: /\b(async|await)\b/, instead: 'a fiber'},
   // The port only declares that real time passes with a promise.
-  {pattern: /\bPromise\b/, instead: '`Promised` of env/sync.ts', except: 'cluster/port.ts'},
+  {pattern: /\bPromise\b/, instead: '`Promised` of base/env/sync.ts', except: 'cluster/port.ts'},
   {
     pattern: /\bprocess\.(env|argv|exit|hrtime|nextTick|cwd|memoryUsage|stdout|stderr|platform|on)\b/,
     instead: 'an option of the caller',

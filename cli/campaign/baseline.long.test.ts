@@ -3,11 +3,11 @@ import {chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {compareFailure} from '../../baseline/runs/compare-failure.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {readManifest} from '../../commands/campaign/output/manifest.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
+import {compareFailure} from '../../runs/baseline/runs/compare-failure.ts';
+import {readManifest} from '../../runs/output/manifest.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {planText} from '../../scenarios/testing/plans.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';

@@ -1,12 +1,12 @@
 // cli/campaign/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
 
 import {must} from '../../base/assert.ts';
-import type {Change} from '../../baseline/change/change.ts';
-import {type BuildComparison, changeOf, compareBuilds} from '../../baseline/change/changed-functions.ts';
-import type {FileDiff} from '../../baseline/change/source-diff.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
+import type {Change} from '../../runs/baseline/change/change.ts';
+import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline/change/changed-functions.ts';
+import type {FileDiff} from '../../runs/baseline/change/source-diff.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
 import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
 
 export interface Baseline {

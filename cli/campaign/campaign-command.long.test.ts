@@ -2,7 +2,7 @@
 import {appendFileSync, existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {readManifest} from '../../commands/campaign/output/manifest.ts';
+import {readManifest} from '../../runs/output/manifest.ts';
 import {LOST_WRITE, planText} from '../../scenarios/testing/plans.ts';
 import {CHEAP_RUNS, expectEachResultOnce, newFolder, resultsIn, startEtcdsim} from '../testing/campaigns.ts';
 

@@ -7,29 +7,25 @@ import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {readFound} from '../../commands/campaign/causes/found.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
-import {jobWithPlan} from '../../commands/campaign/guide/guide.ts';
-import {GuidedQueue} from '../../commands/campaign/guide/guided-queue.ts';
-import {
-  type ClaimedFolder,
-  claimCampaignFolder,
-  removeUnfinishedExplanations,
-} from '../../commands/campaign/output/claim-folder.ts';
-import {folderOfRun} from '../../commands/campaign/output/result-store.ts';
-import {printReport} from '../../commands/campaign/output/write-reports.ts';
-import {jobOf} from '../../commands/campaign/queue/local-files.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
-import {readAccepted} from '../../commands/campaign/results/accepted-failures.ts';
-import {CampaignResults, type ResultsOptions} from '../../commands/campaign/results/campaign-results.ts';
-import type {CampaignSpec, RunKey} from '../../commands/campaign/spec.ts';
-import {isGuided, isPart, lastBuildOf} from '../../commands/campaign/spec.ts';
-import {firstPartOf, readState} from '../../commands/campaign/state/state.ts';
-import {readStoredPlans, type StoredPlan} from '../../commands/campaign/state/stored-plans.ts';
-import {Stopper} from '../../commands/campaign/stopper.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import {readFound} from '../../runs/causes/found.ts';
+import {jobWithPlan} from '../../runs/guide/guide.ts';
+import {GuidedQueue} from '../../runs/guide/guided-queue.ts';
+import {jobOf} from '../../runs/local-files.ts';
+import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
+import {folderOfRun} from '../../runs/output/result-store.ts';
+import {printReport} from '../../runs/output/write-reports.ts';
+import {readAccepted} from '../../runs/results/accepted-failures.ts';
+import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
+import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
+import {isGuided, isPart, lastBuildOf} from '../../runs/spec.ts';
+import {firstPartOf, readState} from '../../runs/state/state.ts';
+import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
+import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {pauseBusy} from '../output/busy.ts';

@@ -2,13 +2,13 @@
 // minutes, and no progress bar.
 import {join} from 'node:path';
 import type {CampaignLog} from '../../commands/campaign/coordinator.ts';
-import type {Manifest} from '../../commands/campaign/output/manifest.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {isActive, isViolation} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {causeText, runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
 import {counted, grouped} from '../../reports/format.ts';
+import type {Manifest} from '../../runs/output/manifest.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
 
 /** The first line. `where`: the threads, or the queue. */
 export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: string): string {

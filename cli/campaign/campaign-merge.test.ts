@@ -2,9 +2,9 @@
 import {appendFileSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {readFound, writeFound} from '../../commands/campaign/causes/found.ts';
-import {readState} from '../../commands/campaign/state/state.ts';
-import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../commands/campaign/testing/fake-shards.ts';
+import {readFound, writeFound} from '../../runs/causes/found.ts';
+import {readState} from '../../runs/state/state.ts';
+import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../runs/testing/fake-shards.ts';
 import {newFolder, resultsIn} from '../testing/campaigns.ts';
 import {etcdsim} from '../testing/stored.ts';
 

@@ -3,10 +3,10 @@ import type {FolderQueue} from '../../commands/campaign/queue/folder-queue.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {Database} from '../../commands/campaign/queue/postgres-database.ts';
 import {PostgresPlanner} from '../../commands/campaign/queue/postgres-planner.ts';
-import type {PlannedQueue} from '../../commands/campaign/queue/queue.ts';
-import {type CampaignSpec, inTurnsOf} from '../../commands/campaign/spec.ts';
-import type {Stopper} from '../../commands/campaign/stopper.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import type {PlannedQueue} from '../../runs/queue.ts';
+import {type CampaignSpec, inTurnsOf} from '../../runs/spec.ts';
+import type {Stopper} from '../../runs/stopper.ts';
 import {programName} from '../program-name.ts';
 
 export interface CampaignQueue {

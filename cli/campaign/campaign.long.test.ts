@@ -4,8 +4,8 @@ import {existsSync, mkdtempSync, readdirSync, readFileSync, realpathSync, writeF
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {expect, test, vi} from 'vitest';
-import {Stopper} from '../../commands/campaign/stopper.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import {Stopper} from '../../runs/stopper.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE, planText} from '../../scenarios/testing/plans.ts';
 import {nameIn} from '../program-name.ts';
 import {runSeed} from '../run/run-seed.ts';

@@ -4,7 +4,7 @@ import {readFileSync} from 'node:fs';
 import {text as textOf} from 'node:stream/consumers';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {InputError} from '../../base/input-error.ts';
-import {type FileDiff, GIT_DIFF_FORMAT, readDiff} from '../../baseline/change/source-diff.ts';
+import {type FileDiff, GIT_DIFF_FORMAT, readDiff} from '../../runs/baseline/change/source-diff.ts';
 
 export interface DiffGiven {
   readonly baseline?: string | undefined;

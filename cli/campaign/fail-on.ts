@@ -1,8 +1,8 @@
 // cli/campaign/fail-on.ts: `--fail-on` of `campaign` and `campaign merge`, whose default depends on the baseline.
 import {InputError} from '../../base/input-error.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
 
 export type GivenFailOn = FailOn | typeof COST;
 

@@ -3,17 +3,17 @@
 
 import {printable} from '../../base/printable.ts';
 import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
-import {hashOfFile} from '../../commands/campaign/queue/local-files.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {Database} from '../../commands/campaign/queue/postgres-database.ts';
 import {serveCampaigns} from '../../commands/campaign/queue/postgres-serving.ts';
 import type {OwnFiles} from '../../commands/campaign/queue/worker-files.ts';
-import {shippedCaseFiles, withShippedCases} from '../../commands/campaign/shipped-cases.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
-import {Stopper} from '../../commands/campaign/stopper.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {counted, grouped} from '../../reports/format.ts';
+import {hashOfFile} from '../../runs/local-files.ts';
+import {shippedCaseFiles, withShippedCases} from '../../runs/shipped-cases.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
+import {Stopper} from '../../runs/stopper.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';

@@ -2,20 +2,15 @@
 
 import pc from 'picocolors';
 import {printable} from '../../base/printable.ts';
-import {
-  type BisectResult,
-  bisectEach,
-  casesToBisect,
-  type ReleaseChoice,
-} from '../../commands/campaign/bisect/bisect-cases.ts';
-import {bisectResultOf, doubtsAbout} from '../../commands/campaign/bisect/partly-examined.ts';
-import {withShippedCases} from '../../commands/campaign/shipped-cases.ts';
 import {type LeftOut, leftOutLines} from '../../history/left-out.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/file/bisect.ts';
 import {isAsExpected} from '../../library/file/bisect.ts';
 import {describeReleases, isInRange} from '../../library/file/release-range.ts';
+import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../../runs/bisect/bisect-cases.ts';
+import {bisectResultOf, doubtsAbout} from '../../runs/bisect/partly-examined.ts';
+import {withShippedCases} from '../../runs/shipped-cases.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';

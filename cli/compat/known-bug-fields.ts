@@ -1,9 +1,10 @@
 // cli/compat/known-bug-fields.ts: fields that the JSON of `known-bugs`, `known-bugs show` and `known-bugs find` keeps from etcdsim 0.1.
-import type {JobResult} from '../../commands/campaign/runs/job.ts';
+
 import type {SearchField} from '../../history/search-fields.ts';
 import type {CaseOptions} from '../../library/api/case.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {isAnnounced, outcomeOf} from '../../library/run/outcome.ts';
+import type {JobResult} from '../../runs/jobs/job.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import type {Change} from '../../server-core/release/ledger/change.ts';
 import {idsOf} from '../../server-core/release/ledger/change.ts';

@@ -2,9 +2,9 @@
 import {randomInt} from 'node:crypto';
 import {InputError} from '../../base/input-error.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
-import {readPlan} from '../../commands/campaign/runs/plan-file.ts';
 import type {BothWorlds, WorldRun} from '../../commands/fidelity/compare-worlds.ts';
 import {comparisonOf, runInBothWorlds} from '../../commands/fidelity/compare-worlds.ts';
+import {readPlan} from '../../runs/jobs/plan-file.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {initialNames, releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';

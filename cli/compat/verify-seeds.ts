@@ -2,17 +2,17 @@
 // releases would take hours.
 
 import {must} from '../../base/assert.ts';
-import type {BisectResult} from '../../commands/campaign/bisect/bisect-cases.ts';
-import {bisectPool} from '../../commands/campaign/bisect/bisect-cases.ts';
-import type {BisectJob} from '../../commands/campaign/bisect/bisect-worker.ts';
-import {bisectResultOf, doubtsAbout} from '../../commands/campaign/bisect/partly-examined.ts';
-import {caseOf, knownBug} from '../../commands/campaign/shipped-cases.ts';
 import type {Case} from '../../library/api/case.ts';
 import type {BisectRow} from '../../library/file/bisect.ts';
 import {isAsExpected} from '../../library/file/bisect.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {namedCase} from '../../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../../library/run/define-case.ts';
+import type {BisectResult} from '../../runs/bisect/bisect-cases.ts';
+import {bisectPool} from '../../runs/bisect/bisect-cases.ts';
+import type {BisectJob} from '../../runs/bisect/bisect-worker.ts';
+import {bisectResultOf, doubtsAbout} from '../../runs/bisect/partly-examined.ts';
+import {caseOf, knownBug} from '../../runs/shipped-cases.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {BisectGiven} from '../case/case-command.ts';
 import {parseJobs} from '../options/jobs.ts';

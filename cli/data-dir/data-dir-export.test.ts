@@ -4,7 +4,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterEach, beforeEach, expect, test, vi} from 'vitest';
-import {readDataFiles} from '../../commands/etcd-files/data-dir-files.ts';
+import {readDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {inspectFiles} from '../../server-core/datadir/inspect.ts';

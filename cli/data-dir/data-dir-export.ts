@@ -3,8 +3,8 @@
 
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
-import {requireEmpty, writeDataFiles} from '../../commands/etcd-files/data-dir-files.ts';
-import {exactSeconds, memberDisk} from '../../commands/etcd-files/member-disk.ts';
+import {requireEmpty, writeDataFiles} from '../../deployment/files/data-dir-files.ts';
+import {exactSeconds, memberDisk} from '../../deployment/files/member-disk.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {parseDurationUs} from '../options/values.ts';

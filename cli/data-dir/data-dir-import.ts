@@ -1,11 +1,11 @@
 // cli/data-dir/data-dir-import.ts: `etcdsim data-dir import <dir|snapshot.db> …`: starts simulated members on data of a real etcd, and prints their state:
 // revision, hashKV, keys, leases, members, auth.
 
-import {DamagedDir, damagedLines} from '../../commands/etcd-files/damaged-dir.ts';
-import {readUserFiles, requireEmpty} from '../../commands/etcd-files/data-dir-files.ts';
-import {importAll, requireOneCluster} from '../../commands/etcd-files/import-data.ts';
-import {withLogs} from '../../commands/etcd-files/separate-log.ts';
-import {type Served, startOnData} from '../../commands/etcd-files/start-on-data.ts';
+import {DamagedDir, damagedLines} from '../../deployment/files/damaged-dir.ts';
+import {readUserFiles, requireEmpty} from '../../deployment/files/data-dir-files.ts';
+import {importAll, requireOneCluster} from '../../deployment/files/import-data.ts';
+import {withLogs} from '../../deployment/files/separate-log.ts';
+import {type Served, startOnData} from '../../deployment/files/start-on-data.ts';
 import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
 import {parseCount, parseSeed} from '../options/values.ts';
 

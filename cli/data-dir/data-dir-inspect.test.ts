@@ -7,7 +7,7 @@ import {dirname, join} from 'node:path';
 import {gunzipSync} from 'node:zlib';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
-import {readDataFiles, writeDataFiles} from '../../commands/etcd-files/data-dir-files.ts';
+import {readDataFiles, writeDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {realFiles, SEGMENT_NAME} from '../../server-core/datadir/testing/files.ts';
 import {dataDirInspectCommand, humanSize} from './data-dir-inspect.ts';
 

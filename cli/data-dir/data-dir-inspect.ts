@@ -1,9 +1,9 @@
 // cli/data-dir/data-dir-inspect.ts: `etcdsim data-dir inspect <dir>`: prints a summary, or with --list the same facts as `etcdutl snapshot status` and
 // etcd-dump-logs. Standard error gets the damage (file, offset, reason) and what etcd will do on such a directory; then the exit code is 1.
 
-import {damagedLines, damageText} from '../../commands/etcd-files/damaged-dir.ts';
-import {KIND_TEXT} from '../../commands/etcd-files/data-dir-place.ts';
-import {inspectData} from '../../commands/etcd-files/inspect-data.ts';
+import {damagedLines, damageText} from '../../deployment/files/damaged-dir.ts';
+import {KIND_TEXT} from '../../deployment/files/data-dir-place.ts';
+import {inspectData} from '../../deployment/files/inspect-data.ts';
 import {shortId} from '../../server-core/datadir/db-content.ts';
 import type {DbReport, Inspection} from '../../server-core/datadir/inspect.ts';
 import {describeEntry} from '../../server-core/datadir/request-text.ts';

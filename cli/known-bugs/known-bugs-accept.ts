@@ -3,9 +3,6 @@
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {attribute} from '../../commands/campaign/causes/attribute.ts';
-import {fixesOf, nameOfCure, nameOfFinding} from '../../commands/campaign/causes/names.ts';
-import {acceptedLines} from '../../commands/campaign/results/accepted-failures.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
@@ -13,6 +10,9 @@ import {isRepeatable} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
+import {attribute} from '../../runs/causes/attribute.ts';
+import {fixesOf, nameOfCure, nameOfFinding} from '../../runs/causes/names.ts';
+import {acceptedLines} from '../../runs/results/accepted-failures.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from '../exit-code.ts';
 

@@ -2,7 +2,6 @@
 
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
-import {knownBug} from '../../commands/campaign/shipped-cases.ts';
 import {diagnose} from '../../explain/cause/diagnose.ts';
 import {repeatableOf} from '../../explain/cause/record-repeatable.ts';
 import {variantsOf} from '../../explain/cause/variants.ts';
@@ -11,6 +10,7 @@ import {causeOf} from '../../explain/story/cause-of.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {counted} from '../../reports/format.ts';
 import {causeLines} from '../../reports/story/cause-text.ts';
+import {knownBug} from '../../runs/shipped-cases.ts';
 import {EXIT_OK, EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {repeatAndTell} from '../records/repeat.ts';
 

@@ -1,15 +1,8 @@
 // cli/known-bugs/known-bugs-find.ts: `etcdsim known-bugs find <id>`: runs the case of a known bug in a release that has it.
 
-import {
-  bugId,
-  caseOf,
-  knownBug,
-  newestAffected,
-  newestFailing,
-  reportWithCase,
-} from '../../commands/campaign/shipped-cases.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {namedCase} from '../../library/file/run-file.ts';
+import {bugId, caseOf, knownBug, newestAffected, newestFailing, reportWithCase} from '../../runs/shipped-cases.ts';
 import {Search} from '../compat/known-bug-fields.ts';
 import type {RunArguments} from '../run/run-command.ts';
 import {runCommand} from '../run/run-command.ts';

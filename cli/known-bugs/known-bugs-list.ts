@@ -1,8 +1,8 @@
 // cli/known-bugs/known-bugs-list.ts: `etcdsim known-bugs` and `etcdsim known-bugs show <id>`: lists the known bugs of etcd, and explains them.
 
-import {partlyExaminedLines, partlyExaminedOf} from '../../commands/campaign/bisect/partly-examined.ts';
-import {bugId, caseOf, knownBug, mentionsOf, reportWithCase} from '../../commands/campaign/shipped-cases.ts';
 import {releaseNamed, releasesIn} from '../../library/file/release-range.ts';
+import {partlyExaminedLines, partlyExaminedOf} from '../../runs/bisect/partly-examined.ts';
+import {bugId, caseOf, knownBug, mentionsOf, reportWithCase} from '../../runs/shipped-cases.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import {type Change, releasesOfChange} from '../../server-core/release/ledger/change.ts';

@@ -1,5 +1,5 @@
 // cli/known-bugs/known-bugs-report.ts: what `known-bugs` says about a public report that has a case, but no entry among the known bugs.
-import type {ReportWithCase} from '../../commands/campaign/shipped-cases.ts';
+import type {ReportWithCase} from '../../runs/shipped-cases.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {programName} from '../program-name.ts';
 

@@ -4,16 +4,10 @@ import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
-import {
-  bugId,
-  caseOf,
-  newestAffected,
-  reportWithCase,
-  withShippedCases,
-} from '../../commands/campaign/shipped-cases.ts';
 import {loadCases} from '../../library/file/load-case.ts';
 import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
 import {releasesFor} from '../../library/run/define-case.ts';
+import {bugId, caseOf, newestAffected, reportWithCase, withShippedCases} from '../../runs/shipped-cases.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 
 const SHOWN = [...KNOWN_BUGS].flatMap(([id, bug]) => (bug.case === undefined ? [] : [[id, bug] as const]));

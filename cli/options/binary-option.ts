@@ -12,7 +12,7 @@ import {
   sha256Of,
 } from '../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {pathOfBinary, pathOfRelease} from '../../commands/get-binaries/given-binary.ts';
+import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
 import {
   type Build,
   buildOverride,

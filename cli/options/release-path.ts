@@ -1,7 +1,7 @@
 // cli/options/release-path.ts: an upgrade path has two forms, `--path a,b,c` and `--from a --via b --to c`. Each command takes both.
 
 import {InputError} from '../../base/input-error.ts';
-import {pathThrough} from '../../commands/upgrade/route.ts';
+import {pathThrough} from '../../deployment/steps/route.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {isNewerThanTables, normalizeRelease} from '../../server-core/release/released.ts';
 

@@ -2,8 +2,8 @@
 
 import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
-import {casesOfAll} from '../../commands/campaign/all.ts';
 import {binaryOverride, buildOverride} from '../../history/overrides.ts';
+import {casesOfAll} from '../../runs/all.ts';
 import {namesRuns, scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
 const on = (release: string) => ({seed: 1, overrides: [{path: 'cluster.release', value: release}]});

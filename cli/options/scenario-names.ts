@@ -2,10 +2,10 @@
 import {statSync} from 'node:fs';
 import {basename} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {allInOrder, type CasesOfAll, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../commands/campaign/all.ts';
 import {engineOf} from '../../history/engine.ts';
 import {isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
+import {allInOrder, type CasesOfAll, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../runs/all.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, scenariosOfAll} from '../../scenarios/catalog.ts';
 import type {RunScenarioOptions} from '../../scenarios/run-scenario.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';

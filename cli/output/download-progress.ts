@@ -1,5 +1,5 @@
 // cli/output/download-progress.ts: the progress of a download on standard error: one line on a terminal, few lines in a log.
-import type {DownloadOutput} from '../../commands/get-binaries/download-release.ts';
+import type {DownloadOutput} from '../../deployment/binaries/download-release.ts';
 import {LOG_FIRST_MS, showsProgress} from './busy.ts';
 
 const TERMINAL_EVERY_MS = 100;

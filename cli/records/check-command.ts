@@ -4,7 +4,7 @@
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {CheckedHistory} from '../../checkers/check-history.ts';
-import {checkHistoryFile, checkReport, inputsAt} from '../../commands/etcd-files/history-files.ts';
+import {checkHistoryFile, checkReport, inputsAt} from '../../deployment/files/history-files.ts';
 import {leftOutLines} from '../../history/left-out.ts';
 import {verdictOfAll} from '../../history/verdict.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';

@@ -4,11 +4,11 @@
 import {readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {expect, test} from 'vitest';
+import {DiskFault} from '../../base/env/disk.ts';
+import {NIL_POINTER, ProgramPanic} from '../../base/env/program-panic.ts';
 import type {LoggedLine} from '../../cluster/model/simulated-options.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import {formatLogLine} from '../../commands/etcd-files/log-format.ts';
-import {DiskFault} from '../../env/disk.ts';
-import {NIL_POINTER, ProgramPanic} from '../../env/program-panic.ts';
+import {formatLogLine} from '../../deployment/files/log-format.ts';
 import type {Cluster} from '../../library/api/cluster.ts';
 import type {Flags} from '../../library/api/member.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';

@@ -2,7 +2,6 @@
 
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Job} from '../../commands/campaign/runs/job.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
@@ -12,6 +11,7 @@ import {isCasePath} from '../../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';
+import type {Job} from '../../runs/jobs/job.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {firstDifference} from '../../sim/trace.ts';

@@ -14,13 +14,13 @@ import {
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
-import {reportableOverrides, writeRobustnessReport} from '../../commands/campaign/runs/robustness-write.ts';
-import {checkRobustnessReport} from '../../commands/etcd-files/robustness-check.ts';
-import {readWal} from '../../commands/etcd-files/robustness-log.ts';
+import {checkRobustnessReport} from '../../deployment/files/robustness-check.ts';
+import {readWal} from '../../deployment/files/robustness-log.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {readJsonDocuments} from '../../history/readers/json-documents.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
+import {reportableOverrides, writeRobustnessReport} from '../../runs/jobs/robustness-write.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS} from '../../scenarios/testing/plans.ts';
 

@@ -5,10 +5,10 @@ import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {BINARIES_VARIABLE, sha256Of} from '../../cluster/binary/build-file.ts';
-import {readFound} from '../../commands/campaign/causes/found.ts';
-import {readManifest} from '../../commands/campaign/output/manifest.ts';
-import {readState} from '../../commands/campaign/state/state.ts';
-import {readStoredPlans} from '../../commands/campaign/state/stored-plans.ts';
+import {readFound} from '../../runs/causes/found.ts';
+import {readManifest} from '../../runs/output/manifest.ts';
+import {readState} from '../../runs/state/state.ts';
+import {readStoredPlans} from '../../runs/state/stored-plans.ts';
 import {resultsIn, startEtcdsim} from '../testing/campaigns.ts';
 import {contentsOf, etcdsim, jsonIn, STORED_OF_BINARIES, unpackArchive, unpackStored} from '../testing/stored.ts';
 

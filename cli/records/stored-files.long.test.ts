@@ -2,8 +2,8 @@
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
-import {parseAccepted} from '../../commands/campaign/results/accepted-failures.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import {parseAccepted} from '../../runs/results/accepted-failures.ts';
 import {etcdsim, jsonIn, STORED_NAMES, STORED_OF_BINARIES, unpackStored} from '../testing/stored.ts';
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));

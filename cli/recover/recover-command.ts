@@ -5,7 +5,7 @@ import {readInputs} from '../../commands/recover/inputs.ts';
 import {type Outage, outageOf} from '../../commands/recover/outage.ts';
 import {outageStateOf} from '../../commands/recover/outage-state.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
-import {readConfigs} from '../../commands/upgrade/config/read-config.ts';
+import {readConfigs} from '../../deployment/config/read-config.ts';
 import type {Build} from '../../history/overrides.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import type {OutageState, RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';

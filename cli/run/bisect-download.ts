@@ -1,13 +1,13 @@
 // cli/run/bisect-download.ts: `etcdsim bisect --download`: gets the binary of each release that the cases run on or start.
 import {InputError} from '../../base/input-error.ts';
 import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
-import {casesToBisect, type ReleaseChoice} from '../../commands/campaign/bisect/bisect-cases.ts';
-import {otherReleasesOf} from '../../commands/campaign/bisect/other-releases.ts';
-import {isCached} from '../../commands/get-binaries/cache-entry.ts';
-import {MissingRelease} from '../../commands/get-binaries/download-release.ts';
-import {isSupervisable, requireSupervisor} from '../../commands/get-binaries/get-release.ts';
+import {isCached} from '../../deployment/binaries/cache-entry.ts';
+import {MissingRelease} from '../../deployment/binaries/download-release.ts';
+import {isSupervisable, requireSupervisor} from '../../deployment/binaries/get-release.ts';
 import {describeReleases} from '../../library/file/release-range.ts';
 import {counted} from '../../reports/format.ts';
+import {casesToBisect, type ReleaseChoice} from '../../runs/bisect/bisect-cases.ts';
+import {otherReleasesOf} from '../../runs/bisect/other-releases.ts';
 import {isReleased} from '../../server-core/release/released.ts';
 import {buildsAt} from '../options/binary-option.ts';
 

@@ -1,12 +1,12 @@
 // cli/run/calm-run.ts: the user's program runs once without faults before it meets any. If it fails there, no other seed
 // would say anything about faults. Otherwise that run shows where faults can have an effect.
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
-import {runJobs} from '../../commands/campaign/runs/run-jobs.ts';
-import type {Stopper} from '../../commands/campaign/stopper.ts';
 import {choiceOf, type PlanOverride, planFileIn, programIn, programOverride} from '../../history/overrides.ts';
 import {profileOf} from '../../history/program-profile.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import type {Job, JobResult} from '../../runs/jobs/job.ts';
+import {runJobs} from '../../runs/jobs/run-jobs.ts';
+import type {Stopper} from '../../runs/stopper.ts';
 
 /** A server does at its start what it does later. */
 const SERVICE_US = 12 * SECOND_US;

@@ -1,12 +1,12 @@
 // cli/run/demo-command.ts: `npm start`: a deliberate defect found and explained, a few healthy runs, and the command for the user's release.
 
 import {findPlant} from '../../cluster/plants.ts';
-import type {SavedRun} from '../../commands/campaign/output/result-store.ts';
-import type {JobResult} from '../../commands/campaign/runs/job.ts';
-import {runJob} from '../../commands/campaign/runs/job.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {Explanation} from '../../reports/run/stale-read.ts';
 import {explainStaleRead} from '../../reports/run/stale-read.ts';
+import type {JobResult} from '../../runs/jobs/job.ts';
+import {runJob} from '../../runs/jobs/job.ts';
+import type {SavedRun} from '../../runs/output/result-store.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {EXIT_ERROR} from '../exit-code.ts';
 import {programName} from '../program-name.ts';

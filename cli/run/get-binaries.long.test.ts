@@ -4,8 +4,8 @@ import {cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, write
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test} from 'vitest';
 import {findImageTools, findRealBinaries} from '../../base/testing/outside.ts';
-import {readImageFacts} from '../../commands/get-binaries/image-facts.ts';
-import {archivePath, type Mirror, startMirror} from '../../commands/get-binaries/testing/mirror.ts';
+import {readImageFacts} from '../../deployment/binaries/image-facts.ts';
+import {archivePath, type Mirror, startMirror} from '../../deployment/binaries/testing/mirror.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const real = findRealBinaries();

@@ -2,13 +2,6 @@
 
 import pc from 'picocolors';
 import {printable} from '../../base/printable.ts';
-import {skippedLines} from '../../commands/campaign/all.ts';
-import {inOrder} from '../../commands/campaign/causes/describe.ts';
-import type {ResultStore, SavedRun} from '../../commands/campaign/output/result-store.ts';
-import type {FailedRun, ScenarioTotals, Tally} from '../../commands/campaign/results/tally.ts';
-import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
-import {decidingFinding} from '../../commands/campaign/runs/job.ts';
-import type {RunsEnd} from '../../commands/campaign/runs/store-runs.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
@@ -16,6 +9,13 @@ import {isCasePath} from '../../library/file/run-file.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
+import {skippedLines} from '../../runs/all.ts';
+import {inOrder} from '../../runs/causes/describe.ts';
+import type {Job, JobResult} from '../../runs/jobs/job.ts';
+import {decidingFinding} from '../../runs/jobs/job.ts';
+import type {RunsEnd} from '../../runs/jobs/store-runs.ts';
+import type {ResultStore, SavedRun} from '../../runs/output/result-store.ts';
+import type {FailedRun, ScenarioTotals, Tally} from '../../runs/results/tally.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {verdictOfOutcome} from '../exit-code.ts';
 import {tableLines} from '../output/table.ts';

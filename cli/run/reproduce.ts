@@ -1,6 +1,7 @@
 // cli/run/reproduce.ts: the commands that are printed to reproduce a run. They work as printed in the current folder.
-import type {Job} from '../../commands/campaign/runs/job.ts';
+
 import {reproduceLine as lineOf, replayLine as replayLineOf} from '../../reports/reproduce.ts';
+import type {Job} from '../../runs/jobs/job.ts';
 import {programName} from '../program-name.ts';
 
 /** The command that reproduces a run from its seed. */

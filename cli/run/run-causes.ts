@@ -1,11 +1,6 @@
 // cli/run/run-causes.ts: the causes of a campaign in the form in which `etcdsim run` prints them, as text and as JSON.
 import {join, relative} from 'node:path';
 import {must} from '../../base/assert.ts';
-import {conditionOf, type WholeCampaign} from '../../commands/campaign/causes/condition.ts';
-import {entriesOf, groupsOf} from '../../commands/campaign/causes/entries.ts';
-import {keyOfRun} from '../../commands/campaign/causes/groups.ts';
-import type {CampaignResults} from '../../commands/campaign/results/campaign-results.ts';
-import type {FailedRun, Tally} from '../../commands/campaign/results/tally.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import type {CampaignReport, ReportedRun} from '../../reports/campaign/campaign-report.ts';
@@ -13,6 +8,11 @@ import {counted} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {failedLine} from '../../reports/story/story-text.ts';
+import {conditionOf, type WholeCampaign} from '../../runs/causes/condition.ts';
+import {entriesOf, groupsOf} from '../../runs/causes/entries.ts';
+import {keyOfRun} from '../../runs/causes/groups.ts';
+import type {CampaignResults} from '../../runs/results/campaign-results.ts';
+import type {FailedRun, Tally} from '../../runs/results/tally.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {programName} from '../program-name.ts';
 

@@ -1,13 +1,13 @@
 // cli/run/run-results.ts: the runs of `etcdsim run` as a campaign without a state, a self-check or shards.
 
-import {checkedBinary} from '../../commands/campaign/queue/local-files.ts';
-import {AcceptedFailures} from '../../commands/campaign/results/accepted-failures.ts';
-import {CampaignResults, type ResultsOptions} from '../../commands/campaign/results/campaign-results.ts';
-import type {Job} from '../../commands/campaign/runs/job.ts';
-import type {CampaignSpec} from '../../commands/campaign/spec.ts';
-import {NO_STATE} from '../../commands/campaign/state/state.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {binariesIn} from '../../history/overrides.ts';
+import type {Job} from '../../runs/jobs/job.ts';
+import {checkedBinary} from '../../runs/local-files.ts';
+import {AcceptedFailures} from '../../runs/results/accepted-failures.ts';
+import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
+import {NO_STATE} from '../../runs/state/state.ts';
 import type {SeedRange} from '../options/values.ts';
 import {programName} from '../program-name.ts';
 

@@ -2,15 +2,6 @@
 
 import {dirname} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import type {ResultLine} from '../../commands/campaign/output/result-line.ts';
-import type {SavedRun} from '../../commands/campaign/output/result-store.ts';
-import {ResultStore} from '../../commands/campaign/output/result-store.ts';
-import {writeJunit} from '../../commands/campaign/output/write-reports.ts';
-import type {RunDetails} from '../../commands/campaign/results/tally.ts';
-import type {Job, JobResult} from '../../commands/campaign/runs/job.ts';
-import {writeRobustnessReport} from '../../commands/campaign/runs/robustness-write.ts';
-import {type RunsEnd, storeRuns} from '../../commands/campaign/runs/store-runs.ts';
-import type {Stopper} from '../../commands/campaign/stopper.ts';
 import {endSearchesWhen} from '../../explain/repeat/budget.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import type {ExplainedRun} from '../../explain/save-explanation.ts';
@@ -18,6 +9,15 @@ import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../../expla
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
+import type {Job, JobResult} from '../../runs/jobs/job.ts';
+import {writeRobustnessReport} from '../../runs/jobs/robustness-write.ts';
+import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
+import type {ResultLine} from '../../runs/output/result-line.ts';
+import type {SavedRun} from '../../runs/output/result-store.ts';
+import {ResultStore} from '../../runs/output/result-store.ts';
+import {writeJunit} from '../../runs/output/write-reports.ts';
+import type {RunDetails} from '../../runs/results/tally.ts';
+import type {Stopper} from '../../runs/stopper.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {programName} from '../program-name.ts';

@@ -2,20 +2,20 @@
 // end, also after Ctrl-C, SIGTERM or a limit, come the table, the page and the JUnit file.
 
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
-import {keyOfRun} from '../../commands/campaign/causes/groups.ts';
-import {GUIDE_AHEAD} from '../../commands/campaign/guide/guide.ts';
-import {type Growth, GuidedSeeds} from '../../commands/campaign/guide/guided-seeds.ts';
-import {ResultStore} from '../../commands/campaign/output/result-store.ts';
-import {writeJunit, writeSharedPage} from '../../commands/campaign/output/write-reports.ts';
-import type {AcceptedFailures} from '../../commands/campaign/results/accepted-failures.ts';
-import type {CampaignResults} from '../../commands/campaign/results/campaign-results.ts';
-import type {FailedRun} from '../../commands/campaign/results/tally.ts';
-import type {Job} from '../../commands/campaign/runs/job.ts';
-import {type RunsEnd, storeRuns} from '../../commands/campaign/runs/store-runs.ts';
-import {type RunKey, RunOrder} from '../../commands/campaign/spec.ts';
-import type {Stopper} from '../../commands/campaign/stopper.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
+import {keyOfRun} from '../../runs/causes/groups.ts';
+import {GUIDE_AHEAD} from '../../runs/guide/guide.ts';
+import {type Growth, GuidedSeeds} from '../../runs/guide/guided-seeds.ts';
+import type {Job} from '../../runs/jobs/job.ts';
+import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
+import {ResultStore} from '../../runs/output/result-store.ts';
+import {writeJunit, writeSharedPage} from '../../runs/output/write-reports.ts';
+import type {AcceptedFailures} from '../../runs/results/accepted-failures.ts';
+import type {CampaignResults} from '../../runs/results/campaign-results.ts';
+import type {FailedRun} from '../../runs/results/tally.ts';
+import {type RunKey, RunOrder} from '../../runs/spec.ts';
+import type {Stopper} from '../../runs/stopper.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOfOutcome, verdictOfOutcome} from '../exit-code.ts';
 import type {SeedRange} from '../options/values.ts';

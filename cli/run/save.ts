@@ -1,8 +1,8 @@
 // cli/run/save.ts: where results go by default, and the files of a single run for the demo.
 
-import type {SavedRun} from '../../commands/campaign/output/result-store.ts';
-import {ResultStore} from '../../commands/campaign/output/result-store.ts';
-import type {JobResult} from '../../commands/campaign/runs/job.ts';
+import type {JobResult} from '../../runs/jobs/job.ts';
+import type {SavedRun} from '../../runs/output/result-store.ts';
+import {ResultStore} from '../../runs/output/result-store.ts';
 import {programName} from '../program-name.ts';
 import {reproduceLine} from './reproduce.ts';
 

@@ -1,12 +1,12 @@
 // cli/serve/serve-command.ts: `etcdsim serve`: a cluster for real clients, until Ctrl-C or the end of the user's command; then its verdict.
 import {setFlagsFromString} from 'node:v8';
+import {onEndSignals} from '../../base/host/end-signals.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {ServedRun} from '../../commands/serve/api.ts';
 import {Control} from '../../commands/serve/control/control.ts';
 import type {HttpApi} from '../../commands/serve/control/http-api.ts';
 import {openHttpApi} from '../../commands/serve/control/http-api.ts';
-import {onEndSignals} from '../../commands/serve/control/signals.ts';
 import {readCommands} from '../../commands/serve/control/terminal.ts';
 import {runUserCommand} from '../../commands/serve/control/user-command.ts';
 import type {ServedCluster} from '../../commands/serve/session/served-cluster.ts';

@@ -1,9 +1,9 @@
 // cli/serve/serve-config.ts: `etcdsim serve --config`: the release and the flags of a served cluster from the configuration of a real member.
 import {accessSync, constants} from 'node:fs';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
-import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
-import type {UserFlags} from '../../commands/upgrade/flags.ts';
-import {decisiveFlags, uncheckedFlags} from '../../commands/upgrade/flags.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
+import {decisiveFlags, uncheckedFlags} from '../../deployment/steps/flags.ts';
 import {flagsWith, formsOf} from '../../server-core/release/flag-forms.ts';
 import {isNewerThanTables, modelOf, newestOf} from '../../server-core/release/released.ts';
 import {LISTENER_FLAGS} from '../../server-core/server/listeners.ts';

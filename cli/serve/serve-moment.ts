@@ -1,11 +1,12 @@
 // cli/serve/serve-moment.ts: `etcdsim serve run.json --at 12.4s`: the members of a recorded run as they were then, for reading.
+
+import {onEndSignals} from '../../base/host/end-signals.ts';
 import {InputError} from '../../base/input-error.ts';
-import {exactSeconds} from '../../commands/etcd-files/member-disk.ts';
-import {onEndSignals} from '../../commands/serve/control/signals.ts';
 import {runUserCommand} from '../../commands/serve/control/user-command.ts';
 import type {MomentMember} from '../../commands/serve/session/moment.ts';
 import {serveMoment} from '../../commands/serve/session/moment.ts';
 import type {MomentWanted} from '../../commands/serve/session/recorded-moment.ts';
+import {exactSeconds} from '../../deployment/files/member-disk.ts';
 import {toUs} from '../../library/run/duration.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';

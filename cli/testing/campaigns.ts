@@ -7,7 +7,7 @@ import {join, resolve} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {expect, onTestFinished} from 'vitest';
 import {Random} from '../../base/random.ts';
-import type {ResultLine} from '../../commands/campaign/output/result-line.ts';
+import type {ResultLine} from '../../runs/output/result-line.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../../bin/etcdsim');
 /** These tests can run in such a job themselves. */

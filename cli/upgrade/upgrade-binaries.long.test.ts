@@ -3,7 +3,7 @@ import {mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeEach, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {type Mirror, startMirror} from '../../commands/get-binaries/testing/mirror.ts';
+import {type Mirror, startMirror} from '../../deployment/binaries/testing/mirror.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const real = new Map([...findRealBinaries(), ...findCurrentBinaries()]);

@@ -2,13 +2,13 @@
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
-import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
 import {canDownload, howToAdd} from '../../commands/upgrade/on-binaries/binary-run.ts';
 import {BinaryWorld} from '../../commands/upgrade/on-binaries/binary-world.ts';
 import {decidedByBinaries} from '../../commands/upgrade/on-binaries/decide.ts';
 import {releasesWanted, runRoutes} from '../../commands/upgrade/on-binaries/run-routes.ts';
-import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
-import {stagesRun} from '../../commands/upgrade/walk.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import {stagesRun} from '../../deployment/steps/walk.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed} from '../../reports/format.ts';
 import {versionOf} from '../../server-core/release/release.ts';

@@ -6,9 +6,9 @@ import type {CopyRun} from '../../commands/upgrade/check-on-copies.ts';
 import {checkOnCopies, replacedOnCopies, requireRehearsal} from '../../commands/upgrade/check-on-copies.ts';
 import type {Binaries, RealRun} from '../../commands/upgrade/check-on-real.ts';
 import {checkOnReal, releasesWithoutBinary} from '../../commands/upgrade/check-on-real.ts';
-import {uncheckedFlags} from '../../commands/upgrade/flags.ts';
-import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
 import {conditionOf} from '../../commands/upgrade/words.ts';
+import {uncheckedFlags} from '../../deployment/steps/flags.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {parseBinary} from '../options/values.ts';
 

@@ -1,7 +1,6 @@
 // cli/upgrade/upgrade-command.ts: `etcdsim upgrade`: is this upgrade safe for this cluster?
 import {dirname} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {DamagedDir, damagedLines, isBroken} from '../../commands/etcd-files/damaged-dir.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import {answerWithoutRuns} from '../../commands/upgrade/answer.ts';
 import {upgradeLines} from '../../commands/upgrade/answer-text.ts';
@@ -11,8 +10,9 @@ import {pagePath, writePage} from '../../commands/upgrade/page/write-page.ts';
 import {planOf, stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
 import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
 import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
-import {stagesRun} from '../../commands/upgrade/walk.ts';
 import {withConfigs} from '../../commands/upgrade/with-configs.ts';
+import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
+import {stagesRun} from '../../deployment/steps/walk.ts';
 import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';

@@ -1,13 +1,13 @@
 // cli/upgrade/upgrade-config.ts: the options --config and --flags of `upgrade`.
 import {withOwnKeys} from '../../cluster/setup/token-key.ts';
-import {readImageFacts} from '../../commands/get-binaries/image-facts.ts';
-import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
-import type {ConfigFlags} from '../../commands/upgrade/config/on-route.ts';
-import {flagsOfConfigs} from '../../commands/upgrade/config/on-route.ts';
-import {readConfigs} from '../../commands/upgrade/config/read-config.ts';
-import {shownValue} from '../../commands/upgrade/config/secrets.ts';
-import type {UserFlags} from '../../commands/upgrade/flags.ts';
-import {requireFlags} from '../../commands/upgrade/flags.ts';
+import {readImageFacts} from '../../deployment/binaries/image-facts.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import type {ConfigFlags} from '../../deployment/config/on-route.ts';
+import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
+import {readConfigs} from '../../deployment/config/read-config.ts';
+import {shownValue} from '../../deployment/config/secrets.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
+import {requireFlags} from '../../deployment/steps/flags.ts';
 import {flagsInWords, wordsOfFlags} from '../options/flag-words.ts';
 import type {Builds} from './upgrade-binaries.ts';
 

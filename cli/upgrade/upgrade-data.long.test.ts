@@ -5,7 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findRealBinaries, findShared} from '../../base/testing/outside.ts';
-import {writeDataFiles} from '../../commands/etcd-files/data-dir-files.ts';
+import {writeDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {etcdsim} from '../testing/stored.ts';
 

@@ -1,9 +1,9 @@
 // cli/upgrade/upgrade-data.ts: the options of `etcdsim upgrade` that name the user's data.
 import {homedir} from 'node:os';
 import {InputError} from '../../base/input-error.ts';
-import type {ClusterFacts} from '../../commands/upgrade/cluster-facts.ts';
-import type {UserData} from '../../commands/upgrade/user-data.ts';
-import {readUserInputs} from '../../commands/upgrade/user-inputs.ts';
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
+import type {UserData} from '../../deployment/data/user-data.ts';
+import {readUserInputs} from '../../deployment/data/user-inputs.ts';
 
 /** Options as typed by the user. Directories are separated by commas. */
 export interface DataGiven {

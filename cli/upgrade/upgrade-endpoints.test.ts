@@ -1,6 +1,6 @@
 // The options of `upgrade --endpoints`, and the release that members stand for.
 import {expect, test} from 'vitest';
-import type {ClusterFacts} from '../../commands/upgrade/cluster-facts.ts';
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
 import {connectionsOf} from '../data-dir/etcdctl-options.ts';
 import {releaseOfMembers, withLiveFacts} from './upgrade-endpoints.ts';
 

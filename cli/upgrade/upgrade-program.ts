@@ -1,7 +1,7 @@
 // cli/upgrade/upgrade-program.ts: the command `upgrade`.
 import type {Command} from 'commander';
 import {Option} from 'commander';
-import {METHODS, PROPERTIES, SIZES} from '../../commands/upgrade/setting.ts';
+import {METHODS, PROPERTIES, SIZES} from '../../deployment/steps/setting.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {binaryOption, hiddenOption, jobsOption, listedOption, withOldName} from '../options/options.ts';
 import {collect} from '../options/values.ts';

@@ -1,16 +1,16 @@
 // cli/upgrade/upgrade-question.ts: the upgrade that the options of `etcdsim upgrade` ask about, and the clusters to try it on.
 import {InputError} from '../../base/input-error.ts';
-import {mergeFacts} from '../../commands/upgrade/cluster-facts.ts';
-import {clusterSize} from '../../commands/upgrade/cluster-size.ts';
-import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
 import {minorBefore} from '../../commands/upgrade/earlier-releases.ts';
 import {possibleSettings} from '../../commands/upgrade/explore.ts';
-import {pathThrough} from '../../commands/upgrade/route.ts';
-import type {Allowed, Method, Property, Setting} from '../../commands/upgrade/setting.ts';
-import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../commands/upgrade/setting.ts';
-import type {Upgrade} from '../../commands/upgrade/upgrade.ts';
-import type {UserData} from '../../commands/upgrade/user-data.ts';
-import {allowedWith} from '../../commands/upgrade/user-data.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
+import {clusterSize} from '../../deployment/data/cluster-size.ts';
+import type {UserData} from '../../deployment/data/user-data.ts';
+import {allowedWith} from '../../deployment/data/user-data.ts';
+import {pathThrough} from '../../deployment/steps/route.ts';
+import type {Allowed, Method, Property, Setting} from '../../deployment/steps/setting.ts';
+import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {listed} from '../../reports/format.ts';
 import {isNewerThanTables, newestOf, releasesOf} from '../../server-core/release/released.ts';
 import type {ConfigGiven} from './upgrade-config.ts';

@@ -1,8 +1,8 @@
 // Releases and flags as people write them.
 import {expect, test} from 'vitest';
-import {configOf, SAMPLES} from '../../commands/upgrade/config/testing/samples.ts';
-import {usualIn} from '../../commands/upgrade/setting.ts';
-import {failureOf} from '../../commands/upgrade/walk.ts';
+import {configOf, SAMPLES} from '../../deployment/config/testing/samples.ts';
+import {usualIn} from '../../deployment/steps/setting.ts';
+import {failureOf} from '../../deployment/steps/walk.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import type {PathGiven} from '../options/release-path.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';

@@ -1,7 +1,7 @@
 // cli/upgrade/upgrade-releases.ts: the releases of `upgrade` as operators name them: by an image, by a version of Kubernetes, or by a minor.
 import {InputError} from '../../base/input-error.ts';
-import type {MemberConfig} from '../../commands/upgrade/config/member-config.ts';
 import {etcdOfKubernetes, isKubernetesVersion} from '../../commands/upgrade/kubeadm.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {compareReleases, minorOf, numbersOf, releaseOf, versionOf} from '../../server-core/release/release.ts';
 import {

@@ -1,11 +1,11 @@
 // cluster/binary/binary-program.ts: real binaries of etcd as the program of all members of a simulated cluster.
 
 import {posix} from 'node:path';
+import type {Env} from '../../base/env/env.ts';
+import {after, type Fiber, select} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {InputError, MissingProgram, SetupProblem} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import type {Env} from '../../env/env.ts';
-import {after, type Fiber, select} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import {finding} from '../../history/findings/finding.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {Build} from '../../history/overrides.ts';

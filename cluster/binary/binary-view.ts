@@ -2,8 +2,8 @@
 // it reads raft's messages from the network, and WALs and databases from the disks. Looking changes no event of the run.
 
 import {must} from '../../base/assert.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
-import type {Promised} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import type {KvStep} from '../../history/operation.ts';

@@ -2,9 +2,9 @@
 // bytes go on, so that a fault can hold them back or cut the connection at exactly that call.
 import {gunzipSync} from 'node:zlib';
 import {concatBytes} from '../../base/byte-string.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {type Connection, type Frame, NetworkError} from '../../base/env/network.ts';
 import {Fifo} from '../../base/fifo.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
 import {ProtocolError} from '../wire/byte-queue.ts';
 import {ClientConnection} from '../wire/client-connection.ts';
 import {FrameCutter, type Portion} from '../wire/frame-cutter.ts';

@@ -2,8 +2,8 @@
 // member's files runs on its machine, so the faults of that machine act on it.
 import {basename} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {Promised, resolved} from '../../base/env/sync.ts';
 import {InputError} from '../../base/input-error.ts';
-import {Promised, resolved} from '../../env/sync.ts';
 import type {Build} from '../../history/overrides.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {Machine} from '../../sim/machine.ts';

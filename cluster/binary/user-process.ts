@@ -1,9 +1,9 @@
 // cluster/binary/user-process.ts: one process of a user's Go program, on a machine of its own next to real members.
 import {constants} from 'node:os';
 import {posix} from 'node:path';
+import type {Connection} from '../../base/env/network.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {InputError} from '../../base/input-error.ts';
-import type {Connection} from '../../env/network.ts';
-import {Promised} from '../../env/sync.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';

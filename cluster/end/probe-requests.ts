@@ -2,8 +2,8 @@
 // The write deletes a key that does not exist. It is committed and applied like every other, also during the alarm NOSPACE. etcd checks
 // permissions and the alarm CORRUPT when it applies an entry, and after the read index of a read, so these rejections show progress too, and no
 // login is needed. etcd: authApplierV3, applierV3Corrupt, EtcdServer.Range.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {RequestKind} from '../../history/findings/rules/end-of-run.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {MemberMessage, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';

@@ -1,7 +1,7 @@
 // cluster/end/probe.ts: the demand for progress in a run that has no clients of its own for it. Each voter that runs must complete a write and
 // a read, if a quorum of its member list runs. The lists come from the members, because a case may change them with any call.
-import type {Env} from '../../env/env.ts';
-import {type Fiber, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
 import {excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';

@@ -2,9 +2,9 @@
 // etcdctl, so that a broken connection does not affect the next command. Everything goes over the simulated network.
 
 import {concatBytes} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Deadline, Fiber} from '../../env/fiber.ts';
-import {after, condition, Signal, select} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Deadline, Fiber} from '../../base/env/fiber.ts';
+import {after, condition, Signal, select} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';

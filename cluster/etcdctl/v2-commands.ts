@@ -1,10 +1,10 @@
 // cluster/etcdctl/v2-commands.ts: the operator's requests to clusters with members of 2.x: `etcdctl member` and `curl` on the v2 API, which is
 // the only one until all members are 3.0.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {HttpExchange} from '../wire/http-exchange.ts';

@@ -2,7 +2,7 @@
 // has only what the client saw, which names no member for an error or a timeout.
 
 import {hostOf} from '../../base/address.ts';
-import type {Frame} from '../../env/network.ts';
+import type {Frame} from '../../base/env/network.ts';
 import {clientPayloadOf} from '../../server-core/api/payloads.ts';
 
 /** A request or a response. Times are microseconds of virtual time. */

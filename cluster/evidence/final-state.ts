@@ -1,5 +1,5 @@
 // cluster/evidence/final-state.ts: the members' data when a run has become idle, with the types of history/.
-import {ProgramPanic, panic} from '../../env/program-panic.ts';
+import {ProgramPanic, panic} from '../../base/env/program-panic.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import {type RangeRequest, rangeRequest} from '../../server-core/etcdserverpb/types.ts';

@@ -1,6 +1,6 @@
 // cluster/evidence/record-watch.ts: a client that watches and records what it receives, with the types of history/.
 import {hostOf} from '../../base/address.ts';
-import type {Fiber, Task} from '../../env/fiber.ts';
+import type {Fiber, Task} from '../../base/env/fiber.ts';
 import type {WatchLog, WatchLogEntry, WatchLogEvent, WatchLogRequest} from '../../history/watch-log.ts';
 import type {WatchEnd, WatchEvent, Watcher, WatchOptions} from '../../server-core/client/watcher.ts';
 import {type Event, NO_LEASE} from '../../server-core/etcdserverpb/types.ts';

@@ -1,9 +1,9 @@
 // cluster/evidence/recorded-client.ts: a simulated client whose calls are recorded (record-call.ts): those of a case, and those of the locks and
 // elections that it uses.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {type CallOutcome, TOKEN_OWNER} from '../../history/call-log.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';

@@ -1,6 +1,6 @@
 // cluster/evidence/recorded-recipes.ts: locks and elections that a client implements itself, with clientv3/concurrency. Members see only the requests
 // that they consist of, so the history gets a call for its result: the client has the lock, or it leads.
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError, Client} from '../../server-core/client/client.ts';

@@ -2,9 +2,9 @@
 // be read at any moment. Only keys are read: up to 3.4, leases and compactions can be ahead of the consistent index.
 import {toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {WireError} from '../../base/wire.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
 import {dbContent} from '../../server-core/datadir/db-content.ts';
 import {readDb, storeIn} from '../../server-core/datadir/db-file.ts';

@@ -1,8 +1,8 @@
 // cluster/experiments/experimenter.ts: makes the experiments of a plan, one after the other. Each empties the cluster, makes its
 // past, holds one move at a line while others are made, ends all faults, and looks at what the members show.
 import {must} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import {after, type Fiber, type FiberHandle, select, sleepUs, until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, type Fiber, type FiberHandle, select, sleepUs, until} from '../../base/env/fiber.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {GoFrame, StallTrap} from '../../sim/function-traps.ts';

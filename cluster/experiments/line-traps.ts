@@ -1,7 +1,7 @@
 // cluster/experiments/line-traps.ts: notes which lines a move reaches, and holds a goroutine at one of them. Both count alike:
 // a line has been hit as often as the most frequent of its blocks.
 
-import {Promised} from '../../env/sync.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {GoFrame, StallTrap} from '../../sim/function-traps.ts';
 import type {Hold} from './experiment-schema.ts';

@@ -1,8 +1,8 @@
 // cluster/experiments/meters.ts: reads what all members of a cluster have cost so far. read() sends them nothing.
 
 import {must} from '../../base/assert.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {MissingProgram} from '../../base/input-error.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {shortName} from '../../sim/linux/go-table.ts';
 import {COLLECT_PATH, type HeapReading, type Meter} from '../../sim/meter.ts';

@@ -1,5 +1,5 @@
 // cluster/experiments/moves.ts: makes the moves of one experiment, and keeps their results.
-import {type Fiber, type FiberHandle, sleepUs, until} from '../../env/fiber.ts';
+import {type Fiber, type FiberHandle, sleepUs, until} from '../../base/env/fiber.ts';
 import {masked} from '../../history/findings/same-failure.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Nemesis} from '../faults/nemesis.ts';

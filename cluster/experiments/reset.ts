@@ -1,7 +1,7 @@
 // cluster/experiments/reset.ts: empties the cluster between two experiments. That costs a tenth of a new one, and so each
 // experiment can use the same names, and meets nothing of the earlier ones.
-import type {Env} from '../../env/env.ts';
-import {after, type Fiber, sleepUs, until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {reference} from '../generator/arbitraries.ts';
 import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
 import type {Members} from '../members/members.ts';

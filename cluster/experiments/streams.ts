@@ -1,6 +1,6 @@
 // cluster/experiments/streams.ts: collects what the streams of one experiment deliver.
-import type {Env} from '../../env/env.ts';
-import {after, condition, type Fiber, Signal, select, until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, condition, type Fiber, Signal, select, until} from '../../base/env/fiber.ts';
 import type {ClientStream, StreamEvent} from '../../server-core/client/client-stream.ts';
 import type {WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
 import type {CallOf} from '../requests/request-schema.ts';

@@ -2,9 +2,9 @@
 // alarm NOSPACE. They use only etcd's API, so they work on binaries too. They are in the history, where the checks
 // find the reason for what clients receive next.
 
+import type {Env} from '../../base/env/env.ts';
+import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import {type Fiber, sleepUs} from '../../env/fiber.ts';
 import {FAULT_CLIENT} from '../../history/program-log.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';
 import {authUserChangePasswordRequest} from '../../server-core/etcdserverpb/auth-messages.ts';

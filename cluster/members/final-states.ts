@@ -1,6 +1,6 @@
 // cluster/members/final-states.ts: the stores of members, read through their own API.
-import type {Env} from '../../env/env.ts';
-import {type Fiber, sleepUs, until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {type RangeResponse, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {command} from '../etcdctl/commands.ts';

@@ -3,7 +3,7 @@
 // member has its own release over time.
 
 import {assert, must} from '../../base/assert.ts';
-import {Signal} from '../../env/fiber.ts';
+import {Signal} from '../../base/env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';

@@ -1,6 +1,6 @@
 // cluster/members/observed-cluster.ts: the part of a cluster that is the same on both clocks: its history, the ends of
 // its processes, and the view that says what is known about its members.
-import type {Promised} from '../../env/sync.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';

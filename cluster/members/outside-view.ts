@@ -1,9 +1,9 @@
 // cluster/members/outside-view.ts: what can be known about members without looking into them: their status, the data
 // with which a cluster began, and their final states. It consists of fibers, so it runs on both clocks.
 import {must} from '../../base/assert.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {Promised, resolved} from '../../base/env/sync.ts';
 import {writesInHistory} from '../../checkers/check-run.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {Promised, resolved} from '../../env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isNoteAbout} from '../../history/notes.ts';
 import type {KvStep} from '../../history/operation.ts';

@@ -1,6 +1,6 @@
 // cluster/members/process-failure.ts: what it means that a process ended on its own: a finding about etcd, or a failure of this project.
 
-import {isSimulatedFailure} from '../../env/program-panic.ts';
+import {isSimulatedFailure} from '../../base/env/program-panic.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Evidence} from '../../history/findings/rule.ts';
 import type {FindingPlace} from '../../history/verdict.ts';

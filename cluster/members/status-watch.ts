@@ -1,10 +1,10 @@
 // cluster/members/status-watch.ts: who leads, and how far each member has applied its log, according to the members'
 // own status. It affects a run only by one small request to each member every 100 ms, or less often if it is sparing.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';

@@ -1,7 +1,7 @@
 // cluster/model/inside-view.ts: what is known about the members of the model by looking into them: every step of raft,
 // every applied entry, and their stores. Looking changes no event of the run.
 import {must} from '../../base/assert.ts';
-import {type Promised, resolved} from '../../env/sync.ts';
+import {type Promised, resolved} from '../../base/env/sync.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {isOf0} from '../../server-core/release/release.ts';

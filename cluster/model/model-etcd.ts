@@ -1,6 +1,6 @@
 // cluster/model/model-etcd.ts: the model of etcd on one machine, over all its processes. Nothing else starts it.
-import {DiskFault} from '../../env/disk.ts';
-import {isSimulatedFailure, ProgramPanic} from '../../env/program-panic.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import {isSimulatedFailure, ProgramPanic} from '../../base/env/program-panic.ts';
 import type {FindingPlace} from '../../history/verdict.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
 import {memberProgram} from '../../server-core/api/etcd-program.ts';

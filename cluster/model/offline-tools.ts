@@ -1,11 +1,11 @@
 // cluster/model/offline-tools.ts: etcdctl and etcdutl on the machine of a simulated member: commands that read or write its files, in the place of etcd.
 import {must} from '../../base/assert.ts';
 import {DEFAULTS} from '../../base/defaults.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
+import {Promised, resolved} from '../../base/env/sync.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
-import {Promised, resolved} from '../../env/sync.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
 import {backupV2} from '../../server-core/datadir/backup-v2.ts';
 import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';

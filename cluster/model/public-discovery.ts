@@ -1,9 +1,9 @@
 // cluster/model/public-discovery.ts: https://discovery.etcd.io in the simulation: a web server in front of a member with the v2 API, as in its first years.
 // Its machines exist from the first use on. Source: https://github.com/coreos/discovery.etcd.io.
 // Not modelled: /new, because every token is valid, and the removal of old tokens.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {HttpReply} from '../../server-core/api/client-port.ts';
 import {ClientPort, httpOnly} from '../../server-core/api/client-port.ts';
 import {messageLimitOf} from '../../server-core/api/message-limit.ts';

@@ -1,6 +1,6 @@
 // cluster/model/simulated-options.ts: what a caller can choose for a simulated cluster, and what it can receive from it.
 
-import type {FileData} from '../../env/file-image.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import type {ProgramTls} from '../../history/go-program.ts';
 import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';

@@ -1,6 +1,6 @@
 // cluster/operator/alarms.ts: the operator raises, awaits and disarms alarms.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {AlarmMember, AlarmResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {alarmRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';

@@ -1,7 +1,7 @@
 // cluster/operator/audit-step.ts: what the operator needs to know about audits. The audits themselves are tests, and
 // are in scenarios/audit/.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Evidence} from '../../history/findings/rule.ts';
 import type {AuditAt} from '../../history/findings/rules/audit.ts';

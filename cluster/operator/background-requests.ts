@@ -1,10 +1,10 @@
 // cluster/operator/background-requests.ts: the step `send`: the operator sends requests to one member and continues at once, so that the next steps meet the
 // member in the middle of that work. Any result is right for the step. The answers are part of the history, like those of clients, and the checks judge them.
 import {unreachable} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
 import type {MemberMessage, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';

@@ -3,10 +3,10 @@
 // response is not an error. A call that is expected to fail is made once, and its error is compared with the expected
 // message.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {isServed} from '../../server-core/api/methods.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';

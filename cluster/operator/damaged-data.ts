@@ -4,8 +4,8 @@
 
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromBytes, fromUtf8Text} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {missingHealth, untilMet} from '../members/expectations.ts';
 import type {Member} from '../members/members.ts';

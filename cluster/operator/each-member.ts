@@ -1,7 +1,7 @@
 // cluster/operator/each-member.ts: what each member of a calm cluster must answer by itself, learners too. Clients choose another member if one is stuck,
 // and a restart repairs it, so neither shows that.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';

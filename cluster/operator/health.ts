@@ -1,7 +1,7 @@
 // cluster/operator/health.ts: what "healthy" means, for plans, cases and `upgrade`: each voter passes its health check, each member runs the
 // expected release, all list the expected members, and the cluster version is right.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';

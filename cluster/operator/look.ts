@@ -1,9 +1,9 @@
 // cluster/operator/look.ts: what the members of a cluster report between two steps, over their own ports: versions, health, member list, and
 // why a member exited. A comparison of the two worlds reads nothing else, so it needs no access to the inside of either.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';

@@ -1,11 +1,11 @@
 // cluster/operator/offline-tools.ts: etcd's tools for the files of members, repeated when a fault interrupts them.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs, until} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs, until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
-import type {Promised} from '../../env/sync.ts';
 import type {BackupLack, StepFailure} from '../../history/findings/step-failure.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';

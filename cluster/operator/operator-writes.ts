@@ -1,8 +1,8 @@
 // cluster/operator/operator-writes.ts: the operator's own writes. They are part of the history, like those of clients.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {KvRequest} from '../../history/operation.ts';
 import {Client} from '../../server-core/client/client.ts';

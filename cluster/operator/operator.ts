@@ -4,9 +4,9 @@
 // and ends the run.
 
 import {InvariantError, unreachable} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {finding} from '../../history/findings/finding.ts';
 import {NOT_AUDITABLE, ruleOfStepFailure} from '../../history/findings/rules/operator.ts';

@@ -1,8 +1,8 @@
 // cluster/operator/read-history.ts: the operator reads the past of all clients' keys from one member, by reads and by a watch. The answers are part of the
 // history, like those of clients. Clients choose members and revisions at random, so they rarely call a member that has just rebuilt its index.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';

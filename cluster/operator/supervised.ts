@@ -1,8 +1,8 @@
 // cluster/operator/supervised.ts: the hands of a plan's operator: its members have a supervisor, which must know what should run and what may exit.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Wait} from '../../env/fiber.ts';
-import {after, condition, select, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Wait} from '../../base/env/fiber.ts';
+import {after, condition, select, sleepUs} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {Member, Membership} from '../members/members.ts';
 import type {MigrateSpec} from '../port.ts';

@@ -2,11 +2,11 @@
 // No client of ours is in between: the real one retries, balances and resumes by itself. Deterministic; outputs and the tap change no event.
 
 import {toBytes} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {type Connection, type Frame, NetworkError} from '../../base/env/network.ts';
 import {Fifo} from '../../base/fifo.ts';
 import {WireError} from '../../base/wire.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {type Connection, type Frame, NetworkError} from '../../env/network.ts';
 import {readDamaged, Undecodable} from '../../server-core/api/damaged-request.ts';
 import {type GrpcRules, messageLimitOf} from '../../server-core/api/message-limit.ts';
 import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';

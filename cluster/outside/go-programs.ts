@@ -1,8 +1,8 @@
 // cluster/outside/go-programs.ts: the user's Go programs in the virtual world, as clients of the cluster. Their calls go
 // into the history, faults that are aimed at clients reach them, and the record says how they ended.
 
+import type {Connection} from '../../base/env/network.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Connection} from '../../env/network.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {noteOf} from '../../history/notes.ts';
 import {PROGRAM, PROGRAM_OUTPUT_MAX} from '../../history/program-log.ts';

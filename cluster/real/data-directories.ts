@@ -1,7 +1,7 @@
 // cluster/real/data-directories.ts: the files of real members, for cases that look at them, damage them or put others in their place.
 import {chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import {dirname, join, relative} from 'node:path';
-import {bytesOf} from '../../env/file-image.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {DataDirectory} from '../port.ts';
 
 /** `folderOf`: the data directory of a member. */

@@ -3,11 +3,11 @@ import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, describe, expect, test, vi} from 'vitest';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import type {ComparedCluster} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {startCompared} from '../../commands/fidelity/wire/compared-cluster.ts';
 import {memberNames, withRealCluster} from '../../commands/fidelity/wire/fresh-clusters.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import {findEtcd} from '../binary/etcd-binary.ts';
 import type {MemberEnd} from '../port.ts';

@@ -3,13 +3,13 @@
 
 import {IGNORE_ACTS} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, FiberEnd, FiberHandle, Task, Wait} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, FiberEnd, FiberHandle, Task, Wait} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Promised} from '../../env/sync.ts';
 import type {Host} from '../port.ts';
 import {withWireProtocols} from '../wire/wire-network.ts';
 import {dialTcp} from './tcp-connection.ts';

@@ -1,10 +1,10 @@
 // cluster/real/tcp-connection.ts: a real TCP socket as a connection whose frames are bytes, for cluster/wire.
 import {connect, type Socket} from 'node:net';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Channel, Promised} from '../../env/sync.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Channel, Promised} from '../../base/env/sync.ts';
 
 const CONNECT_MS_MAX = 1_000;
 

@@ -1,7 +1,7 @@
 // cluster/requests/member-links.ts: one connection to each member, for the requests of a plan. Everything on them is recorded
 // as for a real client. The library of clients is not used, because it would choose the member and repeat calls.
-import type {Env} from '../../env/env.ts';
-import {after, condition, type Fiber, Signal, select, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, condition, type Fiber, Signal, select, sleepUs} from '../../base/env/fiber.ts';
 import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../server-core/client/endpoint.ts';

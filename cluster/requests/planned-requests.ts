@@ -1,9 +1,9 @@
 // cluster/requests/planned-requests.ts: starts each group of a plan's requests at its moment. When the faults end, it undoes
 // what would keep other clients from showing progress: authentication, alarms, and members that never start.
 import {must} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import {type Fiber, sleepUs, until} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import {offers} from '../../history/engine.ts';
 import {needOfState} from '../faults/fault-needs.ts';
 import {FaultSchedule} from '../faults/fault-schedule.ts';

@@ -1,6 +1,6 @@
 // cluster/requests/requester.ts: the client that sends the calls of a plan, each to the member that it is meant for.
-import type {Env} from '../../env/env.ts';
-import {after, type Fiber, select, sleepUs, until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../server-core/client/endpoint.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';

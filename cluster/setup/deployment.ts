@@ -1,6 +1,6 @@
 // cluster/setup/deployment.ts: lets binaries on the virtual clock start as the members of a real deployment do, each
 // with its own settings and files.
-import type {FileImage} from '../../env/file-image.ts';
+import type {FileImage} from '../../base/env/file-image.ts';
 import type {HostNames} from '../../sim/host-names.ts';
 
 /** What a process is started with. */

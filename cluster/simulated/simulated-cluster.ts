@@ -4,11 +4,11 @@
 
 import {addressOf, hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {Signal as Idle, until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {Signal as Idle, until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {MODEL, type VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';

@@ -2,7 +2,7 @@
 // rejected, and then answered by its entry or from the state. What depends on clocks, connections or files is left out.
 import {assert} from '../../base/assert.ts';
 import {crc32c} from '../../base/crc32c.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {GuardedCall} from '../../server-core/auth/behaviours.ts';
 import {checkRead, isAuthError, watchRefusal} from '../../server-core/auth/call-checks.ts';
 import type {AuthenticateRequest} from '../../server-core/etcdserverpb/auth-messages.ts';

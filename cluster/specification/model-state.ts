@@ -1,11 +1,12 @@
 // cluster/specification/model-state.ts: the state machine of the model without a server around it: keys, leases, users,
 // alarms and members. It executes the entries of a binary's log, in a world of its own, so the run does not notice it.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {type ClusterId, NO_MEMBER} from '../../base/ids.ts';
 import {WireError} from '../../base/wire.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {type Backend, openBackend} from '../../server-core/backend/backend.ts';
 import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
 import {type Event, type KeyValue, rangeRequest} from '../../server-core/etcdserverpb/types.ts';

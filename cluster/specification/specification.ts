@@ -3,10 +3,10 @@
 // watch event and stored state is compared with the result.
 
 import type {ByteString} from '../../base/byte-string.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {FileData} from '../../env/file-image.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';

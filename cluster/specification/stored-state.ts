@@ -1,9 +1,9 @@
 // cluster/specification/stored-state.ts: what a database holds, in a form that is equal for a binary and for the model at
 // the same consistent index. Remaining TTLs and hashes of passwords are left out.
 import {type ByteString, equalBytes, toBytes} from '../../base/byte-string.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {WireError} from '../../base/wire.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
 import type {Entry} from '../../server-core/backend/bolt/tree.ts';
 import type {BucketName} from '../../server-core/backend/types.ts';

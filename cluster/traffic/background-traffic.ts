@@ -2,11 +2,12 @@
 // A watcher has one watch open at a time and records what it receives, for checkers/watch. A lease holder grants leases, keeps them alive
 // for a while, and revokes them or lets them expire. No keys are attached to its leases: a lease that expires changes the revision without
 // a request of a client, and the checks of the history do not support that.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Deadline, Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Deadline, Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs, until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {User} from '../../server-core/client/credentials.ts';

@@ -1,10 +1,11 @@
 // cluster/traffic/traffic-client.ts: clients that read and write according to a plan, and record their requests and responses. Each
 // is a fiber on its own machine and has one operation open at a time. Values are unique in a run, so that a value
 // identifies its write.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import type {Compare, KvRequest, KvStep, Outcome} from '../../history/operation.ts';
 import type {Client} from '../../server-core/client/client.ts';
 import type {KnownFields} from '../../server-core/mvcc/known-fields.ts';

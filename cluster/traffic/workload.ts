@@ -2,9 +2,9 @@
 // becomes part of the history (RecordedClient); all other calls are in the record too.
 // A new workload: a file in workloads/, a line in WORKLOADS (traffic-schema.ts) and one in PROGRAMS (workloads.ts).
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {WatchLog, WatchLogRequest} from '../../history/watch-log.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import type {Watcher} from '../../server-core/client/watcher.ts';

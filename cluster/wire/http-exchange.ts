@@ -1,5 +1,5 @@
 // cluster/wire/http-exchange.ts: an HTTP request to one member with its response, as far as it has arrived.
-import type {Waitable} from '../../env/fiber.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
 import type {HttpHead, HttpPart} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 

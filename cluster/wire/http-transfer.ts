@@ -1,8 +1,8 @@
 // cluster/wire/http-transfer.ts: one HTTP request of a client, on a TCP connection of its own.
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Connection, Network} from '../../env/network.ts';
-import {Cell} from '../../env/sync.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Connection, Network} from '../../base/env/network.ts';
+import {Cell} from '../../base/env/sync.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {HttpHeaders} from '../../server-core/v2api/http.ts';
 import {NO_BYTES} from './byte-queue.ts';

@@ -1,13 +1,14 @@
 // cluster/wire/wire-network.ts: lets our clients talk to a real etcd. Above, a connection carries the payloads of
 // server-core/api/payloads.ts; below, the bytes of gRPC and HTTP. A frame of bytes has a Uint8Array as its payload, and
 // an empty one means that the sender has shut down its writing side.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, FiberHandle} from '../../base/env/fiber.ts';
+import {Signal, until} from '../../base/env/fiber.ts';
+import type {Connection, Frame, Network} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Channel, Promised} from '../../base/env/sync.ts';
 import {Fifo} from '../../base/fifo.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, FiberHandle} from '../../env/fiber.ts';
-import {Signal, until} from '../../env/fiber.ts';
-import type {Connection, Frame, Network} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Channel, Promised} from '../../env/sync.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';

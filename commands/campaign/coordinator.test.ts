@@ -5,16 +5,16 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test, vi} from 'vitest';
 import {firstLine} from '../../reports/campaign/words.ts';
-import {readFound} from './causes/found.ts';
+import {readFound} from '../../runs/causes/found.ts';
+import {claimCampaignFolder} from '../../runs/output/claim-folder.ts';
+import {readManifest} from '../../runs/output/manifest.ts';
+import {AcceptedFailures} from '../../runs/results/accepted-failures.ts';
+import {CampaignResults} from '../../runs/results/campaign-results.ts';
+import type {CampaignSpec} from '../../runs/spec.ts';
+import {readState} from '../../runs/state/state.ts';
+import {Stopper} from '../../runs/stopper.ts';
+import {fakeFile, fakeSpec, STALE, writeShard} from '../../runs/testing/fake-shards.ts';
 import {type CampaignLog, Coordinator} from './coordinator.ts';
-import {claimCampaignFolder} from './output/claim-folder.ts';
-import {readManifest} from './output/manifest.ts';
-import {AcceptedFailures} from './results/accepted-failures.ts';
-import {CampaignResults} from './results/campaign-results.ts';
-import type {CampaignSpec} from './spec.ts';
-import {readState} from './state/state.ts';
-import {Stopper} from './stopper.ts';
-import {fakeFile, fakeSpec, STALE, writeShard} from './testing/fake-shards.ts';
 
 const newFolder = () => mkdtempSync(join(tmpdir(), 'etcdsim-'));
 const runsIn = (out: string) => readFileSync(join(out, 'results.jsonl'), 'utf8').match(/(?<=^\{"run":")[^"]+/gm);
@@ -61,7 +61,7 @@ async function campaign(
   const report = await new Coordinator({
     ...{...claimed, ...common, results, stopper, log, warn, seconds, threadCount: 1, reproduce: () => 'etcdsim run'},
     file: {...claimed.file, ...selfCheck},
-    program: new URL('./testing/fake-worker.ts', import.meta.url),
+    program: new URL('../../runs/testing/fake-worker.ts', import.meta.url),
   })
     .run()
     .finally(() => stopper.close());

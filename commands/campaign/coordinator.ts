@@ -5,22 +5,22 @@
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
-import {CauseThreads} from './causes/cause-threads.ts';
-import type {GuidedQueue} from './guide/guided-queue.ts';
-import type {ClaimedFolder} from './output/claim-folder.ts';
-import {failedLinesIn} from './output/failed-lines.ts';
-import {type Manifest, writeManifest} from './output/manifest.ts';
-import type {ResultLine} from './output/result-line.ts';
-import {writeReports} from './output/write-reports.ts';
+import {CauseThreads} from '../../runs/causes/cause-threads.ts';
+import type {GuidedQueue} from '../../runs/guide/guided-queue.ts';
+import {type BlocksOptions, jobPool} from '../../runs/jobs/run-jobs.ts';
+import type {LocalFiles} from '../../runs/local-files.ts';
+import type {ClaimedFolder} from '../../runs/output/claim-folder.ts';
+import {failedLinesIn} from '../../runs/output/failed-lines.ts';
+import {type Manifest, writeManifest} from '../../runs/output/manifest.ts';
+import type {ResultLine} from '../../runs/output/result-line.ts';
+import {writeReports} from '../../runs/output/write-reports.ts';
+import type {PlannedQueue} from '../../runs/queue.ts';
+import type {CampaignResults} from '../../runs/results/campaign-results.ts';
+import type {RunKey} from '../../runs/spec.ts';
+import type {Stopper} from '../../runs/stopper.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
-import type {LocalFiles} from './queue/local-files.ts';
-import type {PlannedQueue} from './queue/queue.ts';
 import {work} from './queue/work.ts';
-import type {CampaignResults} from './results/campaign-results.ts';
-import {type BlocksOptions, jobPool} from './runs/run-jobs.ts';
 import {mayRunAfter, selfCheck} from './self-check.ts';
-import type {RunKey} from './spec.ts';
-import type {Stopper} from './stopper.ts';
 
 /** What a user wants to know while it runs. */
 export interface CampaignLog {

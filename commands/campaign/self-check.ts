@@ -3,10 +3,10 @@
 import type {Finding} from '../../history/findings/finding.ts';
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
+import {decidingFinding, type Job} from '../../runs/jobs/job.ts';
+import {type BlocksOptions, runJobs} from '../../runs/jobs/run-jobs.ts';
+import type {Manifest} from '../../runs/output/manifest.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
-import type {Manifest} from './output/manifest.ts';
-import {decidingFinding, type Job} from './runs/job.ts';
-import {type BlocksOptions, runJobs} from './runs/run-jobs.ts';
 
 const PLANT = 'stale-read';
 const RUNS_MAX = 20;

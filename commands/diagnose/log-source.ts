@@ -4,7 +4,7 @@ import {pipeline} from 'node:stream';
 import {constants, createGunzip} from 'node:zlib';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {InputError} from '../../base/input-error.ts';
-import {type FileFormat, formatOfHead} from '../etcd-files/file-format.ts';
+import {type FileFormat, formatOfHead} from '../../deployment/files/file-format.ts';
 
 export interface LogSource {
   readonly name: string;

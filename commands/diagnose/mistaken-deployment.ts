@@ -2,9 +2,9 @@
 import type {KeyObject} from 'node:crypto';
 import {argumentsOf} from '../../cluster/binary/real-flags.ts';
 import type {Deployment, Launch, MemberStart} from '../../cluster/setup/deployment.ts';
+import {derivedKey} from '../../deployment/tls/derived-key.ts';
+import {issued} from '../../deployment/tls/reissue.ts';
 import {formsIn} from '../../server-core/release/flag-forms.ts';
-import {derivedKey} from '../upgrade/tls/derived-key.ts';
-import {issued} from '../upgrade/tls/reissue.ts';
 import type {BadCertificate, Mistake} from './trouble.ts';
 
 const keyFor = (name: string): KeyObject => derivedKey('P-256', name);

@@ -4,10 +4,10 @@ import {InputError} from '../../base/input-error.ts';
 import type {SeenStep} from '../../cluster/operator/look.ts';
 import {LOOK_FIELDS} from '../../cluster/operator/look.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {runPlanOnBinaries} from '../../runs/jobs/run-on-binaries.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {RunOutcome} from '../../scenarios/plan/run-plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
-import {runPlanOnBinaries} from '../campaign/runs/run-on-binaries.ts';
 
 /** Something that the two worlds report differently. */
 export interface WorldDifference {

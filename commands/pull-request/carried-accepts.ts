@@ -1,6 +1,6 @@
 // commands/pull-request/carried-accepts.ts: the lines `Etcdsim-Accept: NAME` with which a pull request accepts what it
 // changes on purpose. What follows the colon is a line of an accept file.
-import {parseAccepted} from '../campaign/results/accepted-failures.ts';
+import {parseAccepted} from '../../runs/results/accepted-failures.ts';
 import type {Change} from './change.ts';
 
 export interface CarriedAccept {

@@ -4,7 +4,7 @@ import {cpSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {GIT_DIFF_FORMAT} from '../../baseline/change/source-diff.ts';
+import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
 import type {CiJob} from './ci-job.ts';
 import {askGit, git, gitBytes} from './git.ts';
 

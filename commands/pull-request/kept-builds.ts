@@ -4,7 +4,7 @@ import {dirname, join, sep} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
 import {sha256Of} from '../../cluster/binary/build-file.ts';
-import {addToCache, isCached, PROGRAMS} from '../get-binaries/cache-entry.ts';
+import {addToCache, isCached, PROGRAMS} from '../../deployment/binaries/cache-entry.ts';
 
 /** In the output folder. */
 export const BUILDS_FOLDER = 'builds';

@@ -1,8 +1,8 @@
 // commands/recover/contents.ts: what a database contains, without its values, so that several can be kept and compared.
 import {crc32} from 'node:zlib';
 import {type ByteString, fromBytes, toBytes} from '../../base/byte-string.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import {WIRE_BYTES, WIRE_VARINT, WireReader, wireTag} from '../../base/wire.ts';
-import type {FileData} from '../../env/file-image.ts';
 import type {BatchTx} from '../../server-core/backend/types.ts';
 import {shortId} from '../../server-core/datadir/db-content.ts';
 import {readDb, understood} from '../../server-core/datadir/db-file.ts';

@@ -1,15 +1,15 @@
 // commands/recover/execute.ts: executes the steps of a recovery (steps.ts) on the cluster of a case, so on every engine. It adds none of its own.
 import {must, unreachable} from '../../base/assert.ts';
+import {bytesOf, type FileData} from '../../base/env/file-image.ts';
 import {toMemberId} from '../../base/ids.ts';
 import {DATA_DIR} from '../../cluster/members/member-program.ts';
 import type {RestoreSpec} from '../../cluster/port.ts';
-import {bytesOf, type FileData} from '../../env/file-image.ts';
+import {Clients} from '../../deployment/steps/clients.ts';
+import {untilServed} from '../../deployment/steps/start-order.ts';
 import type {Client} from '../../library/api/client.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
-import {Clients} from '../upgrade/clients.ts';
-import {untilServed} from '../upgrade/start-order.ts';
 import {type Contents, contentsOfFile} from './contents.ts';
 import {DATABASE} from './inputs.ts';
 import {type Cleaning, PROBE_KEY, type RecoveryStep, type Repair, type Source} from './steps.ts';

@@ -1,20 +1,20 @@
 // commands/recover/inputs.ts: reads whatever the operator still has. Damage is a fact about an input here, and no error.
 import {readdirSync, statSync} from 'node:fs';
 import {join} from 'node:path';
+import {bytesOf, type FileData} from '../../base/env/file-image.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {InputError} from '../../base/input-error.ts';
-import {bytesOf, type FileData} from '../../env/file-image.ts';
+import {archivePlace, isTar} from '../../deployment/files/archive.ts';
+import {damageText} from '../../deployment/files/damaged-dir.ts';
+import {readUserFiles, stepsWith, type UserFiles} from '../../deployment/files/data-dir-files.ts';
+import {isFolder} from '../../deployment/files/data-dir-place.ts';
+import {formatOf} from '../../deployment/files/file-format.ts';
+import {packedDatabases, packedDirs} from '../../deployment/files/packed-data.ts';
+import {isLog, joined, lacksLog} from '../../deployment/files/separate-log.ts';
+import {checkedDatabase} from '../../deployment/files/snapshot-file.ts';
 import {kindOf, pathBelow, type Survey, surveyFiles} from '../../server-core/datadir/inspect.ts';
 import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';
 import {purged} from '../../server-core/datadir/purged.ts';
-import {archivePlace, isTar} from '../etcd-files/archive.ts';
-import {damageText} from '../etcd-files/damaged-dir.ts';
-import {readUserFiles, stepsWith, type UserFiles} from '../etcd-files/data-dir-files.ts';
-import {isFolder} from '../etcd-files/data-dir-place.ts';
-import {formatOf} from '../etcd-files/file-format.ts';
-import {packedDatabases, packedDirs} from '../etcd-files/packed-data.ts';
-import {isLog, joined, lacksLog} from '../etcd-files/separate-log.ts';
-import {checkedDatabase} from '../etcd-files/snapshot-file.ts';
 import {areLocked} from './locks.ts';
 import {type MemberLog, memberLogOf} from './member-log.ts';
 

@@ -1,8 +1,8 @@
 // commands/recover/losses.ts: what a recovery loses, may lose, and cannot be known to keep.
 import {printable} from '../../base/printable.ts';
+import {revisionBumpOf} from '../../deployment/steps/steps.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import type {Loss, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
-import {revisionBumpOf} from '../upgrade/steps.ts';
 import type {Candidate} from './candidates.ts';
 import {changesBetween, sizeOf, unlessEmpty} from './changes.ts';
 import type {Contents} from './contents.ts';

@@ -1,7 +1,7 @@
 // commands/recover/managed.ts: how the members of an outage are run, and which recoveries their manager cannot follow.
-import {flagsOfConfigs} from '../upgrade/config/on-route.ts';
-import type {Site} from '../upgrade/plan/site.ts';
-import {siteOf} from '../upgrade/plan/site-of.ts';
+import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
+import type {Site} from '../../deployment/plan/site.ts';
+import {siteOf} from '../../deployment/plan/site-of.ts';
 import type {Outage} from './outage.ts';
 import type {RecoveryStep} from './steps.ts';
 

@@ -1,12 +1,12 @@
 // commands/recover/members.ts: the members that the cluster lists, and those that it must have again.
 
 import type {MemberAddresses} from '../../cluster/port.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {countingSettings} from '../../deployment/config/rules.ts';
+import {addressesOf} from '../../deployment/files/import-data.ts';
 import {shortId} from '../../server-core/datadir/db-content.ts';
 import type {DbSurvey} from '../../server-core/datadir/inspect.ts';
 import {type StoredState, storedState} from '../../server-core/datadir/stored-state.ts';
-import {addressesOf} from '../etcd-files/import-data.ts';
-import type {MemberConfig} from '../upgrade/config/member-config.ts';
-import {countingSettings} from '../upgrade/config/rules.ts';
 import {committedIn, type Input} from './inputs.ts';
 import {compareLogs} from './member-log.ts';
 

@@ -1,12 +1,12 @@
 // commands/recover/outage.ts: what all inputs together show about a broken cluster, and what etcd does on each directory.
 import {InputError} from '../../base/input-error.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {type DamagedStart, startOn} from '../../deployment/files/damaged-dir.ts';
+import {DEFAULT_RELEASES} from '../../deployment/files/import-data.ts';
 import {onBuilds} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed as inWords} from '../../reports/format.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {type DamagedStart, startOn} from '../etcd-files/damaged-dir.ts';
-import {DEFAULT_RELEASES} from '../etcd-files/import-data.ts';
-import type {MemberConfig} from '../upgrade/config/member-config.ts';
 import {type Acknowledged, acknowledgedIn} from './acknowledged.ts';
 import {ClusterLog} from './cluster-log.ts';
 import {historiesOf} from './histories.ts';

@@ -1,7 +1,7 @@
 // commands/recover/recoveries.ts: tries the recoveries of an outage, and ranks them by what they lose.
 import {printable} from '../../base/printable.ts';
+import {revisionBumpOf} from '../../deployment/steps/steps.ts';
 import type {Method, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
-import {revisionBumpOf} from '../upgrade/steps.ts';
 import {type Candidate, Candidates} from './candidates.ts';
 import {sizeOf} from './changes.ts';
 import {beforeExpiry, type Contents} from './contents.ts';

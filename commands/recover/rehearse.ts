@@ -1,8 +1,8 @@
 // commands/recover/rehearse.ts: the steps of a recovery on real servers, with copies in the network namespace of a rehearsal.
 import {workerNamed} from '../../base/host/pool.ts';
+import type {RehearsalJob} from '../../deployment/rehearsal/job.ts';
+import {inNamespace, requireIsolation} from '../../deployment/rehearsal/rehearse.ts';
 import type {RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
-import type {RehearsalJob} from '../upgrade/rehearsal/job.ts';
-import {inNamespace, requireIsolation} from '../upgrade/rehearsal/rehearse.ts';
 import {digestOf} from './contents.ts';
 import type {Outage} from './outage.ts';
 import type {Recovery} from './recoveries.ts';

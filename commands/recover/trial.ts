@@ -1,13 +1,13 @@
 // commands/recover/trial.ts: one recovery on copies of the inputs, on the model, a binary or real servers.
 import {must} from '../../base/assert.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
-import type {FileData} from '../../env/file-image.ts';
+import {TlsFiles} from '../../deployment/on-binaries/tls-files.ts';
+import {UserDeployment} from '../../deployment/on-binaries/user-deployment.ts';
 import {MemberExited} from '../../library/run/errors.ts';
 import {EtcdError} from '../../library/run/etcd-error.ts';
 import {type ClusterOptions, runCase} from '../../library/run/simulate.ts';
 import {StepFailed, WaitedInVain} from '../../library/run/step-failed.ts';
-import {TlsFiles} from '../upgrade/on-binaries/tls-files.ts';
-import {UserDeployment} from '../upgrade/on-binaries/user-deployment.ts';
 import {type Recovered, RecoveryExecutor, RecoveryFailed, type Script} from './execute.ts';
 import {databaseOf, filesForStart} from './inputs.ts';
 import type {Outage} from './outage.ts';

@@ -1,10 +1,20 @@
 // commands/upgrade/answer.ts: "is this upgrade safe?": explores an upgrade and finds a workaround for each problem.
 
+import type {ChangedConfig, ConfigProblem} from '../../deployment/config/changed-config.ts';
+import type {MemberConfig, Unread} from '../../deployment/config/member-config.ts';
+import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
+import type {ClusterState} from '../../deployment/data/states.ts';
+import {requireRelease, statesOf} from '../../deployment/data/states.ts';
+import {decisiveFlags, flagStep} from '../../deployment/steps/flags.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
+import type {Allowed} from '../../deployment/steps/setting.ts';
+import {PROPERTY_NAMES, usualIn, valuesIn} from '../../deployment/steps/setting.ts';
+import type {Section} from '../../deployment/steps/steps.ts';
+import {stepsOf} from '../../deployment/steps/steps.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import type {CountedLeftOut} from '../../history/left-out.ts';
-import type {ClusterFacts} from './cluster-facts.ts';
-import type {ChangedConfig, ConfigProblem} from './config/changed-config.ts';
-import type {MemberConfig, Unread} from './config/member-config.ts';
-import type {RestartProblem} from './config/restart-problems.ts';
 import type {Cost} from './cost.ts';
 import type {SearchResult} from './data-search.ts';
 import {searchOnData} from './data-search.ts';
@@ -12,23 +22,13 @@ import {withEarlierReleases} from './earlier-releases.ts';
 import type {Cause, Deciding, Exploration} from './explore.ts';
 import {explore, possibleSettings} from './explore.ts';
 import {fitting} from './fitting.ts';
-import {decisiveFlags, flagStep} from './flags.ts';
 import type {BinaryResults} from './on-binaries/binary-run.ts';
 import type {ReleaseNotes} from './release-notes.ts';
-import type {Stage} from './route.ts';
-import {stagesFrom} from './route.ts';
 import type {RunsOptions} from './runs.ts';
 import {Runs, unchanged} from './runs.ts';
-import type {Allowed} from './setting.ts';
-import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
 import {solve} from './solve.ts';
-import type {ClusterState} from './states.ts';
-import {requireRelease, statesOf} from './states.ts';
-import type {Section} from './steps.ts';
-import {stepsOf} from './steps.ts';
 import type {TlsExamination} from './tls/examination.ts';
-import type {Upgrade} from './upgrade.ts';
 import {flagAdvice, problemOf} from './words.ts';
 
 /** `not-safe-if`: only clusters with a certain property have the problem. `undecided`: no problem was found, but some runs have no result, a setting is not simulated or not known, or a release is not known. */

@@ -2,17 +2,17 @@
 import {workerNamed} from '../../base/host/pool.ts';
 import {findEtcd} from '../../cluster/binary/etcd-binary.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {isReplacedOnCopies} from '../../deployment/rehearsal/copy-flags.ts';
+import type {RehearsalFailure} from '../../deployment/rehearsal/job.ts';
+import type {LoadResult} from '../../deployment/rehearsal/load.ts';
+import {rehearse, rehearseLoad, requireIsolation} from '../../deployment/rehearsal/rehearse.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import {stepsOf} from '../../deployment/steps/steps.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import type {Binaries} from './check-on-real.ts';
 import {releasesWithoutBinary} from './check-on-real.ts';
-import type {UserFlags} from './flags.ts';
-import {isReplacedOnCopies} from './rehearsal/copy-flags.ts';
-import type {RehearsalFailure} from './rehearsal/job.ts';
-import type {LoadResult} from './rehearsal/load.ts';
-import {rehearse, rehearseLoad, requireIsolation} from './rehearsal/rehearse.ts';
-import type {Stage} from './route.ts';
-import {stepsOf} from './steps.ts';
-import type {Upgrade} from './upgrade.ts';
 
 const WORKER = workerNamed('rehearsal-worker', import.meta.url);
 

@@ -1,12 +1,13 @@
 // commands/upgrade/check-on-real.ts: the upgrades of an answer on real servers, to see whether they agree with the simulation.
+
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import type {Setting} from '../../deployment/steps/setting.ts';
+import {usualIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import {failureOf} from '../../deployment/steps/walk.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
-import type {WalkFailure} from './failure.ts';
-import type {Stage} from './route.ts';
 import {unchanged} from './runs.ts';
-import type {Setting} from './setting.ts';
-import {usualIn} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
-import {failureOf} from './walk.ts';
 
 /** Real binaries by release. */
 export type Binaries = Readonly<Record<string, string>>;

@@ -1,15 +1,15 @@
 // commands/upgrade/complete-answer.ts: adds to an answer what its runs do not show: the notes about the releases, outdated member lists, and the cost.
 
+import {listProblemsOf} from '../../deployment/config/restart-problems.ts';
+import {voterCountOf} from '../../deployment/data/cluster-facts.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
+import {sizeValueOf, valuesIn} from '../../deployment/steps/setting.ts';
 import type {UpgradeAnswer} from './answer.ts';
-import {voterCountOf} from './cluster-facts.ts';
-import {listProblemsOf} from './config/restart-problems.ts';
 import {costOf} from './cost.ts';
 import {withRenewedLists} from './outdated-lists.ts';
 import type {ReleaseNotes} from './release-notes.ts';
 import {releaseNotes} from './release-notes.ts';
-import type {Stage} from './route.ts';
-import {stagesFrom} from './route.ts';
-import {sizeValueOf, valuesIn} from './setting.ts';
 
 /** The notes are about the requested route, with a second set for a recommended route of other releases. Only a route that passes has a cost. */
 export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswer> {

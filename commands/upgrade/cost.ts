@@ -1,19 +1,20 @@
 // commands/upgrade/cost.ts: what clients notice of the recommended route, from one more simulated upgrade, and the memory that the raft log needs.
 // That run has a new cluster, not the user's data, and never changes the verdict.
+
+import {Clients} from '../../deployment/steps/clients.ts';
+import {Executor} from '../../deployment/steps/execute.ts';
+import {flagsOnRoute} from '../../deployment/steps/flags.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import {modelFor} from '../../deployment/steps/route.ts';
+import type {StepOptions} from '../../deployment/steps/steps.ts';
+import {stepsOf} from '../../deployment/steps/steps.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import type {Client} from '../../library/api/client.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {Clients} from './clients.ts';
-import {Executor} from './execute.ts';
-import {flagsOnRoute} from './flags.ts';
 import type {KeptLog} from './raft-log.ts';
 import {keptLog} from './raft-log.ts';
-import type {Stage} from './route.ts';
-import {modelFor} from './route.ts';
-import type {StepOptions} from './steps.ts';
-import {stepsOf} from './steps.ts';
 
 /** One client with all members as endpoints. It sends at this rate, also while earlier writes wait. */
 const LOAD = {writesPerSecond: 50, timeoutSeconds: 5} as const;

@@ -1,6 +1,15 @@
 // commands/upgrade/data-search.ts: the problems of an upgrade of the user's own data, and one route without them. The past is in the data, and a run can
 // take many seconds, so there are only a few.
 
+import type {ClusterState} from '../../deployment/data/states.ts';
+import {stateOfFailure} from '../../deployment/data/states.ts';
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
+import type {DataSetting} from '../../deployment/steps/on-data.ts';
+import {withOwnNames} from '../../deployment/steps/own-names.ts';
+import type {Alternative, Stage} from '../../deployment/steps/route.ts';
+import {alternativesFrom, stageIn} from '../../deployment/steps/route.ts';
+import {PROPERTY_NAMES, usualIn, valuesIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {diagnose, findSuspect} from '../../explain/cause/diagnose.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
@@ -8,20 +17,11 @@ import {minorOf} from '../../server-core/release/release.ts';
 import {eventOf} from './event.ts';
 import type {Cause, Deciding, Exploration, Occurrence} from './explore.ts';
 import {healthChecksIn} from './explore.ts';
-import type {WalkFailure} from './failure.ts';
 import {luckOf} from './luck.ts';
-import type {DataSetting} from './on-data.ts';
-import {withOwnNames} from './own-names.ts';
 import {upgradeRepeatable} from './repeatable.ts';
 import {restoreAlternatives} from './restoring.ts';
-import type {Alternative, Stage} from './route.ts';
-import {alternativesFrom, stageIn} from './route.ts';
 import type {Failed, Runs} from './runs.ts';
-import {PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
-import type {ClusterState} from './states.ts';
-import {stateOfFailure} from './states.ts';
-import type {Upgrade} from './upgrade.ts';
 import {avoidanceOf, conditionOf, problemOf} from './words.ts';
 
 export interface SearchResult {

@@ -1,14 +1,15 @@
 // commands/upgrade/earlier-releases.ts: most clusters are older than their release, and what the earlier minor wrote can
 // stop the next one. So unless the inputs show the history, a route must also pass for a cluster that was upgraded before.
+
+import type {Allowed} from '../../deployment/steps/setting.ts';
+import {usualIn, valuesIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {releaseOfMinorBefore} from '../../server-core/release/released.ts';
 import type {SearchResult} from './data-search.ts';
 import {explore} from './explore.ts';
 import type {Runs} from './runs.ts';
-import type {Allowed} from './setting.ts';
-import {usualIn, valuesIn} from './setting.ts';
 import type {Problem} from './solve.ts';
 import {onRouteOf, solve, withHiddenProblems} from './solve.ts';
-import type {Upgrade} from './upgrade.ts';
 import {conditionOf} from './words.ts';
 
 /** The newest patch of the minor before. Empty up to 3.0, and if that minor is not known. */

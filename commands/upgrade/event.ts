@@ -1,5 +1,5 @@
 // commands/upgrade/event.ts: what an operator sees of one failed upgrade, as a sentence without a period.
-import type {Stage} from './route.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
 import type {Failed} from './runs.ts';
 
 export function eventOf({setting, failure}: Failed, route: readonly Stage[]): string {

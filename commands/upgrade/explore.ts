@@ -2,6 +2,19 @@
 // has it.
 
 import {must} from '../../base/assert.ts';
+import {mayHaveCaused, type WalkFailure} from '../../deployment/steps/failure.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
+import type {Allowed, Property, Setting} from '../../deployment/steps/setting.ts';
+import {
+  allSettings,
+  bundled,
+  neighboursOf,
+  PROPERTIES,
+  PROPERTY_NAMES,
+  usualIn,
+  valuesIn,
+} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {diagnose, findSuspect, suspicionOf} from '../../explain/cause/diagnose.ts';
 import {FAILING_WANTED} from '../../explain/cause/proof.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
@@ -9,13 +22,8 @@ import {symptomOf} from '../../history/findings/same-failure.ts';
 import {isOf0, isSince} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {eventOf} from './event.ts';
-import {mayHaveCaused, type WalkFailure} from './failure.ts';
 import {upgradeRepeatable} from './repeatable.ts';
-import {stagesFrom} from './route.ts';
 import type {Attempt, Failed, Runs} from './runs.ts';
-import type {Allowed, Property, Setting} from './setting.ts';
-import {allSettings, bundled, neighboursOf, PROPERTIES, PROPERTY_NAMES, usualIn, valuesIn} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
 
 export type {Failed};
 

@@ -1,13 +1,14 @@
 // commands/upgrade/fitting.ts: the settings that fit what is known about the user's cluster, if its data directories are not at hand.
+
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
+import {staleLearners, voterCountOf} from '../../deployment/data/cluster-facts.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
+import type {Allowed, Property, Setting} from '../../deployment/steps/setting.ts';
+import {isLimited, PROPERTIES, sizeValueOf} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import type {ClusterFacts} from './cluster-facts.ts';
-import {staleLearners, voterCountOf} from './cluster-facts.ts';
 import {possibleSettings} from './explore.ts';
-import {stagesFrom} from './route.ts';
-import type {Allowed, Property, Setting} from './setting.ts';
-import {isLimited, PROPERTIES, sizeValueOf} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
 
 /** From this release on, a promotion reaches the database (#19557). */
 const STORES_PROMOTIONS = '3.5.20';

@@ -9,24 +9,33 @@
 // - Placeholders stand only for what no input shows: <NAME>, <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CA-FILE>, <CERT-FILE>, <KEY-FILE>
 //   (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new machine); <ID>, <PEER-URL> (before 3.0); <SERVICE>, <CONTAINER>, <NAMESPACE>,
 //   <NUMBER>, <UNIT> (of the member, for its manager).
+
+import {dataDirInside} from '../../deployment/config/data-place.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {changesOnRoute} from '../../deployment/config/on-route.ts';
+import {backupLines, dirOptions, restorePart} from '../../deployment/plan/backup.ts';
+import {
+  clusterLines,
+  listCheck,
+  NOTE_STATE,
+  OWN_ID,
+  ownHealthLines,
+  shellLines,
+  stateCheck,
+} from '../../deployment/plan/client.ts';
+import {byHand, prose, shell, until} from '../../deployment/plan/lines.ts';
+import {linesOf} from '../../deployment/plan/manager.ts';
+import {COPY_IF_BROKEN} from '../../deployment/plan/recover-first.ts';
+import type {Site} from '../../deployment/plan/site.ts';
+import {UNKNOWN_SITE} from '../../deployment/plan/site.ts';
+import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from '../../deployment/steps/steps.ts';
+import {apiOf} from '../../deployment/steps/steps.ts';
 import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
 import {partsText} from '../../reports/upgrade/upgrade-page.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {dataDirInside} from './config/data-place.ts';
-import type {MemberConfig} from './config/member-config.ts';
-import {changesOnRoute} from './config/on-route.ts';
-import {backupLines, dirOptions, restorePart} from './plan/backup.ts';
-import {clusterLines, listCheck, NOTE_STATE, OWN_ID, ownHealthLines, shellLines, stateCheck} from './plan/client.ts';
-import {byHand, prose, shell, until} from './plan/lines.ts';
 import {MachineLines} from './plan/machine.ts';
-import {linesOf} from './plan/manager.ts';
-import {COPY_IF_BROKEN} from './plan/recover-first.ts';
 import {restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackPart} from './plan/rollback.ts';
-import type {Site} from './plan/site.ts';
-import {UNKNOWN_SITE} from './plan/site.ts';
-import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from './steps.ts';
-import {apiOf} from './steps.ts';
 
 /** The plan as text. */
 export const planLines = (sections: readonly Section[], site: Site = UNKNOWN_SITE): string[] =>

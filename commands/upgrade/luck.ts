@@ -1,7 +1,7 @@
 // commands/upgrade/luck.ts: does a cluster always fail, or only with a certain order of its members or a coincidence?
-import type {DataSetting} from './on-data.ts';
+import type {DataSetting} from '../../deployment/steps/on-data.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import type {Failed, Runs} from './runs.ts';
-import type {Upgrade} from './upgrade.ts';
 
 const OTHER_SEEDS = 2;
 const BAD_LUCK = {condition: 'the order or the timing of the restarts is unlucky', needsBadLuck: true} as const;

@@ -1,9 +1,9 @@
 // Real members that went from 3.5.16 straight to 3.6.14 listed each other without client URLs: during the move, and after a later snapshot and restart.
 import {expect, test} from 'vitest';
+import {stepsOf} from '../../deployment/steps/steps.ts';
 import {verdictOf} from './document/verdict.ts';
 import {planLines} from './instructions.ts';
 import {withRenewedLists} from './outdated-lists.ts';
-import {stepsOf} from './steps.ts';
 
 function answerFor(releases, memberCount = 3, by = 'in-place') {
   const route = releases.map((release) => ({release}));

@@ -2,11 +2,11 @@
 // With #19557, the database keeps the first record of each member, which has no client URL. A member writes its record again when it starts, but
 // only members with the fix store it. So the one that moves last lacks the others' records. Its log hides that until a snapshot and a restart.
 
+import type {Stage} from '../../deployment/steps/route.ts';
+import {currentStage, outdatesLists} from '../../deployment/steps/route.ts';
+import {stepsOf} from '../../deployment/steps/steps.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
-import type {Stage} from './route.ts';
-import {currentStage, outdatesLists} from './route.ts';
-import {stepsOf} from './steps.ts';
 
 /** The index of the stage on which the lists stay outdated; -1: none. */
 const outdatedStage = (route: readonly Stage[], now: string | undefined): number =>

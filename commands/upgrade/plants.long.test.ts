@@ -4,13 +4,13 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {PLANTS} from '../../cluster/plants.ts';
+import {type Setting, usualIn} from '../../deployment/steps/setting.ts';
+import {failureOf} from '../../deployment/steps/walk.ts';
 import type {FaultSpec} from '../../library/api/faults.ts';
 import type {Flags} from '../../library/api/member.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
-import {type Setting, usualIn} from './setting.ts';
-import {failureOf} from './walk.ts';
 
 const SEEDS_MAX = 60;
 

@@ -1,9 +1,10 @@
 // commands/upgrade/raft-log.ts: how much of the raft log a member keeps in memory.
+
+import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {SNAPSHOT_CHANGES} from '../../server-core/release/ledger/snapshot.ts';
 import {qualifyServerConfig} from '../../server-core/server/config.ts';
-import type {UserFlags} from './flags.ts';
 
 export interface KeptLog {
   readonly release: string;

@@ -1,10 +1,10 @@
 // commands/upgrade/rehearsal-worker.ts: the first process in the namespace of a rehearsal (rehearsal/rehearse.ts). When it ends, the kernel ends all members.
 import {json} from 'node:stream/consumers';
 import {NotIsolated} from '../../cluster/real/namespace.ts';
-import {siteOf} from './rehearsal/copy-site.ts';
-import type {RehearsalJob, RehearsalResult} from './rehearsal/job.ts';
-import {loadAfter} from './rehearsal/load.ts';
-import {inPlace, walkOnCopies} from './rehearsal/walk-on-copies.ts';
+import {siteOf} from '../../deployment/rehearsal/copy-site.ts';
+import type {RehearsalJob, RehearsalResult} from '../../deployment/rehearsal/job.ts';
+import {loadAfter} from '../../deployment/rehearsal/load.ts';
+import {inPlace, walkOnCopies} from '../../deployment/rehearsal/walk-on-copies.ts';
 
 async function resultOf(job: RehearsalJob): Promise<RehearsalResult> {
   try {

@@ -1,5 +1,8 @@
 // commands/upgrade/release-notes.ts: what the last release of a route does differently than the present one, from the ledger and the known bugs. No run
 // shows it, because the simulated clients are not the user's.
+
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
+import type {UserFlags} from '../../deployment/steps/flags.ts';
 import {isInRange} from '../../library/file/release-range.ts';
 import {issueNumber} from '../../reports/format.ts';
 import {AUTH_BUGS} from '../../scenarios/known-bugs/auth.ts';
@@ -11,8 +14,6 @@ import {idsOf, isOn} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {releasesOf} from '../../server-core/release/released.ts';
-import type {ClusterFacts} from './cluster-facts.ts';
-import type {UserFlags} from './flags.ts';
 
 /** A bug that the last release has, and the present one has not. */
 export interface Regression {

@@ -1,9 +1,10 @@
 // commands/upgrade/repeatable.ts: a failed upgrade as the search for a cause sees it (explain/cause/diagnose.ts).
+
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
 import type {Repeatable} from '../../explain/cause/repeatable.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
-import type {WalkFailure} from './failure.ts';
-import type {Stage} from './route.ts';
 
 /** Does this variation of the upgrade have the same failure if these bugs are fixed? */
 type FailsWith = (fixes: readonly string[], variation: number) => Promise<boolean>;

@@ -1,7 +1,8 @@
 // commands/upgrade/restoring.ts: `--by restoring`: a new cluster on any release, from the user's snapshot file.
+
+import {type Alternative, newestPatch, type Stage} from '../../deployment/steps/route.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {hasTrailer} from '../../server-core/datadir/db-file.ts';
-import {type Alternative, newestPatch, type Stage} from './route.ts';
-import type {Upgrade} from './upgrade.ts';
 
 /** What can make a restore work, in the order in which the obstacles appear. */
 export function restoreAlternatives({backup, facts}: Upgrade, [from, to]: readonly Stage[]): Alternative[] {

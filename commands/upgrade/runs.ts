@@ -1,12 +1,12 @@
 // commands/upgrade/runs.ts: the simulated upgrades of one answer. None is run twice.
 import {Pool, workerNamed} from '../../base/host/pool.ts';
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
+import type {FlagStep} from '../../deployment/steps/flags.ts';
+import type {Allowed, Setting} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import type {Walk, WalkOptions, WalkResult} from '../../deployment/steps/walk.ts';
+import {resultOf} from '../../deployment/steps/walk.ts';
 import {type CountedLeftOut, type LeftOutName, summedLeftOut} from '../../history/left-out.ts';
-import type {WalkFailure} from './failure.ts';
-import type {FlagStep} from './flags.ts';
-import type {Allowed, Setting} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
-import type {Walk, WalkOptions, WalkResult} from './walk.ts';
-import {resultOf} from './walk.ts';
 
 /** The upgrade to the release that rejects flags, by an operator who does not change them. */
 export const unchanged = (upgrade: Upgrade, {from, release}: FlagStep): Upgrade => ({

@@ -1,15 +1,15 @@
 // The parts of the search that need no cluster: which settings are run, and how problems are ordered.
 import {expect, test} from 'vitest';
-import type {ClusterFacts} from './cluster-facts.ts';
+import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
+import {stageIn} from '../../deployment/steps/route.ts';
+import type {Setting} from '../../deployment/steps/setting.ts';
+import {allSettings, bundled, PROPERTIES, PROPERTY_NAMES, usualIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import type {Cause} from './explore.ts';
 import {explore} from './explore.ts';
 import {fitting} from './fitting.ts';
-import {stageIn} from './route.ts';
 import {Runs} from './runs.ts';
-import type {Setting} from './setting.ts';
-import {allSettings, bundled, PROPERTIES, PROPERTY_NAMES, usualIn} from './setting.ts';
 import {solve} from './solve.ts';
-import type {Upgrade} from './upgrade.ts';
 
 const routeOf = (path: string) => path.split(' ').map((release) => ({release}));
 const upgradeOf = (path: string): Upgrade => ({route: routeOf(path), by: 'in-place', flags: {}});

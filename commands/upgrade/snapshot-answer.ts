@@ -1,13 +1,14 @@
 // commands/upgrade/snapshot-answer.ts: the answer for a cluster of which only a snapshot file is known. Its database is tried on members whose logs are
 // made up. What the real logs may contain is tried as without data, on clusters that fit the facts.
+
+import type {UserData} from '../../deployment/data/user-data.ts';
+import {allowedWith} from '../../deployment/data/user-data.ts';
+import {beginsWith} from '../../deployment/steps/route.ts';
+import type {Allowed} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {summedLeftOut} from '../../history/left-out.ts';
 import type {Problem, UpgradeAnswer} from './answer.ts';
 import {safetyOf} from './answer.ts';
-import {beginsWith} from './route.ts';
-import type {Allowed} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
-import type {UserData} from './user-data.ts';
-import {allowedWith} from './user-data.ts';
 
 type Ask = (upgrade: Upgrade, allowed: Allowed) => Promise<UpgradeAnswer>;
 

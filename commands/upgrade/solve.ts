@@ -1,15 +1,15 @@
 // commands/upgrade/solve.ts: from the causes of an exploration to one route that passes. One problem can hide the next, so the search continues
 // until the route with all workarounds passes for every past.
 import {must} from '../../base/assert.ts';
+import type {FlagStep} from '../../deployment/steps/flags.ts';
+import type {Alternative, Stage} from '../../deployment/steps/route.ts';
+import {mergedRoute, stageIn} from '../../deployment/steps/route.ts';
+import {isPast, PROPERTIES, usualIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import type {Cause, Failed, Occurrence} from './explore.ts';
 import {attribute, isExplained, possibleSettings} from './explore.ts';
-import type {FlagStep} from './flags.ts';
 import {luckOf} from './luck.ts';
-import type {Alternative, Stage} from './route.ts';
-import {mergedRoute, stageIn} from './route.ts';
 import type {Runs} from './runs.ts';
-import {isPast, PROPERTIES, usualIn} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
 import {avoidableIn, avoidanceOf, conditionOf, problemOf} from './words.ts';
 import {attemptsFor, workaroundFor} from './workaround.ts';
 

@@ -1,10 +1,10 @@
 // Only a result of real binaries makes an answer about an unknown release green.
 import {expect, test} from 'vitest';
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
+import {newestPatch} from '../../deployment/steps/route.ts';
 import {answerWithoutRuns, type Safety} from './answer.ts';
 import {verdictOf} from './document/verdict.ts';
-import type {WalkFailure} from './failure.ts';
 import type {BinaryRun} from './on-binaries/binary-run.ts';
-import {newestPatch} from './route.ts';
 import {withUnknownReleases} from './unknown-releases.ts';
 
 const RELEASES = ['3.7.5', '3.7.99'];

@@ -1,8 +1,9 @@
 // commands/upgrade/unknown-releases.ts: releases of a route that the model does not know, such as a later patch.
 // Guarantee: unless binaries have run such a release, the answer is not green.
+
+import {type Stage, unknownIn} from '../../deployment/steps/route.ts';
 import {modelOf} from '../../server-core/release/released.ts';
 import type {UnknownRelease, UpgradeAnswer} from './answer.ts';
-import {type Stage, unknownIn} from './route.ts';
 
 export const untriedIn = ({unknownReleases = []}: UpgradeAnswer): UnknownRelease[] =>
   unknownReleases.filter(({isTried}) => !isTried);

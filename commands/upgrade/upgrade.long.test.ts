@@ -1,14 +1,14 @@
 // Answers to "is this upgrade safe?" that are known from upstream's reports and from real servers. Only a part of the settings, to be quick.
 import {expect, test} from 'vitest';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import {alternatives, alternativesFrom, mergedRoute, pathThrough} from '../../deployment/steps/route.ts';
+import type {Allowed, Method} from '../../deployment/steps/setting.ts';
+import {usualIn} from '../../deployment/steps/setting.ts';
+import {failureOf} from '../../deployment/steps/walk.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import {answerUpgrade} from './answer.ts';
-import type {Stage} from './route.ts';
-import {alternatives, alternativesFrom, mergedRoute, pathThrough} from './route.ts';
-import type {Allowed, Method} from './setting.ts';
-import {usualIn} from './setting.ts';
-import {failureOf} from './walk.ts';
 import {reasonOf} from './words.ts';
 
 interface Limits {

@@ -1,13 +1,18 @@
 // commands/upgrade/with-configs.ts: what the members' configurations add to the answer.
 import {groupBy} from '../../base/group-by.ts';
+import type {ConfigProblem, SettingChange} from '../../deployment/config/changed-config.ts';
+import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {changesOnRoute} from '../../deployment/config/on-route.ts';
+import {
+  problemsOfDiffs,
+  problemsOfUrls,
+  problemsOfUses,
+  restartProblemsOf,
+} from '../../deployment/config/restart-problems.ts';
+import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
+import {stagesFrom} from '../../deployment/steps/route.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
-import {mergeFacts} from './cluster-facts.ts';
-import type {ConfigProblem, SettingChange} from './config/changed-config.ts';
-import type {MemberConfig} from './config/member-config.ts';
-import {changesOnRoute} from './config/on-route.ts';
-import {problemsOfDiffs, problemsOfUrls, problemsOfUses, restartProblemsOf} from './config/restart-problems.ts';
-import {stagesFrom} from './route.ts';
 
 /** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. */
 export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfig[]): UpgradeAnswer {

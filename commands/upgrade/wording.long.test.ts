@@ -1,20 +1,20 @@
 // Other words for every finding change no verdict, group or story: of plans, of a case, and of an upgrade.
 
 import {expect, test, vi} from 'vitest';
+import {usualIn} from '../../deployment/steps/setting.ts';
+import {failureOf} from '../../deployment/steps/walk.ts';
 import {failedRunIn} from '../../explain/cause/failure.ts';
 import {explainRun} from '../../explain/explain.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {bisect} from '../../library/file/bisect.ts';
+import {nameOfFinding} from '../../runs/causes/names.ts';
+import {decidingIdentity} from '../../runs/jobs/job.ts';
+import {AcceptedFailures, acceptedLines} from '../../runs/results/accepted-failures.ts';
 import WATCH from '../../scenarios/cases/watch-after-snapshot-8411.case.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {LAGGING_FOLLOWERS, LOST_WRITE} from '../../scenarios/testing/plans.ts';
-import {nameOfFinding} from '../campaign/causes/names.ts';
-import {AcceptedFailures, acceptedLines} from '../campaign/results/accepted-failures.ts';
-import {decidingIdentity} from '../campaign/runs/job.ts';
-import {usualIn} from './setting.ts';
-import {failureOf} from './walk.ts';
 
 const OTHER_WORDS = 'other words';
 const wording = vi.hoisted(() => ({isOther: false}));

@@ -1,17 +1,17 @@
 // commands/upgrade/words.ts: the properties and problems of an upgrade as an operator would say them.
 
 import {must} from '../../base/assert.ts';
+import type {FlagStep, UserFlags} from '../../deployment/steps/flags.ts';
+import type {Stage} from '../../deployment/steps/route.ts';
+import type {Allowed, Property, Setting} from '../../deployment/steps/setting.ts';
+import {isLimited, valuesIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {listed} from '../../reports/format.ts';
 import {PAST_CONDITIONS} from '../../reports/pasts.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {eventOf} from './event.ts';
 import type {Cause, Deciding, Occurrence} from './explore.ts';
-import type {FlagStep, UserFlags} from './flags.ts';
-import type {Stage} from './route.ts';
-import type {Allowed, Property, Setting} from './setting.ts';
-import {isLimited, valuesIn} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
 
 interface Words {
   /** After "NOT SAFE IF". */

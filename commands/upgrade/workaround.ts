@@ -1,12 +1,13 @@
 // commands/upgrade/workaround.ts: the shortest change of an upgrade that avoids one problem. Nothing is recommended that was not run.
+
+import type {Alternative} from '../../deployment/steps/route.ts';
+import {alternativesFrom, stageIn} from '../../deployment/steps/route.ts';
+import {valuesIn} from '../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import type {Cause, Failed} from './explore.ts';
 import {isPossible, isSame} from './explore.ts';
-import type {Alternative} from './route.ts';
-import {alternativesFrom, stageIn} from './route.ts';
 import type {Attempt, Runs} from './runs.ts';
-import {valuesIn} from './setting.ts';
-import type {Upgrade} from './upgrade.ts';
 
 /** What avoids a problem: another route, or another method; undefined: nothing that was tried. Another problem can be behind it. */
 export async function workaroundFor(upgrade: Upgrade, cause: Cause, runs: Runs): Promise<Alternative | undefined> {

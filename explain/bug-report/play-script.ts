@@ -1,5 +1,7 @@
 // explain/bug-report/play-script.ts: executes a script in the simulation, as its Go test does with real members.
 
+import type {Env} from '../../base/env/env.ts';
+import {after, condition, type Fiber, Signal, select, sleepUs} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {type Fields, textOf} from '../../cluster/generator/bindings.ts';
@@ -7,8 +9,6 @@ import {type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
 import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import type {Env} from '../../env/env.ts';
-import {after, condition, type Fiber, Signal, select, sleepUs} from '../../env/fiber.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../server-core/client/endpoint.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';

@@ -2,7 +2,7 @@
 // Frozen: the patterns are the wording of those formats, and do not follow today's. No other code reads the sentence of a finding.
 //
 // The lines of old accept files are hashes of sentences, so they match a new run only while its rule has the old wording. If a new wording fails
-// commands/campaign/results/old-wording.test.ts, do not change the stored hashes: keep the old `say` of that rule in this folder, let finding() store its sentence next to
+// runs/results/old-wording.test.ts, do not change the stored hashes: keep the old `say` of that rule in this folder, let finding() store its sentence next to
 // the new one, and read that one in oldAcceptedText().
 import type {Finding} from '../findings/finding.ts';
 import type {Subject} from '../findings/rule.ts';

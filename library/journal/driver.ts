@@ -2,6 +2,11 @@
 // may touch the world.
 
 import {must} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Promised} from '../../base/env/sync.ts';
+import {resolved} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
@@ -20,11 +25,6 @@ import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import {watchProgram} from '../../cluster/outside/watch-program.ts';
 import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Promised} from '../../env/sync.ts';
-import {resolved} from '../../env/sync.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {noteOf} from '../../history/notes.ts';

@@ -1,8 +1,9 @@
 // library/journal/offline-tool.ts: waits for a tool that works on the files of a member, such as `etcdutl snapshot restore`.
+
+import type {FileData} from '../../base/env/file-image.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import {InputError} from '../../base/input-error.ts';
 import {ToolInterrupted} from '../../cluster/port.ts';
-import type {FileData} from '../../env/file-image.ts';
-import type {Promised} from '../../env/sync.ts';
 import {EtcdError} from '../run/etcd-error.ts';
 import type {CaseTime} from '../run/time.ts';
 

@@ -2,6 +2,7 @@
 // simulated and real members; what only a simulation can do throws NeedsSimulation in the real world.
 
 import {must} from '../../base/assert.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
@@ -12,7 +13,6 @@ import type {Hands, NewCluster} from '../../cluster/operator/procedures.ts';
 import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../cluster/operator/procedures.ts';
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';

@@ -1,12 +1,12 @@
 // library/run/connection.ts: one client of a case on a machine of its own: server-core's model of clientv3, called with promises.
 // Every input into the world passes through here or through the port, so this is also where the journal is written.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {RecordedClient, userNameOf} from '../../cluster/evidence/recorded-client.ts';
 import type {Host, Signal} from '../../cluster/port.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import type {Call, CallResult, Client, ClientOptions} from '../../server-core/client/client.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';

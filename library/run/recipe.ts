@@ -1,9 +1,9 @@
 // library/run/recipe.ts: a lock or an election of clientv3/concurrency that a case holds, with its session.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
 import {recordedCampaign, recordedLock} from '../../cluster/evidence/recorded-recipes.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
 import {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError} from '../../server-core/client/client.ts';
 import {Election, Mutex} from '../../server-core/client/concurrency.ts';

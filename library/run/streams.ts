@@ -1,10 +1,10 @@
 // library/run/streams.ts: streams without clientv3: every message as it arrives, as clients in other languages see it.
 import {hostOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import {GIVEN_UP, type RecordedRpc, recordRpc} from '../../cluster/outside/history-calls.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
 import type {CallError, Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';

@@ -1,7 +1,7 @@
 // Plain async code over virtual time: same order every time, real time kept out.
 import {setTimeout as realSleep} from 'node:timers/promises';
 import {expect, test} from 'vitest';
-import {sleepUs} from '../../env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {ForeignCall} from './errors.ts';
 import {CaseStuck, Turns} from './turns.ts';

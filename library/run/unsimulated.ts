@@ -1,9 +1,9 @@
 // library/run/unsimulated.ts: requests of a case that are not simulated, and that the client port cannot report (server-core/api/unsimulated-paths.ts):
 // pages of the peer port, and metrics that /metrics lacks.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {SIMULATED_METRICS} from '../../server-core/api/metrics.ts';
 import {isSimulatedOnPeerPort} from '../../server-core/api/unsimulated-paths.ts';
 import {askPeer} from '../../server-core/rafthttp/peer-http.ts';

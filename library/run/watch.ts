@@ -1,10 +1,10 @@
 // library/run/watch.ts: a watch in a case's hands: `for await (const event of client.watch('a'))`. What it receives is also recorded, for the
 // checks of etcd's watch guarantees. It resumes on another member after a broken connection, as clientv3 does.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
 import type {WatchRecording} from '../../cluster/evidence/record-watch.ts';
 import {recordWatchEvent, startRecording, watchOptionsOf} from '../../cluster/evidence/record-watch.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
 import type {WatchEnd, WatchHandle} from '../../server-core/client/watcher.ts';

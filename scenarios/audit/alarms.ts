@@ -1,8 +1,8 @@
 // scenarios/audit/alarms.ts: alarms, in the audit of maintenance. Each member lists them and rejects what they forbid, until the last one of a type is
 // disarmed. A full database raises one, and the documented steps make room again. etcd documentation: "Maintenance", "Data Corruption".
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {AlarmResponse, StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';

@@ -2,6 +2,9 @@
 // other. So each request has one right result, and an error, a late response or a missing one is a violation. During faults, all of these are legal.
 // Members restart between the rounds of an audit, or miss one: what they read from disk or get from the leader must give the same results.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {Deadline, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {clientAddress, curl} from '../../cluster/etcdctl/commands.ts';
@@ -13,9 +16,6 @@ import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
 import {type AuditSettings, requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/traffic/workloads/known-defects.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {Deadline, select, sleepUs, until} from '../../env/fiber.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import {describeStepFailure, subjectOf} from '../../history/findings/step-failure.ts';

@@ -1,9 +1,9 @@
 // scenarios/audit/clients.ts: the audit of what clientv3 does for a program: its watches get each event once and its leases live on, while members
 // restart. If that is not possible, the program learns why. etcd: client/v3 watch.go, lease.go; documentation: "etcd client design".
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Client} from '../../server-core/client/client.ts';
 import type {Session} from '../../server-core/client/session.ts';
 import type {WatchEvent, WatchHandle, WatchOptions} from '../../server-core/client/watcher.ts';

@@ -1,10 +1,10 @@
 // scenarios/audit/contenders.ts: a session that wants a lock or the leadership, in the audit of locks. It calls the Lock or Election service, or uses
 // the recipe of clientv3 itself. All have the same keys, so they can wait in one queue. etcd: client/v3/concurrency.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {recordedCampaign, recordedLock} from '../../cluster/evidence/recorded-recipes.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import {CallContext, type ContextOptions} from '../../server-core/client/call-context.ts';
 import type {CallError, CallResult, Client} from '../../server-core/client/client.ts';
 import {Election, Mutex} from '../../server-core/client/concurrency.ts';

@@ -1,7 +1,7 @@
 // scenarios/audit/downgrade-job.ts: a downgrade job that is enabled and cancelled, in the audit of members. A healthy cluster answers each request at once.
 // etcd documentation: "Downgrade etcd from 3.6 to 3.5".
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {isSince, releaseOf} from '../../server-core/release/release.ts';
 import type {Auditor} from './auditor.ts';
 

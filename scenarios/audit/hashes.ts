@@ -3,8 +3,8 @@
 
 import {bigEndian, concatBytes, toBytes} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {encodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import type {HashKvResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';

@@ -1,8 +1,8 @@
 // scenarios/audit/http-response.ts: an HTTP request of an audit, and its response as it arrives.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after} from '../../base/env/fiber.ts';
 import {connectTo, type HttpAnswer} from '../../cluster/etcdctl/commands.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after} from '../../env/fiber.ts';
 import type {HttpHead, HttpPart} from '../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';

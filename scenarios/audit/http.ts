@@ -1,7 +1,7 @@
 // scenarios/audit/http.ts: the audit of HTTP. The JSON gateway must answer calls and streams as gRPC does, also with users, and the pages for
 // monitoring must show the state of their member. etcd documentation: "Why gRPC gateway" and "Monitoring etcd".
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {KvRequest} from '../../history/operation.ts';
 import type {
   CampaignResponse,

@@ -1,9 +1,9 @@
 // scenarios/audit/keys.ts: the audit of the KV service: which requests are rejected and why, long sorted ranges, the edges of compactions, and
 // hashes. etcd documentation: "etcd API" and "Maintenance".
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {mistakesIn} from '../../checkers/kv/request-mistakes.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
 import type {Compare, KvStep, RangeRequest, TxnRequest} from '../../history/operation.ts';
 import {isReadOnly} from '../../history/operation.ts';

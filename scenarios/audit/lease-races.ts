@@ -1,8 +1,8 @@
 // scenarios/audit/lease-races.ts: requests about a lease, in the audit of leases, that the leader must not answer from its memory at once.
 // etcd: EtcdServer.LeaseRenew, leaseTimeToLive, leaseHandler.ServeHTTP.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {
   LeaseGrantResponse,
   LeaseKeepAliveResponse,

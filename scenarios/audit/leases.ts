@@ -1,9 +1,9 @@
 // scenarios/audit/leases.ts: the audit of the Lease service: each lease has its keys and its remaining time, and ends within half a second of it.
 // etcd documentation: "etcd API", Lease API. etcd: lessor.go, for what a new leader does.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {
   LeaseGrantResponse,
   LeaseKeepAliveResponse,

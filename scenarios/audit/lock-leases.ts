@@ -1,7 +1,7 @@
 // scenarios/audit/lock-leases.ts: the Lock service, in the audit of leases: a client gets a lock when its owner has released it, and only while its
 // lease exists. etcd documentation: "API reference: concurrency".
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LockResponse} from '../../server-core/etcdserverpb/concurrency-messages.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {ERR_SESSION_EXPIRED} from '../../server-core/rpctypes/errors.ts';

@@ -2,8 +2,8 @@
 // wait fails, gets that error and leaves no key. etcd documentation: "API reference: concurrency"; client/v3/concurrency.
 
 import {prefixEnd} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {ClientOptions} from '../../server-core/client/client.ts';
 import type {
   CampaignResponse,

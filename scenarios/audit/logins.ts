@@ -1,9 +1,9 @@
 // scenarios/audit/logins.ts: passwords and tokens in the audit of users: which are accepted, and when they end.
 // etcd documentation: "etcd v3 authentication design"; --auth-token and --auth-token-ttl.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {ROOT} from '../../checkers/auth/auth-state.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import {AUTH_CHANGES} from '../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';

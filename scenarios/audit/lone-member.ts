@@ -1,9 +1,9 @@
 // scenarios/audit/lone-member.ts: a member whose peers are all down, in the audit of members. It must say that it has no leader, which load balancers
 // and clients that require one rely on. And SIGTERM must end it, also while it waits for its cluster after a start. Raft thesis 6.2.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {Auditor} from './auditor.ts';
 import {expectEqual} from './expect.ts';

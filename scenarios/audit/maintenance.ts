@@ -2,8 +2,8 @@
 // and the headers of all services. etcd documentation: "Maintenance" and "API reference".
 
 import {must} from '../../base/assert.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import type {LeaseGrantResponse} from '../../server-core/etcdserverpb/lease-messages.ts';
 import type {

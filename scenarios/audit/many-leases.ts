@@ -1,7 +1,8 @@
 // scenarios/audit/many-leases.ts: in the audit of leases: what a new leader does with a thousand of them, and the requests that show it.
+
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
 import type {
   LeaseGrantResponse,
   LeaseLeasesResponse,

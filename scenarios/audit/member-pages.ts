@@ -1,9 +1,9 @@
 // scenarios/audit/member-pages.ts: /metrics, /version and /debug/vars, in the audit of HTTP: the values that the API shows as well.
 // etcd documentation: "Metrics"; contrib/mixin has the alerts that read them.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {formatId} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {METRICS_CHANGES} from '../../server-core/release/ledger/metrics.ts';

@@ -1,8 +1,8 @@
 // scenarios/audit/members.ts: the audit of the Cluster service. It adds, changes and removes members that never start. All members must list
 // the result, and must reject changes that endanger the quorum. etcd documentation: "Runtime reconfiguration" and "Learner".
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Call} from '../../server-core/client/client.ts';
 import type {MemberAddResponse, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {memberUpdateRequest} from '../../server-core/etcdserverpb/cluster-messages.ts';

@@ -1,8 +1,8 @@
 // scenarios/audit/odd-requests.ts: requests of the KV service that are rarely drawn, or that clientv3 cannot make, in the audit of keys. They change
 // nothing, and are not in the history. etcd: v3rpc/key.go, txn.compareKV.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {type LeaseId, toId64} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Compare, RangeResponse, RequestOp, TxnRequest, TxnResponse} from '../../server-core/etcdserverpb/types.ts';
 import {putRequest, rangeRequest, txnRequest} from '../../server-core/etcdserverpb/types.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';

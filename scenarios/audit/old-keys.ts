@@ -1,8 +1,8 @@
 // scenarios/audit/old-keys.ts: the audit of the KV service of 3.0 to 3.2. These releases ignore fields that came later, and find keys that are
 // changed twice in another way. etcd: rpc.proto and v3rpc/key.go of the tags v3.0.0 to v3.2.0.
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {type LeaseId, toId64} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {
   Compare,
   DeleteRangeResponse,

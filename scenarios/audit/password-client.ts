@@ -2,9 +2,9 @@
 // ended, and learns why a request is rejected. clientv3 recognises an ended token by the exact message of the member.
 // etcd: client/v3 retry_interceptor.go (shouldRefreshToken).
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
 import {callOf} from '../../cluster/evidence/translate.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {Client} from '../../server-core/client/client.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';

@@ -1,8 +1,8 @@
 // scenarios/audit/probes.ts: what /health, /livez and /readyz must answer in a state of the cluster. Kubernetes restarts a member for the wrong
 // answer of one, and load balancers follow the others. etcd documentation: "Monitoring etcd", "Health Check".
 
+import type {Fiber} from '../../base/env/fiber.ts';
 import {requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {HTTP_CHANGES} from '../../server-core/release/ledger/http.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';

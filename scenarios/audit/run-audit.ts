@@ -1,9 +1,9 @@
 // scenarios/audit/run-audit.ts: the step `audit`: rounds of requests, and what happens to the members between them.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {type AuditPart, FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
 import type {StepOf} from '../../cluster/steps/steps.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {type Change, idsOf, isOn} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {buildOf, isSince} from '../../server-core/release/release.ts';

@@ -2,8 +2,8 @@
 // etcd: rpc.proto (SnapshotResponse).
 
 import {concatBytes} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {seenInSnapshot} from '../../cluster/evidence/received-snapshot.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {SnapshotResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ENDED} from './auditor.ts';
 import {expectEqual, wrongResult} from './expect.ts';

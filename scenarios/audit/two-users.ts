@@ -1,8 +1,8 @@
 // scenarios/audit/two-users.ts: a part of an audit during which authentication is enabled, with root and one other user.
 
 import {prefixEnd} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {ROOT} from '../../checkers/auth/auth-state.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Auditor} from './auditor.ts';
 
 /** The other user, and its role. */

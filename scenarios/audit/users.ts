@@ -2,12 +2,12 @@
 // kind of request. etcd documentation: "Role-based access control". The model of users and roles is that of checkers/auth/.
 
 import {compareByteStrings} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {AuthState} from '../../checkers/auth/auth-state.ts';
 import {afterEntry, isRoot, ROOT, WITHOUT_AUTH} from '../../checkers/auth/auth-state.ts';
 import {authErrorOf} from '../../checkers/auth/check-answers.ts';
 import {missing, needsOf} from '../../checkers/auth/needs.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {Permission} from '../../server-core/etcdserverpb/auth-messages.ts';

@@ -1,7 +1,7 @@
 // scenarios/audit/watch-stream.ts: one Watch stream of an audit. It compares each response with the writes of the audit.
 // Source: rpc.proto, WatchCreateRequest and WatchResponse.
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {WatchCreateRequest, WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';

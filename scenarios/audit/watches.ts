@@ -1,7 +1,7 @@
 // scenarios/audit/watches.ts: the audit of the Watch service, on a stream without clientv3: ids, cancellations, fragments, progress
 // notifications, and that each event arrives soon. etcd documentation: "etcd API", Watch API; rpc.proto.
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {KvStep} from '../../history/operation.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';

@@ -2,14 +2,14 @@
 // one member without faults, and an operator who registers the size of the new cluster.
 // Not modelled: faults of that cluster.
 import {assert} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
 import {ModelEtcd} from '../../cluster/model/model-etcd.ts';
 import {startRegistry, V2_REGISTRY} from '../../cluster/model/public-discovery.ts';
 import type {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {DiscoveryOptions} from '../../server-core/discovery/discovery.ts';

@@ -1,11 +1,11 @@
 // A mistake of this project is an error wherever it happens: never a violation of etcd, and never a pass.
 import {afterEach, expect, test, vi} from 'vitest';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {TesterPrograms} from '../../cluster/members/process-failure.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import {RequestGenerator} from '../../cluster/traffic/traffic-client.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {verdictOf, verdictOfAll} from '../../history/verdict.ts';
 import {Watcher} from '../../server-core/client/watcher.ts';
 import {WriteTxn} from '../../server-core/mvcc/write-txn.ts';

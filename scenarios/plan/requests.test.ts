@@ -1,6 +1,6 @@
 // The requests that a plan lists, and the faults of the network that searches combine with them.
 import {describe, expect, test} from 'vitest';
-import {situationCountsOf} from '../../commands/campaign/runs/situation-counts.ts';
+import {situationCountsOf} from '../../runs/jobs/situation-counts.ts';
 import {countOf, passUntil, reaches, runStored} from '../testing/plans.ts';
 
 const named = (name) => ({who: 'named', names: [name]});

@@ -1,4 +1,4 @@
-// scenarios/plan/run-plan.ts: runs a plan in the simulation, event by event, and judges it. commands/campaign/runs/run-on-binaries.ts runs the same phases
+// scenarios/plan/run-plan.ts: runs a plan in the simulation, event by event, and judges it. runs/jobs/run-on-binaries.ts runs the same phases
 // (scenarios/plan/run.ts) on real members, and recordOf() judges both.
 // Guarantee: the record of a simulated run is a pure function of plan, seed, plant and code; tracing does not change it.
 

@@ -1,6 +1,9 @@
 // scenarios/plan/run.ts: what happens in the run of a plan: a phase with faults, then the end of every run (cluster/end/), in which the clients of
 // the plan must make progress. Both worlds run it; how time passes is the matter of scenarios/plan/run-plan.ts.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
 import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/end/run-end.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
@@ -20,9 +23,6 @@ import {joiningNames} from '../../cluster/steps/steps.ts';
 import {startBackground} from '../../cluster/traffic/background-traffic.ts';
 import {trafficClient} from '../../cluster/traffic/traffic-client.ts';
 import {userOfClient} from '../../cluster/traffic/users.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {clientOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';

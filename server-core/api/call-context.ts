@@ -1,13 +1,13 @@
 // server-core/api/call-context.ts: the context of one call for a service, in addition to its request, and a stream of
 // frames.
 
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {Signal, sleepUs} from '../../base/env/fiber.ts';
+import type {Measures} from '../../base/env/measures.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import {Fifo} from '../../base/fifo.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {Signal, sleepUs} from '../../env/fiber.ts';
-import type {Measures} from '../../env/measures.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import type {RpcError} from '../rpctypes/error.ts';

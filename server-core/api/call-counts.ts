@@ -1,6 +1,7 @@
 // server-core/api/call-counts.ts: the calls of a member by method and result. etcd: the interceptors of go-grpc-prometheus.
+
+import type {MonotonicClock} from '../../base/env/fiber.ts';
 import {Histogram} from '../../base/histogram.ts';
-import type {MonotonicClock} from '../../env/fiber.ts';
 import type {GrpcCode} from '../rpctypes/code.ts';
 import type {Method} from './payloads.ts';
 

@@ -2,12 +2,12 @@
 // Each call is a fiber of its own, so slow ones do not hold up quick ones; answers leave as they are ready.
 
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Measures} from '../../env/measures.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection, Listener} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Measures} from '../../base/env/measures.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection, Listener} from '../../base/env/network.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
 import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../rpctypes/grpc-errors.ts';

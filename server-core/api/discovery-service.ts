@@ -4,11 +4,11 @@
 // a new token when the old one is rejected.
 import type {ByteString} from '../../base/byte-string.ts';
 import {prefixEnd} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Deadline, Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs, until} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Deadline, Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs, until} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import type {DiscoveryOptions, DiscoveryService, RegistryEntry} from '../discovery/discovery.ts';
 import type {AuthenticateResponse} from '../etcdserverpb/auth-messages.ts';
 import type {RangeResponse} from '../etcdserverpb/types.ts';

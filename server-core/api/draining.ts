@@ -1,10 +1,10 @@
 // server-core/api/draining.ts: a member that stops lets its clients finish. Observed on real members with an open
 // watch: older ones stop immediately; newer ones wait for calls and streams as long as a request may take. etcd:
 // Etcd.Close, stopServers (GracefulStop).
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';

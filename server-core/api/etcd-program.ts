@@ -1,7 +1,7 @@
 // server-core/api/etcd-program.ts: the etcd process: a server and, in front of it, its client port. etcd: embed.StartEtcd.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {isClusterFull} from '../discovery/v2-discovery.ts';
 import {hasFlagNamed} from '../release/flags.ts';
 import {serverBehaviours} from '../server/behaviours.ts';

@@ -1,9 +1,9 @@
 // server-core/api/etcd0-program.ts: the process of etcd 0.4, with its two ports. etcd 0.4: etcd/etcd.go: Run.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Listener} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Listener} from '../../base/env/network.ts';
 import {CONNECTION_ERROR} from '../rpctypes/grpc-errors.ts';
 import type {Etcd0Config} from '../server-v0/config.ts';
 import {servePeers} from '../server-v0/peer-api.ts';

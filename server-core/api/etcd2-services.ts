@@ -1,7 +1,7 @@
 // server-core/api/etcd2-services.ts: the client port of etcd 2.0 to 2.3: plain HTTP, and nothing that speaks gRPC.
 // etcd 2.3: etcdserver/etcdhttp/client.go: NewClientHandler.
 
-import type {Env} from '../../env/env.ts';
+import type {Env} from '../../base/env/env.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {V2_CHANGES} from '../release/ledger/v2.ts';
 import {versionOf} from '../release/release.ts';

@@ -1,9 +1,9 @@
 // server-core/api/gateway-calls.ts: the JSON gateway at work. As in etcd, it is a gRPC client of its own member, so its calls pass the same limits
 // and checks as all others. etcd: embed/serve.go (registerGateway); ../gateway/ translates requests and responses.
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, NEVER, select} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, NEVER, select} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {GatewayCall} from '../gateway/requests.ts';
 import {GatewayResponses} from '../gateway/responses.ts';

@@ -1,10 +1,10 @@
 // server-core/api/health.ts: /health, /livez, /readyz, and gRPC's health service, with the responses of each release.
 // etcd: etcdserver/api/etcdhttp (health.go, version.go, metrics.go). commands/fidelity/conformance/http.test.ts has observed responses.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs, until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {type healthCheckRequest, healthCheckResponse, healthListResponse} from '../etcdserverpb/health-messages.ts';
 import type {MessageOf} from '../etcdserverpb/message.ts';
 import {rangeRequest} from '../etcdserverpb/types.ts';

@@ -2,9 +2,9 @@
 // etcd: embed/serve.go (createMux, accessController), embed/etcd.go (serveClients, serveMetrics), etcdhttp.
 
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {measuresOf} from '../../env/measures.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {measuresOf} from '../../base/env/measures.ts';
 import {readGatewayRequest} from '../gateway/requests.ts';
 import type {ServerConfig} from '../server/config.ts';
 import type {EtcdServer} from '../server/server.ts';

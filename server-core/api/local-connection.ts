@@ -1,8 +1,8 @@
 // server-core/api/local-connection.ts: a connection of a process to itself, which no fault of the network reaches.
-import type {Fiber} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Channel, Promised} from '../../env/sync.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Channel, Promised} from '../../base/env/sync.ts';
 
 const ADDRESS = 'localhost';
 

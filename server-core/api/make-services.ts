@@ -1,8 +1,8 @@
 // server-core/api/make-services.ts: registers a server's services on its client port, each with its gRPC name.
 // etcd: api/v3rpc/grpc.go (Server), embed/serve.go for the Election and Lock services.
 
-import type {Env} from '../../env/env.ts';
-import {until} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {until} from '../../base/env/fiber.ts';
 import {AuthApi} from '../auth/auth-api.ts';
 import {callerOf, watchRefusal} from '../auth/call-checks.ts';
 import {ElectionApi} from '../concurrency/election-api.ts';

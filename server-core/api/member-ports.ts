@@ -1,10 +1,10 @@
 // server-core/api/member-ports.ts: the listeners of a member with what each serves, from their opening to their end.
 // etcd: embed/etcd.go (configureClientListeners, serveClients, serveMetrics, servePeers, Close).
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Connection, Listener} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Connection, Listener} from '../../base/env/network.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {CORRUPTION_CHANGES} from '../release/ledger/corruption.ts';
 import {GRPC_CHANGES} from '../release/ledger/grpc.ts';

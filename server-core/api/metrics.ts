@@ -3,8 +3,8 @@
 // work-metrics.ts has those of disk, network and calls. Not modelled: other histograms, the v2 store, the gRPC proxy, the file system, Go's runtime
 // and version, counters of leases and of read indexes (commands/fidelity/conformance/metrics.test.ts names them all).
 
+import type {Measures} from '../../base/env/measures.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Measures} from '../../env/measures.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {METRICS_CHANGES} from '../release/ledger/metrics.ts';

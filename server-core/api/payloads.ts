@@ -1,7 +1,7 @@
 // server-core/api/payloads.ts: gRPC calls and streams between client and server, as frames. A call has its own id on
 // its connection; responses come in any order. The server's first frame shows that it is ready (HTTP/2 settings).
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Frame} from '../../env/network.ts';
+import type {Frame} from '../../base/env/network.ts';
 import type {Method} from '../etcdserverpb/rpc.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import type {HttpHeaders} from '../v2api/http.ts';

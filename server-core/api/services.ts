@@ -1,9 +1,9 @@
 // server-core/api/services.ts: maps calls to services, and the checks in front of all of them.
 // etcd: v3rpc/grpc.go, interceptor.go (capability, learner, leader), embed/etcd.go for the plain HTTP paths.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import type {RangeRequest} from '../etcdserverpb/types.ts';
 import type {ReleaseErrors} from '../rpctypes/by-release.ts';

@@ -1,5 +1,5 @@
 // server-core/api/slow-calls.ts: logs unary calls that take long. etcd: v3rpc/interceptor.go, newLogUnaryInterceptor.
-import type {Env} from '../../env/env.ts';
+import type {Env} from '../../base/env/env.ts';
 import type {ServerConfig} from '../server/config.ts';
 import {slowCall} from '../server/request-lines.ts';
 import type {ClientServices} from './client-port.ts';

@@ -1,9 +1,9 @@
 // server-core/api/v2-discovery-service.ts: a discovery service with the v2 API as a starting member reaches it: one HTTP request per connection.
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, select, until} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, select, until} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import type {RegistryReply, RegistryRequest, V2DiscoveryService} from '../discovery/v2-discovery.ts';
 import type {HttpPart} from './payloads.ts';
 import {clientFrame, clientPayloadOf} from './payloads.ts';

@@ -3,12 +3,12 @@
 // etcd 2.3: etcdmain.startProxy, proxy/. Not modelled: its /metrics, connections that are used again, and that the files of a proxy
 // replace --proxy at a start without --discovery.
 import {addressOf} from '../../base/address.ts';
-import {readWholeFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select, sleepUs, until} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import {readWholeFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select, sleepUs, until} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import {membersOfFullCluster} from '../discovery/v2-discovery.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';

@@ -2,12 +2,12 @@
 
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
 import {

@@ -1,8 +1,9 @@
 // server-core/api/work-metrics.ts: the metrics of a member's work that etcd's alert rules and dashboard read (contrib/mixin): disk, network,
 // proposals, calls and memory. etcd: metrics.go of wal, backend, rafthttp and v3rpc; go-grpc-prometheus.
+
+import type {Measures} from '../../base/env/measures.ts';
 import type {Histogram} from '../../base/histogram.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Measures} from '../../env/measures.ts';
 import type {Method, RpcKind} from '../etcdserverpb/rpc.ts';
 import {RPCS} from '../etcdserverpb/rpc.ts';
 import {isServed} from '../etcdserverpb/served.ts';

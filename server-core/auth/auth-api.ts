@@ -3,7 +3,7 @@
 // The headers of the responses contain the store's revision; the server fills in the rest.
 
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {
   AuthenticateRequest,
   AuthenticateResponse,

@@ -3,7 +3,7 @@
 // authMaintenanceServer, isWatchPermitted), server.go checkMembershipOperationPermission. A check before a wait is
 // invalid after it: staleRead() and the revisions below are checked again then.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {RangeRequest, TxnRequest} from '../etcdserverpb/types.ts';
 import {type RpcError, statusText} from '../rpctypes/error.ts';
 import {asOwn, ERR_INVALID_AUTH_TOKEN, ERR_PERMISSION_DENIED, ERR_USER_EMPTY} from '../rpctypes/errors.ts';

@@ -5,8 +5,8 @@
 
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {panic} from '../../env/program-panic.ts';
 import {unmapped} from '../rpctypes/error.ts';
 import {ERR_VERIFY_ONLY} from '../rpctypes/errors.ts';
 import type {AuthBehaviours} from './behaviours.ts';

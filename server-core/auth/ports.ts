@@ -1,10 +1,10 @@
 // server-core/auth/ports.ts: what this part and the server around it say to each other.
 import type {ReportAct} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Clock} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import type {Random} from '../../base/random.ts';
-import type {Clock} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {TableBody} from '../etcdserverpb/raft-bodies.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';
 

@@ -1,6 +1,6 @@
 // server-core/auth/roles.ts: changes of roles by applied entries. etcd: auth/store.go Role*. Each function returns an
 // error, in which case nothing was changed, or undefined on success.
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {
   AuthRoleAddRequest,
   AuthRoleDeleteRequest,

@@ -5,7 +5,7 @@
 // used, so no fiber runs: a token is invalid once a tick after its expiry has passed.
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {AuthBehaviours} from './behaviours.ts';
 import type {AuthEnv, AuthInfo} from './ports.ts';
 import type {TokenOutcome, TokenProvider, TokenSeed} from './tokens.ts';

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
-import type {Fiber} from '../../env/fiber.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {Answer} from '../rpctypes/error.ts';
 import {ERR_PERMISSION_DENIED} from '../rpctypes/errors.ts';
 import {expectOk, finish, outcomeOf, passwordChange, REAL_RELEASES, TestServer, userAdd} from './testing/auth.ts';

@@ -7,7 +7,7 @@
 import type {ReportAct} from '../../base/act.ts';
 import {IGNORE_ACTS} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {StoredUser} from '../etcdserverpb/auth-messages.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {

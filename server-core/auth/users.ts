@@ -1,7 +1,7 @@
 // server-core/auth/users.ts: changes of users by applied entries. etcd: auth/store.go User*. Each function returns an
 // error, in which case nothing was changed, or undefined on success.
 import type {ByteString} from '../../base/byte-string.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {
   AuthUserAddRequest,
   AuthUserChangePasswordRequest,

@@ -1,5 +1,5 @@
 // server-core/backend/backend-error.ts: what is wrong with a backend file, in one line that names the place.
-import {ProgramPanic} from '../../env/program-panic.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 
 /**
  * `corrupt`: the bytes contradict each other. `not-a-database`: neither meta page is valid. `too-short`: the file ends

@@ -1,8 +1,8 @@
 // server-core/backend/lock-file.ts: only one process may have a database open for writing.
-import type {DiskFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {DiskFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {BackendError} from './backend-error.ts';
 
 /** bbolt: flockRetryTimeout. */

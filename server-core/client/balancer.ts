@@ -1,8 +1,8 @@
 // server-core/client/balancer.ts: which of the ready servers gets the next call. gRPC: round_robin; etcd 3.3, 3.4: clientv3/balancer.
 // Every endpoint is dialled at once. Whenever the set of ready ones is another, a new picker begins at a random place of a random
 // order: in both balancers the order comes out of a Go map.
-import type {Env} from '../../env/env.ts';
-import {Signal} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import {Signal} from '../../base/env/fiber.ts';
 import type {KeepAliveOptions} from './endpoint.ts';
 import {Endpoint} from './endpoint.ts';
 

@@ -1,6 +1,6 @@
 // server-core/client/call-context.ts: how long a call may take and who may end it. Go: context.Context.
-import type {Deadline, MonotonicClock, Task, Waitable} from '../../env/fiber.ts';
-import {after} from '../../env/fiber.ts';
+import type {Deadline, MonotonicClock, Task, Waitable} from '../../base/env/fiber.ts';
+import {after} from '../../base/env/fiber.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {CANCELED, DEADLINE_EXCEEDED} from '../rpctypes/grpc-errors.ts';
 

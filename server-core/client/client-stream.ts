@@ -1,6 +1,6 @@
 // server-core/client/client-stream.ts: a streaming call as the client holds it, on one connection to one server.
-import type {Waitable} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 
 /** Messages received on a stream. Nothing follows after an end. */

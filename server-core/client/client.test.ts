@@ -1,7 +1,7 @@
 // The client's handling of a call: which server gets it, which calls are repeated, and what is reported about a write.
 import {describe, expect, test} from 'vitest';
-import {sleepUs} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {World} from '../../sim/world.ts';
 import {memberMessage, membersResponse} from '../etcdserverpb/cluster-messages.ts';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';

@@ -12,10 +12,10 @@
 // The `effect` of an error covers every attempt: it is `none` only if each one certainly had no effect (effects.ts).
 import {addressOf} from '../../base/address.ts';
 import {assert} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {CallMetadata, Method} from '../api/payloads.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../etcdserverpb/auth-messages.ts';
 import type {MembersResponse} from '../etcdserverpb/cluster-messages.ts';

@@ -1,9 +1,9 @@
 // Locks and elections of clients on real members: one holder at a time, in order, over crashes; what happens when a session goes.
 import {describe, expect, test} from 'vitest';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs, until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs, until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {
   ERR_ELECTION_NO_LEADER,
   ERR_ELECTION_NOT_LEADER,

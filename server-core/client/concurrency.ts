@@ -4,7 +4,7 @@
 // holder might not notice that its session has expired. Use `isOwner` as a guard in transactions.
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {
   byCreation,
   enterElection,

@@ -1,8 +1,8 @@
 // Tokens: when a client requests, sends and drops one. First with scripted servers, then with members that have auth
 // enabled.
 import {describe, expect, test} from 'vitest';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs, until} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs, until} from '../../base/env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {
   authEnableRequest,

@@ -1,7 +1,7 @@
 // server-core/client/credentials.ts: the token for each call, and when a new one is requested.
 // etcd: client/v3 client.go (getToken), retry_interceptor.go (shouldRefreshToken, refreshToken), credentials.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {CallMetadata} from '../api/payloads.ts';
 import type {AuthenticateRequest, AuthenticateResponse} from '../etcdserverpb/auth-messages.ts';
 import {authenticateRequest} from '../etcdserverpb/auth-messages.ts';

@@ -2,7 +2,7 @@
 // certainly had no effect does not, and none exists twice. Members crash, the leader is partitioned, and calls time out
 // early.
 import {expect, test} from 'vitest';
-import {sleepUs} from '../../env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {Direction} from '../../sim/network.ts';
 import {compare, putRequest, txnRequest} from '../etcdserverpb/types.ts';
 import type {Call} from './client.ts';

@@ -1,8 +1,8 @@
 // One connection: its backoff, and what it does when more is said than its buffer holds.
 import {expect, test} from 'vitest';
-import type {Env} from '../../env/env.ts';
-import {Signal, sleepUs} from '../../env/fiber.ts';
-import type {Network} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import {Signal, sleepUs} from '../../base/env/fiber.ts';
+import type {Network} from '../../base/env/network.ts';
 import {World} from '../../sim/world.ts';
 import {Endpoint} from './endpoint.ts';
 import {runClient, ScriptedServer, SECOND} from './testing/servers.ts';

@@ -1,11 +1,11 @@
 // Keep-alive of leases: when requests are sent, what is reported, and what ends it. First with scripted servers, then
 // with members that crash.
 import {describe, expect, test} from 'vitest';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import type {LeaseKeepAliveRequest} from '../etcdserverpb/lease-messages.ts';
 import {leaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';

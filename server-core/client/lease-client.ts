@@ -3,11 +3,11 @@
 // limit: no error of a server ends the loop, only closing the client does. A lease without a response within its TTL is
 // treated as expired.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import type {Method} from '../api/payloads.ts';
 import type {
   LeaseGrantResponse,

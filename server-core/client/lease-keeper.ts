@@ -2,10 +2,10 @@
 // (keepAlive). Several users of one lease share its keep-alives; each has a buffer of its own.
 
 import {must} from '../../base/assert.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
+import {Signal} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Waitable} from '../../env/fiber.ts';
-import {Signal} from '../../env/fiber.ts';
 import type {LeaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';
 
 /** Answers that a listener may leave unread; more are dropped. LeaseResponseChSize. */

@@ -1,7 +1,7 @@
 // server-core/client/recipe-calls.ts: the calls that locks and elections are made of. etcd: client/v3/concurrency key.go, op.go.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import {byCreation} from '../etcdserverpb/concurrency-requests.ts';
 import type {
   DeleteRangeResponse,

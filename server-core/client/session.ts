@@ -1,10 +1,10 @@
 // server-core/client/session.ts: a lease that lives as long as its client looks after it. etcd: client/v3/concurrency session.go.
 
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
 import {SESSION_TTL_S} from '../etcdserverpb/concurrency-requests.ts';
 import type {LeaseRevokeResponse} from '../etcdserverpb/lease-messages.ts';
 import type {CallContext} from './call-context.ts';

@@ -2,9 +2,9 @@
 // client/client.go: httpClusterClient.Do. Requests that may have taken effect are not repeated here.
 import {addressOf} from '../../base/address.ts';
 import {assert, must} from '../../base/assert.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, condition, Signal, select} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, condition, Signal, select} from '../../base/env/fiber.ts';
 import type {HttpHead, HttpPart} from '../api/payloads.ts';
 import type {HttpHeaders, HttpRequest} from '../v2api/http.ts';
 import type {ClientStream, StreamEvent} from './client-stream.ts';

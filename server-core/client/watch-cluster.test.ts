@@ -1,8 +1,8 @@
 // Watches over members that crash: every change comes once, in order, whatever breaks. Real members, real disks, seed by seed.
 import {expect, test} from 'vitest';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {Client} from './client.ts';
 import {runClient, SECOND, TestMembers} from './testing/servers.ts';

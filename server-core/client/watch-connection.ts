@@ -5,9 +5,9 @@
 // Not modelled: the goroutines between stream and user, whose buffers of one are only visible when a user stops
 // reading.
 import {assert, must} from '../../base/assert.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select, sleepUs} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select, sleepUs} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {WatchResponse} from '../etcdserverpb/watch-messages.ts';
 import {watchCancelRequest, watchProgressRequest, watchRequest} from '../etcdserverpb/watch-messages.ts';
 import {type RpcError, statusText} from '../rpctypes/error.ts';

@@ -1,7 +1,7 @@
 // Watches on real members, one of which is partitioned from the others: which watches get events, which wait, and what
 // progress notifications guarantee.
 import {expect, test} from 'vitest';
-import {sleepUs} from '../../env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {Direction} from '../../sim/network.ts';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {Client} from './client.ts';

@@ -3,8 +3,8 @@
 // a limit.
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Waitable} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {Event, ResponseHeader} from '../etcdserverpb/types.ts';
 import type {WatchRequest, WatchResponse} from '../etcdserverpb/watch-messages.ts';
 import {watchCreateRequest, watchRequest} from '../etcdserverpb/watch-messages.ts';

@@ -1,8 +1,8 @@
 // Watches with scripted servers: which requests are sent, where a watch resumes, and how it ends.
 import {describe, expect, test} from 'vitest';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {event, responseHeader} from '../etcdserverpb/header-message.ts';
 import {revisionHeader} from '../etcdserverpb/types.ts';

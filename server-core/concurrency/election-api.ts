@@ -2,8 +2,8 @@
 // Candidates put a key each below the election's name; the oldest is the leader's, and its value what it proclaims.
 import type {ByteString} from '../../base/byte-string.ts';
 import {prefixEnd} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {
   CampaignRequest,
   CampaignResponse,

@@ -2,7 +2,7 @@
 // client/v3/concurrency/mutex.go. The client that created the oldest key below the name holds the lock; the others wait
 // until older keys are deleted.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LockRequest, LockResponse, UnlockRequest} from '../etcdserverpb/concurrency-messages.ts';
 import {enterLock, sessionKey} from '../etcdserverpb/concurrency-requests.ts';
 import type {ResponseHeader, TxnResponse} from '../etcdserverpb/types.ts';

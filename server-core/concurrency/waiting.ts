@@ -1,10 +1,10 @@
 // server-core/concurrency/waiting.ts: what locks and elections are built from: a session's lease, and waiting for keys to go.
 // etcd: client/v3/concurrency session.go, key.go, as the servers' own client runs them inside the member.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
 import {byCreation, SESSION_TTL_S} from '../etcdserverpb/concurrency-requests.ts';
 import type {LeaseGrantResponse} from '../etcdserverpb/lease-messages.ts';
 import type {KeyValue, RangeRequest, RangeResponse, ResponseHeader} from '../etcdserverpb/types.ts';

@@ -2,11 +2,12 @@
 // Modelled: the check at a start, the leader's check every so often, and its check of the hashes that compactions leave.
 // etcd: etcdserver/corrupt.go (CheckInitialHashKV and checkHashKV up to 3.5.4), monitorKVHash, monitorCompactHash.
 // Not modelled: 3.6's comparison of the backend's buckets, which runs in etcd's own tests only.
+
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {Ticker} from '../../base/env/ticker.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {Ticker} from '../../env/ticker.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {HashKv} from '../mvcc/hash.ts';
 import {isRpcError} from '../rpctypes/error.ts';

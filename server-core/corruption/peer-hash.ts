@@ -3,10 +3,10 @@
 // port. Different from etcd: X-Etcd-Cluster-ID is sent in the query, because requests have no headers here, and the
 // gRPC call as JSON on its path.
 import {addressOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
 import {formatId, toId64} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Member} from '../membership/member.ts';
 import type {HashKv} from '../mvcc/hash.ts';
 import type {PeerHttpReply, PeerHttpRequest} from '../rafthttp/peer-http.ts';

@@ -1,10 +1,11 @@
 // server-core/datadir/backup-v2.ts: `etcdctl backup`: a copy of a member's snapshot and log under new ids, for a start with --force-new-cluster. It was
 // made for data of the v2 API. Source: etcdctl/command/backup_command.go (2.x), etcdctl/ctlv2/command/backup_command.go (3.0 to 3.4).
 // Not modelled: files that change while the tool reads them, and 2.0, which skips segments of a running member.
+
+import type {Fiber} from '../../base/env/fiber.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import {decodeEntryRequest} from '../etcdserverpb/v2-request.ts';
 import {memberOfAttributesPath} from '../membership/v2-members.ts';
 import type {Entry} from '../raftpb/types.ts';

@@ -3,8 +3,8 @@
 // would have to sleep does not end, and says so.
 import {IGNORE_ACTS} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
-import type {Fiber, FiberEnd, FiberHandle, Task} from '../../env/fiber.ts';
-import {Promised} from '../../env/sync.ts';
+import type {Fiber, FiberEnd, FiberHandle, Task} from '../../base/env/fiber.ts';
+import {Promised} from '../../base/env/sync.ts';
 import type {WalEnv} from '../wal/wal.ts';
 import type {MemoryDisk} from './memory-disk.ts';
 

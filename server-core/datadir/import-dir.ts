@@ -1,9 +1,10 @@
 // server-core/datadir/import-dir.ts: files that a real etcd wrote, made ready for a simulated disk.
 // A data directory is taken as it is, so that the member recovers from it as real etcd would after a kill: with its WAL, torn end and
 // all. A snapshot file, or a bare database, becomes a fresh directory by restore-snapshot.ts.
+
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import {buildOf} from '../release/release.ts';
 import type {Survey} from './inspect.ts';
 import {inspectFiles, kindOf, pathBelow, surveyFiles} from './inspect.ts';

@@ -1,8 +1,8 @@
 // server-core/datadir/inspect.ts: what etcd's files hold: a data directory, a WAL directory, a snapshot file, a database or a .snap.
 // What lies where counts from what was named: member/snap/db named by itself is a database, not a directory that lacks its WAL.
 // Guarantee: whatever the bytes are, it ends; a file that cannot be used is one Damage (file, offset, reason), the others are read.
-import type {FileData} from '../../env/file-image.ts';
-import {bytesOf, imageOf} from '../../env/file-image.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {bytesOf, imageOf} from '../../base/env/file-image.ts';
 import {BackendError} from '../backend/backend-error.ts';
 import type {BoltFile} from '../backend/bolt/bolt-file.ts';
 import {mainOf, revisionKey} from '../mvcc/revision.ts';

@@ -1,7 +1,7 @@
 // A database whose values stay in the file: the store on it has the same contents as one in memory, also after changes.
 import {createHash} from 'node:crypto';
 import {expect, test} from 'vitest';
-import type {FileData, FileImage} from '../../env/file-image.ts';
+import type {FileData, FileImage} from '../../base/env/file-image.ts';
 import {Batch} from '../backend/batch.ts';
 import {BOLT_DEFAULTS} from '../backend/bolt/bolt-file.ts';
 import {checkBoltFile} from '../backend/bolt/check.ts';

@@ -2,11 +2,11 @@
 // data directories that are read or created outside of a simulated world (inspect, restore): the same WAL, snapshot and
 // backend code then works on them as in a member. Missing names cause the same faults as on a real disk; an fsync does
 // nothing.
-import type {Disk, DiskFile, FileStat, OpenOptions} from '../../env/disk.ts';
-import {DiskFault} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {FileData, FileImage} from '../../env/file-image.ts';
-import {bytesOf, imageOf} from '../../env/file-image.ts';
+import type {Disk, DiskFile, FileStat, OpenOptions} from '../../base/env/disk.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {FileData, FileImage} from '../../base/env/file-image.ts';
+import {bytesOf, imageOf} from '../../base/env/file-image.ts';
 
 /** Files by absolute path. */
 export type DataFiles = ReadonlyMap<string, FileData>;

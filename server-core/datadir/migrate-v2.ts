@@ -2,11 +2,11 @@
 // keys stay in the v2 store, too. Source: etcdctl/ctlv3/command/migrate_command.go (3.0 to 3.4), mvcc/util.go.
 // Not modelled: a transformer of the user, and percent signs that 3.0 read as a width from an argument.
 import {fromBytes, fromUtf8Text} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {ClusterId, Id64} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {BoltFile} from '../backend/bolt/bolt-file.ts';
 import {encodeKeyValue} from '../etcdserverpb/kv-codec.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';

@@ -1,7 +1,7 @@
 // server-core/datadir/offline-log.ts: the newest snapshot and the log after it, as etcdctl reads them from a data directory: without a server, and
 // also while one runs. A torn end of the log is its end.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Snapshot} from '../raftpb/types.ts';
 import {Snapshotter} from '../snap/snapshotter.ts';
 import {walBehaviours} from '../wal/behaviours.ts';

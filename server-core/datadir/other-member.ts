@@ -2,10 +2,10 @@
 // only the first record of the log says whose it is.
 
 import {crc32c} from '../../base/crc32c.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {WireReader, WireWriter} from '../../base/wire.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import type {SegmentBytes} from '../wal/decoder.ts';
 import {WalDecoder} from '../wal/decoder.ts';
 import {

@@ -6,11 +6,11 @@
 import {assert, must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {toBytes} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {InputError} from '../../base/input-error.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {bytesOf} from '../../env/file-image.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {BackendError} from '../backend/backend-error.ts';
 import type {BoltFile} from '../backend/bolt/bolt-file.ts';
 import {decodeKeyValue} from '../etcdserverpb/kv-codec.ts';

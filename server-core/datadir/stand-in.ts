@@ -1,8 +1,9 @@
 // server-core/datadir/stand-in.ts: data directories for the members from which a snapshot file was saved. Unlike a restore, this leaves the
 // database as it is, with its member list. The file has neither the log nor the v2 store: they are made up to fit it.
+
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
 import {clusterIdOf} from '../membership/identity.ts';
 import type {Member} from '../membership/member.ts';
 import {encodePromotion, jsonBytes} from '../membership/member.ts';

@@ -1,6 +1,6 @@
 // server-core/datadir/tool-db.ts: what etcd's offline tools do to a database: open it without a server, and change single records.
-import type {Disk} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Disk} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {BoltFile} from '../backend/bolt/bolt-file.ts';
 import {BOLT_DEFAULTS} from '../backend/bolt/bolt-file.ts';
 import {openBolt} from '../backend/bolt/open.ts';

@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {gunzipSync} from 'node:zlib';
 import {describe, expect, test} from 'vitest';
 import {fromBytes} from '../../base/byte-string.ts';
-import {bytesOf} from '../../env/file-image.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import {decodeKeyValue} from '../etcdserverpb/kv-codec.ts';
 import {backupV2} from './backup-v2.ts';
 import {readDb} from './db-file.ts';

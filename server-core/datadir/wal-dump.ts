@@ -1,10 +1,11 @@
 // server-core/datadir/wal-dump.ts: all records of a WAL, and the position from which it cannot be read.
 // etcd: tools/etcd-dump-logs, wal.OpenForRead and ReadAll. Nothing is repaired, and the limits of the releases are
 // ignored.
+
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {WIRE_VARINT, WireError, WireReader, wireTag} from '../../base/wire.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import type {Entry, HardState} from '../raftpb/types.ts';
 import {EMPTY_HARD_STATE} from '../raftpb/types.ts';
 import type {RecordPlace, SegmentBytes} from '../wal/decoder.ts';

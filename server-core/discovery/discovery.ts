@@ -7,10 +7,10 @@
 // v2-discovery.ts has the older protocol. Not modelled: DNS SRV records, and TLS.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import type {Fiber, MonotonicClock} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Fiber, MonotonicClock} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {parsePeerUrls} from '../membership/peer-urls.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 

@@ -2,10 +2,11 @@
 // discovery.etcd.io: `_config/size`, and a key for each member. The first `size` by creation are the cluster. 2.0 to 3.6.
 // etcd 2.3: discovery/discovery.go.
 // Not modelled: --discovery-proxy, and the texts of 2.1 for responses that are no JSON.
+
+import type {Fiber, MonotonicClock} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
-import type {Fiber, MonotonicClock} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';

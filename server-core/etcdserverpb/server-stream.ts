@@ -1,5 +1,5 @@
 // server-core/etcdserverpb/server-stream.ts: a streaming call as the server's side of it sees it, whatever carries it.
-import type {Fiber, Waitable} from '../../env/fiber.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
 
 /** A bidirectional call: requests come in, responses go out, either end may finish. */
 export interface ServerStream<Request, Response> {

@@ -2,8 +2,8 @@
 // etcd 3.0.5: lease/lessor.go Revoke, mvcc/kvstore.go restore, etcdserver/server.go applySnapshot.
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
 import type {LeaseBehaviours} from './behaviours.ts';
 import type {KeyDeleter} from './key-deleter.ts';
 import type {Lease} from './lease.ts';

@@ -2,8 +2,8 @@
 // what the source says.
 import {describe, expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {leaseRevokeRequest} from '../etcdserverpb/lease-messages.ts';
 import {putRequest} from '../etcdserverpb/types.ts';
 import {ERR_PERMISSION_DENIED, ERR_TIMEOUT_WAIT_APPLIED, ERR_USER_EMPTY} from '../rpctypes/errors.ts';

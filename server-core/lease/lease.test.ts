@@ -1,11 +1,11 @@
 // Common behaviour of the leases of all releases, and responses of real servers (known bugs: table of errors that are
 // equal on all four).
 import {describe, expect, test} from 'vitest';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
 import type {LeaseKeepAliveRequest, LeaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';
 import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import {leaseBehavioursOf} from './behaviours.ts';

@@ -4,9 +4,9 @@
 import type {Withdraw} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings} from '../../base/byte-string.ts';
+import {Signal} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {Signal} from '../../env/fiber.ts';
 import {compareLeaseIds} from './lease-id.ts';
 
 /** The expiry of a lease whose end is another member's business. */

@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {IGNORE_ACTS} from '../../base/act.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {Bench} from '../../sim/testing/run-fibers.ts';
 import type {LeaseCheckpoint, LeaseCheckpointRequest} from '../etcdserverpb/lease-messages.ts';
 import {MvccStore} from '../mvcc/store.ts';

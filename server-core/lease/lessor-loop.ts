@@ -1,8 +1,8 @@
 // server-core/lease/lessor-loop.ts: the primary's look, twice a second, for expired leases and due checkpoints. etcd: runLoop.
 // The loop sleeps over every look that would find nothing: it wakes on the 500 ms grid at the first point at which something is
 // due. What is seen of it is the same; a follower's loop, or one without leases, costs nothing.
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Task, Wait} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Task, Wait} from '../../base/env/fiber.ts';
 import type {LeaseCheckpoint} from '../etcdserverpb/lease-messages.ts';
 import type {Lessor} from './lessor.ts';
 import {LOOK_INTERVAL_US} from './lessor.ts';

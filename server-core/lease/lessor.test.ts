@@ -1,9 +1,9 @@
 // The lessor's finer points: checkpoints, the spread after a promotion, recovery, what a keep-alive's header says.
 import {describe, expect, test} from 'vitest';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
 import type {LeaseKeepAliveRequest, LeaseKeepAliveResponse} from '../etcdserverpb/lease-messages.ts';
 import {MvccStore} from '../mvcc/store.ts';
 import {TestBatch} from '../mvcc/testing/batch.ts';

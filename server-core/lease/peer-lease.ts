@@ -3,9 +3,9 @@
 // etcd: lease/leasehttp/http.go. Both ends are here. Requests are POSTs; other methods do not occur.
 // Not modelled: a request without its inner message, which crashes the real handler; no member sends one.
 import {toBytes} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
 import {WireError} from '../../base/wire.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {LeaseTimeToLiveRequest, LeaseTimeToLiveResponse} from '../etcdserverpb/lease-messages.ts';
 import {
   leaseInternalRequest,

@@ -2,9 +2,9 @@
 // lease calls in v3_server.go, revokeExpiredLeases and the checkpointer. `Caller` identifies the client for the host (a
 // token, a user); this part only forwards it.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {LeaseCheckpointRequest, LeaseGrantRequest, LeaseRevokeRequest} from '../etcdserverpb/lease-messages.ts';
 import type {ResponseHeader} from '../etcdserverpb/types.ts';
 import type {Answer, RpcError} from '../rpctypes/error.ts';

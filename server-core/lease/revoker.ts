@@ -1,9 +1,9 @@
 // server-core/lease/revoker.ts: the leader proposes the revokes of expired leases, and remaining TTLs for the log.
 // etcd: EtcdServer.revokeExpiredLeases, and the checkpointer of NewServer.
 import {assert} from '../../base/assert.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {Signal, until} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {Signal, until} from '../../env/fiber.ts';
 import {ERR_NOT_PRIMARY} from '../rpctypes/errors.ts';
 import type {Checkpointer} from './lessor.ts';
 import type {LeaseHost} from './ports.ts';

@@ -1,9 +1,9 @@
 // server-core/membership/backend-members.ts: membership, cluster version and downgrade job in the backend's buckets.
 // etcd: schema/membership.go (membership/store.go before 3.6). Keys are ids in hex without leading zeros. The batch lock is held.
 import {fromBytes, toBytes} from '../../base/byte-string.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, toMemberId} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {BatchTx} from '../backend/types.ts';
 import type {Member} from './member.ts';
 import {decodeMember, encodeMember, jsonBytes, jsonText} from './member.ts';

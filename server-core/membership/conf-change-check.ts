@@ -1,8 +1,9 @@
 // server-core/membership/conf-change-check.ts: is a membership change still valid when its entry is applied?
 // etcd: RaftCluster.ValidateConfigurationChange. Every member must come to the same result; a rejected change reaches
 // raft as one without effect.
+
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {ConfChange} from '../raftpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {

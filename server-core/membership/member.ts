@@ -5,10 +5,10 @@
 
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {toMemberId} from '../../base/ids.ts';
 import {remembered} from '../../base/remembered.ts';
-import {panic} from '../../env/program-panic.ts';
 import {goJsonString} from '../v2store/go-json.ts';
 
 /** membership.RaftAttributes: what raft needs. */

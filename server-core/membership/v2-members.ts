@@ -1,9 +1,9 @@
 // server-core/membership/v2-members.ts: membership in the v2 store, below /0. etcd: membership/storev2.go (store.go before 3.6).
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, toMemberId} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import {EcodeKeyNotFound, EcodeNodeExist, isV2Error, type V2Error} from '../v2store/errors.ts';
 import type {ShownNode} from '../v2store/node.ts';
 import type {V2StoreOptions} from '../v2store/options.ts';

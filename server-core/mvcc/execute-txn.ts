@@ -1,7 +1,7 @@
 // server-core/mvcc/execute-txn.ts: compare, then, else. etcd: server/etcdserver/txn/txn.go (Txn). Three passes: first
 // all comparisons, including those of nested transactions, read the store as it was before the transaction; then the
 // operations of the chosen branches are checked; only then are they executed, and from there on nothing may fail.
-import {panicUnless} from '../../env/program-panic.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {Compare, PutRequest, RangeRequest, RequestOp, ResponseOp, TxnRequest} from '../etcdserverpb/types.ts';
 import {NO_LEASE, revisionHeader, type TxnResponse} from '../etcdserverpb/types.ts';
 import {isRpcError, type RpcError} from '../rpctypes/error.ts';

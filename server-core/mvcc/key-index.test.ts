@@ -1,6 +1,6 @@
 // Generations of one key: what is seen at each revision, what compaction leaves, what a hash may count on.
 import {describe, expect, test} from 'vitest';
-import {ProgramPanic} from '../../env/program-panic.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';
 import {KeyIndex} from './key-index.ts';

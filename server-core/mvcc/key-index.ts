@@ -6,7 +6,7 @@
 // the generation's counters.
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {panicUnless} from '../../env/program-panic.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import type {RevisionSet} from './revision.ts';
 

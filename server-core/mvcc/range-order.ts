@@ -3,7 +3,7 @@
 // are equal to the real ones.
 
 import {compareByteStrings} from '../../base/byte-string.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {KeyValue, SortOrder, SortTarget} from '../etcdserverpb/types.ts';
 import type {GoSort} from './go-sort.ts';
 import {sortLikeGo} from './go-sort.ts';

@@ -1,7 +1,7 @@
 // server-core/mvcc/read-view.ts: the pairs of a key or a range at a revision. etcd: kvstore_txn.go (rangeKeys), kv.go (ReadView).
 import type {ReportAct} from '../../base/act.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {panicUnless} from '../../env/program-panic.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {ERR_COMPACTED, ERR_FUTURE_REVISION} from '../rpctypes/errors.ts';

@@ -1,6 +1,6 @@
 import {describe, expect, test} from 'vitest';
 import {hexOf, toBytes} from '../../base/byte-string.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {endOfMain, isTombstoneKey, mainOf, RevisionSet, revisionKey, subOf, tombstoneKey} from './revision.ts';
 
 test.each([

@@ -4,7 +4,7 @@
 // revision order.
 import type {ByteString} from '../../base/byte-string.ts';
 import {toBytes} from '../../base/byte-string.ts';
-import {panicUnless} from '../../env/program-panic.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 
 /** Length of a revision without the mark. */
 export const REVISION_SIZE = 17;

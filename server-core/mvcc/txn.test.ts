@@ -1,7 +1,7 @@
 // Transactions: the chosen branch, the visibility between operations, errors, and what the validation accepts.
 import {describe, expect, test} from 'vitest';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import {type LeaseId, toId64} from '../../base/ids.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import type {Compare, RangeRequest, RequestOp, TxnRequest} from '../etcdserverpb/types.ts';
 import {compare, deleteRangeRequest, NO_LEASE, putRequest, rangeRequest, txnRequest} from '../etcdserverpb/types.ts';
 import {isRpcError} from '../rpctypes/error.ts';

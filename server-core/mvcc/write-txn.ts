@@ -4,8 +4,8 @@
 import type {ReportAct} from '../../base/act.ts';
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import {panicUnless} from '../../env/program-panic.ts';
 import {encodeKeyValue} from '../etcdserverpb/kv-codec.ts';
 import type {KeyValue} from '../etcdserverpb/types.ts';
 import {NO_LEASE} from '../etcdserverpb/types.ts';

@@ -1,9 +1,9 @@
 // server-core/raft/config.ts: a configuration checked and made complete. etcd: Config.validate.
 
 import {IGNORE_ACTS} from '../../base/act.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import {LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD} from '../raftpb/types.ts';
 import type {Config, RaftDefects} from './types.ts';
 import {NO_LIMIT, SILENT_LOGGER} from './types.ts';

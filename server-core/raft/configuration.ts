@@ -1,8 +1,8 @@
 // server-core/raft/configuration.ts: how a member takes on a configuration, by a committed change or by a snapshot.
 // etcd: raft.applyConfChange, switchToConfig, restore.
 
+import {panic} from '../../base/env/program-panic.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {AnyConfChange} from '../raftpb/conf-change.ts';
 import {asConfChangeV2, confChangeProtocol} from '../raftpb/conf-change.ts';
 import {formatDecimalId} from '../raftpb/decimal-id.ts';

@@ -1,7 +1,7 @@
 // server-core/raft/inflights.ts: the appends under way to one follower, a window limited in messages and bytes.
 // The byte limit is soft: the message that crosses it still goes out. etcd: tracker.Inflights.
 import {assert} from '../../base/assert.ts';
-import {panicUnless} from '../../env/program-panic.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 
 const RING_SIZE_FIRST = 4;
 

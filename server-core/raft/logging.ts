@@ -1,5 +1,5 @@
 // server-core/raft/logging.ts: how raft reports that it cannot continue.
-import {panic} from '../../env/program-panic.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {RaftLogger} from './types.ts';
 import {LOG_PANIC} from './types.ts';
 

@@ -1,7 +1,7 @@
 // server-core/raft/memory-storage.ts: a Storage that keeps everything in memory, for servers (in addition to their WAL)
 // and tests.
 // etcd: raft.MemoryStorage. Guarantee: returned arrays never change.
-import {panic} from '../../env/program-panic.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {ConfState, Entry, HardState, Snapshot} from '../raftpb/types.ts';
 import {EMPTY_HARD_STATE, EMPTY_SNAPSHOT} from '../raftpb/types.ts';
 import {sliceLimited} from './entries.ts';

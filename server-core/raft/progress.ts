@@ -4,8 +4,8 @@
 // etcd: tracker.Progress.
 
 import {assert} from '../../base/assert.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
-import {panicUnless} from '../../env/program-panic.ts';
 import type {Inflights} from './inflights.ts';
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';

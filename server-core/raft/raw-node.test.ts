@@ -1,9 +1,9 @@
 // The rules of the Raft paper and thesis, one by one, on members that are driven by hand; and what RawNode guarantees.
 import {describe, expect, test} from 'vitest';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
 import {actsInto} from '../../base/testing/acts.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
 import {makeConfChange} from '../raftpb/conf-change.ts';
 import type {Entry, HardState, Message} from '../raftpb/types.ts';
 import {LOCAL_APPEND_THREAD, makeConfState, makeEntry, makeMessage} from '../raftpb/types.ts';

@@ -4,9 +4,9 @@
 // The getters are for checks from outside on every step: they allocate nothing and change nothing.
 
 import {assert} from '../../base/assert.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {AnyConfChange} from '../raftpb/conf-change.ts';
 import {confChangeProposal, makeConfChange} from '../raftpb/conf-change.ts';
 import type {ConfState, Entry, Message, MessageType} from '../raftpb/types.ts';

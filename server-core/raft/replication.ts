@@ -1,8 +1,8 @@
 // server-core/raft/replication.ts: what a leader sends to whom, and when an entry is committed.
 // etcd: raft.maybeSendAppend, maybeSendSnapshot, bcast*, appendEntry, maybeCommit.
 
+import {panic} from '../../base/env/program-panic.ts';
 import {formatId} from '../../base/ids.ts';
-import {panic} from '../../env/program-panic.ts';
 import type {Entry} from '../raftpb/types.ts';
 import {draftMessage, isEmptySnapshot, NO_ENTRIES} from '../raftpb/types.ts';
 import {payloadsSize} from './entries.ts';

@@ -1,9 +1,10 @@
 // server-core/rafthttp/payloads.ts: what members send to each other: one payload per frame. etcd uses HTTP here; the
 // relevant behaviour is which connection a message takes, what is checked before it may be used, and how large it is.
 // Payloads are shared by reference and never changed.
+
+import type {FileData} from '../../base/env/file-image.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
-import type {FileData} from '../../env/file-image.ts';
-import type {Connection, Frame} from '../../env/network.ts';
 import type {Message} from '../raftpb/types.ts';
 
 /** msgapp carries MsgApp only; message carries the rest and, when the other is down, MsgApp too. */

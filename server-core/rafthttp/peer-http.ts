@@ -1,11 +1,11 @@
 // server-core/rafthttp/peer-http.ts: plain requests between members on the peer port: /version, /members, /leases,
 // /downgrade/enabled and so on. etcd: etcdserver/api/etcdhttp/peer.go; each request opens a new connection here, which
 // costs one round trip more than a reused one.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import {frameOf, payloadOf} from './payloads.ts';
 
 export interface PeerHttpRequest {

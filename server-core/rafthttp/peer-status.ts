@@ -1,5 +1,5 @@
 // server-core/rafthttp/peer-status.ts: does the connection to one peer work, and since when. etcd: rafthttp/peer_status.go.
-import type {MonotonicClock} from '../../env/fiber.ts';
+import type {MonotonicClock} from '../../base/env/fiber.ts';
 
 export class PeerStatus {
   private readonly clock: MonotonicClock;

@@ -1,11 +1,11 @@
 // server-core/rafthttp/peer.ts: all that connects this member with one other: two streams each way, a pipeline and a
 // snapshot channel. etcd: rafthttp/peer.go. Messages may overtake each other only between these.
 
+import type {Fiber, FiberHandle} from '../../base/env/fiber.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber, FiberHandle} from '../../env/fiber.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection} from '../../env/network.ts';
-import {Channel} from '../../env/sync.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {StreamKind} from './payloads.ts';
 import {PeerStatus} from './peer-status.ts';

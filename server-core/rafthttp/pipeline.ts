@@ -2,13 +2,13 @@
 // rafthttp/pipeline.go. Four workers, each with a connection that it keeps, share a small buffer; they may overtake
 // each other.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Channel} from '../../env/sync.ts';
 import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
 import {frameOf, payloadOf} from './payloads.ts';

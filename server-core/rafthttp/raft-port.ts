@@ -1,9 +1,10 @@
 // server-core/rafthttp/raft-port.ts: the functions of the server that the transport uses. etcd: rafthttp.Raft, and the
 // parts of Transport that are the same for all peers.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {PeerHeader} from './payloads.ts';
 import type {PeerHttpHandler} from './peer-http.ts';

@@ -1,13 +1,13 @@
 // server-core/rafthttp/snapshot-sender.ts: a snapshot message followed by the whole database, on a separate connection.
 // etcd: rafthttp/snapshot_sender.go. The receiver stores the database before raft processes the snapshot.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
 import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
 import {frameOf, payloadOf} from './payloads.ts';

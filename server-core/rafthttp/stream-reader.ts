@@ -2,14 +2,14 @@
 // streamReader. It connects to the peer, requests the stream and passes messages to raft; ten attempts a second at
 // most. Forwarded proposals have a separate queue, because they may have to wait for a leader.
 
+import type {Fiber, FiberHandle} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
+import type {PeerMeasures} from '../../base/env/measures.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import type {Channel} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber, FiberHandle} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
-import type {PeerMeasures} from '../../env/measures.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import type {Channel} from '../../env/sync.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {StreamKind} from './payloads.ts';
 import {frameOf, payloadOf, streamedSizeOf} from './payloads.ts';

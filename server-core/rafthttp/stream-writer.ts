@@ -2,15 +2,15 @@
 // streamWriter. The peer opens the connection; it is attached here and replaces the previous one. Messages wait in a
 // bounded buffer; if the connection breaks, they are lost and raft is notified. A quiet link has its own heartbeat.
 
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select, sleepUs} from '../../base/env/fiber.ts';
+import type {PeerMeasures} from '../../base/env/measures.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
+import {Channel} from '../../base/env/sync.ts';
+import {Ticker} from '../../base/env/ticker.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select, sleepUs} from '../../env/fiber.ts';
-import type {PeerMeasures} from '../../env/measures.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
-import {Channel} from '../../env/sync.ts';
-import {Ticker} from '../../env/ticker.ts';
 import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
 import {frameOf, streamedSizeOf} from './payloads.ts';

@@ -1,10 +1,10 @@
 // Two members' transports: the path of messages, what survives a reset, and which requests are rejected.
 import {expect, test} from 'vitest';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
 import {toId64, toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import type {Message, MessageType} from '../raftpb/types.ts';
 import {makeMessage} from '../raftpb/types.ts';

@@ -1,12 +1,12 @@
 // server-core/rafthttp/transport.ts: the member's side of the network between members: its peers, and what they dial.
 // etcd: rafthttp/transport.go and http.go.
 
+import type {Fiber, FiberHandle} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Connection, Listener} from '../../base/env/network.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Fiber, FiberHandle} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Connection, Listener} from '../../env/network.ts';
 import {messageSize} from '../raftpb/codec.ts';
 import type {Message} from '../raftpb/types.ts';
 import type {PeerHeader} from './payloads.ts';

@@ -1,6 +1,6 @@
 // server-core/release/flags.ts: the command line of etcd 0.4 to 3.7: which release has which flag, and what a value of it must look like.
 // Modelled: the set of flags of every release, mid-branch additions included, as `newConfig` and `AddFlags` of its source define them.
-// Not here: commands/upgrade/config/ reads configuration files, and cluster/setup/environment.ts reads environment variables.
+// Not here: deployment/config/ reads configuration files, and cluster/setup/environment.ts reads environment variables.
 import {isIn} from './ledger/release-set.ts';
 import {isOf0} from './release.ts';
 

@@ -2,9 +2,9 @@
 // etcd 0.4: server/server.go, server/v2/. Texts are those of net/http where etcd leaves them to it.
 // Not modelled: /v2/speedTest, /debug, CORS.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
 import {versionOf} from '../release/release.ts';
 import type {HttpHeaders, HttpRequest, HttpResponse, HttpSink} from '../v2api/http.ts';
 import {HttpForm, jsonResponse, NOT_FOUND, pathOf, plainResponse} from '../v2api/http.ts';

@@ -1,7 +1,7 @@
 // server-core/server-v0/cluster-client.ts: the requests of a member of etcd 0.4 to others before it joins them. etcd 0.4: server/client.go.
 import {addressOf} from '../../base/address.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {ClusterSettings, Joiner} from './commands.ts';
 import {joinCommand, STORE_VERSION} from './commands.ts';
 import type {Limits, PeerClient, PeerReply, PeerRequest} from './peer-client.ts';

@@ -2,7 +2,7 @@
 // etcd 0.4: store/v2/*_command.go, server/join_command.go, remove_command.go, set_cluster_config_command.go.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import {panic} from '../../env/program-panic.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import {goJsonString, goTime, parseGoTime, ZERO_TIME} from '../v2store/go-json.ts';
 import type {GoraftCommand} from './goraft/raft.ts';
 

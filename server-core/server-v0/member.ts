@@ -3,12 +3,12 @@
 
 import {addressOf} from '../../base/address.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
+import {Ticker} from '../../base/env/ticker.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
-import {Ticker} from '../../env/ticker.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';
 import type {V2Error} from '../v2store/errors.ts';

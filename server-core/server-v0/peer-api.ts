@@ -2,11 +2,11 @@
 // etcd 0.4: server/peer_server_handlers.go. Not modelled: /upgrade, which finds no newer version of the store.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import type {Connection, Listener} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import type {Connection, Listener} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import {errorResponse} from '../v2api/key-error.ts';
 import {isV2Error, v2Error} from '../v2store/errors.ts';
 import type {MachineEntry} from './cluster-client.ts';

@@ -1,11 +1,11 @@
 // server-core/server-v0/peer-client.ts: HTTP between members of etcd 0.4. Connections are kept, and one that took too long is closed. The frames are those of
 // plain requests between newer members, so each side understands that the other is none of its kind.
 // etcd 0.4: server/transporter.go, server/client.go; go-httpclient.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import type {RaftReply, RaftRequest} from './goraft/messages.ts';
 
 export interface PeerRequest {

@@ -2,7 +2,7 @@
 // Not modelled: the order of the members, which is that of a Go map. They come by name.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import {panic} from '../../env/program-panic.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {V2Error} from '../v2store/errors.ts';
 import {isV2Error} from '../v2store/errors.ts';
 import type {ShownNode} from '../v2store/node.ts';

@@ -1,6 +1,6 @@
 // server-core/server-v0/requests.ts: what both client APIs of etcd 0.4 do with a request. etcd 0.4: server/server.go: Dispatch, pkg/http, store/ttl.go.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {HttpForm, HttpRequest, HttpResponse} from '../v2api/http.ts';
 import {plainResponse, redirected} from '../v2api/http.ts';
 import {errorResponse} from '../v2api/key-error.ts';

@@ -1,11 +1,12 @@
 // server-core/server-v0/server.ts: one process of etcd 0.4: a voting member, or a standby that sends clients to the leader and waits for a free place.
 // etcd 0.4: etcd/etcd.go, server/standby_server.go.
+
+import {readWholeFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {select, sleepUs} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {readWholeFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {select, sleepUs} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {HttpRequest, HttpResponse} from '../v2api/http.ts';
 import {errorResponse} from '../v2api/key-error.ts';

@@ -1,7 +1,7 @@
 // server-core/server-v0/stats.ts: what a member of etcd 0.4 counts of raft's appends. etcd 0.4: server/raft_server_stats.go, raft_follower_stats.go. Latencies are zero, as in
 // newer members here.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Clock} from '../../env/env.ts';
+import type {Clock} from '../../base/env/env.ts';
 import {AppendRate, durationText, followerJson, timeText} from '../v2api/raft-stats.ts';
 import {goJsonString} from '../v2store/go-json.ts';
 

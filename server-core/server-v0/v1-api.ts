@@ -1,7 +1,7 @@
 // server-core/server-v0/v1-api.ts: the first API of etcd, which 0.4 still serves: one key at a time, and no directories but in lists. etcd 0.4: server/v1/, store/response_v1.go.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import type {HttpRequest, HttpResponse, HttpSink} from '../v2api/http.ts';
 import {HttpForm, plainResponse} from '../v2api/http.ts';
 import {errorResponse} from '../v2api/key-error.ts';

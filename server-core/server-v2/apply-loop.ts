@@ -1,12 +1,12 @@
 // server-core/server-v2/apply-loop.ts: applies committed entries and received snapshots to the v2 store, which is all that etcd 2.x has.
 // etcd 2.3: server.go applyAll, applySnapshot, applyEntries, apply, applyConfChange.
 import {assert} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Wait} from '../../base/env/fiber.ts';
+import {Signal, sleepUs, until} from '../../base/env/fiber.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Wait} from '../../env/fiber.ts';
-import {Signal, sleepUs, until} from '../../env/fiber.ts';
-import {panicUnless} from '../../env/program-panic.ts';
 import type {EntryRequest} from '../etcdserverpb/v2-request.ts';
 import {decodeEntryRequest} from '../etcdserverpb/v2-request.ts';
 import type {Cluster} from '../membership/cluster.ts';

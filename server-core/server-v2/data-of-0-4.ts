@@ -4,12 +4,12 @@
 import type {ReportAct} from '../../base/act.ts';
 import {must} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Disk} from '../../base/env/disk.ts';
+import {readWholeFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Id64, MemberId} from '../../base/ids.ts';
 import {formatId, toId64} from '../../base/ids.ts';
-import type {Disk} from '../../env/disk.ts';
-import {readWholeFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import {encodeV2Request, v2Request} from '../etcdserverpb/v2-request.ts';
 import {memberIdOf} from '../membership/identity.ts';

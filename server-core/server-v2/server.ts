@@ -1,10 +1,10 @@
 // server-core/server-v2/server.ts: one member of etcd 2.0 to 2.3: raft, its log, and the v2 store. There is no database, and no v3 API.
 // etcd 2.3: etcdserver.NewServer, Start, run.
 import {InvariantError, must} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {switchesOf} from '../release/ledger/change.ts';

@@ -1,8 +1,8 @@
 // server-core/server/apply-queue.ts: what the raft loop hands to the apply loop, and how the two wait for each other.
 // etcd: toApply with its notifyc and raftAdvancedC.
-import type {Task, Waitable} from '../../env/fiber.ts';
-import {Signal} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Task, Waitable} from '../../base/env/fiber.ts';
+import {Signal} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {Member} from '../membership/member.ts';
 import type {Entry, Snapshot} from '../raftpb/types.ts';
 import type {RpcError} from '../rpctypes/error.ts';

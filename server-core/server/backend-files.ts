@@ -1,8 +1,8 @@
 // server-core/server/backend-files.ts: where a member's files lie, and how its database is opened. etcd: server/storage/backend.go, datadir.
-import type {Disk} from '../../env/disk.ts';
-import {DiskFault} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Disk} from '../../base/env/disk.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Backend, BackendOptions} from '../backend/backend.ts';
 import {openBackend, qualifyBackend, replaceWithSnapshot} from '../backend/backend.ts';
 import {BackendError} from '../backend/backend-error.ts';

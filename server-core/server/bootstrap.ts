@@ -3,8 +3,8 @@
 // Modelled: a new cluster from --initial-cluster or discovery, joining a running one, and the restart from WAL, snapshot and
 // database, also with --force-new-cluster, with repair of a torn WAL and the checks that make a release reject another one's files.
 
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Backend} from '../backend/backend.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {switchesOf} from '../release/ledger/change.ts';

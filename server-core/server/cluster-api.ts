@@ -4,12 +4,12 @@
 // leader can check whether a learner is ready, so a follower forwards a promotion over HTTP.
 import {addressOf} from '../../base/address.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
+import type {Cell} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
-import type {Cell} from '../../env/sync.ts';
 import type {GuardedCall} from '../auth/behaviours.ts';
 import type {
   MemberAddRequest,

@@ -2,13 +2,13 @@
 // membership changes. Up to 3.5 the first two go as v2 requests. etcd: publish, publishV3, updateClusterVersion, configure.
 
 import {must} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, until} from '../../base/env/fiber.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import type {Id64} from '../../base/ids.ts';
 import {toId64} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, until} from '../../env/fiber.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Promised} from '../../env/sync.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import {encodeV2Request, v2Request} from '../etcdserverpb/v2-request.ts';
 import type {MembershipBehaviours} from '../membership/behaviours.ts';

@@ -1,10 +1,10 @@
 // server-core/server/cluster-service.ts: all parts of a member that concern the cluster itself: the Cluster service,
 // downgrades, the version monitor, publishing, and the responses about it over plain HTTP.
 import {fromUtf8Text} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
+import type {Cell} from '../../base/env/sync.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
-import type {Cell} from '../../env/sync.ts';
 import type {DowngradeRequest, DowngradeResponse} from '../etcdserverpb/maintenance-messages.ts';
 import type {ResponseHeader} from '../etcdserverpb/types.ts';
 import type {DowngradeInfo} from '../membership/backend-members.ts';

@@ -1,8 +1,8 @@
 // Members in a small world: responses to clients, data after a restart, how a slow follower catches up, and who must
 // not respond.
 import {describe, expect, test} from 'vitest';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {Direction} from '../../sim/network.ts';
 import {World} from '../../sim/world.ts';
 import {etcdProgram} from '../api/etcd-program.ts';

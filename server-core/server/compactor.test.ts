@@ -1,9 +1,9 @@
 // When each mode of the auto-compactor requests a compaction, and for which revision: with a host that only records,
 // and with complete members.
 import {describe, expect, test} from 'vitest';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {Signal, sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {Signal, sleepUs} from '../../base/env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {type Answer, rpcError} from '../rpctypes/error.ts';
 import {ERR_COMPACTED} from '../rpctypes/errors.ts';

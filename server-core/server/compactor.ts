@@ -1,9 +1,9 @@
 // server-core/server/compactor.ts: the leader compacts by itself, by age or by count. etcd: api/v3compactor (3.3: compactor).
 // Both modes run on every member and act while it leads. `periodic` looks ten times in a period of up to an hour, and compacts
 // to the revision it saw one retention and one look ago; `revision` looks every five minutes.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {CompactionRequest} from '../etcdserverpb/types.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';

@@ -1,6 +1,6 @@
 // server-core/server/consistent-index.ts: the last entry that the backend completely contains, in memory and as stored
 // with the data. etcd: cindex, backend hooks; mvcc saveIndex up to 3.4.
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Backend} from '../backend/backend.ts';
 import type {BatchTx} from '../backend/types.ts';
 import type {ConfState} from '../raftpb/types.ts';

@@ -2,7 +2,7 @@
 // v3_server.go Downgrade, version/version.go; etcdhttp/peer.go. Permissions are checked before. The leader's side of a
 // job is in version-monitor.ts.
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {DowngradeRequest, DowngradeResponse} from '../etcdserverpb/maintenance-messages.ts';
 import type {ResponseHeader} from '../etcdserverpb/types.ts';
 import {NO_DOWNGRADE} from '../membership/backend-members.ts';

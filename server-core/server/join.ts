@@ -2,10 +2,10 @@
 // starts: --initial-cluster-state existing. etcd: bootstrapExistingClusterNoWAL (NewServer before 3.6),
 // GetClusterFromRemotePeers, ValidateClusterAndAssignIDs, isCompatibleWithCluster.
 import {addressOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {ClusterId} from '../../base/ids.ts';
 import {formatId, toId64} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {MembershipBehaviours} from '../membership/behaviours.ts';
 import type {Member} from '../membership/member.ts';
 import {ServerEnded} from '../membership/process-end.ts';

@@ -1,9 +1,9 @@
 // server-core/server/kv-api.ts: the KV service: checks, reads, proposals. etcd 3.6: v3rpc/key.go, v3_server.go.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {NEVER, until} from '../../env/fiber.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {NEVER, until} from '../../base/env/fiber.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
 import type {RangeChunk} from '../etcdserverpb/kv-messages.ts';
 import type {
   CompactionRequest,

@@ -1,7 +1,7 @@
 // server-core/server/last-lines.ts: what etcd prints when it ends itself: the line of its logger, and the text of Go's panic.
 // etcd: etcdmain.startEtcdOrProxyV2 for errors at start; the callers of lg.Fatal and lg.Panic (plog.Fatalf, plog.Panicf up to 3.4).
-import {DiskFault} from '../../env/disk.ts';
-import {isSimulatedFailure, NIL_POINTER, ProgramPanic} from '../../env/program-panic.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import {isSimulatedFailure, NIL_POINTER, ProgramPanic} from '../../base/env/program-panic.ts';
 import {BackendError} from '../backend/backend-error.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {isSince} from '../release/release.ts';

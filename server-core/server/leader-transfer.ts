@@ -1,9 +1,10 @@
 // server-core/server/leader-transfer.ts: leadership is handed to a chosen member: on demand, and before an orderly stop.
 // etcd: EtcdServer.MoveLeader, TryTransferLeadershipOnShutdown (TransferLeadership up to 3.5), longestConnected.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, sleepUs} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, sleepUs} from '../../env/fiber.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import type {Member} from '../membership/member.ts';
 import type {Transport} from '../rafthttp/transport.ts';

@@ -1,11 +1,12 @@
 // server-core/server/leadership.ts: the current leader as seen by a member, and the timeout error that this explains.
 // etcd: server.go leadTimeMu and parseProposeCtxErr; etcdserver/cluster_util.go isConnectedToQuorumSince.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import type {Transport} from '../rafthttp/transport.ts';
 import type {RpcError} from '../rpctypes/error.ts';

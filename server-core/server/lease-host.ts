@@ -1,12 +1,12 @@
 // server-core/server/lease-host.ts: the server's interface for the Lease service: raft, the leader and the auth store.
 // etcd: the parts of EtcdServer that LeaseRenew, LeaseTimeToLive, revokeExpiredLeases and ensureLeadership use.
 import {addressOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select, sleepUs} from '../../base/env/fiber.ts';
+import type {Cell} from '../../base/env/sync.ts';
 import type {LeaseId, MemberId} from '../../base/ids.ts';
 import {idFromWords, idToWords, NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select, sleepUs} from '../../env/fiber.ts';
-import type {Cell} from '../../env/sync.ts';
 import type {AuthStore} from '../auth/store.ts';
 import {leaseBehavioursOf} from '../lease/behaviours.ts';
 import {handlePeerLease} from '../lease/peer-lease.ts';

@@ -1,7 +1,7 @@
 // Beginnings and ends of members: an orderly stop, a cluster forced into one member, a member that was here before.
 import {describe, expect, test} from 'vitest';
+import {until} from '../../base/env/fiber.ts';
 import {toMemberId} from '../../base/ids.ts';
-import {until} from '../../env/fiber.ts';
 import {clientFrame} from '../api/payloads.ts';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import {watchCreateRequest, watchRequest} from '../etcdserverpb/watch-messages.ts';

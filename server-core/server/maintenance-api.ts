@@ -4,11 +4,11 @@
 // its errors are returned unchanged, because the real service does not translate them.
 import {sha256} from '@noble/hashes/sha2.js';
 import {fromUtf8Text} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {bytesOf} from '../../base/env/file-image.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {bytesOf} from '../../env/file-image.ts';
 import type {GuardedCall} from '../auth/behaviours.ts';
 import type {
   AlarmMember,

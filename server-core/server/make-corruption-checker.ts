@@ -1,7 +1,8 @@
 // server-core/server/make-corruption-checker.ts: connects the corruption checks to a server, and to the port on which
 // peers request hashes.
+
+import type {Env} from '../../base/env/env.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
 import type {CorruptionHost} from '../corruption/checker.ts';
 import {CorruptionChecker} from '../corruption/checker.ts';
 import {HASH_KV_CALL, HASH_KV_PATH, handleHashKv} from '../corruption/peer-hash.ts';

@@ -1,11 +1,11 @@
 // server-core/server/membership-changes.ts: how an applied membership change reaches the member list and the connections to the others.
 // etcd: EtcdServer.applyConfChange, after its validation.
 import {addressOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
+import {panicUnless} from '../../base/env/program-panic.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
-import {panicUnless} from '../../env/program-panic.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import {contextOf} from '../membership/conf-change-check.ts';
 import {decodeConfChangeContext, decodeMember} from '../membership/member.ts';

@@ -1,8 +1,9 @@
 // server-core/server/own-removal.ts: a member that removes itself may never hear that it has succeeded. The leader closes
 // its streams when it applies the removal, and can do so before it has written the new commit index to them. The member
 // then learns of its removal when it dials again, and its caller gets "server stopped". etcd: EtcdServer.configure, peer.stop.
+
+import type {Chooser} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Chooser} from '../../env/fiber.ts';
 import type {Ready} from '../raft/types.ts';
 import {decodeConfChange} from '../raftpb/conf-change-codec.ts';
 import type {Message} from '../raftpb/types.ts';

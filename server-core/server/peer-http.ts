@@ -1,5 +1,5 @@
 // server-core/server/peer-http.ts: what a member answers to plain requests on its peer port, by path. etcd: etcdhttp/peer.go.
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {PeerHttpHandler, PeerHttpReply, PeerHttpRequest} from '../rafthttp/peer-http.ts';
 import {NOT_FOUND} from '../rafthttp/peer-http.ts';
 

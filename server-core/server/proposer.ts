@@ -1,12 +1,12 @@
 // server-core/server/proposer.ts: a request into raft and its outcome back. etcd: v3_server.go processInternalRaftRequestOnce.
 
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
-import type {Measures} from '../../env/measures.ts';
-import {measuresOf} from '../../env/measures.ts';
-import type {Promised} from '../../env/sync.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
+import type {Measures} from '../../base/env/measures.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import type {Promised} from '../../base/env/sync.ts';
 import type {RaftRequestBody} from '../etcdserverpb/raft-request.ts';
 import {encodeInternalRaftRequest, raftRequest} from '../etcdserverpb/raft-request.ts';
 import type {ResponseHeader} from '../etcdserverpb/types.ts';

@@ -1,7 +1,7 @@
 // etcd's command line by release: the resulting options, rejected flags, and flags that are not simulated.
 import {describe, expect, test} from 'vitest';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {InputError} from '../../base/input-error.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {putRequest, rangeRequest, txnRequest} from '../etcdserverpb/types.ts';
 import {ServerEnded} from '../membership/process-end.ts';

@@ -6,9 +6,9 @@
 // Guarantee: none of them is ignored; each is an InputError with its name.
 
 import {must} from '../../base/assert.ts';
+import {NIL_POINTER} from '../../base/env/program-panic.ts';
 import {InputError} from '../../base/input-error.ts';
 import {nearestNames} from '../../base/nearest.ts';
-import {NIL_POINTER} from '../../env/program-panic.ts';
 import {
   EXPERIMENTAL,
   featureGatesOf,

@@ -1,14 +1,14 @@
 // server-core/server/raft-core.ts: what every member from 2.0 on consists of, whatever it stores: raft and its loop, the connections to the
 // others, who leads, and who waits for which request. etcd: raftNode, rafthttp.Transport and their use in EtcdServer.
 import {addressOf} from '../../base/address.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, FiberHandle, Waitable} from '../../base/env/fiber.ts';
+import {select, until} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
+import type {Channel} from '../../base/env/sync.ts';
+import {Cell} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, FiberHandle, Waitable} from '../../env/fiber.ts';
-import {select, until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
-import type {Channel} from '../../env/sync.ts';
-import {Cell} from '../../env/sync.ts';
 import type {Cluster} from '../membership/cluster.ts';
 import type {MemoryStorage} from '../raft/memory-storage.ts';
 import type {RawNode} from '../raft/raw-node.ts';

@@ -1,10 +1,10 @@
 // WAL and snapshot files together: the start of a member that crashed between the two writes, in each order in which
 // releases save them.
 import {describe, expect, test} from 'vitest';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {NEVER, sleepUs} from '../../base/env/fiber.ts';
 import {toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {NEVER, sleepUs} from '../../env/fiber.ts';
 import {makeConfState} from '../raftpb/types.ts';
 import {purgeOnce} from '../wal/purge.ts';
 import {runOn, TEST_METADATA, testEntry, testState, testWorld} from '../wal/testing/wal.ts';

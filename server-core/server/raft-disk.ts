@@ -1,9 +1,9 @@
 // server-core/server/raft-disk.ts: where the raft loop stores what raft wants stored: WAL and snapshot files together.
 // etcd 3.6: server/storage/storage.go.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {NEVER, until} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {NEVER, until} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {Entry, HardState, Snapshot} from '../raftpb/types.ts';
 import type {Snapshotter} from '../snap/snapshotter.ts';

@@ -1,7 +1,7 @@
 // server-core/server/raft-files.ts: WAL and snapshots of a data directory, found, opened or made. etcd: bootstrap.go.
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {NEVER} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {NEVER} from '../../base/env/fiber.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import type {Snapshot} from '../raftpb/types.ts';
 import {EMPTY_CONF_STATE} from '../raftpb/types.ts';

@@ -3,13 +3,13 @@
 // as in etcd. The leader sends before it stores (thesis 10.2.1); all others store first.
 import type {Withdraw} from '../../base/act.ts';
 import {InvariantError} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Wait} from '../../base/env/fiber.ts';
+import {after, Signal, select} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
+import {Ticker} from '../../base/env/ticker.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Wait} from '../../env/fiber.ts';
-import {after, Signal, select} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
-import {Ticker} from '../../env/ticker.ts';
 import type {MemoryStorage} from '../raft/memory-storage.ts';
 import type {RawNode} from '../raft/raw-node.ts';
 import type {ReadState, Ready} from '../raft/types.ts';

@@ -2,12 +2,12 @@
 // running cluster, or with what WAL and snapshot hold. What a member stores otherwise is the matter of bootstrap.ts and, for 2.x, of server-v2/.
 import {must} from '../../base/assert.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import type {ClusterId, Id64, MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import {WIRE_VARINT, WireReader, WireWriter, wireTag} from '../../base/wire.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import type {BatchTx} from '../backend/types.ts';
 import type {DiscoveryOptions, DiscoveryService, FoundMember} from '../discovery/discovery.ts';
 import {discoverCluster} from '../discovery/discovery.ts';

@@ -1,7 +1,7 @@
 // server-core/server/range-stream.ts: KV.RangeStream: a range in chunks, all of one revision. etcd 3.7: v3_server.go rangeStream.
 // The first chunk has ten pairs; the next ones grow and shrink so that each comes near to --max-request-bytes.
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {RangeChunk} from '../etcdserverpb/kv-messages.ts';
 import {rangeResponseMessage} from '../etcdserverpb/kv-messages.ts';
 import type {RangeRequest, RangeResponse, ResponseHeader} from '../etcdserverpb/types.ts';

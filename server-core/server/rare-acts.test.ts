@@ -1,7 +1,7 @@
 // The acts of known bugs that have no case, each with the bug and with its fix. `known-bugs verify` checks the others.
 import {afterEach, expect, test, vi} from 'vitest';
+import {NEVER} from '../../base/env/fiber.ts';
 import {toMemberId} from '../../base/ids.ts';
-import {NEVER} from '../../env/fiber.ts';
 import {saveBackendMember} from '../membership/backend-members.ts';
 import {ServerEnded} from '../membership/process-end.ts';
 import {makeMessage} from '../raftpb/types.ts';

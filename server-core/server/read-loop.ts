@@ -1,13 +1,13 @@
 // server-core/server/read-loop.ts: linearizable reads by ReadIndex. etcd 3.6: v3_server.go, linearizableReadLoop. Thesis 6.4.
 // One round answers every read that waits when it begins; a read that arrives later joins the next round.
 import {bigEndian, equalBytes} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, NEVER, Signal, select, until} from '../../base/env/fiber.ts';
+import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
+import type {Cell} from '../../base/env/sync.ts';
+import {Promised} from '../../base/env/sync.ts';
 import {idToWords} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, NEVER, Signal, select, until} from '../../env/fiber.ts';
-import {NIL_POINTER, panic} from '../../env/program-panic.ts';
-import type {Cell} from '../../env/sync.ts';
-import {Promised} from '../../env/sync.ts';
 import type {RpcError} from '../rpctypes/error.ts';
 import {ERR_LEADER_CHANGED, ERR_TIMEOUT} from '../rpctypes/errors.ts';
 import type {ServerBehaviours} from './behaviours.ts';

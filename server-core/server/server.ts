@@ -1,10 +1,11 @@
 // server-core/server/server.ts: one etcd member: makes its parts from what the disk holds and runs their loops.
 // etcd 3.6: etcdserver.NewServer, Start, run. What belongs together lives in parts of its own; this file wires them.
+
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import {Cell} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import {Cell} from '../../env/sync.ts';
 import type {CorruptionChecker} from '../corruption/checker.ts';
 import {runLessor} from '../lease/lessor-loop.ts';
 import type {LeaseHost} from '../lease/ports.ts';

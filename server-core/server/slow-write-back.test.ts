@@ -1,6 +1,6 @@
 // etcd holds the lock of its read buffer at these failpoints.
 import {expect, test} from 'vitest';
-import {sleepUs} from '../../env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {putRequest, rangeRequest} from '../etcdserverpb/types.ts';
 import {Lab, three} from './testing/lab.ts';
 

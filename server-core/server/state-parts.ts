@@ -2,9 +2,9 @@
 // etcd: EtcdServer's lessor, authStore and watchable kv, as created in NewServer. Each part uses the server only
 // through a port, which is implemented here.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {LeaseId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {applyAuth} from '../auth/apply.ts';
 import {checkApply} from '../auth/apply-checks.ts';
 import type {AuthBehaviours, GuardedCall} from '../auth/behaviours.ts';

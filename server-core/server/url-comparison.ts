@@ -2,10 +2,10 @@
 // etcd: netutil.URLStringsEqual, resolveURL. Each name has an address of its own here, so different names never match.
 import {addressOf, hostOf} from '../../base/address.ts';
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {sleepUs} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {sleepUs} from '../../env/fiber.ts';
 import type {Switches} from '../release/ledger/change.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {ERA_CHANGES} from '../release/ledger/era.ts';

@@ -1,6 +1,7 @@
 // server-core/server/waiters.ts: who waits for which request to be applied. etcd: pkg/wait.
+
+import {Promised} from '../../base/env/sync.ts';
 import type {Id64} from '../../base/ids.ts';
-import {Promised} from '../../env/sync.ts';
 
 export class Waiters {
   private readonly byId = new Map<Id64, Promised<unknown>>();

@@ -2,11 +2,11 @@
 // etcd 3.6: server/etcdserver/api/snap (snapshotter.go, db.go), snappb.
 // Guarantee: an incomplete file is never loaded; it is renamed to `.broken`.
 import {crc32c} from '../../base/crc32c.ts';
+import {DiskFault, readWholeFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import {WIRE_BYTES, WIRE_VARINT, WireError, WireReader, WireWriter, wireTag} from '../../base/wire.ts';
-import {DiskFault, readWholeFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {FileData} from '../../env/file-image.ts';
 import {decodeSnapshot, encodeSnapshot} from '../raftpb/codec.ts';
 import {skipUnknown} from '../raftpb/conf-change-codec.ts';
 import type {Snapshot} from '../raftpb/types.ts';

@@ -1,7 +1,7 @@
 // server-core/v2api/auth-api.ts: /v2/auth: users, roles and whether they count. etcd: api/v2http/client_auth.go.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {formatId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {goJsonString} from '../v2store/go-json.ts';
 import {cleanPath} from '../v2store/store.ts';
 import type {V2Access} from './access.ts';

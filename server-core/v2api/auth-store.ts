@@ -2,7 +2,7 @@
 // store, so a permission that was revoked remains valid at a member that lags. etcd: api/v2auth (auth/ up to 3.3).
 import type {ByteString} from '../../base/byte-string.ts';
 import {toBytes} from '../../base/byte-string.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {hashPassword, isPasswordOf} from '../auth/passwords.ts';
 import type {V2Error} from '../v2store/errors.ts';
 import {EcodeKeyNotFound, EcodeNodeExist, isV2Error} from '../v2store/errors.ts';

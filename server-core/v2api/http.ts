@@ -1,7 +1,7 @@
 // server-core/v2api/http.ts: HTTP requests and responses as Go's net/http treats them: paths, forms, numbers, errors in plain text.
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
 import {fromBase64} from '../auth/passwords.ts';
 
 /** By name in lower case. */

@@ -1,9 +1,9 @@
 // server-core/v2api/keys.ts: /v2/keys: reads, writes, long polling and streams. etcd: api/v2http/client.go: keysHandler.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import {formatId} from '../../base/ids.ts';
 import type {Random} from '../../base/random.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import type {V2Error} from '../v2store/errors.ts';
 import {isV2Error, v2Error} from '../v2store/errors.ts';

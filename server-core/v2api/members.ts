@@ -1,8 +1,8 @@
 // server-core/v2api/members.ts: /v2/members and /v2/machines. etcd: api/v2http/client.go: membersHandler, machinesHandler.
 import type {ByteString} from '../../base/byte-string.ts';
 import {compareByteStrings, fromUtf8Text} from '../../base/byte-string.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {formatId, toMemberId} from '../../base/ids.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {goJsonString} from '../v2store/go-json.ts';
 import type {V2Access} from './access.ts';
 import {answerError, httpError} from './auth-error.ts';

@@ -1,9 +1,9 @@
 // server-core/v2api/port.ts: the border between the HTTP side of the v2 API and a server, of 2.0 to 2.3 or of 3.0 to 3.5.
 import type {ByteString} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {ClusterId, MemberId} from '../../base/ids.ts';
 import type {Random} from '../../base/random.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {V2Request} from '../etcdserverpb/v2-request.ts';
 import {v2Request} from '../etcdserverpb/v2-request.ts';
 import type {V2Error} from '../v2store/errors.ts';

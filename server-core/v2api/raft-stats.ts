@@ -2,10 +2,10 @@
 // (stats/ up to 3.3). Sizes are those of the entries; sending takes no time here, so all latencies are zero.
 
 import {fromUtf8Text} from '../../base/byte-string.ts';
+import type {Clock} from '../../base/env/env.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {formatId, NO_MEMBER} from '../../base/ids.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Clock} from '../../env/env.ts';
 import type {Message} from '../raftpb/types.ts';
 import {goJsonString, goTime} from '../v2store/go-json.ts';
 

@@ -1,5 +1,5 @@
 // server-core/v2api/v2-api.ts: the v2 API of one server: every path below /v2. etcd: api/v2http/client.go: handleV2.
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {cleanPath} from '../v2store/store.ts';
 import {V2Access} from './access.ts';
 import {AUTH_PREFIX, V2AuthApi} from './auth-api.ts';

@@ -4,7 +4,7 @@
 
 import type {ByteString} from '../../base/byte-string.ts';
 import {fromUtf8Text} from '../../base/byte-string.ts';
-import {panic} from '../../env/program-panic.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {HistoryState, V2Action, V2Event, V2Stats} from './events.ts';
 import {STAT_NAMES} from './events.ts';
 import {goJsonString, goTime, parseGoTime, ZERO_TIME} from './go-json.ts';

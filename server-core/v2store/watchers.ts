@@ -1,8 +1,8 @@
 // server-core/v2store/watchers.ts: who waits for changes of which key. etcd: v2store/watcher.go, watcher_hub.go.
 // Each notification of etcd is one here, also where that gives a stream the removal of its key twice.
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Waitable} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {V2Event} from './events.ts';
 
 export interface V2WatchOptions {

@@ -1,7 +1,7 @@
 // server-core/version/bodies.ts: what members report about versions and members over plain HTTP, as JSON, and how they
 // read these responses.
 // etcd: api/etcdhttp/version.go (base.go before 3.6), peer.go; version.Versions.
-import {ProgramPanic} from '../../env/program-panic.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {Member} from '../membership/member.ts';
 import {decodeMember, encodeMember} from '../membership/member.ts';
 import {goJsonString} from '../v2store/go-json.ts';

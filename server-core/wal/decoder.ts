@@ -5,10 +5,10 @@
 // a torn record, as in etcd; read-all.ts has additional checks.
 import {isZero} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import type {Disk, DiskFile} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {numberOfWords} from '../../base/hex.ts';
 import {WireError} from '../../base/wire.ts';
-import type {Disk, DiskFile} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {WalBehaviours} from './behaviours.ts';
 import type {WalRecord} from './record.ts';
 import {CRC_RECORD, FRAME_HEAD_SIZE, readRecord, SECTOR_SIZE} from './record.ts';

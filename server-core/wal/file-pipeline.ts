@@ -1,11 +1,11 @@
 // server-core/wal/file-pipeline.ts: the next segment is prepared while the present one is written. etcd: wal/file_pipeline.go.
 // Modelled: a fiber that keeps one preallocated file (0.tmp and 1.tmp by turns) on offer. A file that a crash left under such a name
 // is taken as it is, not emptied: so does etcd. 2.x prepares nothing: a segment is made when it is needed, and grows.
-import type {DiskFile} from '../../env/disk.ts';
-import {DiskFault} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, FiberHandle} from '../../env/fiber.ts';
-import {condition, Signal, until} from '../../env/fiber.ts';
+import type {DiskFile} from '../../base/env/disk.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, FiberHandle} from '../../base/env/fiber.ts';
+import {condition, Signal, until} from '../../base/env/fiber.ts';
 import {WalError} from './wal-error.ts';
 
 export class FilePipeline {

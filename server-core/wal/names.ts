@@ -1,6 +1,6 @@
 // server-core/wal/names.ts: names of segments: sequence and first index in hex. etcd: wal/util.go.
-import type {Disk} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Disk} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 
 const hex = (value: number): string => value.toString(16).padStart(16, '0');
 

@@ -1,8 +1,8 @@
 // server-core/wal/page-writer.ts: gathers records and writes them in whole pages, so that a torn write tears at sectors.
 // etcd: wal/encoder.go and pkg/ioutil/pagewriter.go. What is buffered is in no file: a killed process loses it.
 import {crc32c, crc32cOfShared} from '../../base/crc32c.ts';
-import type {DiskFile} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {DiskFile} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {FRAME_HEAD_SIZE, NO_DATA, paddingOf, recordSize, writeFrameHead, writeRecordHead} from './record.ts';
 
 const PAGE_SIZE = 4096;

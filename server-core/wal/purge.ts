@@ -1,8 +1,8 @@
 // server-core/wal/purge.ts: deletes old files, the oldest first, until a given number is left. etcd:
 // fileutil.PurgeFile, server.purgeFile. A segment whose lock is held is still needed, and so is everything after it.
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Waitable} from '../../env/fiber.ts';
-import {after, select} from '../../env/fiber.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {after, select} from '../../base/env/fiber.ts';
 
 /** purgeFileInterval. */
 export const PURGE_INTERVAL_US = 30_000_000;

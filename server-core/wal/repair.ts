@@ -1,8 +1,8 @@
 // server-core/wal/repair.ts: cuts off a torn end, and lists the snapshots that a WAL has records of. etcd:
 // wal/repair.go, ValidSnapshotEntries.
 import {isZero} from '../../base/byte-string.ts';
-import type {Disk, DiskFile} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Disk, DiskFile} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {WalBehaviours} from './behaviours.ts';
 import {readSegment, readSegments, WalDecoder} from './decoder.ts';
 import {listSegments, parseWalName} from './names.ts';

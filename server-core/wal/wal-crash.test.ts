@@ -3,9 +3,9 @@
 import * as fc from 'fast-check';
 import {describe, expect, test} from 'vitest';
 import {hexOf} from '../../base/byte-string.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {NO_MEMBER, toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import {encodeEntry} from '../raftpb/codec.ts';
 import type {Entry, HardState} from '../raftpb/types.ts';

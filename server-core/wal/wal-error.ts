@@ -1,5 +1,5 @@
 // server-core/wal/wal-error.ts: why a WAL or a snapshot file cannot be used. etcd exits on these errors.
-import {ProgramPanic} from '../../env/program-panic.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 
 export type WalErrorCode =
   /** A record or the chain over segments does not have its checksum: the middle of the log is damaged. */

@@ -2,9 +2,9 @@
 // stored.
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {toMemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Entry} from '../raftpb/types.ts';
 import type {WalContent} from './read-all.ts';
 import {NO_SNAPSHOT} from './record.ts';

@@ -1,7 +1,7 @@
 // Rules of etcd's WAL, each by name: what is prepared, cut, synced, released and purged, and what a release does its own way.
 import {describe, expect, test} from 'vitest';
-import {DiskFault} from '../../env/disk.ts';
-import {NEVER, sleepUs} from '../../env/fiber.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import {NEVER, sleepUs} from '../../base/env/fiber.ts';
 import {WalDecoder} from './decoder.ts';
 import {listSegments} from './names.ts';
 import {purgeLoop, purgeOnce} from './purge.ts';

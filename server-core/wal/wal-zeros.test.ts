@@ -1,8 +1,8 @@
 // A record may be full of zeros: reading follows the frames and does not take an empty-looking stretch for the end.
 import {expect, test} from 'vitest';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {World} from '../../sim/world.ts';
 import type {Entry} from '../raftpb/types.ts';
 import {walBehaviours} from './behaviours.ts';

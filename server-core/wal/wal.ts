@@ -7,11 +7,11 @@
 // unless the disk was faulty.
 
 import {assert, must} from '../../base/assert.ts';
-import type {Disk, DiskFile} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {measuresOf} from '../../env/measures.ts';
-import {Mutex} from '../../env/sync.ts';
+import type {Disk, DiskFile} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {measuresOf} from '../../base/env/measures.ts';
+import {Mutex} from '../../base/env/sync.ts';
 import {encodeEntryHead, encodeHardState} from '../raftpb/codec.ts';
 import type {Entry, HardState} from '../raftpb/types.ts';
 import {EMPTY_HARD_STATE, isEmptyHardState} from '../raftpb/types.ts';

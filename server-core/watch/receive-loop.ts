@@ -1,8 +1,8 @@
 // server-core/watch/receive-loop.ts: the requests of one Watch call. etcd: api/v3rpc/watch.go (recvLoop).
 
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
-import {ProgramPanic} from '../../env/program-panic.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
+import {ProgramPanic} from '../../base/env/program-panic.ts';
 import type {WatchCreateRequest, WatchRequest, WatchResponse} from '../etcdserverpb/watch-messages.ts';
 import {watchResponse} from '../etcdserverpb/watch-messages.ts';
 import {ERR_COMPACTED} from '../rpctypes/errors.ts';

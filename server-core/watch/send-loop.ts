@@ -1,8 +1,8 @@
 // server-core/watch/send-loop.ts: the responses of one Watch call. etcd: api/v3rpc/watch.go (sendLoop).
 // Events and answers to requests come on two queues and are sent in the order in which they are taken, which is by lot when
 // both have some. Events of a watch whose creation was not answered yet wait for that.
-import type {Fiber} from '../../env/fiber.ts';
-import {select} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {select} from '../../base/env/fiber.ts';
 import type {Event} from '../etcdserverpb/types.ts';
 import {rangeRequest} from '../etcdserverpb/types.ts';
 import type {WatchResponse} from '../etcdserverpb/watch-messages.ts';

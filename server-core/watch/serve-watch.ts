@@ -1,8 +1,8 @@
 // server-core/watch/serve-watch.ts: one Watch call from start to end. etcd: api/v3rpc/watch.go (watchServer.Watch).
 // Not here: errors of the interceptors (learner, no leader, no capability), and ending a call that requires a leader if
 // there is none; the host does this through `endedBy`.
-import type {Fiber} from '../../env/fiber.ts';
-import {until} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {until} from '../../base/env/fiber.ts';
 import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import type {WatchRequest, WatchResponse} from '../etcdserverpb/watch-messages.ts';
 import type {RpcError} from '../rpctypes/error.ts';

@@ -1,10 +1,10 @@
 // server-core/watch/watch-session.ts: what the two loops of one Watch call share. etcd: api/v3rpc/watch.go (serverWatchStream).
 import {assert} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Task, Waitable} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
+import {Ticker} from '../../base/env/ticker.ts';
 import type {ClusterId, Id64, MemberId} from '../../base/ids.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Task, Waitable} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
-import {Ticker} from '../../env/ticker.ts';
 import type {ServerStream} from '../etcdserverpb/server-stream.ts';
 import type {ResponseHeader} from '../etcdserverpb/types.ts';
 import type {WatchCreateRequest, WatchRequest, WatchResponse} from '../etcdserverpb/watch-messages.ts';

@@ -1,8 +1,8 @@
 // server-core/watch/watch-stream.ts: watches that share one queue of responses. etcd: mvcc/watcher.go (watchStream).
 import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Task, Waitable} from '../../env/fiber.ts';
-import {Channel} from '../../env/sync.ts';
+import type {Task, Waitable} from '../../base/env/fiber.ts';
+import {Channel} from '../../base/env/sync.ts';
 import type {WatchBehaviours} from './behaviours.ts';
 import type {EventFilter, StoreResponse, Watcher, WatcherRange, WatcherStream} from './watcher.ts';
 import {NO_WATCH} from './watcher.ts';

@@ -1,7 +1,7 @@
 // Watchers are found by key, whatever ranges come and go.
 import fc from 'fast-check';
 import {expect, test} from 'vitest';
-import {Channel} from '../../env/sync.ts';
+import {Channel} from '../../base/env/sync.ts';
 import {IntervalTree} from './interval-tree.ts';
 import type {StoreResponse} from './watcher.ts';
 import {Watcher} from './watcher.ts';

@@ -1,7 +1,7 @@
 // server-core/watch/watcher.ts: one watch as the store sees it, and the events that wait for it. etcd: mvcc/watchable_store.go
 // (watcher), mvcc/watcher_group.go (eventBatch), mvcc/watcher.go (WatchResponse).
 import type {ByteString} from '../../base/byte-string.ts';
-import type {Channel} from '../../env/sync.ts';
+import type {Channel} from '../../base/env/sync.ts';
 import type {Event} from '../etcdserverpb/types.ts';
 
 /** Revisions that go to an unsynced watcher at a time. */

@@ -1,7 +1,8 @@
 // sim/linux/breakpoints.ts: the breakpoints of one process, for coverage and for faults at and inside functions.
 // Guarantee: a breakpoint at which nothing acts changes neither the virtual time nor the digest.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import {groupBy} from '../../base/group-by.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {type FunctionTrap, LOG_MOMENT, type TrapAction} from '../function-traps.ts';
 import type {CoveredCode} from './coverage.ts';
 import {framesOf, type GoFunction, type GoTable} from './go-table.ts';

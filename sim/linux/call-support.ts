@@ -1,7 +1,7 @@
 // sim/linux/call-support.ts: what the handlers of system calls share: descriptors as arguments, and bytes that enter or
 // leave the process.
-import {DiskFault, type DiskFaultCode} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import {DiskFault, type DiskFaultCode} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {Descriptor, ReadResult} from './descriptor.ts';
 import type {Arguments, Handler, Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';

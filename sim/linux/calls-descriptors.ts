@@ -1,6 +1,6 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
 
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {give, type Handlers, on, onDisk, take, unknownOption, unsupported} from './call-support.ts';
 import {LOCK_COMMANDS, lockRange} from './calls-locks.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';

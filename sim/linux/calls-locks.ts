@@ -1,5 +1,5 @@
 // sim/linux/calls-locks.ts: flock, and the commands of fcntl that lock files.
-import {type Fiber, sleepUs} from '../../env/fiber.ts';
+import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
 import {answer, type Handlers, on, onDisk} from './call-support.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {FileLock} from './file-locks.ts';

@@ -3,8 +3,8 @@
 import {readFileSync} from 'node:fs';
 import {posix} from 'node:path';
 import {hashText} from '../../base/digest.ts';
-import {DiskFault, type FileStat} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import {DiskFault, type FileStat} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {DiskNode} from '../disk-names.ts';
 import {answer, give, type Handlers, on, onDisk, unknownOption, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';

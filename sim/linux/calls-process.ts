@@ -1,6 +1,7 @@
 // sim/linux/calls-process.ts: system calls about threads, signals, time and the identity of the machine.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import {removeItem} from '../../base/remove-item.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {answer, give, type Handlers, unknownOption, unsupported} from './call-support.ts';
 import {ANOTHER_PROCESS, type OtherThread, type Supervision, USER_ID, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';

@@ -1,7 +1,7 @@
 // sim/linux/calls-sockets.ts: system calls on sockets, and polling. There is TCP over IPv4, and UDP to the name server.
 // Go falls back to those when it is refused IPv6 and MPTCP. A full machine has Unix sockets and netlink too.
 import {hashText} from '../../base/digest.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {isOwnAddress} from '../host-names.ts';
 import {answer, give, type Handlers, on, take, unknownOption, unsupported} from './call-support.ts';
 import {bindUnix, connectUnix, writeName} from './calls-unix.ts';

@@ -1,6 +1,6 @@
 // sim/linux/calls-unix.ts: the addresses of Unix sockets. One with a path has a file there, as long as nobody removes it.
 import {posix} from 'node:path';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {answer, onDisk, unsupported} from './call-support.ts';
 import {SYSTEM_PATH} from './calls-paths.ts';
 import type {Thread} from './thread.ts';

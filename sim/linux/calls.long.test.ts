@@ -4,8 +4,8 @@ import {cpSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {NEVER} from '../../base/env/fiber.ts';
 import {findGo} from '../../base/testing/outside.ts';
-import {NEVER} from '../../env/fiber.ts';
 import {World} from '../world.ts';
 import {startLinuxProcess} from './linux-process.ts';
 

@@ -1,6 +1,7 @@
 // sim/linux/descriptor.ts: what a virtual descriptor is, and the simple kinds: pipes, eventfd, devices and output.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import {Fifo} from '../../base/fifo.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {E} from './x86-64/abi.ts';
 
 export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, ONESHOT: 1 << 30, EDGE: 1 << 31} as const;

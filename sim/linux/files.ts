@@ -1,6 +1,6 @@
 // sim/linux/files.ts: open files and directories of the virtual disk, and the read-only files that a process is given.
-import type {DiskFile} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {DiskFile} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
 import {Descriptor, type ReadResult} from './descriptor.ts';

@@ -1,8 +1,9 @@
 // sim/linux/go-monitor.ts: when Go's sysmon thread wakes up. It asks to run every 20 µs, which would be most of all stops.
 // It matters only while another thread is slow: then it gives that thread's goroutines to a new thread, or preempts the
 // goroutine. A sleep may last longer than asked, so sysmon oversleeps until then.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import {removeItem} from '../../base/remove-item.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import type {Kernel, KernelEvent} from '../kernel.ts';
 
 /** The first sleep of sysmon. No other thread sleeps for exactly that long before it. */

@@ -1,7 +1,7 @@
 // sim/linux/inner-stalls.ts: the stalls inside the functions of one process: which places are armed or rest, and the way
 // of a goroutine from a place into its stall and back (x86-64/preemption.ts).
 import {countWhile} from '../../base/count-while.ts';
-import {Deadline, type Fiber, type Waitable} from '../../env/fiber.ts';
+import {Deadline, type Fiber, type Waitable} from '../../base/env/fiber.ts';
 import type {StallTrap} from '../function-traps.ts';
 import {framesOf} from './go-table.ts';
 import {type StallPlace, stallPlacesOf} from './stall-places.ts';

@@ -4,11 +4,11 @@
 // every emulated call with its result, and every byte that the program writes.
 
 import type {Digest} from '../../base/digest.ts';
+import type {Disk} from '../../base/env/disk.ts';
+import type {Env} from '../../base/env/env.ts';
+import {Deadline, type Fiber, NEVER, sleepUs} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
 import type {HostLimit} from '../../base/input-error.ts';
-import type {Disk} from '../../env/disk.ts';
-import type {Env} from '../../env/env.ts';
-import {Deadline, type Fiber, NEVER, sleepUs} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
 import type {HostNames} from '../host-names.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';

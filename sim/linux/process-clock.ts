@@ -1,8 +1,9 @@
 // sim/linux/process-clock.ts: the clocks of a machine as one real process sees them, through the page of sim/linux/x86-64/vdso.ts.
 // Each call that sends or stores something takes a microsecond, so the process can be a little ahead of its machine. All
 // else takes no time, unless it goes on for very long. In schedule 1, each call and each reading takes a microsecond.
+
+import type {Clock} from '../../base/env/env.ts';
 import type {Random} from '../../base/random.ts';
-import type {Clock} from '../../env/env.ts';
 import type {NativeMemory} from './native.ts';
 import {getWord, setWord, words} from './x86-64/abi.ts';
 import {CLOCK} from './x86-64/vdso.ts';

@@ -1,9 +1,9 @@
 // sim/linux/socket.ts: a TCP socket on the virtual network. Each write becomes one frame whose payload is the bytes. An
 // empty payload says that the sender has shut down its side of the connection.
 import {hostOf} from '../../base/address.ts';
-import type {Env} from '../../env/env.ts';
-import type {Fiber, Task} from '../../env/fiber.ts';
-import {type Connection, type Frame, type Listener, NetworkError} from '../../env/network.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber, Task} from '../../base/env/fiber.ts';
+import {type Connection, type Frame, type Listener, NetworkError} from '../../base/env/network.ts';
 import {type HostNames, isOwnAddress} from '../host-names.ts';
 import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
 import {E} from './x86-64/abi.ts';

@@ -1,8 +1,8 @@
 // sim/linux/supervision.ts: what the emulated system calls need from the process that makes them.
 import type {Digest} from '../../base/digest.ts';
-import type {Disk, DiskFaultCode} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
+import type {Disk, DiskFaultCode} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
 import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
 import type {CodeObserver} from './coverage.ts';

@@ -1,6 +1,6 @@
 // sim/linux/thread.ts: one thread of a real process. It is stopped, except while its fiber runs: that continues it up to
 // its next system call, emulates the call, and waits on the virtual clock where the call does.
-import type {Fiber, Task, Wait} from '../../env/fiber.ts';
+import type {Fiber, Task, Wait} from '../../base/env/fiber.ts';
 import type {Reply} from './mailbox.ts';
 import type {Supervision, ThreadTraps} from './supervision.ts';
 import {EVENT, stopEvent, stopSignal} from './tracee.ts';

@@ -1,5 +1,5 @@
 // sim/linux/trap-action.ts: what a thread does when a fault at a function acts, and the traps at its system calls.
-import {Deadline, type Fiber, NEVER} from '../../env/fiber.ts';
+import {Deadline, type Fiber, NEVER} from '../../base/env/fiber.ts';
 import {DISK_MOMENTS, type FunctionTrap, MOMENTS, type TrapAction} from '../function-traps.ts';
 import {OpenFile} from './files.ts';
 import {framesOf} from './go-table.ts';

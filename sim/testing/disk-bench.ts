@@ -1,7 +1,8 @@
 // sim/testing/disk-bench.ts: a simulated disk with a process on it, for tests: run, kill, cut the power, look.
+
+import type {Disk} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 import {Random} from '../../base/random.ts';
-import type {Disk} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {MachineClock} from '../clock.ts';
 import type {DiskOptions} from '../disk.ts';
 import {SimDisk} from '../disk.ts';

@@ -1,9 +1,9 @@
-// sim/testing/disk-laws.ts: the durability contract of env/disk.ts as tests for any implementation. They cover what every disk
+// sim/testing/disk-laws.ts: the durability contract of base/env/disk.ts as tests for any implementation. They cover what every disk
 // must do. What a disk may do (lose this, keep that) belongs in the tests of that disk.
 import {describe, expect, test} from 'vitest';
-import type {Disk, DiskFile} from '../../env/disk.ts';
-import {DiskFault, readWholeFile} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
+import type {Disk, DiskFile} from '../../base/env/disk.ts';
+import {DiskFault, readWholeFile} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
 
 /**
  * A machine with a disk, and one process on it that runs until it is killed or the power fails; then a new one starts.

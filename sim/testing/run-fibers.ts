@@ -1,6 +1,7 @@
 // sim/testing/run-fibers.ts: a kernel with one process, for tests of fibers and of what they use.
+
+import type {Fiber} from '../../base/env/fiber.ts';
 import {Random} from '../../base/random.ts';
-import type {Fiber} from '../../env/fiber.ts';
 import {MachineClock} from '../clock.ts';
 import {Kernel} from '../kernel.ts';
 import type {ProcessEnd, SchedulingOptions} from '../process.ts';

@@ -1,13 +1,13 @@
 // tools/bench/experiments.ts: experiments on a real binary per CPU second of this process, with all its threads, and the members.
 import {must} from '../../base/assert.ts';
-import type {Action} from '../../baseline/experiments/actions/action.ts';
-import {requestActions} from '../../baseline/experiments/actions/requests.ts';
-import {wideActions} from '../../baseline/experiments/actions/wide-requests.ts';
-import {type Draft, held, type Site} from '../../baseline/experiments/draft.ts';
-import {Lab} from '../../baseline/experiments/lab.ts';
-import {survey} from '../../baseline/experiments/survey.ts';
 import {functionSpecOf} from '../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import type {Action} from '../../runs/baseline/experiments/actions/action.ts';
+import {requestActions} from '../../runs/baseline/experiments/actions/requests.ts';
+import {wideActions} from '../../runs/baseline/experiments/actions/wide-requests.ts';
+import {type Draft, held, type Site} from '../../runs/baseline/experiments/draft.ts';
+import {Lab} from '../../runs/baseline/experiments/lab.ts';
+import {survey} from '../../runs/baseline/experiments/survey.ts';
 import {nameOfLine, ownLinesOf} from '../../sim/linux/stall-places.ts';
 import {cpuSeconds} from './against-real.ts';
 import type {Figure} from './figure.ts';

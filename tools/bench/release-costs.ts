@@ -1,12 +1,12 @@
 // tools/bench/release-costs.ts: what a few actions cost on several releases, for the table in docs/cost.md.
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
-import {costsOf} from '../../baseline/cost/measure.ts';
-import {Catalog} from '../../baseline/experiments/actions/catalog.ts';
-import {ONE} from '../../baseline/experiments/draft.ts';
-import {Lab} from '../../baseline/experiments/lab.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
+import {costsOf} from '../../runs/baseline/cost/measure.ts';
+import {Catalog} from '../../runs/baseline/experiments/actions/catalog.ts';
+import {ONE} from '../../runs/baseline/experiments/draft.ts';
+import {Lab} from '../../runs/baseline/experiments/lab.ts';
 import type {Figure} from './figure.ts';
 
 const RELEASES = ['3.5.16', '3.6.18', '3.7.5'];

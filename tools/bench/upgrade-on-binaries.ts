@@ -10,10 +10,10 @@ import {readGivenData} from '../../cli/upgrade/upgrade-data.ts';
 import {call, type Endpoint} from '../../cluster/real/endpoint.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
-import {temporaryFolder} from '../../commands/etcd-files/temporary-folder.ts';
 import {BinaryWorld} from '../../commands/upgrade/on-binaries/binary-world.ts';
 import {settingsOfRoute} from '../../commands/upgrade/on-binaries/run-routes.ts';
-import {allowedWith, largestDatabase, type UserData} from '../../commands/upgrade/user-data.ts';
+import {allowedWith, largestDatabase, type UserData} from '../../deployment/data/user-data.ts';
+import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
 import {cpuSeconds} from './against-real.ts';
 import type {Figure} from './figure.ts';
 

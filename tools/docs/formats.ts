@@ -3,12 +3,12 @@ import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {z} from 'zod';
-import {nameOfFinding} from '../../commands/campaign/causes/names.ts';
-import {ResultStore} from '../../commands/campaign/output/result-store.ts';
-import {acceptedLines} from '../../commands/campaign/results/accepted-failures.ts';
-import type {JobResult} from '../../commands/campaign/runs/job.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {runRecordSchema} from '../../history/run-record.ts';
+import {nameOfFinding} from '../../runs/causes/names.ts';
+import type {JobResult} from '../../runs/jobs/job.ts';
+import {ResultStore} from '../../runs/output/result-store.ts';
+import {acceptedLines} from '../../runs/results/accepted-failures.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
 /** Examples. The code that writes the real files writes their lines, so these have today's fields. */

@@ -1,10 +1,10 @@
 // tools/drop-in/gofail.ts: the member's failpoints, armed as in a binary with gofail: by GOFAIL_FAILPOINTS, and by requests to GOFAIL_HTTP.
 import {createServer} from 'node:http';
 import {text} from 'node:stream/consumers';
-import type {Clock, Failpoints} from '../../env/env.ts';
-import {FailpointError} from '../../env/env.ts';
-import {type Fiber, sleepUs} from '../../env/fiber.ts';
-import {panic} from '../../env/program-panic.ts';
+import type {Clock, Failpoints} from '../../base/env/env.ts';
+import {FailpointError} from '../../base/env/env.ts';
+import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
+import {panic} from '../../base/env/program-panic.ts';
 import type {FailpointName} from '../../server-core/release/failpoints.ts';
 import {FAILPOINT_NAMES, FAILPOINTS, FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import {readDurationNs} from '../../server-core/server/flag-values.ts';

@@ -1,17 +1,17 @@
 // tools/drop-in/main.ts: one simulated member as a process with etcd's command line, a real data directory and real ports; build.ts makes the executable.
 // It is not deterministic, has no faults and no checks, and cannot be in one cluster with real members.
 import {writeSync} from 'node:fs';
+import type {Env} from '../../base/env/env.ts';
+import {type Fiber, NEVER, until} from '../../base/env/fiber.ts';
+import type {Connection} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Gate} from '../../cluster/outside/gate.ts';
 import type {Host} from '../../cluster/port.ts';
-import {formatLogLine} from '../../commands/etcd-files/log-format.ts';
 import {Front} from '../../commands/serve/front/front.ts';
 import {limitsOfFlags} from '../../commands/serve/front/http2-limits.ts';
 import {tlsOfFlags} from '../../commands/serve/front/tls.ts';
-import type {Env} from '../../env/env.ts';
-import {type Fiber, NEVER, until} from '../../env/fiber.ts';
-import type {Connection} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import {formatLogLine} from '../../deployment/files/log-format.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
 import {memberProgram} from '../../server-core/api/etcd-program.ts';
 import {FlagRefusal} from '../../server-core/release/flag-refusal.ts';

@@ -1,8 +1,8 @@
 // tools/drop-in/real-connection.ts: a connection of a member whose other end is another process on this computer.
-import type {Waitable} from '../../env/fiber.ts';
-import {type Fiber, Signal} from '../../env/fiber.ts';
-import type {Connection, Frame} from '../../env/network.ts';
-import {NetworkError} from '../../env/network.ts';
+import type {Waitable} from '../../base/env/fiber.ts';
+import {type Fiber, Signal} from '../../base/env/fiber.ts';
+import type {Connection, Frame} from '../../base/env/network.ts';
+import {NetworkError} from '../../base/env/network.ts';
 
 /** Runs something between two events of the member. */
 export type Inject = (act: () => void) => void;

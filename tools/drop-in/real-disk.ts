@@ -1,9 +1,9 @@
 // tools/drop-in/real-disk.ts: a member's disk on real files, so that etcdutl and the tests can read and change them. Node has no flock.
 import * as fs from 'node:fs';
-import type {Disk, DiskFaultCode, DiskFile, OpenOptions} from '../../env/disk.ts';
-import {DiskFault} from '../../env/disk.ts';
-import type {Fiber} from '../../env/fiber.ts';
-import {bytesOf, imageOf} from '../../env/file-image.ts';
+import type {Disk, DiskFaultCode, DiskFile, OpenOptions} from '../../base/env/disk.ts';
+import {DiskFault} from '../../base/env/disk.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import {bytesOf, imageOf} from '../../base/env/file-image.ts';
 
 // biome-ignore lint/correctness/useYield: the call blocks the whole process.
 function* call<T>(operation: string, path: string, act: () => T): Fiber<T> {

@@ -3,7 +3,7 @@ import {readFileSync} from 'node:fs';
 import {request} from 'node:http';
 import {type ClientHttp2Session, type ClientHttp2Stream, connect, type IncomingHttpHeaders} from 'node:http2';
 import {text} from 'node:stream/consumers';
-import type {Frame} from '../../env/network.ts';
+import type {Frame} from '../../base/env/network.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {RPCS, type Rpc} from '../../server-core/etcdserverpb/rpc.ts';

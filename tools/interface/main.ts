@@ -9,7 +9,7 @@ import {EXIT_ERROR, EXIT_INPUT} from '../../cli/exit-code.ts';
 import {withoutUserCommand} from '../../cli/options/user-words.ts';
 import {makeProgram} from '../../cli/program.ts';
 import {PLANTS} from '../../cluster/plants.ts';
-import {caseOf} from '../../commands/campaign/shipped-cases.ts';
+import {caseOf} from '../../runs/shipped-cases.ts';
 import {ROOT} from '../source-files.ts';
 import {declaredIn} from './declared.ts';
 import type {Entry} from './list.ts';

@@ -1,8 +1,9 @@
 // tools/log-signatures/runs.ts: the runs from which signatures are made.
-import {caseOf, knownBug} from '../../commands/campaign/shipped-cases.ts';
+
 import {releasesIn} from '../../library/file/release-range.ts';
 import {namedCase, runCaseFile} from '../../library/file/run-file.ts';
 import {EtcdError} from '../../library/run/etcd-error.ts';
+import {caseOf, knownBug} from '../../runs/shipped-cases.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {Complaint} from './phrases.ts';
 

@@ -1,5 +1,5 @@
 // tools/mutants/measure.ts: takes mutants one after the other, some at the same time, each in a copy of the checkout. Both kinds of mutants use it.
-import {Stopper} from '../../commands/campaign/stopper.ts';
+import {Stopper} from '../../runs/stopper.ts';
 import type {Defect} from './mutant.ts';
 import type {Progress, SearchLimits} from './search.ts';
 import {hasEnded, MutantCopy, NOT_STARTED} from './search.ts';

@@ -28,7 +28,7 @@ export interface Patch {
 }
 
 /** For `imports`: `endMember(text)` ends the member as a panic of etcd does. */
-export const END_MEMBER = "import {panic as endMember} from '../../env/program-panic.ts';";
+export const END_MEMBER = "import {panic as endMember} from '../../base/env/program-panic.ts';";
 
 /** A defect that was written by hand. */
 export interface Mutant extends Omit<Defect, 'scenarios'> {

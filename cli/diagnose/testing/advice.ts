@@ -1,9 +1,9 @@
 // cli/diagnose/testing/advice.ts: all advice of `diagnose`, `known-bugs`, `data-dir` and the states of `upgrade`, and the commands in it.
 import {TROUBLES} from '../../../commands/diagnose/troubles.ts';
-import {DamagedDir, damagedLines} from '../../../commands/etcd-files/damaged-dir.ts';
-import type {ClusterFacts} from '../../../commands/upgrade/cluster-facts.ts';
-import type {WalkFailure} from '../../../commands/upgrade/failure.ts';
-import {stateOfFailure, statesOf} from '../../../commands/upgrade/states.ts';
+import type {ClusterFacts} from '../../../deployment/data/cluster-facts.ts';
+import {stateOfFailure, statesOf} from '../../../deployment/data/states.ts';
+import {DamagedDir, damagedLines} from '../../../deployment/files/damaged-dir.ts';
+import type {WalkFailure} from '../../../deployment/steps/failure.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 
 const IN_EVERY_STATE = [

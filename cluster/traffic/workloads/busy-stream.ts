@@ -2,8 +2,8 @@
 // of etcd have them. The stream is full for a moment, so the member keeps the other events back and sends them later. More writes follow in
 // this moment.
 // etcd: watchable_store.go, chanBufLen and syncVictims.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {Watcher} from '../../../server-core/client/watcher.ts';
 import {putRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';

@@ -1,8 +1,9 @@
 // cluster/traffic/workloads/careless.ts: a client whose requests are often wrong: without a key, with a value that it wants to keep, from a future revision,
 // for users that do not exist. etcd must reject them, and say why. It also lists users and roles.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import type {KvRequest, KvStep} from '../../../history/operation.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';
 import {RPCS} from '../../../server-core/etcdserverpb/rpc.ts';

@@ -1,8 +1,8 @@
 // cluster/traffic/workloads/compactor.ts: compacts the store, as the API server of Kubernetes does every 5 minutes; here it is every few
 // seconds. What is compacted is the revision that the client saw the time before, so watchers that are late lose their place.
 // Then it reads at the first revision that must be left, and at the last one that must be gone.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';

@@ -1,7 +1,7 @@
 // cluster/traffic/workloads/future-watcher.ts: watches from revisions that the store does not have yet, as gRPC proxies do. A member that gets a snapshot
 // in the meantime must neither exit (#9775) nor send them older events (#20221).
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';

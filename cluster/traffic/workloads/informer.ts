@@ -1,8 +1,8 @@
 // cluster/traffic/workloads/informer.ts: what the API server of Kubernetes and its informers do: list all keys page by page at one revision,
 // watch from the next one, and list again if that was compacted. Each also writes with transactions on the mod revision.
 // Source: k8s.io/apiserver pkg/storage/etcd3: store.GetList, watcher.sync, store.GuaranteedUpdate.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {RangeResponse, TxnResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {compare, putRequest, rangeRequest, txnRequest} from '../../../server-core/etcdserverpb/types.ts';

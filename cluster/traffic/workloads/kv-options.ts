@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/kv-options.ts: uses every option of the KV service: order, limit, keys only, count only, revision bounds, past
 // revisions, previous pairs, leases, ignore_value, ignore_lease, comparisons of ranges, and nested transactions. The clients of
 // traffic-client.ts send simpler requests; both use the same keys.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import type {Compare, KeyValue, KvRequest, KvStep, Outcome, RangeRequest} from '../../../history/operation.ts';
 import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';

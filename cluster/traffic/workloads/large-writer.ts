@@ -2,8 +2,8 @@
 // replicated in messages of their own, and fill pages, WAL segments and snapshots. A run has few of them: each byte costs computing time on
 // every member.
 // Source: https://etcd.io/docs/latest/dev-guide/limit/#request-size-limit
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {KvRequest} from '../../../history/operation.ts';
 import {callOf} from '../../evidence/translate.ts';
 import type {Workplace} from '../workload.ts';

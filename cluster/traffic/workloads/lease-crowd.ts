@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/lease-crowd.ts: more leases than etcd revokes in a second, granted in a few seconds and left alone. A leader that is
 // elected while they exist spreads their ends over time, and revokes them in several rounds. Some have a key.
 // etcd: lessor.Promote, leaseRevokeRate.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';

@@ -1,11 +1,11 @@
 // cluster/traffic/workloads/lease-holder.ts: leases of a few seconds with keys. They are renewed, revoked, or expire; their keys move to other
 // leases, or get none. Some clients choose the ID of a lease, so an ID is granted again after its lease has ended.
 
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64} from '../../../base/ids.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {deleteRangeRequest, putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';

@@ -1,8 +1,9 @@
 // cluster/traffic/workloads/lease-reader.ts: repeatedly requests the remaining time of a lease from one member. Only the leader has it, so some request
 // is in the leader whenever it loses its office (#17506).
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
 import type {LeaseGrantResponse, LeaseTimeToLiveResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseGrantRequest, leaseTimeToLiveRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';

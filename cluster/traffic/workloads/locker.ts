@@ -1,11 +1,11 @@
 // cluster/traffic/workloads/locker.ts: clients that compete for a lock and for the leadership of an election, with sessions of a few seconds. Half of them
 // use the recipes of clientv3/concurrency, the others the Lock and Election services. Some sessions end while their client waits.
 
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {sleepUs} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {sleepUs} from '../../../env/fiber.ts';
 import {isServed} from '../../../server-core/api/methods.ts';
 import {CallContext} from '../../../server-core/client/call-context.ts';
 import {Election, Mutex} from '../../../server-core/client/concurrency.ts';

@@ -1,10 +1,10 @@
 // cluster/traffic/workloads/long-lease-holder.ts: a few leases of several minutes with a key each. Some are renewed once, at any time. No client revokes
 // them. So in a short run they must not end, whatever happens to the leader; in a run of a quarter of an hour they must.
 
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';

@@ -1,7 +1,7 @@
 // cluster/traffic/workloads/maintainer.ts: routine maintenance: status and hashes of all members, defragmentation of one after the other,
 // snapshots for backups, alarms, and another leader.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {hashKvRequest, hashRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../../server-core/etcdserverpb/types.ts';

@@ -1,9 +1,9 @@
 // cluster/traffic/workloads/member-updater.ts: tools of an operator that make sure that members have the right peer URLs, as init scripts do at each start.
 // The members do not change by it, but each update is a membership change in the log, and several clients request one at the same time. Now and then one
 // of them moves the leadership in the meantime, as before a restart.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {sleepUs} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {sleepUs} from '../../../base/env/fiber.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import {memberListRequest, memberUpdateRequest} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {Workplace} from '../workload.ts';

@@ -1,6 +1,7 @@
 // cluster/traffic/workloads/move-leader.ts: transfers the leadership, as operators do before they stop a leader.
+
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {MemberId} from '../../../base/ids.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import type {StatusResponse} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {moveLeaderRequest, statusRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RecordedClient} from '../../evidence/recorded-client.ts';

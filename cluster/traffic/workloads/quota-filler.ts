@@ -1,7 +1,7 @@
 // cluster/traffic/workloads/quota-filler.ts: fills the database until its quota is reached, sends requests that need space and others that do not,
 // and recovers as the documentation says. scenarios/search/draw-workloads.ts gives the members a small quota.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {KvRequest, KvStep} from '../../../history/operation.ts';
 import {leaseGrantRequest} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import {ERR_NO_SPACE} from '../../../server-core/rpctypes/errors.ts';

@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/random-caller.ts: sends the random requests of `compare`, which have every RPC and option,
 // several at a time and to all members. They are not part of the history: the comparison with the model judges them.
 // No scenario draws it. It stays for stored plans, which must send the same requests; cluster/requests/ replaces it.
+
+import type {Env} from '../../../base/env/env.ts';
+import {after, type Fiber, Signal, select, sleepUs} from '../../../base/env/fiber.ts';
 import {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import {after, type Fiber, Signal, select, sleepUs} from '../../../env/fiber.ts';
 import type {CallMetadata} from '../../../server-core/api/payloads.ts';
 import type {ClientStream} from '../../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../../server-core/client/endpoint.ts';

@@ -1,6 +1,6 @@
 // cluster/traffic/workloads/space.ts: what an operator does when a database has reached its quota: compact, defragment all members, and
 // disarm the alarm. Source: https://etcd.io/docs/latest/op-guide/maintenance/#space-quota
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {AlarmMember, AlarmRequest, AlarmResponse} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {alarmRequest, defragmentRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';

@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/user-admin.ts: root. It makes the users of the run, enables authentication, and then changes users, roles and
 // permissions until the run ends. Now and then authentication is disabled for a moment.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {until} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {until} from '../../../env/fiber.ts';
 import type {Permission} from '../../../server-core/etcdserverpb/auth-messages.ts';
 import type {LeaseGrantResponse} from '../../../server-core/etcdserverpb/lease-messages.ts';
 import type {Method} from '../../../server-core/etcdserverpb/rpc.ts';

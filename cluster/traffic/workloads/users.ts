@@ -1,10 +1,10 @@
 // cluster/traffic/workloads/users.ts: clients that log in as users with few permissions, and do what is permitted and what is not: read,
 // write, watch, use leases of others, and change users. The first one also has the administrator, which changes their permissions in the meantime.
 import {prefixEnd} from '../../../base/byte-string.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import type {Compare, KvRequest, KvStep} from '../../../history/operation.ts';
 import type {WatchLogRequest} from '../../../history/watch-log.ts';
 import type {Call, CallResult} from '../../../server-core/client/client.ts';

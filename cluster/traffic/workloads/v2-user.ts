@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/v2-user.ts: clients of the v2 API: they write, compare, delete and read a few shared keys, and follow them with one long
 // poll after the other, each from the index after the last event. Every call is in the record; checkers/v2 judges it.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {after} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {after} from '../../../env/fiber.ts';
 import type {V2Reply} from '../../../server-core/client/v2-client.ts';
 import {V2Client} from '../../../server-core/client/v2-client.ts';
 import {memberAt} from '../../evidence/translate.ts';

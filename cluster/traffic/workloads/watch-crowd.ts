@@ -1,9 +1,10 @@
 // cluster/traffic/workloads/watch-crowd.ts: opens hundreds of short watches in the course of a run, most of them from past revisions, which may be
 // compacted. Many use one stream, so the member sends them old and new events at the same time.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {sleepUs, until} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {sleepUs, until} from '../../../env/fiber.ts';
 import type {WatchLog, WatchLogRequest} from '../../../history/watch-log.ts';
 import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {Workplace} from '../workload.ts';

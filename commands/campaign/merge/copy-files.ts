@@ -5,9 +5,9 @@ import {join} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import {BASELINE_PAGES_FOLDER} from '../../../reports/baseline/baseline-page.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
-import {REPLAYS_FOLDER} from '../causes/campaign-causes.ts';
-import type {Found, Group, Replay} from '../causes/found.ts';
-import {isInside} from '../causes/found.ts';
+import {REPLAYS_FOLDER} from '../../../runs/causes/campaign-causes.ts';
+import type {Found, Group, Replay} from '../../../runs/causes/found.ts';
+import {isInside} from '../../../runs/causes/found.ts';
 
 /** Copies the files of a folder of a shard to the same place in `out`. False: the shard lacks it. */
 export function copyFolder(shard: string, folder: string, out: string): boolean {

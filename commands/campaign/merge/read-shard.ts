@@ -3,12 +3,12 @@
 import {statSync} from 'node:fs';
 import {join} from 'node:path';
 import {counted, grouped} from '../../../reports/format.ts';
-import type {Found} from '../causes/found.ts';
-import {failedLinesIn} from '../output/failed-lines.ts';
-import {isFinished} from '../output/manifest.ts';
-import {keyOfLine, RESULTS_FILE, type ResultLine, readLines} from '../output/result-line.ts';
+import type {Found} from '../../../runs/causes/found.ts';
+import {failedLinesIn} from '../../../runs/output/failed-lines.ts';
+import {isFinished} from '../../../runs/output/manifest.ts';
+import {keyOfLine, RESULTS_FILE, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
+import {RunOrder} from '../../../runs/spec.ts';
 import {NumberSet} from '../queue/number-set.ts';
-import {RunOrder} from '../spec.ts';
 import type {Shard} from './shards.ts';
 
 export interface ShardCopy extends Shard {

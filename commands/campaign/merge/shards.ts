@@ -6,10 +6,10 @@ import {isFolder} from '../../../base/host/files.ts';
 import {fingerprintOf} from '../../../base/host/fingerprint.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
 import {listed} from '../../../reports/format.ts';
-import type {Manifest} from '../output/manifest.ts';
-import {isFinished, MANIFEST_FILE, readManifest} from '../output/manifest.ts';
-import type {CampaignSpec} from '../spec.ts';
-import {campaignKey} from '../spec.ts';
+import type {Manifest} from '../../../runs/output/manifest.ts';
+import {isFinished, MANIFEST_FILE, readManifest} from '../../../runs/output/manifest.ts';
+import type {CampaignSpec} from '../../../runs/spec.ts';
+import {campaignKey} from '../../../runs/spec.ts';
 
 export interface Shard {
   readonly folder: string;

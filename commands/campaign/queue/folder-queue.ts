@@ -3,11 +3,11 @@
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
-import {keyOfLine, type ResultLine, readLines} from '../output/result-line.ts';
-import {ResultStore} from '../output/result-store.ts';
-import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import {keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
+import {ResultStore} from '../../../runs/output/result-store.ts';
+import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
+import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import {NumberSet} from './number-set.ts';
-import type {Block, FailureFiles, Queue, RunResult} from './queue.ts';
 
 export interface FolderQueueOptions {
   /** The command that repeats a run. */

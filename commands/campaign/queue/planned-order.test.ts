@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {RunOrder} from '../spec.ts';
+import {RunOrder} from '../../../runs/spec.ts';
 import {PlannedOrder} from './planned-order.ts';
 
 const specOf = (more) => ({

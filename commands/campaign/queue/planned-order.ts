@@ -1,10 +1,10 @@
 // commands/campaign/queue/planned-order.ts: the order in which the runs of a campaign go into the queue of many machines.
 import {must} from '../../../base/assert.ts';
+import {guessedWork} from '../../../runs/guide/guessed-work.ts';
+import {Lanes} from '../../../runs/guide/lanes.ts';
+import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
+import {type CampaignSpec, isGuided, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
-import {guessedWork} from '../guide/guessed-work.ts';
-import {Lanes} from '../guide/lanes.ts';
-import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import {type CampaignSpec, isGuided, type RunKey, RunOrder} from '../spec.ts';
 
 /** Each run comes once. */
 export class PlannedOrder {

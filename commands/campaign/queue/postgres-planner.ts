@@ -4,14 +4,14 @@
 import {randomUUID} from 'node:crypto';
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
-import {keyOfLine} from '../output/result-line.ts';
-import {type CampaignSpec, campaignKey, RunOrder} from '../spec.ts';
+import {keyOfLine} from '../../../runs/output/result-line.ts';
+import type {PlannedQueue} from '../../../runs/queue.ts';
+import {type CampaignSpec, campaignKey, RunOrder} from '../../../runs/spec.ts';
 import type {FolderQueue} from './folder-queue.ts';
 import {PlannedOrder} from './planned-order.ts';
 import {type Database, DatabaseProblem} from './postgres-database.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import {type CampaignState, JOBS_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';
-import type {PlannedQueue} from './queue.ts';
 
 /** Long enough that the database has little to do, and short enough that a killed worker loses little. */
 const BLOCK_SECONDS = 2;

@@ -4,12 +4,12 @@
 import {promisify} from 'node:util';
 import {gunzip, gzip} from 'node:zlib';
 import {InputError} from '../../../base/input-error.ts';
-import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import {failedResult} from '../runs/job.ts';
-import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
+import {failedResult} from '../../../runs/jobs/job.ts';
+import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
+import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
+import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import type {Database} from './postgres-database.ts';
 import {type CampaignState, HAS_COORDINATOR, JOB_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';
-import type {Block, FailureFiles, Queue, RunResult} from './queue.ts';
 import {runResultOf} from './work.ts';
 
 const HEARTBEAT_MS = 1_000;

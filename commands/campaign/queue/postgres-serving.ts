@@ -6,12 +6,12 @@ import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
-import type {CampaignSpec} from '../spec.ts';
-import type {Stopper} from '../stopper.ts';
+import type {RunResult} from '../../../runs/queue.ts';
+import type {CampaignSpec} from '../../../runs/spec.ts';
+import type {Stopper} from '../../../runs/stopper.ts';
 import {type Database, DatabaseProblem} from './postgres-database.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import {HAS_COORDINATOR, SCHEMA} from './postgres-schema.ts';
-import type {RunResult} from './queue.ts';
 import {work} from './work.ts';
 import {acceptCampaign, type OwnFiles} from './worker-files.ts';
 

@@ -8,13 +8,13 @@ import {afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, 
 import {findPgBouncer, findPostgres} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
-import type {CampaignSpec} from '../spec.ts';
+import type {Block, Queue, RunResult} from '../../../runs/queue.ts';
+import type {CampaignSpec} from '../../../runs/spec.ts';
 import {FolderQueue} from './folder-queue.ts';
 import {parseAddress} from './postgres-address.ts';
 import {Database, loadBoss} from './postgres-database.ts';
 import {PostgresPlanner} from './postgres-planner.ts';
 import {PostgresQueue} from './postgres-queue.ts';
-import type {Block, Queue, RunResult} from './queue.ts';
 import {emptyResult, emptySpec} from './testing/empty-runs.ts';
 import {type PgBouncer, startPgBouncer} from './testing/pgbouncer.ts';
 import {PASSWORD, PostgresServer, sql} from './testing/postgres-server.ts';
@@ -188,7 +188,7 @@ describe.for(Object.entries(QUEUES))('%s', ([name, open]) => {
 
   it('work() stores what its threads make', async () => {
     const one = await open(specOf(3, {targets: [{scenario: 'ok'}]}), newOut());
-    const program = new URL('../testing/fake-worker.ts', import.meta.url);
+    const program = new URL('../../../runs/testing/fake-worker.ts', import.meta.url);
     let left = 3;
     await work(one.queue, {threadCount: 2, local: {}, program, stop: () => left === 0, onResult: () => left--});
     expect(await names(one.queue)).toEqual(['ok/1', 'ok/2', 'ok/3']);

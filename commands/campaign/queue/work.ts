@@ -4,18 +4,18 @@
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {planFileIn} from '../../../history/overrides.ts';
-import {Guide, reachedBy} from '../guide/guide.ts';
-import type {GuidedQueue} from '../guide/guided-queue.ts';
-import {identitiesOf, isPlainPass, lineOf} from '../output/result-line.ts';
-import {folderOfRun} from '../output/result-store.ts';
-import type {Job, JobResult} from '../runs/job.ts';
-import type {BlocksOptions} from '../runs/run-jobs.ts';
-import {runBlocks} from '../runs/run-jobs.ts';
-import type {RunKey} from '../spec.ts';
-import {isGuided} from '../spec.ts';
-import type {LocalFiles} from './local-files.ts';
-import {jobOf} from './local-files.ts';
-import type {Queue, RunResult} from './queue.ts';
+import {Guide, reachedBy} from '../../../runs/guide/guide.ts';
+import type {GuidedQueue} from '../../../runs/guide/guided-queue.ts';
+import type {Job, JobResult} from '../../../runs/jobs/job.ts';
+import type {BlocksOptions} from '../../../runs/jobs/run-jobs.ts';
+import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
+import type {LocalFiles} from '../../../runs/local-files.ts';
+import {jobOf} from '../../../runs/local-files.ts';
+import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
+import {folderOfRun} from '../../../runs/output/result-store.ts';
+import type {Queue, RunResult} from '../../../runs/queue.ts';
+import type {RunKey} from '../../../runs/spec.ts';
+import {isGuided} from '../../../runs/spec.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;

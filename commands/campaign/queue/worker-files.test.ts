@@ -3,7 +3,7 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {binaryOverride, buildOverride} from '../../../history/overrides.ts';
-import type {CampaignSpec} from '../spec.ts';
+import type {CampaignSpec} from '../../../runs/spec.ts';
 import {emptySpec} from './testing/empty-runs.ts';
 import {acceptCampaign} from './worker-files.ts';
 

@@ -7,8 +7,8 @@ import {InputError} from '../../../base/input-error.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import {type Build, binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
 import {isCasePath} from '../../../library/file/run-file.ts';
-import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../spec.ts';
-import type {LocalFiles} from './local-files.ts';
+import type {LocalFiles} from '../../../runs/local-files.ts';
+import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../../../runs/spec.ts';
 
 /** What the user gave to the worker: paths by their hash. */
 export interface OwnFiles {

@@ -1,9 +1,9 @@
 // Simulated members of 0.4 to 2.3 answer like the real ones that tools/transcripts.ts has recorded: status, headers and body.
 import {readFileSync} from 'node:fs';
 import {describe, expect, test} from 'vitest';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {sleepUs, until} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {sleepUs, until} from '../../../base/env/fiber.ts';
 import {exchange, Lab} from '../../../server-core/server/testing/lab.ts';
 import {OldLab} from '../../../server-core/server-v0/testing/lab.ts';
 import type {OldExchange, OldRequest, OldResponse} from './testing/old-steps.ts';

@@ -1,15 +1,15 @@
 // commands/fidelity/disk/bench.ts: the cluster of `etcdsim disk-faults`: starts members on given files, writes keys, and reads them back.
 import {must} from '../../../base/assert.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {clientAddress} from '../../../cluster/etcdctl/commands.ts';
 import type {LoggedLine} from '../../../cluster/model/simulated-options.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import {exitReason} from '../../../deployment/files/damaged-dir.ts';
 import {Client} from '../../../server-core/client/client.ts';
 import {defragmentRequest} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RangeResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {putRequest, rangeRequest} from '../../../server-core/etcdserverpb/types.ts';
-import {exitReason} from '../../etcd-files/damaged-dir.ts';
 
 /** Files of a data directory by their path in it. */
 export type DataFiles = ReadonlyMap<string, Uint8Array>;

@@ -2,11 +2,11 @@
 // time cannot be controlled; simulated time only passes while a caller waits for a response or sleeps.
 
 import {must} from '../../../base/assert.ts';
+import type {Waitable} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {ClusterPort, MemberUrls, StartSpec} from '../../../cluster/port.ts';
 import {isPortTaken} from '../../../cluster/real/free-ports.ts';
 import type {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
-import type {Waitable} from '../../../env/fiber.ts';
 import type {HttpRequest} from '../../../server-core/v2api/http.ts';
 import type {HttpReply, Metadata, PendingCall, WireAnswer, WireStream} from './wire-calls.ts';
 import {WireCalls} from './wire-calls.ts';

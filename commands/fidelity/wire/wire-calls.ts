@@ -2,15 +2,15 @@
 // is retried or sent to another member: a comparison must see each response.
 
 import {assert, must} from '../../../base/assert.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Waitable} from '../../../base/env/fiber.ts';
+import {condition, Signal, until} from '../../../base/env/fiber.ts';
+import {Promised} from '../../../base/env/sync.ts';
 import {WireError} from '../../../base/wire.ts';
 import {curl} from '../../../cluster/etcdctl/commands.ts';
 import type {ClusterPort, Host} from '../../../cluster/port.ts';
 import {HttpExchange} from '../../../cluster/wire/http-exchange.ts';
 import {bytesMessage, bytesOf} from '../../../cluster/wire/wire-bytes.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Waitable} from '../../../env/fiber.ts';
-import {condition, Signal, until} from '../../../env/fiber.ts';
-import {Promised} from '../../../env/sync.ts';
 import type {CallMetadata} from '../../../server-core/api/payloads.ts';
 import type {ClientStream, StreamEvent} from '../../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../../server-core/client/endpoint.ts';

@@ -5,9 +5,10 @@
 // - A step is one chain of commands. It begins with `step`, which lets it run only in its turn, and ends with `finish`.
 // - A line that begins with `#` is done by hand, on each of those machines.
 // - Placeholders stand only for what no input shows: <DATA-DIR>, <WAL-DIR>, the files for TLS, and the names of a manager.
+
+import {byHand, prose, shell} from '../../../deployment/plan/lines.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
-import {byHand, prose, shell} from '../../upgrade/plan/lines.ts';
 import {siteOfOutage} from '../managed.ts';
 import {settingOf} from '../members.ts';
 import type {Outage} from '../outage.ts';

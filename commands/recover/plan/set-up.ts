@@ -1,13 +1,14 @@
 // commands/recover/plan/set-up.ts: the variables and functions that the printed steps use, for the shell on each machine.
+
+import {fileTool} from '../../../deployment/plan/backup.ts';
+import {credentialLines} from '../../../deployment/plan/client.ts';
+import {prose, shell, word, wordOr} from '../../../deployment/plan/lines.ts';
+import {linesOf} from '../../../deployment/plan/manager.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
+import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
-import {fileTool} from '../../upgrade/plan/backup.ts';
-import {credentialLines} from '../../upgrade/plan/client.ts';
-import {prose, shell, word, wordOr} from '../../upgrade/plan/lines.ts';
-import {linesOf} from '../../upgrade/plan/manager.ts';
-import type {Site} from '../../upgrade/plan/site.ts';
-import {siteOf} from '../../upgrade/plan/site-of.ts';
 import type {Machine} from '../members.ts';
 import type {Outage} from '../outage.ts';
 import {PROBE_KEY, type RecoveryStep} from '../steps.ts';

@@ -2,12 +2,12 @@
 // Guarantee: no command deletes or overwrites a file of the user.
 import {must, unreachable} from '../../../base/assert.ts';
 import {hostOf, portOf} from '../../../cluster/real/endpoint.ts';
+import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
+import {fileTool} from '../../../deployment/plan/backup.ts';
+import {word} from '../../../deployment/plan/lines.ts';
+import {linesOf, type ManagerLines} from '../../../deployment/plan/manager.ts';
+import {writtenIn} from '../../../deployment/plan/setting-words.ts';
 import {listed} from '../../../reports/format.ts';
-import {sha256Of} from '../../etcd-files/snapshot-file.ts';
-import {fileTool} from '../../upgrade/plan/backup.ts';
-import {word} from '../../upgrade/plan/lines.ts';
-import {linesOf, type ManagerLines} from '../../upgrade/plan/manager.ts';
-import {writtenIn} from '../../upgrade/plan/setting-words.ts';
 import {DATABASE} from '../inputs.ts';
 import {siteOfOutage} from '../managed.ts';
 import {type Machine, settingOf} from '../members.ts';

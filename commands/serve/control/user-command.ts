@@ -7,12 +7,12 @@ import type {Writable} from 'node:stream';
 import {StringDecoder} from 'node:string_decoder';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {stripVTControlCharacters} from 'node:util';
+import {onEndSignals} from '../../../base/host/end-signals.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import {PROGRAM_OUTPUT_MAX} from '../../../history/program-log.ts';
 import type {ServedProgram} from '../session/served-program.ts';
 import {ProcessTree} from './process-tree.ts';
-import {onEndSignals} from './signals.ts';
 import {isInForeground} from './terminal.ts';
 
 /** A process that the command has left behind may keep its output open for ever. */

@@ -1,10 +1,10 @@
 // commands/serve/session/first-state.ts: how a served cluster begins: empty, from a snapshot file, or on data directories. The data goes into the journal.
 import {createHash} from 'node:crypto';
 import {must} from '../../../base/assert.ts';
+import {bytesOf, type FileData} from '../../../base/env/file-image.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import type {MemberData} from '../../../cluster/model/simulated-options.ts';
-import {bytesOf, type FileData} from '../../../env/file-image.ts';
 import type {Cluster} from '../../../library/run/cluster.ts';
 import {toBase64} from '../../../library/run/text.ts';
 import type {ServeOptions} from '../api.ts';
@@ -35,7 +35,7 @@ export async function firstStateOf(options: ServeOptions): Promise<FirstState> {
 }
 
 async function ofSnapshot(path: string): Promise<FirstState> {
-  const {readSnapshotFile} = await import('../../etcd-files/snapshot-file.ts');
+  const {readSnapshotFile} = await import('../../../deployment/files/snapshot-file.ts');
   const {database, release, content, revision} = await readSnapshotFile(path);
   requireSize(database, path);
   // The checks omit users if a store begins with keys. They take an empty one for that of a new cluster.
@@ -56,8 +56,8 @@ async function ofSnapshot(path: string): Promise<FirstState> {
 
 async function ofDirectories(dataDirs: readonly string[], options: ServeOptions): Promise<FirstState> {
   const [{readUserInputs}, {startNewestFirst}] = await Promise.all([
-    import('../../upgrade/user-inputs.ts'),
-    import('../../upgrade/start-order.ts'),
+    import('../../../deployment/data/user-inputs.ts'),
+    import('../../../deployment/steps/start-order.ts'),
   ]);
   const from = typeof options.release === 'string' ? options.release : undefined;
   const {members: data, release, notes} = must(await readUserInputs({dataDirs}, from, []), 'there are directories');

@@ -8,6 +8,7 @@ import {writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
 import {Exits} from '../../../cluster/members/exits.ts';
+import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';
 import {repeatingOverrides} from '../../../history/engine.ts';
 import {type Finding, finding} from '../../../history/findings/finding.ts';
@@ -20,7 +21,6 @@ import {SteppedTime} from '../../../library/journal/judge-journal.ts';
 import {recordOf, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer} from '../../../library/journal/replay.ts';
 import {CaseEnd} from '../../../library/run/judge-case.ts';
-import {exactSeconds} from '../../etcd-files/member-disk.ts';
 import {KeptInputs} from './kept-inputs.ts';
 import {LongRun} from './long-run.ts';
 

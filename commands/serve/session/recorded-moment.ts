@@ -5,6 +5,7 @@ import {InputError} from '../../../base/input-error.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {SimulatedOptions} from '../../../cluster/model/simulated-options.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import {codeName, isOfThisCode} from '../../../explain/repeat/code-commit.ts';
 import {repeatRecord} from '../../../explain/repeat/repeat-record.ts';
 import {virtualEngineOf} from '../../../history/engine.ts';
@@ -20,7 +21,6 @@ import {parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {planUntil} from '../../../scenarios/plan/run-plan.ts';
 import {isV2Only} from '../../../server-core/release/released.ts';
 import type {EtcdServer} from '../../../server-core/server/server.ts';
-import {exactSeconds} from '../../etcd-files/member-disk.ts';
 import {judgeServed} from './judge-served.ts';
 
 /** Microseconds since the start of the run, or the moment of its first finding. */

@@ -1,8 +1,10 @@
 // commands/serve/session/still-services.ts: the services of a member that stands still. Every read is answered from what the member itself has, without a quorum
 // and without a login; everything else is rejected.
+
+import type {Env} from '../../../base/env/env.ts';
+import {type Fiber, until} from '../../../base/env/fiber.ts';
 import type {MemberId} from '../../../base/ids.ts';
-import type {Env} from '../../../env/env.ts';
-import {type Fiber, until} from '../../../env/fiber.ts';
+import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import type {OpenCall} from '../../../server-core/api/call-context.ts';
 import type {ClientServices, HttpReply} from '../../../server-core/api/client-port.ts';
 import {isServed, unknownMethodOf} from '../../../server-core/api/methods.ts';
@@ -26,7 +28,6 @@ import type {HttpRequest} from '../../../server-core/v2api/http.ts';
 import {watchBehaviours} from '../../../server-core/watch/behaviours.ts';
 import {serveWatch} from '../../../server-core/watch/serve-watch.ts';
 import {WatchableStore} from '../../../server-core/watch/watchable-store.ts';
-import {exactSeconds} from '../../etcd-files/member-disk.ts';
 import type {RecordedMoment, StillMember} from './recorded-moment.ts';
 
 /** etcd's defaults. */

@@ -1,15 +1,15 @@
 // commands/upgrade/document/configuration.ts: what an answer says about the user's configuration: settings that a release rejects, ignores, or begins to read.
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
+import type {ChangedConfig, SettingChange} from '../../../deployment/config/changed-config.ts';
+import type {ConfigSetting, MemberConfig} from '../../../deployment/config/member-config.ts';
+import {placeOf} from '../../../deployment/config/member-config.ts';
+import {isReferred} from '../../../deployment/config/references.ts';
+import {isOn, isOwnSetting, readingOf, usesFile} from '../../../deployment/config/rules.ts';
 import {listed} from '../../../reports/format.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {flagNamed} from '../../../server-core/release/flags.ts';
 import type {UpgradeAnswer} from '../answer.ts';
-import type {ChangedConfig, SettingChange} from '../config/changed-config.ts';
-import type {ConfigSetting, MemberConfig} from '../config/member-config.ts';
-import {placeOf} from '../config/member-config.ts';
-import {isReferred} from '../config/references.ts';
-import {isOn, isOwnSetting, readingOf, usesFile} from '../config/rules.ts';
 import type {Problem} from '../solve.ts';
 import type {AnswerSection} from './document.ts';
 import {bullets} from './document.ts';

@@ -1,13 +1,13 @@
 // The text of answers without a failed run: the verdict, what was read, and the limits.
 
 import {expect, test} from 'vitest';
+import {fileOf} from '../../../deployment/config/form-of.ts';
+import {configsOf} from '../../../deployment/config/read-config.ts';
+import {alternatives} from '../../../deployment/steps/route.ts';
+import {stepsOf} from '../../../deployment/steps/steps.ts';
 import {upgradeLines} from '../answer-text.ts';
 import {completeAnswer} from '../complete-answer.ts';
-import {fileOf} from '../config/form-of.ts';
-import {configsOf} from '../config/read-config.ts';
 import {planOf} from '../plan/plan-of.ts';
-import {alternatives} from '../route.ts';
-import {stepsOf} from '../steps.ts';
 import {answerDocument} from './answer-document.ts';
 import {verdictOf} from './verdict.ts';
 

@@ -1,6 +1,7 @@
 // commands/upgrade/document/document.ts: the answer of `etcdsim upgrade` as a document. The terminal and the page both print it, so they say the same.
+
+import type {Allowed} from '../../../deployment/steps/setting.ts';
 import type {Safety} from '../answer.ts';
-import type {Allowed} from '../setting.ts';
 
 /** One line of the table that compares clusters and routes. */
 export interface RouteRow {

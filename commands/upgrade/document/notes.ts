@@ -1,6 +1,7 @@
 // commands/upgrade/document/notes.ts: the notes about the releases and the cost, short enough to read. --json has all of them.
 
 import {SECOND_US} from '../../../base/time-units.ts';
+import type {Method} from '../../../deployment/steps/setting.ts';
 import {bugLabel, counted, duration, grouped, listed, sizeText} from '../../../reports/format.ts';
 import {flagsOf} from '../../../server-core/release/flags.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
@@ -8,7 +9,6 @@ import type {UpgradeAnswer} from '../answer.ts';
 import type {Cost, Interruption} from '../cost.ts';
 import type {KeptLog} from '../raft-log.ts';
 import type {ChangeNote, MinimumPatch, Regression, ReleaseNotes} from '../release-notes.ts';
-import type {Method} from '../setting.ts';
 import type {AnswerSection} from './document.ts';
 import {bullets} from './document.ts';
 import {otherRouteText, requestedText} from './problems.ts';

@@ -1,14 +1,15 @@
 // commands/upgrade/document/problems.ts: the problems of an upgrade: what happens, whom it affects, and what helps.
+
+import type {Stage} from '../../../deployment/steps/route.ts';
+import {stagesFrom} from '../../../deployment/steps/route.ts';
+import type {Property, Setting} from '../../../deployment/steps/setting.ts';
+import {PROPERTY_NAMES, usualIn, valuesIn} from '../../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
 import {bugLabel} from '../../../reports/format.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import type {Cause, Occurrence} from '../explore.ts';
 import {isPossible} from '../explore.ts';
-import type {Stage} from '../route.ts';
-import {stagesFrom} from '../route.ts';
-import type {Property, Setting} from '../setting.ts';
-import {PROPERTY_NAMES, usualIn, valuesIn} from '../setting.ts';
-import type {Upgrade} from '../upgrade.ts';
 import {chosenIn, conditionOf, extentOf, labelOf, reasonOf} from '../words.ts';
 import type {AnswerSection, Block, RouteRow} from './document.ts';
 import {paragraph} from './document.ts';

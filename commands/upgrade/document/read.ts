@@ -1,11 +1,11 @@
 // commands/upgrade/document/read.ts: what the inputs show about the cluster, and what is wrong with it before any upgrade.
 
+import type {ClusterFacts, FactSource, MemberFacts, Unshown} from '../../../deployment/data/cluster-facts.ts';
+import {staleLearners} from '../../../deployment/data/cluster-facts.ts';
+import type {ClusterState} from '../../../deployment/data/states.ts';
 import {counted, grouped, listed, sizeText} from '../../../reports/format.ts';
 import {QUOTA_DEFAULT_BYTES} from '../../../server-core/server/quota.ts';
 import type {UpgradeAnswer} from '../answer.ts';
-import type {ClusterFacts, FactSource, MemberFacts, Unshown} from '../cluster-facts.ts';
-import {staleLearners} from '../cluster-facts.ts';
-import type {ClusterState} from '../states.ts';
 import type {AnswerSection, Circumstances} from './document.ts';
 import {bullets} from './document.ts';
 

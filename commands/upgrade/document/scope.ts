@@ -1,18 +1,18 @@
 // commands/upgrade/document/scope.ts: the limits of an answer: what was tried, what was assumed, and what was not tried.
 import {printable} from '../../../base/printable.ts';
+import {dataDirInside} from '../../../deployment/config/data-place.ts';
+import {isOnlySnapshot} from '../../../deployment/data/cluster-facts.ts';
+import {isGivenToBinaries} from '../../../deployment/on-binaries/member-settings.ts';
+import {COPY_BEFORE_RESTORE} from '../../../deployment/plan/recover-first.ts';
+import {uncheckedFlags} from '../../../deployment/steps/flags.ts';
+import {stagesFrom} from '../../../deployment/steps/route.ts';
+import type {Allowed} from '../../../deployment/steps/setting.ts';
+import {valuesIn} from '../../../deployment/steps/setting.ts';
 import {type LeftOutName, leftOutLines} from '../../../history/left-out.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {shellWord} from '../../../reports/reproduce.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {UpgradeAnswer} from '../answer.ts';
-import {isOnlySnapshot} from '../cluster-facts.ts';
-import {dataDirInside} from '../config/data-place.ts';
-import {uncheckedFlags} from '../flags.ts';
-import {isGivenToBinaries} from '../on-binaries/member-settings.ts';
-import {COPY_BEFORE_RESTORE} from '../plan/recover-first.ts';
-import {stagesFrom} from '../route.ts';
-import type {Allowed} from '../setting.ts';
-import {valuesIn} from '../setting.ts';
 import {chosenIn} from '../words.ts';
 import type {AnswerSection, Block, Circumstances} from './document.ts';
 import {paragraph} from './document.ts';

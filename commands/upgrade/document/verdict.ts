@@ -2,16 +2,16 @@
 
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
+import type {Alternative} from '../../../deployment/steps/route.ts';
+import {beginsWith, capitalized, stagesFrom} from '../../../deployment/steps/route.ts';
+import type {Allowed} from '../../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {hopOf} from '../../../scenarios/operations/paths.ts';
 import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import type {Regression} from '../release-notes.ts';
-import type {Alternative} from '../route.ts';
-import {beginsWith, capitalized, stagesFrom} from '../route.ts';
-import type {Allowed} from '../setting.ts';
 import {untriedIn} from '../unknown-releases.ts';
-import type {Upgrade} from '../upgrade.ts';
 import {choiceText, chosenIn} from '../words.ts';
 import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';

@@ -14,6 +14,8 @@ import {
   EndpointFailed,
   requestJson,
 } from '../../../cluster/real/endpoint.ts';
+import type {ClusterFacts, MemberFacts} from '../../../deployment/data/cluster-facts.ts';
+import {mergeFacts} from '../../../deployment/data/cluster-facts.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {
   AlarmResponse,
@@ -21,8 +23,6 @@ import type {
   StatusResponse,
 } from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
-import type {ClusterFacts, MemberFacts} from '../cluster-facts.ts';
-import {mergeFacts} from '../cluster-facts.ts';
 import type {ShownCertificate} from '../tls/examination.ts';
 import type {MemberList} from './compare-lists.ts';
 import {differencesOfLists} from './compare-lists.ts';

@@ -1,6 +1,7 @@
 // commands/upgrade/on-binaries/binary-run.ts: what real binaries did on one route of an answer.
+
+import type {WalkFailure} from '../../../deployment/steps/failure.ts';
 import {isSince, versionOf} from '../../../server-core/release/release.ts';
-import type {WalkFailure} from '../failure.ts';
 
 export interface BinaryRun {
   /** `requested`: the user's route, with the flags that each release needs. `problem`: a run in which the model has failed. */

@@ -1,16 +1,17 @@
 // commands/upgrade/on-binaries/binary-world.ts: runs upgrades on the user's binaries, and keeps what was replaced for that.
+
+import type {MemberConfig} from '../../../deployment/config/member-config.ts';
+import type {Configured} from '../../../deployment/on-binaries/member-settings.ts';
+import {TlsFiles} from '../../../deployment/on-binaries/tls-files.ts';
+import {UserDeployment} from '../../../deployment/on-binaries/user-deployment.ts';
+import type {WalkFailure} from '../../../deployment/steps/failure.ts';
+import type {DataSetting} from '../../../deployment/steps/on-data.ts';
+import {withOwnNames} from '../../../deployment/steps/own-names.ts';
+import {failureOf} from '../../../deployment/steps/walk.ts';
 import type {Cluster} from '../../../library/run/cluster.ts';
-import type {MemberConfig} from '../config/member-config.ts';
-import type {WalkFailure} from '../failure.ts';
-import type {DataSetting} from '../on-data.ts';
-import {withOwnNames} from '../own-names.ts';
 import {saveLogs} from '../saved-logs.ts';
-import {failureOf} from '../walk.ts';
 import type {BinarySetup} from './binary-run.ts';
-import type {Configured} from './member-settings.ts';
-import {TlsFiles} from './tls-files.ts';
 import {checkTlsListeners} from './tls-listeners.ts';
-import {UserDeployment} from './user-deployment.ts';
 
 const DAY_MS = 86_400_000;
 const ETCDCTL_NOTE = 'etcdctl has read through the TLS listeners, with a client certificate that etcdsim made.';

@@ -1,10 +1,11 @@
 // commands/upgrade/on-binaries/decide.ts: the verdict after real binaries have run.
 // Guarantee: a route on which they fail is never recommended, and a run without a result makes no answer green.
+
+import {isGivenToBinaries} from '../../../deployment/on-binaries/member-settings.ts';
+import {stepsOf} from '../../../deployment/steps/steps.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {safetyOf} from '../answer.ts';
-import {stepsOf} from '../steps.ts';
 import {type BinaryRun, type BinarySetup, howToAdd, ONLY_BINARIES_FAIL} from './binary-run.ts';
-import {isGivenToBinaries} from './member-settings.ts';
 
 const hasFailed = ({failure}: BinaryRun): boolean => failure !== undefined && failure.isUndecided !== true;
 const hasPassed = ({failure, missing}: BinaryRun): boolean => failure === undefined && missing.length === 0;

@@ -1,17 +1,17 @@
 // commands/upgrade/on-binaries/run-routes.ts: the routes and failures of an answer, on real binaries in the virtual world.
 
+import type {MemberConfig} from '../../../deployment/config/member-config.ts';
+import type {Configured} from '../../../deployment/on-binaries/member-settings.ts';
+import type {WalkFailure} from '../../../deployment/steps/failure.ts';
+import type {DataSetting} from '../../../deployment/steps/on-data.ts';
+import {currentStage} from '../../../deployment/steps/route.ts';
+import {usualIn, valuesIn} from '../../../deployment/steps/setting.ts';
+import {stagesRun} from '../../../deployment/steps/walk.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {wantedOfProblems} from '../check-on-real.ts';
-import type {MemberConfig} from '../config/member-config.ts';
-import type {WalkFailure} from '../failure.ts';
-import type {DataSetting} from '../on-data.ts';
-import {currentStage} from '../route.ts';
-import {usualIn, valuesIn} from '../setting.ts';
-import {stagesRun} from '../walk.ts';
 import {withConfigs} from '../with-configs.ts';
 import type {BinaryRun} from './binary-run.ts';
 import type {BinaryWorld} from './binary-world.ts';
-import type {Configured} from './member-settings.ts';
 
 /** A seed gives another schedule than on the model, so a failure of the model gets several chances. */
 const SEEDS_OF_PROBLEM = [1, 2, 3];

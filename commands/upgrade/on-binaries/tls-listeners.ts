@@ -4,13 +4,13 @@ import {assert} from '../../../base/assert.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {ToolCommand} from '../../../cluster/binary/tool-commands.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
+import {goDebugOf} from '../../../deployment/on-binaries/member-settings.ts';
+import type {TlsFiles} from '../../../deployment/on-binaries/tls-files.ts';
+import {TLS_PORT, tlsErrorIn, type UserDeployment} from '../../../deployment/on-binaries/user-deployment.ts';
+import {UpgradeFailed} from '../../../deployment/steps/failure.ts';
 import {finding} from '../../../history/findings/finding.ts';
 import type {Cluster} from '../../../library/run/cluster.ts';
 import {isV2Only} from '../../../server-core/release/released.ts';
-import {UpgradeFailed} from '../failure.ts';
-import {goDebugOf} from './member-settings.ts';
-import type {TlsFiles} from './tls-files.ts';
-import {TLS_PORT, tlsErrorIn, type UserDeployment} from './user-deployment.ts';
 
 /** Members can share a host, so this port leads to the one that is being asked. */
 const ASKED_PORT = 22_379;

@@ -1,6 +1,12 @@
 // commands/upgrade/page/failure-story.ts: explains a problem of an upgrade as the failed run of a case.
 // Guarantee: the run is never one on the user's data, and has no flag with a secret. So no page can show either.
 
+import {staleLearners} from '../../../deployment/data/cluster-facts.ts';
+import type {Setting} from '../../../deployment/steps/setting.ts';
+import {PROPERTIES, usualIn} from '../../../deployment/steps/setting.ts';
+import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
+import type {Walk} from '../../../deployment/steps/walk.ts';
+import {failureOf} from '../../../deployment/steps/walk.ts';
 import {mainFinding} from '../../../explain/cause/failure.ts';
 import {caseStory} from '../../../explain/story/case-story.ts';
 import {bugCause} from '../../../explain/story/cause-of.ts';
@@ -8,13 +14,7 @@ import type {RunRecord} from '../../../history/run-record.ts';
 import {recordOf} from '../../../library/journal/record.ts';
 import type {Story} from '../../../reports/story/story.ts';
 import type {Problem} from '../answer.ts';
-import {staleLearners} from '../cluster-facts.ts';
 import {isPossible} from '../explore.ts';
-import type {Setting} from '../setting.ts';
-import {PROPERTIES, usualIn} from '../setting.ts';
-import type {Upgrade} from '../upgrade.ts';
-import type {Walk} from '../walk.ts';
-import {failureOf} from '../walk.ts';
 
 const MAY_BE_SECRET = /token$|password|secret|^discovery/;
 

@@ -1,9 +1,9 @@
 // commands/upgrade/page/page-data.ts: the page of an answer, from the document that the terminal prints.
 import {CODE_VERSION} from '../../../base/code-version.ts';
+import {stagesFrom} from '../../../deployment/steps/route.ts';
 import type {Cell, PageBlock, UpgradePage} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Safety, UpgradeAnswer} from '../answer.ts';
 import type {AnswerDocument, AnswerSection, Block, RouteRow} from '../document/document.ts';
-import {stagesFrom} from '../route.ts';
 import {routesOf} from './routes.ts';
 
 const VERDICTS: Readonly<Record<Safety, Pick<UpgradePage, 'verdict' | 'tone'>>> = {

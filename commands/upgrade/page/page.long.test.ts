@@ -4,12 +4,12 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {afterAll, beforeAll, expect, test} from 'vitest';
+import {PROPERTIES, usualIn} from '../../../deployment/steps/setting.ts';
+import {stepsOf} from '../../../deployment/steps/steps.ts';
+import {failureOf} from '../../../deployment/steps/walk.ts';
 import {inChromium} from '../../../reports/testing/browser.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {answerDocument} from '../document/answer-document.ts';
-import {PROPERTIES, usualIn} from '../setting.ts';
-import {stepsOf} from '../steps.ts';
-import {failureOf} from '../walk.ts';
 import {pagePath, writePage} from './write-page.ts';
 
 const NAME = '</script><img src=x onerror=alert(1)>';

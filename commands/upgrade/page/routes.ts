@@ -1,10 +1,11 @@
 // commands/upgrade/page/routes.ts: the routes that the page draws: the user's own, and the one with all workarounds.
+
+import type {Stage} from '../../../deployment/steps/route.ts';
+import {stagesFrom} from '../../../deployment/steps/route.ts';
 import type {DrawnRoute, RouteStop} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {doneOn} from '../document/problems.ts';
-import type {Stage} from '../route.ts';
-import {stagesFrom} from '../route.ts';
 import {untriedIn} from '../unknown-releases.ts';
 
 type Move = NonNullable<RouteStop['move']>;

@@ -1,18 +1,18 @@
 // commands/upgrade/plan/machine.ts: the lines for the steps on a member's machine: stop, start, binary and flags.
 import {must} from '../../../base/assert.ts';
+import {changedConfig} from '../../../deployment/config/changed-config.ts';
+import {diffOf} from '../../../deployment/config/diff.ts';
+import type {MemberConfig} from '../../../deployment/config/member-config.ts';
+import {byHand, diffLine} from '../../../deployment/plan/lines.ts';
+import type {ManagerLines} from '../../../deployment/plan/manager.ts';
+import {linesOf} from '../../../deployment/plan/manager.ts';
+import {changeIn, writtenIn} from '../../../deployment/plan/setting-words.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
+import type {UserFlags} from '../../../deployment/steps/flags.ts';
+import type {AddedFlag, MemberStep} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import {changedConfig} from '../config/changed-config.ts';
-import {diffOf} from '../config/diff.ts';
-import type {MemberConfig} from '../config/member-config.ts';
-import type {UserFlags} from '../flags.ts';
-import type {AddedFlag, MemberStep} from '../steps.ts';
 import {flagChange} from '../words.ts';
-import {byHand, diffLine} from './lines.ts';
-import type {ManagerLines} from './manager.ts';
-import {linesOf} from './manager.ts';
-import {changeIn, writtenIn} from './setting-words.ts';
-import type {Site} from './site.ts';
 
 const typed = ({name, value}: AddedFlag): string => (value === 'true' ? `--${name}` : `--${name}=${value}`);
 

@@ -1,14 +1,14 @@
 // commands/upgrade/plan/plan-of.ts: the plan of an answer, for the user's cluster.
 import {printable} from '../../../base/printable.ts';
+import {dataDirInside} from '../../../deployment/config/data-place.ts';
+import {DATA_MUST_SURVIVE} from '../../../deployment/config/restart-problems.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
+import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import type {UpgradeAnswer} from '../answer.ts';
-import {dataDirInside} from '../config/data-place.ts';
-import {DATA_MUST_SURVIVE} from '../config/restart-problems.ts';
 import {otherRouteText, requestedText} from '../document/problems.ts';
 import {planLines, planParts} from '../instructions.ts';
-import type {Site} from './site.ts';
-import {siteOf} from './site-of.ts';
 
 /** As text. */
 export function planOf(answer: UpgradeAnswer): string[] {

@@ -5,11 +5,11 @@ import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
-import {flagsOfConfigs} from '../config/on-route.ts';
-import {configsOf} from '../config/read-config.ts';
+import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
+import {configsOf} from '../../../deployment/config/read-config.ts';
+import {siteOf} from '../../../deployment/plan/site-of.ts';
+import {stepsOf} from '../../../deployment/steps/steps.ts';
 import {planLines} from '../instructions.ts';
-import {stepsOf} from '../steps.ts';
-import {siteOf} from './site-of.ts';
 import {follow, PASSWORD, realPods} from './testing/real-pods.ts';
 
 const BINARIES = findRealBinaries();

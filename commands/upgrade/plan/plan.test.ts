@@ -1,11 +1,11 @@
 // The plan fits the way in which the members are run and reached.
 import {expect, test} from 'vitest';
-import {flagsOfConfigs} from '../config/on-route.ts';
-import {configsOf} from '../config/read-config.ts';
+import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
+import {configsOf} from '../../../deployment/config/read-config.ts';
+import {siteOf} from '../../../deployment/plan/site-of.ts';
+import {stepsOf} from '../../../deployment/steps/steps.ts';
 import {planLines} from '../instructions.ts';
-import {stepsOf} from '../steps.ts';
 import {planOf} from './plan-of.ts';
-import {siteOf} from './site-of.ts';
 
 const PKI = '/etc/kubernetes/pki/etcd';
 const MANIFEST = `apiVersion: v1

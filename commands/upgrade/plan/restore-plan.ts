@@ -1,13 +1,14 @@
 // commands/upgrade/plan/restore-plan.ts: the commands of `--by restoring`. The old cluster need not answer any of them.
+
+import {fileTool, MEMBER_COUNT, restoreLines} from '../../../deployment/plan/backup.ts';
+import {clusterLines, shellLines} from '../../../deployment/plan/client.ts';
+import {byHand, prose} from '../../../deployment/plan/lines.ts';
+import {linesOf} from '../../../deployment/plan/manager.ts';
+import {COPY_BEFORE_RESTORE} from '../../../deployment/plan/recover-first.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
+import type {Restore} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
-import type {Restore} from '../steps.ts';
-import {fileTool, MEMBER_COUNT, restoreLines} from './backup.ts';
-import {clusterLines, shellLines} from './client.ts';
-import {byHand, prose} from './lines.ts';
 import {MachineLines} from './machine.ts';
-import {linesOf} from './manager.ts';
-import {COPY_BEFORE_RESTORE} from './recover-first.ts';
-import type {Site} from './site.ts';
 
 export function restorePlan({from, release, skipsHashCheck, configure, steps}: Restore, site: Site): PlanLine[] {
   const manager = linesOf(site.manager);

@@ -1,12 +1,13 @@
 // commands/upgrade/plan/rollback.ts: how long a move can be rolled back, and the commands that do it.
+
+import {clusterLines, onEach} from '../../../deployment/plan/client.ts';
+import {prose, shell} from '../../../deployment/plan/lines.ts';
+import {COPY_IF_BROKEN} from '../../../deployment/plan/recover-first.ts';
+import type {Site} from '../../../deployment/plan/site.ts';
+import type {Move, WayBack} from '../../../deployment/steps/steps.ts';
+import {apiOf} from '../../../deployment/steps/steps.ts';
 import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import {isSince, minorOf} from '../../../server-core/release/release.ts';
-import type {Move, WayBack} from '../steps.ts';
-import {apiOf} from '../steps.ts';
-import {clusterLines, onEach} from './client.ts';
-import {prose, shell} from './lines.ts';
-import {COPY_IF_BROKEN} from './recover-first.ts';
-import type {Site} from './site.ts';
 
 const has = ({waysBack}: Move, ...kinds: readonly WayBack['kind'][]): boolean =>
   waysBack.some(({kind}) => kinds.includes(kind));

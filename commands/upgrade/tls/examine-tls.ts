@@ -3,16 +3,16 @@
 import type {X509Certificate} from 'node:crypto';
 import {groupBy} from '../../../base/group-by.ts';
 import {hostOf} from '../../../cluster/real/endpoint.ts';
+import type {MemberConfig} from '../../../deployment/config/member-config.ts';
+import type {RestartProblem} from '../../../deployment/config/restart-problems.ts';
+import {countingSettings, isOn} from '../../../deployment/config/rules.ts';
+import {stagesFrom} from '../../../deployment/steps/route.ts';
+import {certificatesIn} from '../../../deployment/tls/certificate-files.ts';
 import {listed} from '../../../reports/format.ts';
 import type {UpgradeAnswer} from '../answer.ts';
-import type {MemberConfig} from '../config/member-config.ts';
-import type {RestartProblem} from '../config/restart-problems.ts';
-import {countingSettings, isOn} from '../config/rules.ts';
 import {ONLY_BINARIES_FAIL} from '../on-binaries/binary-run.ts';
-import {stagesFrom} from '../route.ts';
 import type {CertificateUse} from './certificate-faults.ts';
 import {certificateFaults, day} from './certificate-faults.ts';
-import {certificatesIn} from './certificate-files.ts';
 import type {ShownCertificate} from './examination.ts';
 
 interface NamedUse extends CertificateUse {

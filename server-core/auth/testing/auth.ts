@@ -3,11 +3,11 @@
 
 import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64} from '../../../base/ids.ts';
 import {Random} from '../../../base/random.ts';
 import {actsInto} from '../../../base/testing/acts.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import type {Permission} from '../../etcdserverpb/auth-messages.ts';
 import {authUserAddRequest, authUserChangePasswordRequest, userAddOptions} from '../../etcdserverpb/auth-messages.ts';
 import type {RaftRequestBody} from '../../etcdserverpb/raft-request.ts';

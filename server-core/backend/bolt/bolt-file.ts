@@ -8,9 +8,9 @@
 import {assert} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
 import {compareByteStrings} from '../../../base/byte-string.ts';
-import type {DiskFile} from '../../../env/disk.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import type {FileData} from '../../../env/file-image.ts';
+import type {DiskFile} from '../../../base/env/disk.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import type {FileData} from '../../../base/env/file-image.ts';
 import {ELEMENT_BUCKET, PAGE_FREELIST, PAGE_LEAF, PAGE_SIZE_DEFAULT, viewOf, writePageHeader} from './format.ts';
 import {Freelist} from './freelist.ts';
 import type {Meta, Sequence} from './meta.ts';

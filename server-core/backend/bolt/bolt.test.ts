@@ -1,6 +1,6 @@
 import {expect, test} from 'vitest';
+import {imageOf} from '../../../base/env/file-image.ts';
 import {Random} from '../../../base/random.ts';
-import {imageOf} from '../../../env/file-image.ts';
 import {BackendError} from '../backend-error.ts';
 import {applyOperation, runFiber, TestDisk} from '../testing/disk.ts';
 import type {BoltFile} from './bolt-file.ts';

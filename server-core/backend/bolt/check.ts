@@ -3,8 +3,8 @@
 // it can find mistakes that reader and writer have in common.
 import type {ByteString} from '../../../base/byte-string.ts';
 import {fromBytes} from '../../../base/byte-string.ts';
-import type {FileData, FileImage} from '../../../env/file-image.ts';
-import {imageOf} from '../../../env/file-image.ts';
+import type {FileData, FileImage} from '../../../base/env/file-image.ts';
+import {imageOf} from '../../../base/env/file-image.ts';
 import type {PageHeader} from './format.ts';
 import {
   ELEMENT_BUCKET,

@@ -1,9 +1,9 @@
 // server-core/backend/bolt/open.ts: reads the tree of a database file into memory, or reports an error with its position. The valid
 // meta with the highest transaction is used; if one is broken, the other. bbolt: Open, getPageSize, DB.meta.
 import type {ByteString} from '../../../base/byte-string.ts';
-import type {DiskFile} from '../../../env/disk.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import type {FileImage} from '../../../env/file-image.ts';
+import type {DiskFile} from '../../../base/env/disk.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import type {FileImage} from '../../../base/env/file-image.ts';
 import {BackendError} from '../backend-error.ts';
 import type {BoltOptions, Bucket, LoadedFile} from './bolt-file.ts';
 import {BoltFile, newFile} from './bolt-file.ts';

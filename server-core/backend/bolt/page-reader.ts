@@ -4,7 +4,7 @@
 // Guarantee: reading ends, and every contradiction is a BackendError 'corrupt' that names the page.
 import type {ByteString} from '../../../base/byte-string.ts';
 import {fromBytes} from '../../../base/byte-string.ts';
-import type {FileImage} from '../../../env/file-image.ts';
+import type {FileImage} from '../../../base/env/file-image.ts';
 import {BackendError} from '../backend-error.ts';
 import type {PageHeader} from './format.ts';
 import {

@@ -1,5 +1,5 @@
 // server-core/backend/bolt/stored-value.ts: a value that is still in the file. The tree of a large database then holds only its keys.
-import type {FileImage} from '../../../env/file-image.ts';
+import type {FileImage} from '../../../base/env/file-image.ts';
 
 export class StoredValue {
   readonly length: number;

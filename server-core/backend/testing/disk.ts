@@ -2,12 +2,12 @@
 // and a small round-robin runner for fibers. sim/ has the real ones; this one can be cut at any single write.
 import {IGNORE_ACTS} from '../../../base/act.ts';
 import {assert} from '../../../base/assert.ts';
-import type {Disk, DiskFile, FileStat, OpenOptions} from '../../../env/disk.ts';
-import {DiskFault} from '../../../env/disk.ts';
-import type {Failpoints} from '../../../env/env.ts';
-import type {Fiber, Task} from '../../../env/fiber.ts';
-import type {FileImage} from '../../../env/file-image.ts';
-import {imageOf} from '../../../env/file-image.ts';
+import type {Disk, DiskFile, FileStat, OpenOptions} from '../../../base/env/disk.ts';
+import {DiskFault} from '../../../base/env/disk.ts';
+import type {Failpoints} from '../../../base/env/env.ts';
+import type {Fiber, Task} from '../../../base/env/fiber.ts';
+import type {FileImage} from '../../../base/env/file-image.ts';
+import {imageOf} from '../../../base/env/file-image.ts';
 import type {BackendEnv} from '../backend.ts';
 
 /** One thing done to a file, in order. */

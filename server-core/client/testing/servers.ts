@@ -1,8 +1,8 @@
 // server-core/client/testing/servers.ts: what clients are tested against: a server that does what a script says, and real members.
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {until} from '../../../env/fiber.ts';
-import type {Connection} from '../../../env/network.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {until} from '../../../base/env/fiber.ts';
+import type {Connection} from '../../../base/env/network.ts';
 import {World} from '../../../sim/world.ts';
 import {etcdProgram} from '../../api/etcd-program.ts';
 import type {ClientPayload} from '../../api/payloads.ts';

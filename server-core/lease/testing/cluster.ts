@@ -4,13 +4,13 @@
 // as if everything had been committed.
 
 import {must} from '../../../base/assert.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber, FiberHandle} from '../../../base/env/fiber.ts';
+import {after, condition, Signal, select, sleepUs} from '../../../base/env/fiber.ts';
+import {Promised} from '../../../base/env/sync.ts';
 import type {LeaseId} from '../../../base/ids.ts';
 import {toId64, toMemberId} from '../../../base/ids.ts';
 import {actsInto} from '../../../base/testing/acts.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber, FiberHandle} from '../../../env/fiber.ts';
-import {after, condition, Signal, select, sleepUs} from '../../../env/fiber.ts';
-import {Promised} from '../../../env/sync.ts';
 import {ProcessFailpoints} from '../../../sim/failpoints.ts';
 import {Bench} from '../../../sim/testing/run-fibers.ts';
 import type {ResponseHeader} from '../../etcdserverpb/types.ts';

@@ -3,9 +3,9 @@
 // apply-refused (see each), and more options of add-nodes.
 
 import {fromUtf8Text, toBytes} from '../../../base/byte-string.ts';
+import {ProgramPanic} from '../../../base/env/program-panic.ts';
 import {toMemberId} from '../../../base/ids.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {ProgramPanic} from '../../../env/program-panic.ts';
 import {makeConfChange, makeConfChangeV2, parseConfChanges} from '../../raftpb/conf-change.ts';
 import type {ConfChangeTransition, MessageType, Snapshot} from '../../raftpb/types.ts';
 import {MESSAGE_TYPES, makeConfState, makeEntry} from '../../raftpb/types.ts';

@@ -1,9 +1,9 @@
 // server-core/server-v0/goraft/files.ts: the small files of a member of etcd 0.4: `conf` and the snapshots. goraft: server.go (writeConf, readConf, LoadSnapshot).
 import type {ByteString} from '../../../base/byte-string.ts';
 import {fromUtf8Text} from '../../../base/byte-string.ts';
-import type {Disk} from '../../../env/disk.ts';
-import {readWholeFile} from '../../../env/disk.ts';
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Disk} from '../../../base/env/disk.ts';
+import {readWholeFile} from '../../../base/env/disk.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import type {GoraftSnapshot, ListedPeer} from './snapshot.ts';
 import {decodeSnapshot, encodeSnapshot, peersJson} from './snapshot.ts';
 

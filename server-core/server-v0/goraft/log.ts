@@ -3,11 +3,11 @@
 // file are wrong, so that a later cut leaves a gap that hides everything after it from the next start.
 // Not modelled: a write that fails halfway leaves no bytes.
 import {must} from '../../../base/assert.ts';
-import type {Disk, DiskFile} from '../../../env/disk.ts';
-import {DiskFault, readWholeFile} from '../../../env/disk.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {panicUnless} from '../../../env/program-panic.ts';
-import {Mutex} from '../../../env/sync.ts';
+import type {Disk, DiskFile} from '../../../base/env/disk.ts';
+import {DiskFault, readWholeFile} from '../../../base/env/disk.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {panicUnless} from '../../../base/env/program-panic.ts';
+import {Mutex} from '../../../base/env/sync.ts';
 import type {LogEntry} from './entry.ts';
 import {decodeRecords, encodeRecord} from './entry.ts';
 import type {AppendEntries} from './messages.ts';

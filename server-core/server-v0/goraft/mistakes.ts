@@ -1,5 +1,5 @@
 // server-core/server-v0/goraft/mistakes.ts: the known bugs of 0.4's raft, and the acts of those that show in its log.
-import type {Env} from '../../../env/env.ts';
+import type {Env} from '../../../base/env/env.ts';
 import type {Switches} from '../../release/ledger/change.ts';
 import type {ERA_CHANGES} from '../../release/ledger/era.ts';
 import {type GoraftLog, isWhole} from './log.ts';

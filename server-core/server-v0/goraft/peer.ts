@@ -3,11 +3,11 @@
 
 import {must} from '../../../base/assert.ts';
 import type {ByteString} from '../../../base/byte-string.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {select} from '../../../env/fiber.ts';
-import {Channel} from '../../../env/sync.ts';
-import {Ticker} from '../../../env/ticker.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {select} from '../../../base/env/fiber.ts';
+import {Channel} from '../../../base/env/sync.ts';
+import {Ticker} from '../../../base/env/ticker.ts';
 import type {GoraftLog} from './log.ts';
 import type {AppendEntries, AppendEntriesReply, RaftReplies, RaftRequest} from './messages.ts';
 import type {GoraftSnapshot, ListedPeer} from './snapshot.ts';

@@ -3,12 +3,12 @@
 // entry is lower, and a leader does not notice that it lost its followers.
 
 import type {ByteString} from '../../../base/byte-string.ts';
-import {DiskFault} from '../../../env/disk.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Deadline, Fiber} from '../../../env/fiber.ts';
-import {after, select, until} from '../../../env/fiber.ts';
-import {panicUnless} from '../../../env/program-panic.ts';
-import {Cell, Channel, Promised} from '../../../env/sync.ts';
+import {DiskFault} from '../../../base/env/disk.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Deadline, Fiber} from '../../../base/env/fiber.ts';
+import {after, select, until} from '../../../base/env/fiber.ts';
+import {panicUnless} from '../../../base/env/program-panic.ts';
+import {Cell, Channel, Promised} from '../../../base/env/sync.ts';
 import type {LogEntry} from './entry.ts';
 import {GoraftFiles} from './files.ts';
 import type {Outcome} from './log.ts';

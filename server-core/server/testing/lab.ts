@@ -1,9 +1,9 @@
 // server-core/server/testing/lab.ts: members of any release in one small world, on machines that outlive them: for tests that start, kill and
 // swap them, and look into their files.
 import {hexOf} from '../../../base/byte-string.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
-import {after, Signal, select, sleepUs} from '../../../env/fiber.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {after, Signal, select, sleepUs} from '../../../base/env/fiber.ts';
 import {World} from '../../../sim/world.ts';
 import type {AnyServer} from '../../api/etcd-program.ts';
 import {memberProgram} from '../../api/etcd-program.ts';

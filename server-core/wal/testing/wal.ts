@@ -1,7 +1,8 @@
 // server-core/wal/testing/wal.ts: what the tests of WAL and snapshot files share: a machine, a program run to its end, a log to damage.
+
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {NO_MEMBER, toMemberId} from '../../../base/ids.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber} from '../../../env/fiber.ts';
 import {World} from '../../../sim/world.ts';
 import type {Entry, HardState} from '../../raftpb/types.ts';
 import {makeConfState} from '../../raftpb/types.ts';

@@ -1,12 +1,12 @@
 // server-core/watch/testing/lab.ts: one store with its watches on a virtual machine, and clients that read on request, for
 // tests. Each response that a client received is written as one line: see describe().
 import {assert, must} from '../../../base/assert.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber, Waitable} from '../../../base/env/fiber.ts';
+import {condition, Signal, until} from '../../../base/env/fiber.ts';
+import {Channel} from '../../../base/env/sync.ts';
 import type {ClusterId} from '../../../base/ids.ts';
 import {toId64, toMemberId} from '../../../base/ids.ts';
-import type {Env} from '../../../env/env.ts';
-import type {Fiber, Waitable} from '../../../env/fiber.ts';
-import {condition, Signal, until} from '../../../env/fiber.ts';
-import {Channel} from '../../../env/sync.ts';
 import {World} from '../../../sim/world.ts';
 import type {ServerStream} from '../../etcdserverpb/server-stream.ts';
 import type {Event, RequestOp} from '../../etcdserverpb/types.ts';

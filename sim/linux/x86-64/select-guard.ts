@@ -1,7 +1,7 @@
 // sim/linux/x86-64/select-guard.ts: ends a loop around a `select` that waits for another goroutine, without a system call or a
 // reading of the clock. client-go has such loops. A real kernel would preempt the goroutine after some time, but real
 // time must not change a run. So the process counts its calls of `runtime.selectgo`, and stops after many in a row.
-import type {Fiber} from '../../../env/fiber.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
 import {tableOf} from '../go-table.ts';
 import {mapCode} from '../launch.ts';
 import {belowProgram, CLOCK_PAGE} from '../layout.ts';

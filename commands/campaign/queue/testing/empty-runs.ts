@@ -1,8 +1,8 @@
 // commands/campaign/queue/testing/empty-runs.ts: a campaign and results that cost nothing, for tests and benchmarks of
 // queues.
 import {codeName} from '../../../../explain/repeat/code-commit.ts';
-import type {CampaignSpec, RunKey} from '../../spec.ts';
-import type {RunResult} from '../queue.ts';
+import type {RunResult} from '../../../../runs/queue.ts';
+import type {CampaignSpec, RunKey} from '../../../../runs/spec.ts';
 
 /** `healthy` with the seeds from 1. */
 export const emptySpec = (id: string, last: number | undefined): CampaignSpec => ({

@@ -6,7 +6,7 @@ import {existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:f
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {setTimeout as sleep} from 'node:timers/promises';
-import {RESULTS_FILE, type ResultLine} from '../../output/result-line.ts';
+import {RESULTS_FILE, type ResultLine} from '../../../../runs/output/result-line.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../../../bin/etcdsim.js');
 

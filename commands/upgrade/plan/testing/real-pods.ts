@@ -5,7 +5,7 @@ import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from
 import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
-import {until, word} from '../lines.ts';
+import {until, word} from '../../../../deployment/plan/lines.ts';
 
 export const PASSWORD = "it's $ecret";
 

@@ -1,0 +1,37 @@
+// deployment/binaries/get-release.ts: the folder with the programs of a release: from the cache, or downloaded.
+import {InputError} from '../../base/input-error.ts';
+import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
+import {OLDEST_RELEASE} from '../../cluster/binary/find-builds.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import {CannotSupervise, loadLibc} from '../../sim/linux/native.ts';
+import {isCached} from './cache-entry.ts';
+import {type DownloadOutput, downloadRelease, numbersOf} from './download-release.ts';
+
+/** Can `--binary` run this release? */
+export const isSupervisable = (release: string): boolean => isSince(numbersOf(release), OLDEST_RELEASE);
+
+/** Throws InputError if no binary can run on this computer, so that nothing is downloaded or unpacked in vain. */
+export function requireSupervisor(place: string): void {
+  try {
+    loadLibc();
+  } catch (error) {
+    if (!(error instanceof CannotSupervise)) throw error;
+    throw new InputError(
+      `${place}: cannot run on the virtual clock: ${error.message}. ` +
+        'An etcd that runs on this computer can be tested in real time with --etcd RELEASE=PATH',
+    );
+  }
+}
+
+/** Throws InputError. */
+export async function getRelease(release: string, place: string, output: DownloadOutput): Promise<string> {
+  const folder = releaseFolder(release);
+  if (isCached(folder)) return folder;
+  requireSupervisor(place);
+  if (!isSupervisable(release))
+    throw new InputError(
+      `${place}: etcd ${release} is older than 3.3; download it yourself, and run it with --etcd ${release}=PATH`,
+    );
+  await downloadRelease(release, place, output);
+  return folder;
+}

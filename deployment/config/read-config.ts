@@ -1,0 +1,242 @@
+// deployment/config/read-config.ts: makes the configurations of members from the user's files.
+// Guarantee: whatever could give etcd a setting is in `settings` or in `unread`, or the file is rejected.
+import {basename, dirname, resolve} from 'node:path';
+import {groupBy} from '../../base/group-by.ts';
+import {InputError} from '../../base/input-error.ts';
+import {flagNamed} from '../../server-core/release/flags.ts';
+import {parseRelease} from '../../server-core/release/release.ts';
+import {normalizeRelease} from '../../server-core/release/released.ts';
+import {flagsIn} from './command.ts';
+import {readConfigText} from './config-text.ts';
+import {dataDirOf, losesData} from './data-place.ts';
+import {fileOf} from './form-of.ts';
+import {imageOf} from './images.ts';
+import type {
+  ConfigChoices,
+  ConfigFile,
+  ConfigForm,
+  ConfigSetting,
+  Contents,
+  MemberConfig,
+  TlsFiles,
+} from './member-config.ts';
+import type {GivenFiles, MemberReader} from './named-files.ts';
+import {NamedFiles} from './named-files.ts';
+import {composeReaders} from './read-compose.ts';
+import {readEnvironmentFile} from './read-environment.ts';
+import {readKubeadm, readTalos} from './read-installers.ts';
+import {readConfigFile, readK3s} from './read-keys.ts';
+import {kubernetesReaders} from './read-kubernetes.ts';
+import {merged, readScript} from './read-process.ts';
+import {readUnit} from './read-unit.ts';
+import {configFileOf, countingSettings, isOn, isOwnSetting} from './rules.ts';
+import {probedPaths, unreadCommands} from './side-commands.ts';
+import {commandsOf} from './words.ts';
+
+/** One for each member. Files that name each other are one member's. `more`: texts that are not in a file. Throws InputError. */
+export function readConfigs(
+  paths: readonly string[],
+  more: readonly ConfigFile[] = [],
+  choices: ConfigChoices = {},
+): MemberConfig[] {
+  const files = [...new Set(paths)].map(readConfigText).map((read) => ({...read, ...fileOf(read.path, read.text)}));
+  return configsOf([...files, ...more], true, choices);
+}
+
+/** A file can name only those of a later form. */
+// biome-ignore format: a list
+const ORDER: readonly ConfigForm[] = ['static-pod', 'kubernetes', 'compose', 'k3s', 'talos', 'kubeadm', 'systemd-unit', 'command-line', 'environment', 'config-file'];
+
+/** The later ones win. systemd.unit(5). */
+const SYSTEMD_FOLDERS = ['/lib', '/usr/lib', '/run', '/etc'].map((root) => `${root}/systemd/system`);
+
+/** It adds to another file of its form. */
+const isAddition = ({path, form, text}: ConfigFile): boolean =>
+  /\.(?:service|yaml)\.d[/\\]|\.override\./.test(path) ||
+  (form === 'systemd-unit' && (path.endsWith('.conf') || !/^\s*(?:ExecStart|Image)\s*=\s*\S/m.test(text)));
+
+const rankOf = (file: ConfigFile): number =>
+  file.refusal === undefined && file.isNamed !== true
+    ? 2 * ORDER.indexOf(file.form) + Number(isAddition(file))
+    : 2 * ORDER.length;
+
+/** `mayRead`: files that are named, and not among `files`, are read from the disk. */
+export function configsOf(files: readonly ConfigFile[], mayRead = false, choices: ConfigChoices = {}): MemberConfig[] {
+  let free = files.toSorted((a, b) => rankOf(a) - rankOf(b));
+  const configs: MemberConfig[] = [];
+  for (let file = free.shift(); file !== undefined; file = free.shift()) {
+    if (file.isNamed === true) continue;
+    if (file.refusal !== undefined) throw new InputError(file.refusal);
+    const members = membersIn(file, {free, mayRead}, choices);
+    configs.push(...members);
+    free = free.filter(({path}) => !members.some((member) => member.files.some((one) => one.path === path)));
+  }
+  return configs;
+}
+
+function membersIn(main: ConfigFile, given: GivenFiles, choices: ConfigChoices): MemberConfig[] {
+  const members: MemberConfig[] = [];
+  for (const read of readersOf(main, given)) {
+    const files = new NamedFiles(main, given);
+    const contents = read(files);
+    if (contents !== undefined) members.push(memberOf(contents, files, members.length, choices));
+  }
+  if (members.length > 0) return members;
+  const part =
+    main.form === 'compose'
+      ? 'service in this file'
+      : main.form === 'command-line'
+        ? 'command in this file'
+        : 'container of this pod';
+  throw new InputError(
+    `${main.path}: no ${part} starts etcd; give the file that does, or etcd's command line as \`ps\` prints it`,
+  );
+}
+
+function readersOf(file: ConfigFile, given: GivenFiles): MemberReader[] {
+  const isOwn = (other: ConfigFile): boolean =>
+    other.form === file.form &&
+    isAddition(other) &&
+    (other.path.startsWith(`${file.path}.d`) || !/\.d[/\\]/.test(other.path));
+  switch (file.form) {
+    case 'static-pod':
+    case 'kubernetes':
+      return kubernetesReaders(file);
+    case 'compose':
+      return composeReaders(file);
+    case 'k3s':
+      return [(files) => readK3s(file, files.dropIns(/\.ya?ml$/, isOwn), files)];
+    case 'talos':
+      return [(files) => readTalos(file, files)];
+    case 'kubeadm':
+      return [(files) => readKubeadm(file, files)];
+    case 'config-file':
+      return [() => readConfigFile(file)];
+    case 'systemd-unit': {
+      const isInPlace = SYSTEMD_FOLDERS.includes(dirname(resolve(file.path)));
+      const folders = isInPlace ? SYSTEMD_FOLDERS.map((folder) => `${folder}/${basename(file.path)}.d`) : [];
+      return [(files) => readUnit({file, dropIns: files.dropIns(/\.conf$/, isOwn, folders), isInPlace}, files)];
+    }
+    case 'environment':
+      return [(files) => readEnvironmentFile(file, files)];
+    case 'command-line':
+      return commandLineReaders(file, given);
+  }
+}
+
+/** The members of one script have different names. */
+function commandLineReaders(file: ConfigFile, given: GivenFiles): MemberReader[] {
+  // People paste one flag on each line, without a backslash.
+  const commands = commandsOf(
+    file.text
+      .replace(/\n(?=[ \t]*--\w)/g, ' \\\n')
+      .replace(/\\[ \t]* \\\n/g, '\\\n')
+      .replace(/(#.*) \\\n/g, '$1\n'),
+    file,
+  );
+  if (commands[0]?.[0]?.text.startsWith('-') === true)
+    return [(files) => withEnvironment({settings: flagsIn(commands.flat(), files)}, files)];
+  const nameIn = ({settings}: Contents): string => settings.findLast(({name}) => name === 'name')?.value ?? '';
+  const startsByName = (around: NamedFiles): Contents[][] => [
+    ...groupBy(readScript(commands, {file, variables: [], around, isOneOfMany: commands.length > 1}), nameIn).values(),
+  ];
+  // Reading collects the files that are named, so each member reads the script for itself.
+  return startsByName(new NamedFiles(file, given)).map((_, part) => (files) => {
+    const contents = merged(startsByName(files)[part] ?? []);
+    return contents && withEnvironment(contents, files);
+  });
+}
+
+/** `ps` shows no variables. Those of another member would repeat a setting. */
+function withEnvironment(contents: Contents, files: NamedFiles): Contents {
+  const unheard = new NamedFiles(files.files[0] as ConfigFile, {free: [], mayRead: false});
+  const completes = (one: ConfigFile): boolean =>
+    one.refusal === undefined &&
+    !files.files.includes(one) &&
+    readEnvironmentFile(one, unheard).settings.every(({name}) => contents.settings.every((own) => own.name !== name));
+  const found = files.given('environment').find(completes);
+  if (found === undefined) return contents;
+  return {...contents, settings: [...readEnvironmentFile(files.use(found), files).settings, ...contents.settings]};
+}
+
+/** For an image whose tag names no release. */
+const BEFORE_AND_AFTER_DISTROLESS = ['3.5.6', '3.5.7'];
+
+function memberOf(contents: Contents, named: NamedFiles, part: number, choices: ConfigChoices): MemberConfig {
+  const {image, runner, around = named, onHost = (path: string) => path} = contents;
+  const {files, missingFiles, commands} = named;
+  const main = files[0] as ConfigFile;
+  const keysAt = configFileOf(contents.settings);
+  const keys = keysAt === undefined ? [] : readConfigFile(around.require('config-file', keysAt.value, keysAt)).settings;
+  const settings = [...contents.settings, ...keys];
+  const counting = countingSettings(settings);
+  for (const setting of counting.filter(
+    ({name, isUnknown}) => isUnknown && flagNamed(name) !== undefined && !isOwnSetting(name),
+  ))
+    named.unread({
+      ...setting,
+      what: `the files do not show the value of ${setting.written}`,
+      solution: `give it as in --flags=--${setting.name}=VALUE`,
+      flag: setting.name,
+    });
+  const tag = normalizeRelease((contents.release ?? image?.name ?? '').replace(/:latest\b/, ''));
+  const release = parseRelease(tag) === undefined ? undefined : tag;
+  // What was not read can name the data directory.
+  const isPlaceKnown = named.notRead.length === 0 || counting.some(({name}) => name === 'data-dir');
+  const images = (release === undefined ? BEFORE_AND_AFTER_DISTROLESS : [release]).map((one) =>
+    imageOf(image?.name ?? '', one, choices.images),
+  );
+  const places = placesOf(counting, onHost);
+  const dataDirs = images.flatMap((one) => dataDirOf(contents, counting, one) ?? []);
+  const ownPaths = [...dataDirs, ...dataDirs.map(onHost), places.dataDir, places.walDir].flatMap((path) => path ?? []);
+  const withKeys = ownPaths.length === 0 || keysAt === undefined ? ownPaths : [...ownPaths, keysAt.value];
+  for (const one of unreadCommands(commands, withKeys)) named.unread(one);
+  const unread = named.notRead.filter(({key = ''}) => choices.harmless?.includes(key) !== true);
+  const known = {
+    path: main.path,
+    form: main.form,
+    missingFiles,
+    unread,
+    runner,
+    // A workload that is scaled to 0 does not show the size of its cluster.
+    replicas: /^[1-9]\d*$/.test(contents.replicas ?? '') ? Number(contents.replicas) : undefined,
+    losesData: isPlaceKnown && losesData(contents, counting, images),
+    release,
+    probes: [...new Set(probedPaths(commands))],
+    ...places,
+  };
+  const toJSON = (): object => ({
+    ...known,
+    image: image?.name,
+    files: files.map(({path, form}) => ({path, form})),
+    settings: settings.map(({span: _span, ...setting}) => setting),
+  });
+  return {...main, ...known, part, files, settings, image, environment: contents, commands, choices, toJSON};
+}
+
+type Places = Pick<MemberConfig, 'name' | 'dataDir' | 'walDir' | 'tls' | 'peerTls' | 'clientUrls'>;
+
+function placesOf(settings: readonly ConfigSetting[], onHost: (path: string) => string | undefined): Places {
+  const textOf = (name: string): string | undefined => {
+    const setting = settings.findLast((one) => one.name === name);
+    return setting?.isUnknown === true ? undefined : setting?.value || undefined;
+  };
+  const pathOf = (name: string): string | undefined => {
+    const path = textOf(name);
+    return path === undefined ? undefined : onHost(path);
+  };
+  const tlsOf = (prefix: string): TlsFiles => {
+    const caFile = pathOf(`${prefix}trusted-ca-file`) ?? pathOf(`${prefix}ca-file`);
+    // A trusted CA alone makes certificates mandatory. etcd: transport.TLSInfo.ServerConfig.
+    const needsCertificate = caFile !== undefined || isOn(textOf(`${prefix}client-cert-auth`) ?? '');
+    return {caFile, certFile: pathOf(`${prefix}cert-file`), keyFile: pathOf(`${prefix}key-file`), needsCertificate};
+  };
+  return {
+    name: textOf('name'),
+    dataDir: pathOf('data-dir'),
+    walDir: pathOf('wal-dir'),
+    tls: tlsOf(''),
+    peerTls: tlsOf('peer-'),
+    clientUrls: (textOf('advertise-client-urls') ?? textOf('listen-client-urls'))?.split(',') ?? [],
+  };
+}

@@ -1,0 +1,129 @@
+// deployment/config/restart-problems.ts: what must be repaired before any member restarts, whatever the
+// releases are. That needs no simulation.
+import {isIP} from 'node:net';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {START_CHANGES} from '../../server-core/release/ledger/start.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import type {UserFlags} from '../steps/flags.ts';
+import {type ConfigSetting, type MemberConfig, placeOf} from './member-config.ts';
+import {countingSettings, isOn} from './rules.ts';
+
+export interface RestartProblem {
+  /** Undefined: for every cluster. */
+  readonly condition: string | undefined;
+  /** Sentences without a period. */
+  readonly what: string;
+  readonly advice: string;
+  /** The steps do not repair it, and would do harm without that. */
+  readonly needsOtherFile?: true;
+}
+
+export const DATA_MUST_SURVIVE = 'the data must survive the upgrade';
+
+const onNoVolume = (folder: string): RestartProblem => ({
+  condition: DATA_MUST_SURVIVE,
+  what: `${folder} is on no volume that outlasts the container`,
+  advice: `Move ${folder} to a volume first, or each new container begins without data`,
+  needsOtherFile: true,
+});
+
+export const DATA_ON_NO_VOLUME = onNoVolume('the data directory');
+
+function losesLog({settings, environment}: MemberConfig): boolean {
+  const dir = countingSettings(settings).findLast(({name}) => name === 'wal-dir')?.value ?? '';
+  return dir.startsWith('/') && environment.isKept?.(dir) === false;
+}
+
+/** `sizes`: those that the cluster can have, if an input shows that. */
+export function restartProblemsOf(
+  configs: readonly MemberConfig[],
+  flags: UserFlags,
+  sizes?: readonly number[],
+): RestartProblem[] {
+  const hasPeers = sizes?.every((size) => size > 1) === true;
+  const isAlone = sizes?.every((size) => size === 1) === true;
+  const forced: RestartProblem = {
+    condition: hasPeers ? undefined : 'the cluster has several members',
+    what: 'with --force-new-cluster, a member that restarts becomes a cluster of one',
+    advice: 'Remove --force-new-cluster first, or a member that restarts becomes a cluster of one',
+  };
+  return [
+    ...(isOn(flags['force-new-cluster'] ?? '') && !isAlone ? [forced] : []),
+    ...(configs.some(({losesData}) => losesData) ? [DATA_ON_NO_VOLUME] : []),
+    ...(configs.some(losesLog) ? [onNoVolume('the folder of --wal-dir')] : []),
+  ];
+}
+
+/** Runs have their own addresses, so they cannot show this. etcd: checkBindURLs, checkHostURLs. */
+export function problemsOfUrls(configs: readonly MemberConfig[], releases: readonly string[]): RestartProblem[] {
+  const faultOf = ({name, value}: ConfigSetting, release: string): string | undefined => {
+    const hosts = value.split(',').flatMap((url) => /^\s*https?:\/\/(.*):\d+\s*$/.exec(url)?.[1] ?? []);
+    const {rejectsHostInListenUrl, rejectsUrlWithoutHost} = switchesOf(START_CHANGES, release);
+    const isAddress = (host: string): boolean => host === 'localhost' || isIP(host.replace(/^\[|\]$/g, '')) !== 0;
+    if (name.startsWith('listen-'))
+      return rejectsHostInListenUrl && !hosts.every(isAddress) ? 'an IP address' : undefined;
+    return name.includes('advertise-') && rejectsUrlWithoutHost && hosts.includes('') ? 'a host' : undefined;
+  };
+  const known = configs.flatMap(({settings}) => countingSettings(settings)).filter(({isUnknown}) => isUnknown !== true);
+  return known.flatMap((setting): RestartProblem[] => {
+    const release = releases.find((one) => faultOf(setting, one) !== undefined);
+    if (release === undefined) return [];
+    const what = `${release} does not start unless each URL of ${setting.written} has ${faultOf(setting, release)}`;
+    return [{condition: undefined, what, advice: `Correct ${placeOf(setting)} first: ${what}`, needsOtherFile: true}];
+  });
+}
+
+/** `harmed`: settings that a diff would change although they should stay. */
+export function problemsOfDiffs(harmed: readonly ConfigSetting[]): RestartProblem[] {
+  if (harmed.length === 0) return [];
+  const names = [...new Set(harmed.map(({written}) => written))].join(' ');
+  const what = `the necessary changes would also change ${names}`;
+  return [
+    {
+      condition: undefined,
+      what,
+      advice: `Write the values of ${names} out first, and ask again: ${what}`,
+      needsOtherFile: true,
+    },
+  ];
+}
+
+/** Settings that show a use of something, with the first release that lacks it. */
+const USES: readonly {readonly flag: string; readonly endsIn: string; readonly problem: RestartProblem}[] = [
+  {
+    flag: 'enable-v2',
+    endsIn: '3.6.0',
+    problem: {
+      condition: 'the v2 API has keys or clients, as enable-v2 suggests',
+      what: '3.6 has no v2 API, and does not start on its keys',
+      advice:
+        'Move all keys and clients of the v2 API to the v3 API first, because 3.6 does not start on such keys. With --data-dir, the steps remove the keys',
+    },
+  },
+  {
+    flag: 'experimental-enable-v2v3',
+    endsIn: '3.6.0',
+    problem: {
+      condition: 'clients use the v2 API, as experimental-enable-v2v3 suggests',
+      what: '3.6 has no v2 API',
+      advice: 'Move all clients of the v2 API to the v3 API first',
+    },
+  },
+];
+
+/** `releases`: those of the route, from the present one on. `hasData`: the runs have had the keys, if there are any. */
+export function problemsOfUses(flags: UserFlags, releases: readonly string[], hasData: boolean): RestartProblem[] {
+  const isLeft = (endsIn: string): boolean =>
+    !isSince(releases[0] ?? '', endsIn) && releases.some((release) => isSince(release, endsIn));
+  return USES.filter(
+    ({flag, endsIn}) => isOn(flags[flag] ?? '') && isLeft(endsIn) && !(hasData && flag === 'enable-v2'),
+  ).map(({problem}) => problem);
+}
+
+/** Members with a wrong list reject changes of the membership, and the checks of a plan cannot pass. */
+export function listProblemsOf(wrongLists: readonly string[] = []): RestartProblem[] {
+  if (wrongLists.length === 0) return [];
+  const what = `the members' lists differ: ${wrongLists.join('; ')}`;
+  const advice = `Restart the members one after the other first, and ask again, because ${what}`;
+  return [{condition: undefined, what, advice}];
+}

@@ -1,0 +1,25 @@
+// deployment/plan/lines.ts: the kinds of lines in a plan, and how the user's text gets into them.
+import {shellWord} from '../../reports/reproduce.ts';
+import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
+
+/** A line break in a name or path would begin a command, and other control characters can hide text in a terminal. */
+const visible = (text: string): string =>
+  text.replace(/\p{Cc}/gu, (char) =>
+    JSON.stringify(char)
+      .slice(1, -1)
+      .replace(/\p{Cc}/u, '?'),
+  );
+
+export const prose = (text: string): PlanLine => ({kind: 'prose', text: visible(text)});
+export const shell = (text: string): PlanLine => ({kind: 'shell', text: visible(text)});
+export const byHand = (text: string): PlanLine => ({kind: 'by-hand', text: visible(text)});
+export const diffLine = (text: string): PlanLine => ({kind: 'diff', text: visible(text)});
+
+/** The commands run on the members' machines, so also a plan that is made on Windows has the quotes of bash. */
+export const word = (text: string): string => shellWord(text, false);
+
+/** The user's value, or a placeholder that a shell rejects until it is filled in. */
+export const wordOr = (text: string | undefined, placeholder: string): string =>
+  text === undefined ? `<${placeholder}>` : word(text);
+
+export const until = (command: string): string => `until ${command}; do sleep 1; done`;

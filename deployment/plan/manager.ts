@@ -1,0 +1,187 @@
+// deployment/plan/manager.ts: the commands with which each kind of manager stops, changes and starts a member.
+// Guarantee: a plan has those of the user's form, or steps by hand, and never those of another form.
+import {posix} from 'node:path';
+import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
+import {byHand, shell, until, word, wordOr} from './lines.ts';
+import type {Manager} from './site.ts';
+
+type Of<Kind> = Extract<Manager, {readonly kind: Kind}>;
+
+export interface ManagerLines {
+  /** Sentences. `images`: those that the plan needs, as far as the files show them. */
+  readonly introduction: (images: readonly string[], releases: readonly string[]) => string[];
+  /** For the shell of each member. */
+  readonly setUp?: readonly PlanLine[];
+  readonly stop: readonly PlanLine[];
+  readonly start: (isChanged: boolean) => PlanLine[];
+  /** For a member whose configuration stays, if that is shorter than a stop and a start. */
+  readonly restart?: readonly PlanLine[];
+  /** What to do by hand. */
+  readonly replace: (release: string) => string;
+  /** Keeps the file of a stopped member under that suffix, for a rollback. */
+  readonly keep?: (suffix: string) => PlanLine[];
+  /** The same for a running member before the first step, with the suffix `backup`. */
+  readonly backUp?: readonly PlanLine[];
+  /** Gives a stopped member the file that was kept. */
+  readonly putBack?: (suffix: string) => PlanLine[];
+  /** For a restore, if `stop` does not leave a member stopped. `count`: of the members, as a word of the shell. */
+  readonly together?: (count: string) => {readonly stop: readonly PlanLine[]; readonly start: readonly PlanLine[]};
+  /** Starts a stopped member whose configuration stays, if `start` would need the user's hands. */
+  readonly resume?: readonly PlanLine[];
+  /** If the manager restores a backup in its own way. */
+  readonly restore?: readonly PlanLine[];
+  /** Where the member's file is while it is changed, if not at its own path. */
+  readonly changedAt?: string;
+}
+
+const KEEP_CONFIGURATION = 'Keep a copy of the configuration, for a rollback.';
+const replaceImage = (release: string): string => `replace the image by that of etcd ${release}`;
+
+function pulls(engine: string, images: readonly string[], releases: readonly string[]): string {
+  const commands = images.map((image) => `${engine} pull ${word(image)}`).join('; ');
+  return `Pull the images on each machine first; for an image from another repository, ask again with --to IMAGE: ${commands || `${engine} pull <IMAGE>, with your image of etcd ${releases.join(', ')}`}`;
+}
+
+const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLines => ({
+  introduction: (images, releases) =>
+    engine === undefined
+      ? ['Keep the old binary and a copy of the configuration, for a rollback.']
+      : [pulls(engine, images, releases), KEEP_CONFIGURATION],
+  stop: [shell(`systemctl stop ${word(unit)}`)],
+  start: (isChanged) =>
+    [...(reloads && isChanged ? ['systemctl daemon-reload'] : []), `systemctl start ${word(unit)}`].map(shell),
+  restart: [shell(`systemctl restart ${word(unit)}`)],
+  replace: (release) => {
+    if (tagVariable !== undefined) return `set ${tagVariable} to v${release}`;
+    return engine === undefined ? `replace the binary by etcd ${release}` : replaceImage(release);
+  },
+});
+
+function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
+  // kubelet runs every file of its folder, also a backup copy. So the manifest waits one folder higher.
+  const parked = posix.join(posix.dirname(posix.dirname(manifest)), posix.basename(manifest));
+  return {
+    introduction: (images, releases) => [
+      `kubelet runs etcd while ${manifest} exists. Keep no copy in that folder: it would run, too.`,
+      pulls('crictl', images, releases),
+      'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
+    ],
+    stop: [
+      shell(`mv ${word(manifest)} ${word(parked)}`),
+      shell(until(`running=$(crictl ps --quiet --name '^etcd$') && [ -z "$running" ]`)),
+    ],
+    start: () => [shell(`mv ${word(parked)} ${word(manifest)}`)],
+    replace: (release) => `${replaceImage(release)}, in ${parked}`,
+    backUp: [shell(`cp ${word(manifest)} ${word(`${parked}.backup`)}`)],
+    keep: (suffix) => [shell(`cp -n ${word(parked)} ${word(`${parked}.${suffix}`)}`)],
+    putBack: (suffix) => [shell(`cp ${word(`${parked}.${suffix}`)} ${word(parked)}`)],
+    changedAt: parked,
+  };
+}
+
+function compose({file, services}: Of<'compose'>): ManagerLines {
+  const command = `docker compose -f ${word(file)}`;
+  return {
+    introduction: (images, releases) => [
+      `Each member is a service of ${file}: ${services.join(', ')}. Open one shell for each, in which the advertised client URLs of all can be reached.`,
+      'If those have the names of services, add the names to /etc/hosts with the addresses of the containers, or use a container in the same network.',
+      'Always name the service: without it, `up` restarts all members that have changed at once.',
+      'Make each change in the service whose turn it is. A line that the services share changes at the first one.',
+      pulls('docker', images, releases),
+      KEEP_CONFIGURATION,
+    ],
+    setUp: [shell(`service=${wordOr(services.length === 1 ? services[0] : undefined, 'SERVICE')}`)],
+    stop: [shell(`${command} stop "$service"`)],
+    start: () => [shell(`${command} up -d --no-deps "$service"`)],
+    replace: replaceImage,
+  };
+}
+
+/** With OnDelete, a changed template reaches a pod only when that is deleted, so the plan decides the order. */
+function statefulSet({name, namespace}: Of<'stateful-set'>): ManagerLines {
+  const kubectl = `kubectl -n ${wordOr(namespace, 'NAMESPACE')}`;
+  const scale = `${kubectl} scale statefulset ${word(name)} --replicas=`;
+  return {
+    introduction: () => [
+      `Each member is a pod of the StatefulSet ${name}. Open one shell for each, where the members' URLs can be reached, such as in another pod.`,
+      "Commands with a data directory need the member's volume: mount its claim in that pod, on the same node.",
+      'Apply a change to the StatefulSet once, at its first member. If Helm or an operator manages it, make the changes there, and keep the strategy OnDelete.',
+      'Keep a copy of the StatefulSet, for a rollback, and restore its updateStrategy at the end.',
+    ],
+    setUp: [
+      shell(`pod=${word(name)}-<NUMBER>`),
+      shell(
+        `${kubectl} patch statefulset ${word(name)} --type merge -p '{"spec":{"updateStrategy":{"type":"OnDelete","rollingUpdate":null}}}'`,
+      ),
+    ],
+    stop: [],
+    start: () => [shell(`${kubectl} delete pod "$pod"`)],
+    together: (count) => ({
+      stop: [
+        shell(`${scale}0`),
+        shell(until(`left=$(${kubectl} get pod "$pod" --ignore-not-found -o name) && [ -z "$left" ]`)),
+      ],
+      start: [
+        byHand('unless podManagementPolicy is Parallel, remove the probes until all pods run: the first has no quorum'),
+        shell(scale + count),
+      ],
+    }),
+    replace: replaceImage,
+  };
+}
+
+const container = ({engine, name}: Of<'container'>): ManagerLines => ({
+  introduction: (images, releases) => [pulls(engine, images, releases), KEEP_CONFIGURATION],
+  setUp: [shell(`container=${wordOr(name, 'CONTAINER')}`)],
+  stop: [shell(`${engine} stop "$container"`)],
+  resume: [shell(`${engine} start "$container"`)],
+  start: () => [byHand(`remove the container, but not its volumes, and repeat its command \`${engine} run\``)],
+  replace: replaceImage,
+});
+
+/** A stop of RKE2 leaves its etcd running, so the member changes only with the restart. */
+function embedded({product}: Of<'embedded'>): ManagerLines {
+  const name = product ?? 'k3s or RKE2';
+  const unit = wordOr(product && {k3s: 'k3s', RKE2: 'rke2-server'}[product], 'UNIT');
+  return {
+    introduction: () => [
+      `${name} brings its own etcd and writes its configuration at each start. Upgrade it as its manual says, and change flags with its option etcd-arg.`,
+    ],
+    stop: [],
+    start: () => [shell(`systemctl restart ${unit}`)],
+    together: () => ({stop: [shell(`systemctl stop ${unit}`)], start: [shell(`systemctl start ${unit}`)]}),
+    restore: [
+      byHand(
+        `on the first server, run ${name} once with \`server --cluster-reset --cluster-reset-restore-path="$PWD/backup.db"\``,
+      ),
+      byHand('on each other server, move the folder server/db away'),
+    ],
+    replace: (release) => `install the release of ${name} that has etcd ${release}`,
+  };
+}
+
+const other = ({what}: Of<'other'>): ManagerLines => ({
+  introduction: () => [`etcd runs as ${what}, so stop and start it in your own way.`, KEEP_CONFIGURATION],
+  stop: [byHand('stop the member')],
+  start: () => [byHand('start the member on the same data')],
+  replace: replaceImage,
+});
+
+export function linesOf(manager: Manager): ManagerLines {
+  switch (manager.kind) {
+    case 'systemd':
+      return systemd(manager);
+    case 'static-pod':
+      return staticPod(manager);
+    case 'compose':
+      return compose(manager);
+    case 'stateful-set':
+      return statefulSet(manager);
+    case 'container':
+      return container(manager);
+    case 'embedded':
+      return embedded(manager);
+    case 'other':
+      return other(manager);
+  }
+}

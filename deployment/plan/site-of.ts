@@ -1,0 +1,129 @@
+// deployment/plan/site-of.ts: what the configuration and the facts of a cluster say about how its members are run and reached.
+
+import type {MemberConfig, TlsFiles} from '../config/member-config.ts';
+import {countingSettings} from '../config/rules.ts';
+import type {ClusterFacts} from '../data/cluster-facts.ts';
+import type {UserFlags} from '../steps/flags.ts';
+import type {ClientTls, Manager, Site} from './site.ts';
+import {UNKNOWN_SITE} from './site.ts';
+
+const KUBEADM_PKI = '/etc/kubernetes/pki/etcd';
+const KUBEADM_CERT = `${KUBEADM_PKI}/server.crt`;
+const KUBEADM_MANIFEST = '/etc/kubernetes/manifests/etcd.yaml';
+
+/** The parts of an answer that describe the cluster. */
+export interface SiteInputs {
+  readonly upgrade: {readonly flags: UserFlags};
+  readonly facts?: ClusterFacts | undefined;
+  readonly configs?: readonly MemberConfig[] | undefined;
+  readonly states?: Site['states'];
+  readonly restartProblems?: Site['restartProblems'];
+}
+
+export function siteOf({upgrade: {flags}, facts, configs = [], states = [], restartProblems = []}: SiteInputs): Site {
+  const [config] = configs;
+  const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
+    name: name || id,
+    clientUrl: clientUrls[0],
+  }));
+  const [url] = [
+    ...members.flatMap(({clientUrl}) => clientUrl ?? []),
+    ...(flags['advertise-client-urls']?.split(',') ?? []),
+  ];
+  const names = [flags['name'], ...members.map(({name}) => name)];
+  const dirs = (name: 'dataDir' | 'walDir', flag: string) =>
+    config === undefined ? [flags[flag] || undefined] : configs.map((one) => one[name]);
+  const walDirs = dirs('walDir', 'wal-dir');
+  // On a volume, or behind a variable, the folder has no known path. The commands need it all the same.
+  const hasWalDir =
+    Boolean(flags['wal-dir']) ||
+    configs.some(({settings}) =>
+      countingSettings(settings).some(({name, value}) => name === 'wal-dir' && value !== ''),
+    );
+  return {
+    manager: managerOf(flags, configs),
+    members,
+    // The loopback of a container is not that of the shell.
+    clientUrl: members.length === 1 ? url : config?.runner === undefined ? commonLocalUrl(flags) : undefined,
+    tls: withoutRejected(
+      tlsOf(config?.tls ?? filesOf(flags, ''), config?.peerTls ?? filesOf(flags, 'peer-'), url),
+      flags,
+    ),
+    hasAuth: facts?.hasAuth,
+    dataDir: commonPath(dirs('dataDir', 'data-dir'), names),
+    ...(hasWalDir ? {wal: {dir: commonPath(walDirs, names)}} : {}),
+    configs,
+    states,
+    restartProblems,
+  };
+}
+
+/** Only a path that is the same on every machine, and from every folder. */
+function commonPath(
+  [path, ...others]: readonly (string | undefined)[],
+  names: readonly (string | undefined)[],
+): string | undefined {
+  const isOwn = names.some((name) => name !== undefined && name !== 'etcd' && path?.includes(name));
+  return path?.startsWith('/') && !isOwn && others.every((other) => other === path) ? path : undefined;
+}
+
+/** A member that listens on loopback besides its own address, as kubeadm's do, has that URL on every machine. */
+function commonLocalUrl(flags: UserFlags): string | undefined {
+  const urls = flags['listen-client-urls']?.split(',') ?? [];
+  const local = urls.filter((url) => /^https?:\/\/(127\.0\.0\.1|localhost):2379$/.test(url));
+  return local.length < urls.length ? local[0] : undefined;
+}
+
+function managerOf(flags: UserFlags, configs: readonly MemberConfig[]): Manager {
+  const [, name] = /\/rancher\/(k3s|rke2)\//.exec(flags['data-dir'] ?? '') ?? [];
+  if (name !== undefined) return {kind: 'embedded', product: name === 'k3s' ? 'k3s' : 'RKE2'};
+  const {form = 'command-line', path = '', runner, settings = []} = configs[0] ?? {};
+  if (form === 'systemd-unit') {
+    const [, unit = 'etcd'] = /([^/\\]+)\.(?:service|container)(?:\.d[/\\][^/\\]+)?$/.exec(path) ?? [];
+    const tagVariable = settings.find(({written}) => written === 'ETCD_IMAGE_TAG')?.written;
+    return {
+      kind: 'systemd',
+      unit,
+      reloads: true,
+      tagVariable,
+      engine: runner?.kind === 'container' ? runner.engine : undefined,
+    };
+  }
+  if (runner?.kind === 'compose') {
+    const services = configs.flatMap((one) => (one.runner?.kind === 'compose' ? one.runner.service : []));
+    return {kind: 'compose', file: path, services: [...new Set(services)]};
+  }
+  if (runner?.kind === 'container' && configs.length > 1) return {...runner, name: undefined};
+  if (runner !== undefined) return runner;
+  // The user's file can be a copy, which says nothing about kubelet's folder.
+  if (form === 'static-pod' || form === 'kubeadm')
+    return {kind: 'static-pod', manifest: /^\/etc\/.*\/manifests\/[^/]+$/.test(path) ? path : KUBEADM_MANIFEST};
+  const isKubeadm = form === 'command-line' && flags['cert-file'] === KUBEADM_CERT;
+  return isKubeadm ? {kind: 'static-pod', manifest: KUBEADM_MANIFEST} : UNKNOWN_SITE.manager;
+}
+
+function filesOf(flags: UserFlags, prefix: '' | 'peer-'): TlsFiles {
+  const [caFile, certFile, keyFile] = ['trusted-ca-file', 'cert-file', 'key-file'].map(
+    (name) => flags[prefix + name] || undefined,
+  );
+  return {caFile, certFile, keyFile, needsCertificate: flags[`${prefix}client-cert-auth`] === 'true'};
+}
+
+function tlsOf(server: TlsFiles, peer: TlsFiles, url: string | undefined): ClientTls | 'none' | undefined {
+  const {caFile: ca, certFile, needsCertificate} = server;
+  if (url?.startsWith('http:')) return 'none';
+  if (url?.startsWith('https:') !== true && certFile === undefined) return undefined;
+  if (certFile === KUBEADM_CERT)
+    return {ca, client: {cert: `${KUBEADM_PKI}/healthcheck-client.crt`, key: `${KUBEADM_PKI}/healthcheck-client.key`}};
+  // With a trusted CA, etcd requires a certificate also without --client-cert-auth (TLSInfo.ServerConfig).
+  if (certFile !== undefined && ca === undefined && !needsCertificate) return {ca};
+  // A peer certificate is always one for clients, too; that of the server need not be.
+  const isPeerTrusted = ca !== undefined && ca === peer.caFile;
+  return {ca, client: isPeerTrusted ? {cert: peer.certFile, key: peer.keyFile} : {cert: undefined, key: undefined}};
+}
+
+/** The member then accepts only a certificate for that host name, and no input shows which file that is. */
+function withoutRejected(tls: Site['tls'], flags: UserFlags): Site['tls'] {
+  const isLimited = typeof tls === 'object' && (flags['client-cert-allowed-hostname'] ?? '') !== '';
+  return isLimited ? {...tls, client: {cert: undefined, key: undefined}} : tls;
+}

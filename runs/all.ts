@@ -1,0 +1,126 @@
+// runs/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
+// defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
+// divided by the time of one of its runs. A campaign on binaries chooses its own order (guide/shares.ts).
+
+import {basename} from 'node:path';
+import {type Engine, MODEL} from '../history/engine.ts';
+import {buildsIn, choiceOf, type PlanOverride} from '../history/overrides.ts';
+import {isInRange} from '../library/file/release-range.ts';
+import {caseNames, namedCase} from '../library/file/run-file.ts';
+import {releasesFor, whyNotSimulated} from '../library/run/define-case.ts';
+import {scenariosOfAll} from '../scenarios/catalog.ts';
+import {modelOf} from '../server-core/release/released.ts';
+import {shippedCaseFiles} from './shipped-cases.ts';
+
+/** About a second each. Most shipped cases need a tenth of that, and follow them. */
+const FIRST: readonly string[] = [
+  'search',
+  'audit-keys',
+  'audit-watches',
+  'audit-users',
+  'audit-leases',
+  'audit-members',
+  'partition-leader',
+  'swarm',
+  'crash-restart',
+  'chain-snapshots',
+  'audit-clients',
+  'audit-http',
+  'audit-locks',
+  'audit-maintenance',
+  'chain-races',
+  'chain-members',
+  'chain-shapes',
+  'chain-regrowth',
+  'chain-downgrade',
+  'power-loss',
+  'pause-leader',
+  'chain-losses',
+  'chain-overlaps',
+  'chain-crashes',
+  'chain-restore',
+  'chain-upgrade',
+  'rare-elections',
+  'rare-faults',
+  'failpoints',
+  'disaster-recovery',
+];
+
+/**
+ * Scenarios and cases that need several seconds, or find little that others have not found. All others come before
+ * them.
+ */
+const LAST: readonly string[] = [
+  'rolling-downgrade',
+  'rolling-upgrade',
+  'faults-in-steps',
+  'grow-with-learners',
+  'healthy',
+  'lying-disks',
+  'upgrade-then-rollback',
+  'mixed-forever',
+  'make-mirror',
+  'too-many-requests-8576',
+  'etcd-operator',
+  'leader-churn',
+  'slow-watch-ends-member-13505',
+];
+
+const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
+
+/** The scenarios of `all` and these shipped cases. */
+export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL): string[] {
+  const rankOf = (name: string): number =>
+    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(shortName(name)) + 1;
+  return [...cases, ...scenariosOfAll(engine).map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
+}
+
+export interface CasesOfAll {
+  /** The shipped cases that the release must pass. */
+  readonly names: readonly string[];
+  /** How many others there are, and lines that name them. */
+  readonly skippedCount: number;
+  readonly notes: readonly string[];
+}
+
+/** `isModel`: false for binaries, which also have what the model of their release lacks. */
+export async function casesOfAll(release: string, isModel = true): Promise<CasesOfAll> {
+  const names: string[] = [];
+  const broken: string[] = [];
+  const unfit: string[] = [];
+  for (const name of (await Promise.all(shippedCaseFiles().map((path) => caseNames(path)))).flat()) {
+    const one = await namedCase(name);
+    const {brokenIn} = one.options;
+    if (!releasesFor(one).includes(modelOf(release)) || (isModel && whyNotSimulated(one, release) !== undefined))
+      unfit.push(name);
+    else if (brokenIn !== undefined && isInRange(release, brokenIn, name)) broken.push(name);
+    else names.push(name);
+  }
+  const note = (reason: string, leftOut: readonly string[]): string[] =>
+    leftOut.length === 0 ? [] : [`skipped cases, because ${reason}: ${leftOut.map(shortName).join(', ')}`];
+  return {
+    names,
+    skippedCount: broken.length + unfit.length,
+    notes: [...note(`${release} has their bugs`, broken), ...note(`they cannot run on ${release}`, unfit)],
+  };
+}
+
+/** One line for each skipped case. `reasons`: by the name of the case. */
+export const skippedLines = (reasons: ReadonlyMap<string, string>): string[] =>
+  [...reasons].map(([name, reason]) => `${shortName(name)}: ${reason}`).sort();
+
+/**
+ * The releases on which `all` runs the shipped cases: the chosen ones, or else those of the binaries. Undefined: the
+ * options are not for cases, which have their own clusters; or the cases would take hours in real time.
+ */
+export function releasesForCases(
+  chosen: readonly string[],
+  overrides: readonly PlanOverride[],
+): readonly string[] | undefined {
+  const releases = chosen.length > 0 ? chosen : Object.keys(buildsIn(overrides) ?? {});
+  return releases.length === 0 || overrides.every((one) => choiceOf(one).kind === 'build') ? releases : undefined;
+}
+
+/** Why `all` has no cases although it has a release. */
+export const NO_CASES_NOTE =
+  "the shipped cases are not part of 'all' with these options: they have their own clusters, which are simulated";

@@ -1,0 +1,48 @@
+// runs/baseline/change/last-changed-lines.ts: the changed lines that members executed last before a moment of a run.
+
+import {locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
+import {measurableFunctions, withObservers} from '../../../cluster/binary/etcd-functions.ts';
+import type {Build} from '../../../history/overrides.ts';
+import {CodeTrace, type Period} from '../../../sim/linux/code-trace.ts';
+import {type GoTable, tableOf} from '../../../sim/linux/go-table.ts';
+import type {Change, ChangedLine} from './change.ts';
+
+export interface LineHit extends Omit<ChangedLine, 'addresses'> {
+  readonly member: string;
+  readonly atUs: number;
+}
+
+/** Empty without a diff, or with one that was placed in another build. */
+export const linesOfDiff = ({diff}: Change, {sha256}: Build): readonly ChangedLine[] =>
+  diff?.sha256 === sha256 ? diff.lines : [];
+
+/** The first lines of the changed functions, with the names that the binary has for their files. */
+function entriesOf(table: GoTable, changed: readonly string[]): ChangedLine[] {
+  return measurableFunctions(table, changed).map(({name, address}) => {
+    const {file = '', line = 0} = table.framesAt(address).at(-1) ?? {};
+    return {file, line, function: name, addresses: [address]};
+  });
+}
+
+/**
+ * Makes a run, and returns the last 50 changed lines that members of this build executed in the period, oldest first.
+ * Without lines from a diff, they are the entries of the changed functions. The run is the same as without this, but
+ * each hit takes real time, so the period should be short. It measures no coverage. Throws InputError if the file is
+ * missing.
+ */
+export async function withChangedLines<T>(
+  build: Build,
+  change: Change,
+  period: Period,
+  run: () => T | Promise<T>,
+): Promise<{readonly result: T; readonly hits: LineHit[]}> {
+  const table = tableOf(locateBuild(build));
+  const lines = linesOfDiff(change, build);
+  const places = new Map<number, ChangedLine[]>();
+  for (const line of lines.length > 0 || table === undefined ? lines : entriesOf(table, change.changed))
+    for (const address of line.addresses) places.set(address, [...(places.get(address) ?? []), line]);
+  const trace = new CodeTrace(places, period);
+  const result = await withObservers((path) => (sha256Of(path) === build.sha256 ? trace : undefined), run);
+  const hits = trace.hits.map(({machine, atUs, place: {addresses: _, ...line}}) => ({member: machine, atUs, ...line}));
+  return {result, hits};
+}

@@ -1,0 +1,60 @@
+// runs/baseline/cost/leaks.ts: what keeps growing while actions are made and undone. The reset between two experiments undoes them.
+
+import type {Fiber} from '../../../base/env/fiber.ts';
+import type {Meters} from '../../../cluster/experiments/meters.ts';
+import {SETTLE} from '../experiments/actions/action.ts';
+import {RAFT_SNAPSHOT} from '../experiments/actions/events.ts';
+import type {Draft} from '../experiments/draft.ts';
+import {
+  type Amount,
+  amountOf,
+  type ByStack,
+  type Collected,
+  type Cost,
+  goroutineChange,
+  memoryChange,
+  onlyMore,
+  type Stack,
+} from './amounts.ts';
+import type {Gauge} from './gauge.ts';
+import type {Metered} from './metered-lab.ts';
+
+/** The meters are read after so many repetitions. A slice or a map that leaks grows only when it has doubled. */
+const REPETITIONS = [2, 5, 11] as const;
+
+/** Goroutines of two readings have equal stacks, but not the same. */
+const keyOf = (stack: Stack): string => stack.map(({name}) => name).join();
+
+/** For each repetition. Only what has grown in both intervals counts, with the lower rate. */
+function leakOf(readings: readonly Collected[], change: (from: Collected, to: Collected) => ByStack): Amount {
+  const [first, second, third] = readings as [Collected, Collected, Collected];
+  const [early, middle, late] = REPETITIONS;
+  const earlier = new Map<string, number>();
+  for (const [stack, amount] of change(first, second))
+    earlier.set(keyOf(stack), (earlier.get(keyOf(stack)) ?? 0) + amount);
+  const rates = [...change(second, third)].map(
+    ([stack, amount]) =>
+      [stack, Math.min(amount / (late - middle), (earlier.get(keyOf(stack)) ?? 0) / (middle - early))] as const,
+  );
+  return amountOf(onlyMore(new Map(rates)));
+}
+
+/** Raft's log keeps each request until a snapshot, which is no leak. So one comes before each reading. */
+export function repetitions(given: Draft, receive: (cost: Cost) => void): Metered[] {
+  const draft = {...given, actions: [...given.actions, RAFT_SNAPSHOT]};
+  const readings: Collected[] = [];
+  const last = Math.max(...REPETITIONS);
+  const isRead = (count: number): boolean => REPETITIONS.some((one) => one === count);
+  function* measure(count: number, gauge: Gauge, move: number, meters: Meters): Fiber<void> {
+    if (move === 0 && isRead(count)) readings.push(yield* gauge.collected());
+    if (count < last && (move === 0 || move === draft.moves.length)) meters.record(move === 0);
+  }
+  const ended = (): void =>
+    receive({leakedBytes: leakOf(readings, memoryChange), leakedGoroutines: leakOf(readings, goroutineChange)});
+  return Array.from({length: last + 1}, (_, count) => ({
+    draft: count === last ? {...draft, moves: []} : draft,
+    bulk: isRead(count) ? [...RAFT_SNAPSHOT.moves, SETTLE, SETTLE] : [],
+    measure: measure.bind(undefined, count),
+    ...(count === last && {ended}),
+  }));
+}

@@ -1,0 +1,87 @@
+// runs/baseline/cost/metered-lab.ts: makes experiments on metered members of one build, and reads the meters between their moves.
+import {must} from '../../../base/assert.ts';
+import type {Env} from '../../../base/env/env.ts';
+import type {Fiber} from '../../../base/env/fiber.ts';
+import {InputError} from '../../../base/input-error.ts';
+import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
+import type {Made} from '../../../cluster/experiments/experimenter.ts';
+import {METER_FLAGS, type Meters} from '../../../cluster/experiments/meters.ts';
+import type {Outcome} from '../../../cluster/experiments/outcome.ts';
+import {onBuilds} from '../../../history/engine.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
+import {meterPlan} from '../../../scenarios/plan/run-plan.ts';
+import {pause} from '../experiments/actions/action.ts';
+import {costOf, costOfStart, type Draft} from '../experiments/draft.ts';
+import type {Lab} from '../experiments/lab.ts';
+import {Gauge} from './gauge.ts';
+
+/** With equal delays, the time until a response depends only on what it waits for. */
+const STEADY = {starvedOneIn: 0, linkLatencyUsSpread: 0, fsyncUsMin: 1_000, fsyncUsSpread: 0} as const;
+/** Until then, members and clients still connect to each other, and members store their version. */
+const START_US = 6_000_000;
+/** With another seed, each timer fires at other moments of the actions. */
+const PHASES = {count: 5, us: 737_000} as const;
+/** Recording each allocation makes an experiment so much slower. */
+const SLOWDOWN = 1.25;
+
+export interface Metered {
+  readonly draft: Draft;
+  /** It follows the past. */
+  readonly bulk?: readonly Move[] | undefined;
+  /** Runs before each move, and after the last. */
+  measure?(gauge: Gauge, move: number, meters: Meters): Fiber<void>;
+  /** Gets its outcome, unless the run has ended before that. */
+  ended?(outcome: Outcome): void;
+}
+
+function planOf(lab: Lab, all: readonly Metered[], seed: number): Plan {
+  const plan = lab.planOf(all.map(({draft}) => ({...draft, looks: 'none'})));
+  const {opening, list} = must(plan.experiments, 'it has experiments');
+  return {
+    ...plan,
+    world: {...plan.world, ...STEADY},
+    cluster: {...plan.cluster, binaryFlags: {...plan.cluster.binaryFlags, ...METER_FLAGS}},
+    experiments: {
+      opening: [...opening, pause(START_US + (seed % PHASES.count) * PHASES.us)],
+      list: list.map((one, at) => ({...one, past: [...one.past, ...(all[at]?.bulk ?? [])]})),
+    },
+  };
+}
+
+const callCountOf = (moves: readonly Move[]): number =>
+  moves
+    .flatMap((move) => (move.do === 'requests' ? move.calls : []))
+    .reduce((sum, call) => sum + (call.op === 'call' ? (call.times ?? 1) : 1), 0);
+
+/** They must all need the same cluster. Returns why not all were made; undefined: they were. */
+export function meter(lab: Lab, all: readonly Metered[], seed: number): string | undefined {
+  const {release, build} = lab.side;
+  const made: Made[] = [];
+  let gauge: Gauge | undefined;
+  let obstacle: string | undefined;
+  function* measure(meters: Meters, env: Env, move: number): Fiber<void> {
+    gauge ??= new Gauge(meters, env, all[0]?.draft.actions.some(({needsSnapshots}) => needsSnapshots) === true);
+    try {
+      if (obstacle === undefined) yield* all[made.length - 1]?.measure?.(gauge, move, meters) ?? [];
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      obstacle = error.message;
+    }
+  }
+  const experiments = {lines: [], made, measure, isEnough: () => obstacle !== undefined};
+  try {
+    const [finding] = meterPlan(planOf(lab, all, seed), {engine: onBuilds({[release]: build}), seed, experiments});
+    if (finding?.rule === 'program-failed') throw new Error(finding.stack ?? finding.message);
+    obstacle ??= finding?.message;
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    obstacle = error.message;
+  }
+  for (const [at, {outcome}] of made.entries()) {
+    const {draft, bulk = [], ended} = must(all[at], 'it was planned');
+    lab.cost +=
+      SLOWDOWN * (costOf(draft) + callCountOf(bulk) * draft.site.memberCount + (at === 0 ? costOfStart(draft) : 0));
+    if (outcome !== undefined && obstacle === undefined) ended?.(outcome);
+  }
+  return obstacle ?? (made.length < all.length ? 'the cluster has not recovered' : undefined);
+}

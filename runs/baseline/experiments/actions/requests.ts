@@ -1,0 +1,209 @@
+// runs/baseline/experiments/actions/requests.ts: an action for each RPC of the API's schema, and one for each value of each of its
+// fields. So a new RPC or field needs no entry here. Values are chosen by what a field's name says, and meet the histories.
+import {reference} from '../../../../cluster/generator/arbitraries.ts';
+import type {Fields} from '../../../../cluster/generator/bindings.ts';
+import {type FieldShape, type Plain, type Rpc, sharedCodec} from '../../../../cluster/generator/codec.ts';
+import type {ApiCall} from '../../../../cluster/requests/request-schema.ts';
+import {revisionAt, USUAL_KEYS} from '../../../../scenarios/search/space/calls.ts';
+import {type Action, requests, type Subject} from './action.ts';
+import {LEARNERS, LEASES, PASSWORD, peerUrls, REVISIONS, WATCH_STREAM} from './histories.ts';
+
+/** By what each is called. The first one is the usual one; a field that mostly has none begins with `none`. */
+type Values = Readonly<Record<string, Plain | undefined>>;
+
+const none = undefined;
+const member = (index: number): Plain => reference({$: 'member', index});
+const bytes = (count: number): Plain => reference({$: 'repeat', text: 'x', count});
+const permission = (permType: string, keys: Fields = USUAL_KEYS): Fields => ({permType, ...keys});
+const [, OLD = 0, NEWER = 0] = REVISIONS;
+const OF_LEASES: Values = {
+  'a lease with keys': LEASES.withKeys,
+  'an empty lease': LEASES.empty,
+  'a revoked lease': LEASES.revoked,
+};
+
+/** By `Message.field`. The first pattern that matches counts. */
+const VALUES: readonly (readonly [RegExp, Values])[] = [
+  [/^UnlockRequest\.key/, {held: reference({$: 'lock', slot: 0})}],
+  [/^(Lock|Campaign)Request\.name/, {free: 'l2', 'that is taken': 'l0', 'of an election': 'l1'}],
+  [/^LeaderRequest\.name/, {held: 'l1', 'without a leader': 'l2'}],
+  [/^(Lock|Campaign)Request\.lease/, {own: LEASES.withMovedKey, 'of the holder': LEASES.withKeys}],
+  [/\.leader$/, {held: reference({$: 'leader', slot: 0})}],
+  [/^(Put|DeleteRange)Request\.key/, {a: 'a', b: 'b', c: 'c'}],
+  [/^(Put|DeleteRange)Request\.range_end/, {none, l: 'l'}],
+  [/\.key$/, {a: 'a'}],
+  [/\.range_end$/, {l: 'l', none}],
+  [/^PutRequest\.value/, {new: 'new', 'of 100 kB': bytes(100_000), 'of 1.4 MB': bytes(1_400_000)}],
+  [/\.value$/, {new: 'new'}],
+  [/\.lease$/, {none, ...OF_LEASES}],
+  [/^LeaseGrantRequest\.ID/, {new: LEASES.unknown, 'of etcd': none, ...OF_LEASES}],
+  [/^Lease\w+\.ID/, OF_LEASES],
+  [/\.TTL$/, {long: 600}],
+  [/^CompactionRequest\.revision/, {newest: revisionAt('head'), older: NEWER, next: revisionAt('head', 1)}],
+  [
+    /\.(start_)?revision$/,
+    {
+      none,
+      old: OLD,
+      oldest: revisionAt('compacted'),
+      compacted: revisionAt('compacted', -1),
+      next: revisionAt('head', 1),
+      later: revisionAt('head', 2),
+    },
+  ],
+  [/_revision$/, {none, old: OLD}],
+  [/\.limit$/, {none, three: 3}],
+  [/^WatchCancelRequest\.watch_id/, {first: 0, unknown: 99}],
+  [/\.watch_id$/, {none, fifty: 50}],
+  [/^Member\w+\.ID/, {'of a learner': LEARNERS.present, 'of a removed member': LEARNERS.removed}],
+  [/^MemberAddRequest\.isLearner/, {true: true}],
+  [/\.peerURLs$/, {new: peerUrls(31)['peerURLs'], other: peerUrls(32)['peerURLs']}],
+  [/\.memberID$/, {m1: member(0), m2: member(1), 'of no member': 7}],
+  [/^AlarmRequest\.action/, {ACTIVATE: 'ACTIVATE', DEACTIVATE: 'DEACTIVATE', GET: 'GET'}],
+  [/^AlarmRequest\.alarm/, {NOSPACE: 'NOSPACE', CORRUPT: 'CORRUPT'}],
+  [/\.targetID$/, {m3: member(2)}],
+  [/^DowngradeRequest\.version/, {'3.5': '3.5', '3.6': '3.6', '3.7': '3.7'}],
+  [/^AuthUserAddRequest\.name/, {carol: 'carol', alice: 'alice'}],
+  [/^AuthUserAddRequest\.options/, {none, no_password: {no_password: true}}],
+  [/^AuthRoleAddRequest\.name/, {r2: 'r2', r0: 'r0'}],
+  [/^AuthUserGrantRoleRequest\.user/, {bob: 'bob', alice: 'alice'}],
+  [/^AuthRole\w+\.name|\.role$/, {r0: 'r0', r1: 'r1'}],
+  [/^Auth\w+\.(name|user)$/, {alice: 'alice', bob: 'bob', carol: 'carol'}],
+  [/^AuthenticateRequest\.password/, {old: PASSWORD, new: 'pw2'}],
+  [/\.password$/, {new: 'pw2'}],
+  [
+    /\.perm$/,
+    {
+      READ: permission('READ'),
+      WRITE: permission('WRITE'),
+      'of other keys': permission('READWRITE', {key: 'm', range_end: 'n'}),
+    },
+  ],
+];
+
+/** What people call it. */
+const NOUNS: Readonly<Record<string, string>> = {
+  'KV/Put': 'a put',
+  'KV/Range': 'a read',
+  'KV/DeleteRange': 'a deletion',
+  'KV/Compact': 'a compaction',
+  'Watch/Watch create_request': 'a new watch',
+  'Watch/Watch cancel_request': 'the cancellation of a watch',
+  'Watch/Watch progress_request': 'a request for progress',
+  'Lease/LeaseGrant': 'the grant of a lease',
+  'Lease/LeaseRevoke': 'the revocation of a lease',
+  'Lease/LeaseKeepAlive': 'the renewal of a lease',
+  'Cluster/MemberAdd': 'the addition of a learner',
+  'Maintenance/Defragment': 'a defragmentation',
+  'Maintenance/Snapshot': 'a backup',
+  'Maintenance/MoveLeader': 'a transfer of the leadership',
+  'Auth/Authenticate': 'a login of alice',
+  'Auth/UserChangePassword': "a change of alice's password",
+  'Auth/UserDelete': 'the deletion of alice',
+};
+
+const SUBJECTS: readonly (readonly [RegExp, readonly Subject[]])[] = [
+  [/Compact|Defragment|Snapshot|Hash|Alarm/, ['history']],
+  [/^Watch/, ['watches']],
+  [/^Lease/, ['leases']],
+  [/^Auth/, ['users']],
+  [/^Cluster/, ['members']],
+  [/^(Lock|Election)/, ['locks']],
+];
+
+const READS = /Range(Stream)?$|List$|Get$|Status$|Hash(KV)?$|TimeToLive|Leases|\/Leader|^Health|Downgrade/;
+const OF_ALL_KEYS = ['KV/Range', 'Lease/LeaseRevoke'];
+/** Their fields are requests themselves; wide-requests.ts combines those. */
+const COMPOSED = 'KV/Txn';
+
+export const subjectsOfRpc = (rpc: string): readonly Subject[] =>
+  SUBJECTS.find(([pattern]) => pattern.test(rpc))?.[1] ?? ['keys'];
+
+function valuesOf(type: string, name: string, {kind, values, isRepeated}: FieldShape): Values {
+  const known = VALUES.find(([pattern]) => pattern.test(`${type}.${name}`))?.[1];
+  if (known !== undefined) return known;
+  if (kind === 'bool') return {none, true: true};
+  const others = kind === 'enum' ? values.slice(isRepeated ? 0 : 1) : [];
+  return {none, ...Object.fromEntries(others.map((value) => [value, isRepeated ? [value] : value]))};
+}
+
+export interface Form {
+  /** Empty for the usual form. */
+  readonly words: string;
+  readonly request: Fields;
+  /** It differs in two fields. */
+  readonly isPair?: boolean;
+}
+
+const withoutNone = (fields: Values): Fields =>
+  Object.fromEntries(Object.entries(fields).filter((entry): entry is [string, Plain] => entry[1] !== undefined));
+
+/** A limit decides how much of its work another option can skip, so each also comes with one. */
+function withLimits(forms: readonly Form[]): Form[] {
+  const limit = forms.find(({request}) => 'limit' in request)?.request['limit'];
+  if (limit === undefined) return [];
+  const others = forms.filter(({request}) => !('limit' in request));
+  return others.map(({words, request}) => ({
+    words: `${words} and a limit`,
+    request: {...request, limit},
+    isPair: true,
+  }));
+}
+
+/** The usual message, and each one that differs from it in one field. */
+export function formsOf(type: string): Form[] {
+  const fields = [...sharedCodec().fieldsOf(type)].map(([name, field]) => ({
+    name,
+    values: Object.entries(valuesOf(type, name, field)),
+  }));
+  const usual = Object.fromEntries(fields.map(({name, values}) => [name, values[0]?.[1]]));
+  const others = fields.flatMap(({name, values}) =>
+    values.slice(1).map(([words, value]) => ({
+      words: value === true ? ` with ${name}` : words === 'none' ? ` without ${name}` : ` (${name}: ${words})`,
+      // A put that keeps the value must not have one.
+      request: withoutNone({...usual, [name]: value, ...(name === 'ignore_value' && {value: none})}),
+    })),
+  );
+  return [{words: '', request: withoutNone(usual)}, ...others, ...withLimits(others)];
+}
+
+function callOf({name: rpc, definition}: Rpc, request: Fields): ApiCall {
+  if (definition.requestStream || /Observe|Health\/Watch/.test(rpc))
+    return {op: 'send', rpc, stream: WATCH_STREAM, request};
+  if (rpc !== 'Auth/Authenticate') return {op: 'call', rpc, request};
+  return {op: 'call', rpc, request, as: 'nobody', bind: {kind: 'token', slot: String(request['name'])}};
+}
+
+/** A message that is one of several has the forms of each. */
+function formsOfRpc({name, requestType}: Rpc): (Form & {readonly kind: string})[] {
+  const fields = [...sharedCodec().fieldsOf(requestType)];
+  if (fields.length === 0 || fields.some(([, {oneof}]) => oneof === undefined))
+    return formsOf(requestType).map((form) => ({...form, kind: name}));
+  return fields.flatMap(([field, {message = ''}]) =>
+    formsOf(message).map(({words, request}) => ({words, request: {[field]: request}, kind: `${name} ${field}`})),
+  );
+}
+
+export function requestActions(): Action[] {
+  const codec = sharedCodec();
+  const rpcs = codec.names.filter((name) => name !== COMPOSED).map((name) => codec.rpc(name));
+  return rpcs.flatMap((rpc) =>
+    formsOfRpc(rpc).map(({kind, words, request, isPair}): Action => {
+      const name = `${NOUNS[kind] ?? `a call of ${rpc.name}`}${words}`;
+      const isTransfer = rpc.name === 'Maintenance/MoveLeader';
+      const move = {...requests(name, callOf(rpc, request)), ...(isTransfer && {member: 'm1'})};
+      const hasLease = 'lease' in request && rpc.name === 'KV/Put';
+      return {
+        name,
+        kind,
+        subjects: hasLease ? ['keys', 'leases'] : subjectsOfRpc(rpc.name),
+        moves: [move],
+        rank: words === '' ? 0 : isPair === true ? 2 : 1,
+        isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name),
+        meetsAllKeys: rpc.name === 'KV/Compact' ? 'physical' in request : words === '' && OF_ALL_KEYS.includes(kind),
+        needsPeers: isTransfer,
+        usesUpCluster: rpc.name === 'Auth/AuthDisable',
+      };
+    }),
+  );
+}

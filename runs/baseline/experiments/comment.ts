@@ -1,0 +1,149 @@
+// runs/baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
+import type {Move, Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
+import {RECOVERY} from '../../../cluster/experiments/experimenter.ts';
+import {HANGS} from '../../../cluster/experiments/outcome.ts';
+import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
+import {show} from '../../../history/findings/rules/audit.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {counted, listed} from '../../../reports/format.ts';
+import {experimentOf, hasFaults, heldMoveOf} from './draft.ts';
+import type {Confirmed} from './judge.ts';
+import {nearestOf, PROBLEM} from './novelty.ts';
+import {nameOfSetting} from './settings.ts';
+
+const ACTIONS_NAMED = 4;
+
+const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+const parsed = (text: string | undefined): unknown => (text === undefined ? undefined : JSON.parse(text));
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+/** Such a result has one for each member. */
+const isByMember = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  isObject(value) && Object.keys(value).length > 0 && Object.keys(value).every((name) => /^m\d+$/.test(name));
+
+const wordsOf = (value: unknown): string => {
+  if (value === HANGS) return 'gets no response';
+  if (isObject(value) && typeof value['error'] === 'string') return `fails with "${value['error']}"`;
+  return 'succeeds';
+};
+
+/** Outcomes omit empty fields, so either side can lack one. */
+function mismatchOf(got: unknown, expected: unknown): Mismatch | undefined {
+  const other = (): Mismatch | undefined => {
+    const found = firstDifference(expected, got);
+    return found && {field: found.field, got: found.expected, expected: found.got};
+  };
+  return firstDifference(got, expected) ?? other();
+}
+
+/** The key of the pair or event in which the field is, which says more than its index. */
+function keyAt(value: unknown, field: string): string | undefined {
+  let key: unknown;
+  let inner = value;
+  for (const part of field.split(/[.[\]]+/)) {
+    inner = isObject(inner) ? inner[part] : undefined;
+    if (isObject(inner)) key = inner['key'] ?? (isObject(inner['kv']) ? inner['kv']['key'] : key);
+  }
+  return typeof key === 'string' ? key : undefined;
+}
+
+interface Told {
+  /** After `Then`. */
+  readonly got: string;
+  /** A clause about the nearest other outcome; absent: it says enough that there never is this one. */
+  readonly expected?: string;
+  readonly field: string;
+}
+
+function tell(name: string, got: unknown, expected: unknown): Told {
+  if (isByMember(got) || isByMember(expected)) {
+    const ofMember = (value: unknown, member: string): unknown => (isByMember(value) ? value[member] : value);
+    const members = Object.keys(isByMember(got) ? got : (expected as object));
+    const member =
+      members.find(
+        (one) =>
+          show(ofMember(got, one)) !== show(ofMember(expected, one)) ||
+          mismatchOf(ofMember(got, one), ofMember(expected, one)),
+      ) ?? '';
+    return tell(`${name} on ${member}`, ofMember(got, member), ofMember(expected, member));
+  }
+  const subject = name.replace(/^stream \d+ of Watch\/Watch/, 'the stream of watches');
+  if (wordsOf(got) !== wordsOf(expected))
+    return {got: `${subject} ${wordsOf(got)}`, expected: `it ${wordsOf(expected)}`, field: 'result'};
+  const {field = '', ...values} = mismatchOf(got, expected) ?? {};
+  const {got: own = show(got), expected: other = show(expected)} = values as Partial<Mismatch>;
+  const key = keyAt(got, field) ?? keyAt(expected, field);
+  const place = key === undefined || own.includes('"key"') || other.includes('"key"') ? field : `${field} (key ${key})`;
+  return {
+    got: `in ${subject}, ${place} is ${own}`,
+    expected: `it is ${other}`,
+    field: kindOfField(field)
+      .replace(/^watch \d+\.?/, 'events ')
+      .trim(),
+  };
+}
+
+function situationOf({draft, pair}: Pick<Confirmed, 'draft' | 'pair'>): string {
+  const {site, hold, actions, moves} = draft;
+  const where = site.setting.length === 0 ? '' : `With ${nameOfSetting(site.setting)}: `;
+  if (hold === undefined || pair === undefined) {
+    const names = moves.filter((move) => move.do !== 'wait' || move.us >= 1_000_000).map(({name}) => name);
+    const all =
+      names.length > ACTIONS_NAMED ? [...new Set(actions.map(({name}) => name))].slice(0, ACTIONS_NAMED) : names;
+    return `${where}${where === '' ? 'After' : 'after'} ${listed(all)},`;
+  }
+  const {first, second} = pair;
+  const move = heldMoveOf(pair);
+  const held = move.do === 'requests' ? move.name : `etcd's work for ${first.name}`;
+  const member = site.memberCount > 1 ? ` on ${hold.member}` : '';
+  const time = hold.hit > 1 ? `, at its ${hold.hit === 2 ? 'second' : 'third'} pass` : '';
+  const during =
+    second === undefined ? 'nothing else happens' : `${second === first ? 'another one' : second.name} happens`;
+  return `${where}${where === '' ? 'While' : 'while'} ${held} stands at ${hold.line.replace(/.*\//, '')}${member}${time}, ${during}. Then`;
+}
+
+/** What a result is called in the name of a cause: the RPC of a single request, and otherwise the name of the move. */
+function kindOfMove(name: string, moves: readonly Move[]): string {
+  const move = moves.find((one) => one.name === name);
+  const [call] = move?.do === 'requests' ? move.calls : [];
+  return call !== undefined && 'rpc' in call ? call.rpc : name.replace(/^stream \d+ of /, '');
+}
+
+export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: boolean): Unexpected {
+  const {draft, result, novelty, others, baselineLineCount} = confirmed;
+  const names = Object.keys(novelty);
+  const [problem] = result.problems.filter((one) => names.includes(`${PROBLEM}${signatureOf(one)}`));
+  const told = names.flatMap((name): Told[] => {
+    if (problem !== undefined) return [{got: problem.message.replace(/\.$/, ''), field: ''}];
+    if (name === RECOVERY) return [{got: String((parsed(novelty[name]) as {error: string}).error), field: ''}];
+    return [tell(name, parsed(novelty[name]), parsed(nearestOf(result.outcome, others, name)?.[name]))];
+  });
+  const [{field = '', expected = undefined} = {}] = told.slice(-1);
+  const {past, moves, looks} = experimentOf(draft);
+  const kind = `${kindOfMove(names.at(-1) ?? '', [...moves, ...looks, ...past])} ${field}`.trim();
+  const nearest = expected === undefined || told.length > 1 ? '' : `; ${expected}`;
+  const holds =
+    baselineLineCount === 0
+      ? ''
+      : ` or with a hold at ${baselineLineCount === 1 ? 'its own line' : `any of its ${counted(baselineLineCount, 'line')}`}`;
+  const orders =
+    draft.hold === undefined
+      ? ''
+      : confirmed.pair?.second === undefined
+        ? `, without a hold${holds}`
+        : `, in either order${holds}`;
+  const isQuiet = draft.hold === undefined && !hasFaults(draft);
+  const hangs = Object.values(novelty).some((text) => text.includes(HANGS));
+  return {
+    rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
+    results: problem === undefined ? {...novelty} : {},
+    expectation: (draft.hold && result.stack?.[0]?.name) ?? kind,
+    what: capitalized(`${situationOf(confirmed)} ${told.map(({got}) => got).join(', and ')}.`),
+    otherwise: hasBaseline
+      ? `On the baseline that never happens${orders}${nearest}.`
+      : problem === undefined
+        ? `That happens in neither order${nearest}.`
+        : '',
+  };
+}

@@ -1,0 +1,140 @@
+// runs/baseline/experiments/draft.ts: an experiment as the search thinks of it: a place, the actions, and perhaps a hold. The past that
+// the actions need, the looks and the cluster follow from them.
+import {disturbs, type Experiment, type Hold, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {type Action, onAll, pause, renamed, SETTLE, type Subject} from './actions/action.ts';
+import {CATCH_UP, PASTS, STANDING_WATCH} from './actions/histories.ts';
+import {looksAt} from './actions/looks.ts';
+import {isSpecific, type Setting, timerUsOf} from './settings.ts';
+
+export interface Site {
+  readonly memberCount: 1 | 3;
+  /** It gets the requests. m1 leads. */
+  readonly member: 'm1' | 'm2';
+  readonly setting: Setting;
+}
+
+export const ONE: Site = {memberCount: 1, member: 'm1', setting: []};
+export const THREE: Site = {memberCount: 3, member: 'm2', setting: []};
+
+export interface Draft {
+  readonly site: Site;
+  /** They decide what exists, and what is looked at. */
+  readonly actions: readonly Action[];
+  readonly moves: readonly Move[];
+  readonly hold?: Hold | undefined;
+  /** What a race leaves in a cache shows only if the same is asked again. That follows the reads, because it can repair the state. */
+  readonly again?: readonly Move[] | undefined;
+  /** `none`: only the lines that it reaches matter. `restart`: also after a restart of all members. */
+  readonly looks?: 'none' | 'restart' | undefined;
+  /** The first restart or snapshot of a member differs from later ones. */
+  readonly isAlone?: boolean | undefined;
+}
+
+export const subjectsOf = ({actions}: Pick<Draft, 'actions'>): Set<Subject> =>
+  new Set(['keys', ...actions.flatMap(({subjects}) => subjects)]);
+
+export const isEvent = ({moves, kind}: Action): boolean =>
+  moves.some(disturbs) || kind === 'time' || kind === 'snapshot';
+
+export const needsOwnCluster = ({isAlone, actions}: Draft): boolean =>
+  isAlone === true || actions.some(({usesUpCluster}) => usesUpCluster === true);
+
+export const hasFaults = ({moves, looks}: Draft): boolean => moves.some(disturbs) || looks === 'restart';
+
+export const withoutFaults = (draft: Draft): Draft => ({
+  ...draft,
+  moves: draft.moves.filter((move) => !disturbs(move) && move.do !== 'heal'),
+  looks: undefined,
+});
+
+/** A periodic check or task must get to see what a fault has left. */
+function timerAfter({site: {setting}, moves}: Draft): Move[] {
+  const timerUs = isSpecific(setting) && moves.some(disturbs) ? timerUsOf(setting) : 0;
+  return timerUs > 0 ? [pause(timerUs), SETTLE] : [];
+}
+
+export function experimentOf(draft: Draft): Experiment {
+  const {site, moves, hold, looks} = draft;
+  const subjects = subjectsOf(draft);
+  const past = Object.entries(PASTS).flatMap(([subject, own]) => (subjects.has(subject as Subject) ? own : []));
+  return {
+    member: site.member,
+    past: [
+      ...past,
+      ...(site.memberCount > 1 && moves.some(disturbs) ? [CATCH_UP, onAll(STANDING_WATCH)] : [STANDING_WATCH]),
+    ],
+    moves: [...moves],
+    looks: looks === 'none' ? [] : [...timerAfter(draft), ...looksAt(subjects, looks === 'restart', draft.again ?? [])],
+    ...(hold && {hold}),
+  };
+}
+
+const scaleOf = ({memberCount}: Site): number => (memberCount === 1 ? 1 : 2.5);
+
+/** Of a new cluster, with the checks at its end. */
+export const costOfStart = ({site}: Pick<Draft, 'site'>): number => 200 * scaleOf(site);
+
+/** Roughly the CPU milliseconds of one, on one build. It orders experiments, divides them into parts, and shares the time. */
+export function costOf(draft: Draft): number {
+  const {site, moves, looks} = draft;
+  const subjects = subjectsOf(draft);
+  const plain =
+    20 +
+    8 * (subjects.size - 1) +
+    (subjects.has('users') ? 25 : 0) +
+    (subjects.has('large values') ? 400 : 0) +
+    2 * moves.length;
+  const seconds = moves.reduce((sum, move) => sum + (move.do === 'wait' ? move.us / 1e6 : 0), 0);
+  const starts = moves.filter((move) => move.do === 'heal').length + (looks === 'restart' ? site.memberCount : 0);
+  return (plain + 4 * seconds) * scaleOf(site) + 130 * starts + (needsOwnCluster(draft) ? costOfStart(draft) : 0);
+}
+
+/** One move of an action meets a whole other action. */
+export interface Pair extends Pick<Draft, 'site' | 'looks'> {
+  readonly first: Action;
+  /** The index of that move. */
+  readonly at: number;
+  /** Undefined: only what etcd does in the background. */
+  readonly second: Action | undefined;
+}
+
+export type Place = Pick<Hold, 'line' | 'member' | 'hit'>;
+
+function movesOfSecond({first, second}: Pair): Move[] {
+  const taken = new Set(first.moves.map(({name}) => name));
+  return renamed(second?.moves ?? [], (name) => (taken.has(name) ? `${name}, again` : name));
+}
+
+function draftOf(pair: Pair, middle: readonly Move[]): Draft {
+  const {site, looks, first, at, second} = pair;
+  const moves = [...first.moves.slice(0, at), ...middle, ...first.moves.slice(at + 1)];
+  const isRepeated = !isEvent(first) && first.usesUpCluster !== true;
+  const again = isRepeated ? renamed([heldMoveOf(pair)], (name) => `${name}, afterwards`) : [];
+  return {site, looks, actions: second === undefined ? [first] : [first, second], moves, again};
+}
+
+export const heldMoveOf = ({first, at}: Pair): Move => first.moves[at] as Move;
+
+/** A fault of the second action lasts until the held code has gone on, unless its end is what matters. */
+export function held(pair: Pair, {line, member, hit}: Place): Draft {
+  const others = movesOfSecond(pair);
+  const lasting =
+    others.at(-1)?.do === 'heal' && pair.second?.kind !== 'snapshot' ? 1 + Number(pair.second?.kind === 'restart') : 0;
+  const hold = {line, member, hit, move: pair.at, during: others.length - lasting};
+  return {...draftOf(pair, [heldMoveOf(pair), ...others]), hold};
+}
+
+/** Where the move of the first action can take effect: after so many moves of the second. The two ends come first. */
+export function positionsOf({second}: Pair): number[] {
+  const count = second?.moves.length ?? 0;
+  return [...new Set([0, count, ...Array(count).keys()])];
+}
+
+/** Without a hold. `position` undefined: the move has had no effect at all. `isHurried`: nothing settles between the two. */
+export function inOrder(pair: Pair, position: number | undefined, isHurried = false): Draft {
+  const others = movesOfSecond(pair);
+  if (position === undefined) return draftOf(pair, others);
+  const gap = (side: readonly Move[]): Move[] => (isHurried || side.length === 0 ? [] : [SETTLE]);
+  const [before, after] = [others.slice(0, position), others.slice(position)];
+  return draftOf(pair, [...before, ...gap(before), heldMoveOf(pair), ...gap(after), ...after]);
+}

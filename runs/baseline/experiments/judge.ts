@@ -1,0 +1,328 @@
+// runs/baseline/experiments/judge.ts: makes the experiments of some units, and examines each outcome that is odd. The oracle is that of
+// Line-Up (Burckhardt and others, PLDI 2010): what the same actions give in some order. With a baseline, what it gives with any
+// hold is allowed too. Guarantee: a finding has repeated alone in new clusters, and the baseline has never shown it.
+import {disturbs} from '../../../cluster/experiments/experiment-schema.ts';
+import type {ReachedLine} from '../../../cluster/experiments/line-traps.ts';
+import type {Outcome} from '../../../cluster/experiments/outcome.ts';
+import {isExit, signatureOf} from '../../../history/findings/same-failure.ts';
+import {parseLine} from '../../../sim/linux/stall-places.ts';
+import {SETTLE} from './actions/action.ts';
+import {AFTER_RESTART} from './actions/looks.ts';
+import {
+  type Draft,
+  hasFaults,
+  held,
+  inOrder,
+  needsOwnCluster,
+  type Pair,
+  type Place,
+  positionsOf,
+  withoutFaults,
+} from './draft.ts';
+import {withoutDocumented} from './exceptions.ts';
+import type {Lab, Result, RunOptions} from './lab.ts';
+import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
+import {linesOfFunctions, type Places} from './places.ts';
+import {joinedLines} from './survey.ts';
+import {distinctPlaces, firstSequencesOf, holdsOf, isOnlyOfHolds, type Unit} from './units.ts';
+
+/** It must show in so many new clusters, out of so many. With the runs of the baseline, that is chance once in a thousand times. */
+const REPEATS = {needed: 4, tried: 6, baseline: 18} as const;
+/** A baseline that needs a new cluster for each run gets fewer, and the outcome must then show every time. */
+const COSTLY_REPEATS = {needed: 5, tried: 5, baseline: 8} as const;
+/** A broken guarantee is a failure even if it depends on who wins an election. So it only has to be new. */
+const CHECK_REPEATS = {needed: 3, tried: 8, baseline: 18} as const;
+/** The holds that are tried on the baseline for one outcome, the nearest first. */
+const HOLDS_MAX = {cheap: 60, costly: 16} as const;
+/** The frames of a held goroutine in whose functions the baseline is held. */
+const FRAMES = 4;
+
+export interface Confirmed {
+  readonly draft: Draft;
+  readonly pair: Pair | undefined;
+  readonly seed: number;
+  readonly result: Result;
+  readonly novelty: Novelty;
+  /** What the other experiments have shown. */
+  readonly others: readonly Outcome[];
+  /** The lines of the baseline at which it was held. */
+  readonly baselineLineCount: number;
+}
+
+export interface Suspect {
+  readonly unit: Unit;
+  readonly draft: Draft;
+  readonly result: Result;
+  /** All suspects of a unit with a hold share it. */
+  readonly reference: Reference;
+}
+
+/** What the same actions can do otherwise. */
+interface Reference {
+  readonly results: Result[];
+  hasAllOrders: boolean;
+  /** By member: the places of the baseline, and those at which it has been held. */
+  readonly places: Map<string, {readonly all: Place[]; readonly tried: Set<Place>}>;
+}
+
+export interface Made {
+  readonly unit: Unit;
+  /** Of the build. A hold that has met no goroutine has no stack. */
+  readonly sequences: readonly Result[];
+  readonly holds: readonly Result[];
+}
+
+const referenceOf = (results: readonly Result[]): Reference => ({
+  results: [...results],
+  hasAllOrders: false,
+  places: new Map(),
+});
+const isProblem = (novelty: Novelty): boolean => Object.keys(novelty).some((name) => name.startsWith(PROBLEM));
+const isCostly = (draft: Draft): boolean =>
+  needsOwnCluster(draft) || (draft.site.memberCount > 1 && draft.moves.some(disturbs));
+
+export class Judge {
+  /** The signatures of what the checks have found on the baseline. */
+  readonly old = new Set<string>();
+  private readonly build: Lab;
+  private readonly baseline: Lab | undefined;
+  private readonly places: Places;
+  private seed: number;
+
+  constructor(build: Lab, baseline: Lab | undefined, places: Places, seed: number) {
+    this.build = build;
+    this.baseline = baseline;
+    this.places = places;
+    this.seed = seed;
+  }
+
+  /** `lines`: those to trace on the build. The suspects are in the order of their promise. */
+  make(units: readonly Unit[], lines: readonly string[]): {readonly made: Made[]; readonly suspects: Suspect[]} {
+    const holds = units.map(holdsOf);
+    const isDeferred = (unit: Unit): boolean => this.baseline !== undefined && isOnlyOfHolds(unit);
+    const ownOf = (unit: Unit): readonly Draft[] => (isDeferred(unit) ? [] : unit.sequences);
+    const own = this.run(
+      this.build,
+      units.flatMap((unit, at) => [...ownOf(unit), ...(holds[at] ?? [])]),
+      {lines},
+    );
+    const other = this.baseline && this.run(this.baseline, units.flatMap(firstSequencesOf));
+    const suspects: Suspect[] = [];
+    const made = units.map((unit, at) => {
+      const [early, withHolds] = [own.splice(0, ownOf(unit).length), own.splice(0, unit.places.length)];
+      const before = other?.splice(0, firstSequencesOf(unit).length);
+      const reference = referenceOf(before ?? []);
+      const ofHolds = withHolds.flatMap((result, index) =>
+        result.stack === undefined ? [] : [{unit, result, draft: holds[at]?.[index] as Draft, reference}],
+      );
+      const isDue = (): boolean => isDeferred(unit) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
+      if (this.baseline !== undefined && before !== undefined && isDue()) {
+        const rest = this.run(this.baseline, unit.sequences.slice(before.length));
+        for (const results of [before, reference.results]) results.push(...rest);
+      }
+      // If the build differs without a hold too, that is the simpler finding, and it can be intended.
+      const sequences = isDue() ? this.run(this.build, unit.sequences) : early;
+      reference.results.unshift(...this.withoutNewProblems(sequences));
+      for (const [index, result] of sequences.entries()) {
+        const compared = before?.[index] ?? {...result, problems: []};
+        suspects.push({unit, result, draft: unit.sequences[index] as Draft, reference: referenceOf([compared])});
+      }
+      suspects.push(...ofHolds);
+      return {unit, sequences: isOnlyOfHolds(unit) ? [] : sequences, holds: withHolds};
+    });
+    const orderOf = (suspect: Suspect): number => {
+      const [first = {}] = this.noveltiesIn(suspect);
+      return isProblem(first) ? 0 : 2 * Object.keys(first).length + Number(suspect.draft.moves.some(disturbs));
+    };
+    const odd = suspects.filter((suspect) => this.noveltiesIn(suspect).length > 0);
+    return {
+      made,
+      suspects: odd
+        .map((one) => ({one, order: orderOf(one)}))
+        .sort((a, b) => a.order - b.order)
+        .map(({one}) => one),
+    };
+  }
+
+  /** Empty: what has been made since explains it. */
+  noveltiesIn({draft, result, reference}: Pick<Suspect, 'draft' | 'result' | 'reference'>): Novelty[] {
+    // One crash can have other last words in another build. Other experiments can still show a new one.
+    const mayExit = this.baseline !== undefined && reference.results.some(({problems}) => problems.some(isExit));
+    const own = this.outcomeOf({...result, problems: result.problems.filter((one) => !(mayExit && isExit(one)))});
+    const others = reference.results.filter(({obstacle}) => obstacle === undefined).map((one) => this.outcomeOf(one));
+    const judged = this.baseline === undefined ? withoutDocumented(own, draft) : own;
+    return noveltiesOf(judged, others.length === 0 && this.baseline === undefined ? [{}] : others);
+  }
+
+  /** The cheapest ways to explain it come first. Undefined: it is no finding. */
+  examine(suspect: Suspect): Confirmed | undefined {
+    const {unit, draft, reference} = suspect;
+    const pair = draft.hold && unit.pair;
+    const isOdd = (): boolean => this.noveltiesIn(suspect).length > 0;
+    const oracle = this.baseline ?? this.build;
+    const learn = (drafts: readonly Draft[], novelties = this.noveltiesIn(suspect)): void => {
+      const isEnough = (outcome: Outcome): boolean => novelties.every((novelty) => shows(outcome, novelty));
+      const results = this.run(oracle, drafts, {isEnough});
+      reference.results.push(...(oracle === this.build ? this.withoutNewProblems(results) : results));
+    };
+    if (pair !== undefined && !reference.hasAllOrders && isOdd()) {
+      reference.hasAllOrders = true;
+      reference.results.push(
+        ...this.run(oracle, [
+          ...positionsOf(pair).map((at) => inOrder(pair, at, true)),
+          ...(draft.moves.some(disturbs) ? [inOrder(pair, undefined)] : []),
+        ]),
+      );
+    }
+    if (!isOdd()) return undefined;
+    const places = pair === undefined ? undefined : this.placesOfBaseline(suspect, pair);
+    const alike = pair === undefined ? [draft] : (places?.all ?? []).slice(0, 3).map((place) => held(pair, place));
+    if (this.baseline !== undefined) learn(alike);
+    if (!isOdd()) return undefined;
+    const odd = this.noveltiesIn(suspect);
+    const first = this.repeated(suspect, odd, {needed: 1, tried: odd.some(isProblem) ? 3 : 2});
+    if (first === undefined) return undefined;
+    const isOfProblems = first.novelties.some(isProblem);
+    const repeats = isOfProblems ? CHECK_REPEATS : isCostly(draft) ? COSTLY_REPEATS : REPEATS;
+    const plain = this.examineWithoutFaults(suspect, first.novelties);
+    if (plain !== undefined) return plain;
+    if (pair !== undefined && places !== undefined) {
+      const untried = places.all
+        .filter((place) => !places.tried.has(place))
+        .slice(0, HOLDS_MAX[isCostly(draft) ? 'costly' : 'cheap']);
+      for (const place of untried) places.tried.add(place);
+      learn(untried.map((place) => held(pair, place)));
+    }
+    const isOfCheck = this.baseline === undefined && isOfProblems;
+    const stillNew = (novelties: readonly Novelty[]): Novelty[] => {
+      const open = this.noveltiesIn({...suspect, result: first.result});
+      return novelties.filter((novelty) => open.some((one) => shows(one, novelty)));
+    };
+    const controls = alike.length > 0 || pair === undefined ? alike : unit.sequences;
+    const times = (count: number, change: Partial<Draft>): Draft[] =>
+      Array.from({length: count}, (_, at) => ({...(controls[at % controls.length] as Draft), ...change}));
+    // Those of the run that becomes the record.
+    const shown = this.outcomeOf(first.result);
+    let novelties = (isOfProblems ? first.novelties.filter(isProblem) : first.novelties).map((one) =>
+      Object.fromEntries(Object.keys(one).map((name) => [name, shown[name] ?? ''])),
+    );
+    // A finding of a check needs no other outcome.
+    for (const control of isOfCheck ? [] : [times(2, {isAlone: true}), times(repeats.baseline - 2, {})]) {
+      novelties = stillNew(novelties);
+      if (novelties.length > 0) learn(control, novelties);
+    }
+    const last = this.repeated(
+      suspect,
+      stillNew(novelties),
+      isOfCheck ? {needed: 0, tried: 0} : {needed: repeats.needed - 1, tried: repeats.tried - 1},
+    );
+    const [novelty] = last?.novelties ?? [];
+    if (novelty === undefined) return undefined;
+    const others = reference.results.map((one) => this.outcomeOf(one));
+    const baselineLineCount = new Set([...(places?.tried ?? [])].map(({line}) => line)).size;
+    return {draft, pair, seed: first.seed, result: first.result, novelty, others, baselineLineCount};
+  }
+
+  /** If the same result differs without the faults too, it is changed behaviour, which can be intended. */
+  private examineWithoutFaults(
+    {unit, draft: given}: Suspect,
+    [novelty = {}]: readonly Novelty[],
+  ): Confirmed | undefined {
+    const names = Object.keys(novelty).map((name) => name.replace(AFTER_RESTART, ''));
+    const {baseline} = this;
+    if (baseline === undefined || given.hold !== undefined || !hasFaults(given)) return undefined;
+    if (isProblem(novelty)) return undefined;
+    const draft = withoutFaults(given);
+    const result = this.build.alone(draft, {seed: ++this.seed});
+    const suspect = {unit, draft, result, reference: referenceOf(this.run(baseline, [draft]))};
+    const differs = this.noveltiesIn(suspect).some((one) => names.some((name) => name in one));
+    return differs ? this.examine(suspect) : undefined;
+  }
+
+  /** With the findings that the baseline has not had. */
+  outcomeOf({outcome, problems}: Result): Outcome {
+    const signatures = problems.map(signatureOf).filter((signature) => !this.old.has(signature));
+    return {...outcome, ...Object.fromEntries(signatures.map((signature) => [`${PROBLEM}${signature}`, 'found']))};
+  }
+
+  /** A result of the build that fails a check excuses nothing. */
+  private withoutNewProblems(results: readonly Result[]): Result[] {
+    return results.filter((result) => !isProblem(this.outcomeOf(result)));
+  }
+
+  /** The novelties that show often enough in new clusters, with the last run that has shown one. */
+  private repeated(
+    suspect: Suspect,
+    novelties: readonly Novelty[],
+    {needed, tried}: {readonly needed: number; readonly tried: number},
+  ): {readonly novelties: Novelty[]; readonly seed: number; readonly result: Result} | undefined {
+    const {draft, reference} = suspect;
+    let open = novelties.map((novelty) => ({novelty, count: 0}));
+    let last = {seed: this.seed, result: suspect.result};
+    const others = reference.results.filter(({obstacle}) => obstacle === undefined).map((one) => this.outcomeOf(one));
+    for (let left = tried; open.length > 0; left--) {
+      const enough = open.filter(({count}) => count >= needed).map(({novelty}) => novelty);
+      if (enough.length > 0) return {...last, novelties: enough};
+      const seed = ++this.seed;
+      last = {seed, result: this.build.alone(draft, {seed})};
+      const outcome = this.outcomeOf(last.result);
+      for (const one of open) one.count += Number(showsAlike(outcome, one.novelty, others));
+      open = open.filter(({count}) => count + left - 1 >= needed);
+    }
+    return undefined;
+  }
+
+  /** Where the held move passes the functions of the change and of the held goroutine on the baseline, the nearest first. */
+  private placesOfBaseline(
+    {draft, result, reference}: Suspect,
+    pair: Pair,
+  ): {all: Place[]; tried: Set<Place>} | undefined {
+    const {baseline} = this;
+    const {hold} = draft;
+    if (baseline === undefined || hold === undefined) return undefined;
+    const frames = (result.stack ?? []).slice(0, FRAMES);
+    const key = `${hold.member} ${frames[0]?.name}`;
+    const changed = [...this.places.values()]
+      .filter(({distance}) => distance === 'changed')
+      .map((line) => line.function);
+    let known = reference.places.get(key);
+    if (known === undefined) {
+      const lines = linesOfFunctions(
+        baseline.side.build,
+        new Set([...frames.map(({name}) => name), ...changed]),
+        this.build.side.build,
+      );
+      const traced = inOrder({...pair, second: undefined}, 0);
+      const settled = {
+        ...traced,
+        actions: draft.actions,
+        moves: [...traced.moves.slice(0, pair.at + 1), SETTLE],
+        looks: 'none',
+      } as const;
+      const [{reached = []} = {}] = this.run(baseline, [settled], {lines: lines.map(({name}) => name)});
+      const own: ReachedLine[] = joinedLines(reached.slice(pair.at)).filter(({member}) => member === hold.member);
+      const functions = new Map(lines.map((line) => [line.name, line]));
+      const all = distinctPlaces({lines: own}, functions).map((place) => ({
+        ...place,
+        function: functions.get(place.line)?.function,
+      }));
+      known = {all, tried: new Set()};
+      reference.places.set(key, known);
+    }
+    const distanceOf = (place: Place & {readonly function?: string}): number => {
+      const depth = frames.findIndex(({name}) => name === place.function);
+      const gap = Math.abs(parseLine(place.line).line - (frames[depth]?.line ?? 0));
+      return (place.hit === hold.hit ? 0 : 1e6) + (depth < 0 ? 1e5 : depth * 1e4 + gap);
+    };
+    known.all.sort((a, b) => distanceOf(a) - distanceOf(b));
+    return known;
+  }
+
+  /** Without those that `isEnough` has saved. */
+  private run(lab: Lab, drafts: readonly Draft[], options: Pick<RunOptions, 'lines' | 'isEnough'> = {}): Result[] {
+    const results = lab.run(drafts, {...options, seed: ++this.seed}).filter((result) => result !== undefined);
+    if (lab === this.baseline)
+      for (const {problems} of results) for (const one of problems) this.old.add(signatureOf(one));
+    return results;
+  }
+}

@@ -1,0 +1,217 @@
+// runs/baseline/experiments/lab.ts: makes experiments on one build. Those that need the same cluster share one run, for as long as they
+// leave it usable.
+import {must} from '../../../base/assert.ts';
+import {groupBy} from '../../../base/group-by.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import type {Made} from '../../../cluster/experiments/experimenter.ts';
+import type {ReachedLine} from '../../../cluster/experiments/line-traps.ts';
+import type {Outcome} from '../../../cluster/experiments/outcome.ts';
+import {onBuilds} from '../../../history/engine.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
+import type {RunRecord} from '../../../history/run-record.ts';
+import {withBinaryFlags} from '../../../scenarios/plan/binary-flags.ts';
+import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
+import {runPlan} from '../../../scenarios/plan/run-plan.ts';
+import {callFilter} from '../../../scenarios/search/constraints.ts';
+import type {GoFrame} from '../../../sim/function-traps.ts';
+import {problemsOf, timeOf} from '../runs/judge-pair.ts';
+import {pause} from './actions/action.ts';
+import {SNAPSHOT_LIMITS} from './actions/events.ts';
+import {AUTHENTICATION} from './actions/histories.ts';
+import {costOf, costOfStart, type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
+import {clusterFieldsOf, nameOfSetting, timerUsOf} from './settings.ts';
+import type {LabOptions, Side, Subject} from './task.ts';
+
+/** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
+const BATCH_MAX = 120;
+/** Locks write without a response, and the check of a long history with many such writes takes longer than the run. */
+const LOCK_BATCH_MAX = 8;
+/** Short elections make the experiments with faults cheap, and a hold still fits between two heartbeats that count. */
+const ELECTION_TICKS = 5;
+/** Each experiment compacts, so what the table forbids together with that is never sent. */
+const USED_RPCS = ['KV/Compact'];
+
+export interface Result {
+  /** Empty if the run has ended during it. */
+  readonly outcome: Outcome;
+  /** What the checks and the model have found in its time. */
+  readonly problems: readonly Finding[];
+  /** Of the goroutine that was held. */
+  readonly stack: readonly GoFrame[] | undefined;
+  readonly reached: readonly (readonly ReachedLine[])[];
+  /** Why its cluster could not be set up. That says nothing about etcd. */
+  readonly obstacle?: string;
+}
+
+export interface RunOptions {
+  readonly seed: number;
+  /** The lines to trace. */
+  readonly lines?: readonly string[];
+  /** The rest is not made, and has no result. */
+  readonly isEnough?: (outcome: Outcome) => boolean;
+}
+
+const hasUsers = (draft: Draft): boolean => subjectsOf(draft).has('users');
+const hasLocks = (draft: Draft): boolean => subjectsOf(draft).has('locks');
+const needsSnapshots = ({actions}: Draft): boolean => actions.some((one) => one.needsSnapshots === true);
+const clusterOf = (draft: Draft): string =>
+  `${draft.site.memberCount} ${hasUsers(draft)} ${hasLocks(draft)} ${needsSnapshots(draft)} ${nameOfSetting(draft.site.setting)}`;
+
+export class Lab {
+  readonly side: Side;
+  /** Of all its runs. */
+  readonly totals = {experimentCount: 0, eventCount: 0, simulatedUs: 0, operationCount: 0};
+  /** Of all its experiments, in the units of costOf(). */
+  cost = 0;
+  private readonly options: LabOptions;
+  private readonly clusters = new Map<
+    string,
+    {readonly plan: Plan; readonly allowed: (moves: readonly Move[]) => Move[]}
+  >();
+
+  constructor(side: Side, options: LabOptions) {
+    this.side = side;
+    this.options = options;
+  }
+
+  /** The results have the order of the drafts. */
+  run(drafts: readonly Draft[], options: RunOptions): (Result | undefined)[] {
+    const results = new Map<Draft, Result>();
+    const shared = groupBy(
+      drafts.filter((draft) => !needsOwnCluster(draft)),
+      clusterOf,
+    );
+    for (const rest of [...shared.values(), ...drafts.filter(needsOwnCluster).map((draft) => [draft])]) {
+      while (rest.length > 0) {
+        const made = this.runBatch(rest.slice(0, rest.some(hasLocks) ? LOCK_BATCH_MAX : BATCH_MAX), options);
+        for (const result of made) results.set(rest.shift() as Draft, result);
+        if (made.some(({outcome}) => options.isEnough?.(outcome) === true))
+          return drafts.map((one) => results.get(one));
+      }
+    }
+    return drafts.map((draft) => results.get(draft));
+  }
+
+  alone(draft: Draft, options: RunOptions): Result {
+    return must(this.runBatch([draft], options)[0], 'a batch has a result');
+  }
+
+  /** `changed`: what the first experiment gets in addition. */
+  planOf(drafts: readonly Draft[], changed: Partial<Experiment> = {}): Plan {
+    const first = must(drafts[0], 'a plan has an experiment');
+    const {plan, allowed} = this.clusterFor(first);
+    const list = drafts.map((draft, at) => {
+      const experiment = experimentOf(draft);
+      const {past, moves, looks} = experiment;
+      return {
+        ...experiment,
+        past: allowed(past),
+        moves: allowed(moves),
+        looks: allowed(looks),
+        ...(at === 0 && changed),
+      };
+    });
+    // A timer that has never fired behaves differently.
+    const timerUs = timerUsOf(first.site.setting);
+    const aged = timerUs > 0 ? [pause(2 * timerUs)] : [];
+    return {...plan, experiments: {opening: [...(hasUsers(first) ? AUTHENTICATION : []), ...aged], list}};
+  }
+
+  record(plan: Plan, {seed, lines = [], isEnough}: RunOptions, made: Made[] = []): RunRecord {
+    const {release, build} = this.side;
+    const experiments = {lines, made, isEnough: ({outcome = {}}: Made) => isEnough?.(outcome) === true};
+    const {record} = runPlan(plan, {
+      engine: onBuilds({[release]: build}),
+      seed,
+      plant: this.options.plant,
+      experiments,
+    });
+    const {totals} = this;
+    totals.experimentCount += made.length;
+    for (const name of ['eventCount', 'simulatedUs', 'operationCount'] as const)
+      totals[name] += record.statistics[name];
+    return record;
+  }
+
+  /** At least one. */
+  private runBatch(drafts: readonly Draft[], options: RunOptions): Result[] {
+    const made: Made[] = [];
+    const nothing = {outcome: {}, problems: [], stack: undefined, reached: []};
+    let record: RunRecord;
+    try {
+      record = this.record(this.planOf(drafts), options, made);
+    } catch (error) {
+      if (!(error instanceof InputError)) throw error;
+      return [{...nothing, obstacle: error.message}];
+    }
+    const own = drafts.slice(0, Math.max(1, made.length));
+    this.cost += own.reduce((sum, draft) => sum + costOf({...draft, isAlone: false}), costOfStart(own[0] as Draft));
+    const failure = record.findings.find(({kind}) => kind === 'error');
+    const problems = problemsOf(record).map((finding) => {
+      const atUs = timeOf(finding, record);
+      return {
+        finding,
+        index: Math.max(
+          0,
+          made.findLastIndex(({fromUs}) => fromUs <= atUs),
+        ),
+      };
+    });
+    const problemsAt = (at: number): Finding[] =>
+      problems.flatMap(({finding, index}) => (index === at ? [finding] : []));
+    const results: Result[] = (made.length === 0 ? [nothing] : made).map(({outcome = {}, stack, reached}, at) => ({
+      outcome,
+      stack,
+      reached,
+      problems: problemsAt(at),
+    }));
+    return failure === undefined ? results : results.with(-1, {...nothing, obstacle: failure.message});
+  }
+
+  private clusterFor(draft: Draft): {readonly plan: Plan; readonly allowed: (moves: readonly Move[]) => Move[]} {
+    const known = this.clusters.get(clusterOf(draft));
+    if (known !== undefined) return known;
+    const {memberCount, setting} = draft.site;
+    const cluster = {
+      release: this.side.release,
+      memberCount,
+      electionTicks: ELECTION_TICKS,
+      ...(needsSnapshots(draft) && SNAPSHOT_LIMITS),
+      ...clusterFieldsOf(setting, this.side),
+    };
+    const traffic = {clientCount: 1, operationsPerSecond: 100, valueSizeBytes: 8};
+    const exemptions = this.options.hasExemptions ? {} : {exemptions: false};
+    const given = {planVersion: 1, scenario: EXPERIMENTS, cluster, traffic, safetyUs: 1, ...exemptions};
+    const plan = parseRecordedPlan(withBinaryFlags(given), 'the plan of an experiment');
+    const filter = callFilter(plan, new Set([...USED_RPCS, ...(hasUsers(draft) ? ['Auth/AuthEnable'] : [])]));
+    const filtered = new WeakMap<Move, Move>();
+    // A hold counts the moves, so one that may not be sent becomes a short pause.
+    const allowedMove = (move: Move): Move => {
+      if (move.do === 'step' && 'release' in move.step)
+        return {...move, step: {...move.step, release: this.side.release}};
+      if (move.do !== 'requests') return move;
+      const calls = move.calls.flatMap((call) => filter(call) ?? []);
+      return calls.length === 0 ? pause(1_000) : {...move, calls};
+    };
+    const allowed = (moves: readonly Move[]): Move[] =>
+      moves.map((move) => {
+        const own = filtered.get(move) ?? allowedMove(move);
+        filtered.set(move, own);
+        return own;
+      });
+    this.clusters.set(clusterOf(draft), {plan, allowed});
+    return {plan, allowed};
+  }
+}
+
+export interface Labs {
+  readonly build: Lab;
+  readonly baseline: Lab | undefined;
+}
+
+/** A planted defect is only in the build. */
+export const labsOf = (subject: Subject): Labs => ({
+  build: new Lab(subject.build, subject),
+  baseline: subject.baseline && new Lab(subject.baseline, {...subject, plant: undefined}),
+});

@@ -1,0 +1,67 @@
+// runs/baseline/runs/corresponding-stalls.ts: moves the stalls of a plan to the places that the baseline has for them.
+// Stalls that spared the baseline would make an old race look new.
+import {pickerOf, type StallsFault} from '../../../cluster/faults/stalls-fault.ts';
+import {notesAbout} from '../../../history/notes.ts';
+import {innerStallsIn} from '../../../history/stalls.ts';
+import type {StackFrame, TimelineEvent} from '../../../history/timeline.ts';
+import type {Plan} from '../../../scenarios/plan/plan.ts';
+import {ownLinesOf, parseLine, stallPlacesOf} from '../../../sim/linux/stall-places.ts';
+import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
+import {correspondingLine} from '../change/corresponding-lines.ts';
+
+interface Builds {
+  readonly own: FunctionSpec;
+  readonly baseline: FunctionSpec;
+}
+
+/** In a function that the change has added, the stall moves to the nearest caller that the baseline has. */
+function lineFor(stack: readonly StackFrame[], {own, baseline}: Builds): string | undefined {
+  for (const frame of stack) {
+    const found = correspondingLine(frame, own, baseline);
+    if (found !== undefined) return `${found.file}:${found.line}`;
+  }
+  return undefined;
+}
+
+/** The rests depend on the number of lines. So a line that is left out becomes the first of its file, which has no code. */
+function withBaselineLines(fault: StallsFault, timeline: readonly TimelineEvent[], builds: Builds): StallsFault {
+  const program = ownLinesOf(builds.own);
+  const places = notesAbout(timeline, 'stalls').flatMap(({about}) => about.places);
+  const isPicked = pickerOf(fault);
+  const lines = fault.lines?.map((name) => {
+    const {path, line} = parseLine(name);
+    const frames = program.filesEndingWith(path).flatMap((file) => {
+      const code = program.linesIn(file).get(line);
+      return code === undefined ? [] : [{name: code.name, file, line}];
+    });
+    const stack = places.find((place) => place.name === name)?.stack ?? [];
+    const callers = stack.slice(stack.findIndex((frame) => frame.name === frames[0]?.name) + 1);
+    return (isPicked(name) ? lineFor([...frames, ...callers], builds) : undefined) ?? `${path}:1`;
+  });
+  return {...fault, lines, oneIn: 1};
+}
+
+/** For the locks that have stalled and that the baseline lacks: a fault at their lines, while they did. */
+function forLackedLocks(timeline: readonly TimelineEvent[], builds: Builds): StallsFault[] {
+  const notes = notesAbout(timeline, 'stalls').filter(({about}) => about.at === 'locks');
+  const names = new Set(notes.length === 0 ? [] : stallPlacesOf(builds.baseline, 'locks').map(({name}) => name));
+  return notes.flatMap((note): StallsFault[] => {
+    const stalls = innerStallsIn([note]).filter(({place}) => !names.has(place.name));
+    const places = [...new Set(stalls.map(({place}) => place))];
+    const lines = places.flatMap(({stack}) => lineFor(stack, builds) ?? []);
+    if (lines.length === 0) return [];
+    const atUs = Math.max(0, (stalls[0]?.atUs ?? 0) - 1);
+    const durationUs = (stalls.at(-1)?.atUs ?? 0) + 1 - atUs;
+    const delayUs = Math.max(...note.about.stalls.map(([, us]) => us));
+    const target = {who: 'named' as const, names: [note.member]};
+    return [{kind: 'stalls', atUs, durationUs, target, at: 'lines', lines, delayUs, oneIn: 1, pick: 0}];
+  });
+}
+
+/** `timeline`: of a run of the plan on the own build. */
+export function withCorrespondingStalls(plan: Plan, timeline: readonly TimelineEvent[], builds: Builds): Plan {
+  const faults = plan.faults.map((fault) =>
+    fault.kind === 'stalls' && fault.at === 'lines' ? withBaselineLines(fault, timeline, builds) : fault,
+  );
+  return {...plan, faults: [...faults, ...forLackedLocks(timeline, builds)]};
+}

@@ -1,0 +1,489 @@
+// runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
+// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
+import {existsSync, rmdirSync, rmSync} from 'node:fs';
+import {join, relative, sep} from 'node:path';
+import {namesIn, readText, writeText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import type {Cure} from '../../explain/cause/failure.ts';
+import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
+import {assertionOf, isDifference, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {buildsIn} from '../../history/overrides.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import {isCasePath} from '../../library/file/run-file.ts';
+import type {FailOn} from '../../reports/campaign/campaign-report.ts';
+import {isFailing} from '../../reports/campaign/failing.ts';
+import {counted} from '../../reports/format.ts';
+import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
+import {isFixable} from '../../server-core/release/released.ts';
+import {notCompared} from '../baseline/runs/compare-failure.ts';
+import {Comparisons, decisive, isCompared} from '../comparison/comparisons.ts';
+import {type PagesOptions, PagesToShow} from '../comparison/pages-to-show.ts';
+import type {Job} from '../jobs/job.ts';
+import type {LocalFiles} from '../local-files.ts';
+import {baselineOf, jobOf, subjectOf} from '../local-files.ts';
+import type {ResultLine} from '../output/result-line.ts';
+import {lineOf} from '../output/result-line.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
+import type {Replayed, ReplayTask} from '../state/replay.ts';
+import {smallCaseOf} from '../state/replay.ts';
+import type {State} from '../state/state.ts';
+import {nightsBefore, pastOf} from '../state/state.ts';
+import type {Attribution} from './attribute.ts';
+import {isOpen} from './entries.ts';
+import type {Found, Group, KeptRun, Replay} from './found.ts';
+import {runCountOf, writeFound} from './found.ts';
+import {
+  countIn,
+  findingNamesOf,
+  isOfDifference,
+  keepIn,
+  keyOfRun,
+  onlyDiffers,
+  removeFrom,
+  symptomsOf,
+} from './groups.ts';
+import {keptRunOf, keptRunsOf} from './kept-runs.ts';
+import {fixesOf, isNameOfFinding, nameOfCure} from './names.ts';
+import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
+
+export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
+  readonly out: string;
+  /** The name of the program, for commands. */
+  readonly program: string;
+  readonly spec: CampaignSpec;
+  /** Absent, as in a merge: no case and no binary runs here, and no earlier failure is replayed. */
+  readonly local?: LocalFiles | undefined;
+  /** Makes a run again, if that is not the job that `spec` gives it. */
+  readonly jobOf?: ((run: RunKey) => Job) | undefined;
+  readonly state: State;
+  readonly accepted: AcceptedFailures;
+  readonly failOn: FailOn;
+  /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
+  readonly saved?: readonly (Found | undefined)[] | undefined;
+  /** A cause has got its first run. */
+  readonly onCause?: ((name: string) => void) | undefined;
+}
+
+/** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
+const WAITING_MAX = 1_000;
+export const REPLAYS_FOLDER = 'replays';
+const SEEDS_FILE = 'seeds.txt';
+
+export class CampaignCauses {
+  /** Set if the work for causes was ended from outside. */
+  endedBy: Found['endedBy'];
+  private readonly options: CausesOptions;
+  private readonly causes = new Map<string, Group>();
+  private readonly waiting = new Map<string, Group>();
+  private readonly replays = new Map<string, Replay>();
+  private readonly decided = new Map<string, readonly [name: string, hasOther: boolean]>();
+  /** Runs whose experiment has started, and causes whose explanation has. Neither is tried twice. */
+  private readonly tried = new WeakSet<KeptRun | Group>();
+  private readonly running = new Map<CauseTask, KeptRun | undefined>();
+  private readonly comparisons = new Comparisons();
+  private readonly pages: PagesToShow;
+  private readonly toReplay: ReplayTask[];
+
+  constructor(options: CausesOptions) {
+    this.options = options;
+    const saved = (options.saved ?? []).flatMap((one) => one ?? []);
+    // A continued campaign resumes the work that was ended; a merge cannot.
+    if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
+    const groups = saved.flatMap(({causes}) => causes).sort((a, b) => rankOf(b) - rankOf(a));
+    for (const group of groups)
+      if (!this.causes.has(group.name)) this.causes.set(group.name, {...group, counts: [], runs: []});
+    for (const group of this.causes.values())
+      group.comparison = decisive(groups.filter(({name}) => name === group.name).map(({comparison}) => comparison));
+    // Only an explanation finds the change of a later release, so a shard without one has named such runs by their finding.
+    const renamed = groups.filter(({diagnosis}) => diagnosis?.cure?.kind === 'later-release').flatMap(findingNamesOf);
+    const isFinal = ({name, diagnosis, explanation}: Group) =>
+      diagnosis?.isUndecided !== true && (explanation !== undefined || !renamed.includes(name));
+    for (const [key, name, hasOther] of saved.flatMap(({decided}) => decided))
+      if (isFinal(groupIn(this.causes, name))) this.decided.set(key, [name, hasOther]);
+    for (const replay of saved.flatMap(({replays}) => replays))
+      if (!this.replays.has(replay.name)) this.addReplay(replay, {isQuiet: true});
+    this.pages = new PagesToShow(options, {
+      isWanted: (group) => this.hasUnacceptedRun(group),
+      decidedBy: (group) => this.comparisons.decidedBy(group)?.run,
+      sourceOf: (run) => this.sourceOf(run),
+    });
+    this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
+  }
+
+  /** Earlier failures run first: seeds wait until this is false. */
+  get isReplaying(): boolean {
+    return this.toReplay.length > 0 || [...this.running.keys()].some(({kind}) => kind === 'replay');
+  }
+
+  /** The causes that are not accepted, without differences from the model that nothing explains. */
+  get count(): number {
+    return [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && this.needsExplanation(one)).length;
+  }
+
+  /** For --stop-after: the causes that fail the job. One that waits for its comparison does not count yet. */
+  get failingCount(): number {
+    const {state, spec} = this.options;
+    const nights = nightsBefore(state, spec.id);
+    return [...this.causes.values()].filter((group) => {
+      const {name, comparison} = group;
+      if (!this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !isCompared(group))) return false;
+      const status = isOpen(pastOf([name], nights)) ? 'open' : 'new';
+      return isFailing({status, comparison, isDifference: isOfDifference(group)}, this.options);
+    }).length;
+  }
+
+  get found(): Found {
+    const filled = (groups: Map<string, Group>) => [...groups.values()].filter(({counts}) => counts.length > 0);
+    return {
+      causes: filled(this.causes),
+      waiting: filled(this.waiting),
+      replays: [...this.replays.values()],
+      decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
+      ...this.pages.found,
+      endedBy: this.endedBy,
+    };
+  }
+
+  /** Call it once for each line of results.jsonl, also for those that a continued campaign has already. Only violations and differences matter. */
+  add(line: ResultLine): void {
+    for (const run of keptRunsOf(line, this.context)) this.place(run);
+  }
+
+  /** The name under which add() counts the line for now. */
+  nameFor(line: ResultLine): string | undefined {
+    const [run] = keptRunsOf(line, this.context);
+    return run && (this.decided.get(keyOfRun(run))?.[0] ?? run.findingName);
+  }
+
+  /**
+   * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
+   * come first, then the experiments that name causes or compare them with the baseline, then the pages with both builds and the explanations, unless `explains` is false.
+   * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
+   * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.
+   */
+  take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
+    const replay = this.toReplay.shift();
+    const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain' && kind !== 'show');
+    const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
+    const explanation = (isWanted: (group: Group) => boolean) =>
+      mayExplain ? this.nextExplanation(isWanted) : undefined;
+    const next = () =>
+      this.nextAttribution(isEarly) ??
+      this.nextComparison({isQuick: true}) ??
+      (explains && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
+      explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
+      (explains ? this.nextComparison({isQuick: false}) : undefined) ??
+      explanation(() => true) ??
+      this.nextAttribution(false);
+    const [task, run] = replay === undefined ? (next() ?? []) : [replay];
+    if (task !== undefined) this.running.set(task, run);
+    return task;
+  }
+
+  /** `answer` undefined: the thread crashed or was ended. */
+  finish(task: CauseTask, answer: CauseAnswer | undefined): void {
+    const run = this.running.get(task);
+    this.running.delete(task);
+    if (task.kind === 'replay') {
+      // A continuation makes the replays that have no answer.
+      if (answer?.kind === 'replay') this.finishReplay(task, answer);
+      else if (answer?.kind === 'none') this.addReplay({name: task.name, result: 'not-run', why: answer.why});
+    } else if (task.kind === 'show') this.pages.finish(task, answer?.kind === 'show');
+    else if (run !== undefined && task.kind === 'compare') {
+      const failed = answer?.kind === 'none' ? {comparison: notCompared(answer.why)} : undefined;
+      this.comparisons.finish(groupIn(this.causes, task.name), answer?.kind === 'compare' ? answer : failed);
+    } else if (run !== undefined && answer?.kind === 'attribute') {
+      removeFrom(groupIn(this.waiting, run.findingName), run);
+      this.settle(run, answer);
+    } else if (run !== undefined && task.kind === 'explain' && answer?.kind === 'explain')
+      this.finishExplanation(groupIn(this.causes, task.name), run, answer);
+  }
+
+  /** Writes causes.json, and the seeds of each cause. Throws InputError. */
+  save(): void {
+    const {found} = this;
+    for (const group of [...found.causes, ...found.waiting]) group.small ??= this.wholeRunOf(group);
+    writeFound(this.options.out, found);
+    const folder = join(this.options.out, CAUSES_FOLDER);
+    for (const {name, runs, counts} of found.causes) {
+      const dropped = runCountOf(counts) - runs.filter(({replayOf}) => replayOf === undefined).length;
+      const rest = dropped > 0 ? [`# ${counted(dropped, 'longer run')} not listed; results.jsonl has all`] : [];
+      writeText(join(folder, name, SEEDS_FILE), `${[...runs.map(({reproduce}) => reproduce), ...rest].join('\n')}\n`);
+    }
+    // An explanation can give the only run of a cause to another one.
+    for (const {name, counts} of this.causes.values()) {
+      const own = join(folder, name);
+      if (counts.length > 0 || !existsSync(own) || namesIn(own).join() !== SEEDS_FILE) continue;
+      rmSync(join(own, SEEDS_FILE));
+      rmdirSync(own);
+    }
+  }
+
+  private wholeRunOf({runs}: Group): Group['small'] {
+    const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
+    if (run?.record === undefined || isDifference(run.finding)) return undefined;
+    const path = join(this.options.out, run.record);
+    try {
+      const record = decodeRunRecord(readText(path), path);
+      return smallCaseOf(record, run.scenario);
+    } catch (error) {
+      // The report says so if a cause has nothing to replay.
+      if (error instanceof InputError) return undefined;
+      throw error;
+    }
+  }
+
+  private inside(path: string): string {
+    return relative(this.options.out, path).replaceAll(sep, '/');
+  }
+
+  private hasUnacceptedRun({name, counts}: Group): boolean {
+    const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name);
+    return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
+  }
+
+  private get context(): Parameters<typeof keptRunsOf>[1] {
+    const {spec, accepted} = this.options;
+    return {plant: spec.plant, accepted, hasBaseline: spec.baseline !== undefined};
+  }
+
+  /**
+   * Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. So it does with a
+   * baseline, where the comparison is the experiment.
+   */
+  private place(run: KeptRun, {isQuiet = false} = {}): void {
+    const {binaries, baseline} = this.options.spec;
+    const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || onlyDiffers(run);
+    const decision = this.decided.get(keyOfRun(run));
+    if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
+    else if (isNamed) this.join(run.findingName, run, {isQuiet});
+    else {
+      const group = groupIn(this.waiting, run.findingName);
+      countIn(group, {like: run, count: 1});
+      if (group.runs.length < WAITING_MAX) keepIn(group, [run], WAITING_MAX);
+    }
+  }
+
+  private join(name: string, run: KeptRun, {isQuiet = false} = {}): void {
+    const group = groupIn(this.causes, name);
+    const isFirst = group.counts.length === 0;
+    countIn(group, {like: run, count: 1});
+    keepIn(group, [run]);
+    // A merge cannot compare, so there the verdicts of the shards stand.
+    if (baselineOf(this.options.spec, this.options.local) !== undefined) this.comparisons.update(group);
+    if (isFirst && !isQuiet) this.options.onCause?.(name);
+  }
+
+  private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
+    const group = groupIn(this.causes, nameOfCure(diagnosis) ?? run.findingName);
+    if (group.diagnosis === undefined || group.diagnosis.isUndecided === true) group.diagnosis = diagnosis;
+    this.decided.set(keyOfRun(run), [group.name, hasOther]);
+    this.join(group.name, {...run, hasOther});
+    return group;
+  }
+
+  /** Undefined: this machine cannot make the run again. */
+  private sourceOf(run: KeptRun): RunSource | undefined {
+    const {spec, local, out} = this.options;
+    const isCase = isCasePath(run.scenario);
+    if (spec.binaries.length > 0 || (isCase && local === undefined)) return undefined;
+    // The seed of a small plan draws another plan.
+    const job =
+      run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
+    const difference = isDifference(run.finding) ? run.finding.expectation : undefined;
+    const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
+    const again = job && {...job, baseline: undefined};
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, difference, about};
+  }
+
+  /** After --stop-after, the verdict is certain, and the time is for the explanations. */
+  private nextComparison({isQuick}: {readonly isQuick: boolean}): [CauseTask, KeptRun] | undefined {
+    const {spec, local} = this.options;
+    const baseline = baselineOf(spec, local);
+    if (baseline === undefined) return undefined;
+    const groups = [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one));
+    if (groups.length === 0 || this.failingCount >= spec.limits.stopAfter) return undefined;
+    // Those without a verdict come first, and of those, the ones that have failed most often.
+    const orderOf = (a: Group, b: Group): number =>
+      Number(isCompared(a)) - Number(isCompared(b)) ||
+      (b.comparison?.failedCount ?? 1) - (a.comparison?.failedCount ?? 1) ||
+      runCountOf(b.counts) - runCountOf(a.counts);
+    for (const group of groups.sort(orderOf)) {
+      const run = this.comparisons.candidates(group, isQuick).find((one) => this.sourceOf(one) !== undefined);
+      const source = run && this.sourceOf(run);
+      if (run === undefined || source === undefined) continue;
+      const subject =
+        this.comparisons.hasBegun(group) || buildsIn(spec.overrides) === undefined
+          ? undefined
+          : subjectOf(spec, local ?? {});
+      this.comparisons.start(group, run, isQuick);
+      return [
+        {kind: 'compare', run: source, name: group.name, baseline, isQuick, partedUs: run.partedUs, subject},
+        run,
+      ];
+    }
+    return undefined;
+  }
+
+  private needsExplanation(group: Group): boolean {
+    const {spec, failOn} = this.options;
+    if (spec.baseline === undefined) return !isOfDifference(group);
+    return isCompared(group) && (group.comparison?.verdict !== 'old' || failOn === 'any');
+  }
+
+  /** `isOnlyNew`: only runs with a finding that no cause has yet. They come first anyway: they may have a new cause. */
+  private nextAttribution(isOnlyNew: boolean): [CauseTask, KeptRun] | undefined {
+    const hasCause = ({name}: Group) => [...this.causes.values()].some((one) => findingNamesOf(one).includes(name));
+    const busy = [...this.running].flatMap(([{kind}, run]) => (kind === 'attribute' && run ? [run.findingName] : []));
+    const groups = [...this.waiting.values()];
+    const fresh = groups.filter((group) => !hasCause(group) && !busy.includes(group.name));
+    for (const run of [...fresh, ...(isOnlyNew ? [] : groups)].flatMap(({runs}) => runs)) {
+      const source = this.tried.has(run) ? undefined : this.sourceOf(run);
+      if (source === undefined) continue;
+      this.tried.add(run);
+      const accepted = this.options.accepted.fixes;
+      return [{kind: 'attribute', run: source, changes: this.changesFor(run), accepted}, run];
+    }
+    return undefined;
+  }
+
+  /** The changes of later releases that have fixed the symptom of this run, in this campaign or an earlier one. */
+  private changesFor(run: KeptRun): Cure[] {
+    const own = [...this.causes.values()].map((one) => ({cure: one.diagnosis?.cure, symptoms: symptomsOf(one)}));
+    const changes = new Map<string, Cure>();
+    // The state can be from a version that knew other changes.
+    const earlier = this.options.state.causes.filter((one) => fixesOf({cure: one.cure}).every(isFixable));
+    for (const {cure, symptoms} of [...own, ...earlier]) {
+      if (cure?.kind !== 'later-release' || cure.change === undefined) continue;
+      if (symptoms.includes(symptomOf(run.finding))) changes.set(cure.change, cure);
+    }
+    return [...changes.values()];
+  }
+
+  private nextExplanation(isWanted: (group: Group) => boolean): [CauseTask, KeptRun] | undefined {
+    const {out, program, state, spec, local} = this.options;
+    const {baseline} = spec;
+    // A merge may lack the binaries.
+    if (baseline !== undefined && local === undefined) return undefined;
+    const isEarlier = ({name}: Group) => Number(state.causes.some((one) => one.name === name));
+    for (const group of [...this.causes.values()].sort((a, b) => isEarlier(a) - isEarlier(b))) {
+      const isReady = baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
+      if (group.explanation !== undefined || !isReady || this.tried.has(group) || !isWanted(group)) continue;
+      if (!this.hasUnacceptedRun(group) || !this.needsExplanation(group)) continue;
+      const decided = this.comparisons.decidedBy(group);
+      const run = decided?.run ?? group.runs.find((one) => this.sourceOf(one) !== undefined);
+      const source = run && this.sourceOf(run);
+      if (run === undefined || source === undefined) continue;
+      this.tried.add(group);
+      const names = {name: group.name, findingName: run.findingName, keepsName: baseline !== undefined};
+      const known = {reduced: decided?.reduced, changed: baseline?.changed};
+      return [{kind: 'explain', run: source, out, program, ...names, ...known}, run];
+    }
+    return undefined;
+  }
+
+  private finishExplanation(
+    asked: Group,
+    run: KeptRun,
+    {diagnosis, folder, story, lines, small, binary}: Explained,
+  ): void {
+    let group = asked;
+    // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
+    const isBetter = diagnosis.isUndecided !== true;
+    if (
+      isBetter &&
+      this.options.spec.baseline === undefined &&
+      (nameOfCure(diagnosis) ?? run.findingName) !== asked.name
+    ) {
+      removeFrom(asked, run);
+      asked.small = undefined;
+      group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});
+      if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
+      this.tried.delete(asked);
+    }
+    if (group.explanation !== undefined) return;
+    if (isBetter) group.diagnosis = diagnosis;
+    const {faults, operations} = story.small;
+    group.explanation = {
+      folder: this.inside(folder),
+      title: story.title,
+      lines: [...lines],
+      faults,
+      operations,
+      binary,
+    };
+    // The state has the small case of a replay already, with the releases that are replaced in it.
+    if (run.replayOf === undefined) group.small = small;
+  }
+
+  /** One run of a group without a known cause has got one, so the others wait for an experiment with it. */
+  private examineAgain(group: Group): void {
+    const waiting = groupIn(this.waiting, group.name);
+    const again = (run: KeptRun) => ({...run, hasOther: undefined});
+    for (const {like, count} of group.counts) countIn(waiting, {like: again(like), count});
+    keepIn(waiting, group.runs.map(again), WAITING_MAX);
+    for (const [key, [name]] of this.decided) if (name === group.name) this.decided.delete(key);
+    Object.assign(group, {counts: [], runs: []});
+  }
+
+  private finishReplay({name, folder, small}: ReplayTask, replayed: Replayed): void {
+    if (replayed.result !== 'fails') {
+      this.addReplay({name, result: replayed.result, why: replayed.result === 'not-run' ? replayed.why : undefined});
+      return;
+    }
+    const {run, job, release} = replayed;
+    const {program} = this.options;
+    const record = join(folder, 'run.json');
+    if (run.record !== undefined) writeText(record, run.record);
+    // Real members cannot be replayed, so their run is made again.
+    const isReal = this.options.spec.binaries.length > 0;
+    const reproduce = isReal
+      ? reproduceLine({...job, overrides: [...job.overrides]}, program)
+      : replayLine({program, record});
+    const line = {...lineOf(run, reproduce), release};
+    const failed = keptRunOf({...line, folder: this.inside(folder)}, line.findings ?? [], this.context);
+    // A small case can show what clients notice of a failure that was found in another way.
+    const isSame =
+      isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
+    const own = isSame ? {findingName: name} : {};
+    this.addReplay({name, result: 'fails', failed: {...failed, ...own, replayOf: name}});
+  }
+
+  /** A replay that fails needs an experiment like any run: on tonight's release, it can fail for another reason. */
+  private addReplay(replay: Replay, {isQuiet = false} = {}): void {
+    this.replays.set(replay.name, replay);
+    if (replay.failed === undefined) return;
+    const isAccepted =
+      replay.failed.isAccepted ||
+      (replay.failed.plant === undefined && this.options.accepted.hasCause(replay.failed.findingName));
+    this.place({...replay.failed, isAccepted}, {isQuiet});
+  }
+}
+
+function groupIn(groups: Map<string, Group>, name: string): Group {
+  const group = groups.get(name) ?? {name, counts: [], runs: []};
+  groups.set(name, group);
+  return group;
+}
+
+/** Of the shards that have found one cause, the one with the most evidence. */
+const rankOf = ({explanation, diagnosis, small}: Group): number =>
+  (explanation === undefined ? 0 : 8) +
+  (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +
+  (diagnosis?.certainty === 'proven' ? 2 : 0) +
+  (small === undefined ? 0 : 1);
+
+/** Shards divide them. Open causes come first. */
+function replayTasks({out, state, spec, local}: CausesOptions): ReplayTask[] {
+  if (local === undefined) return [];
+  const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
+    const isResolved = pastOf([name, ...formerNames], nightsBefore(state, spec.id))?.resolvedOn !== undefined;
+    const folder = join(out, REPLAYS_FOLDER, name);
+    const bugs = cure?.kind === 'fixes' ? cure.ids : [];
+    return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, bugs, isResolved, folder}];
+  });
+  return tasks
+    .sort((a, b) => Number(a.isResolved) - Number(b.isResolved))
+    .filter((_, at) => at % spec.shard.count === spec.shard.index - 1);
+}

@@ -1,0 +1,195 @@
+// runs/causes/describe.ts: a cause as the report shows it, in a user's words.
+import {join} from 'node:path';
+import {must} from '../../base/assert.ts';
+import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
+import {assertionOf} from '../../history/findings/same-failure.ts';
+import {releasesIn} from '../../library/file/release-range.ts';
+import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
+import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {isActive} from '../../reports/campaign/failing.ts';
+import {dayText} from '../../reports/campaign/words.ts';
+import {counted, listed} from '../../reports/format.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
+import {replayLine, shellWord} from '../../reports/reproduce.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {versionOf} from '../../server-core/release/release.ts';
+import {RELEASED} from '../../server-core/release/released.ts';
+import {notCompared} from '../baseline/runs/compare-failure.ts';
+import type {Entry} from './entries.ts';
+import {groupsOf, isDifferenceEntry} from './entries.ts';
+import type {Found, KeptRun} from './found.ts';
+import {runCountOf} from './found.ts';
+import {KEPT_MAX, shortestFirst} from './groups.ts';
+
+/** Where commands are run. */
+export interface Place {
+  readonly out: string;
+  readonly program: string;
+}
+
+const BY_NUMBER = new Intl.Collator('en', {numeric: true});
+const ERROR_LENGTH_MAX = 160;
+/** Its message ends with the two values. */
+const DIFFERENCE_LENGTH_MAX = 600;
+const RELEASES_SHOWN = 4;
+
+export const inOrder = (releases: Iterable<string>): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
+
+const likesOf = (entry: Entry): KeptRun[] => groupsOf(entry).flatMap(({counts}) => counts.map(({like}) => like));
+
+const explanationOf = (entry: Entry) => groupsOf(entry).find(({explanation}) => explanation)?.explanation;
+
+/** What is known of it from tonight and from earlier nights. */
+export function factsOf(entry: Entry) {
+  const {own, earlier} = entry;
+  const [first] = own?.runs ?? likesOf(entry);
+  const explanation = explanationOf(entry);
+  const diagnosis: Pick<Diagnosis, 'cure' | 'certainty'> | undefined =
+    explanation === undefined && earlier?.cure !== undefined && earlier.name === entry.name
+      ? {cure: earlier.cure, certainty: earlier.certainty}
+      : own?.diagnosis;
+  const plain = () => {
+    const {finding, scenario} = must(first, 'a cause has a run or a past');
+    if (assertionOf(finding) !== undefined) return `The case ${scenario} failed`;
+    const {title, isForClients} = guaranteeOf(finding);
+    // A rule between members says little to a user.
+    return isForClients ? title : knownBugOf(diagnosis?.cure, [])?.title || title;
+  };
+  const isPlain = first !== undefined && explanation?.title === guaranteeOf(first.finding).title;
+  const told = isPlain ? plain() : explanation?.title;
+  const releases = inOrder(likesOf(entry).flatMap((run) => run.releases));
+  return {
+    // A title that readers know stays.
+    title: (earlier?.isExplained === true ? earlier.title : told) ?? earlier?.title ?? plain(),
+    check: earlier?.check ?? first?.finding.check ?? '',
+    cure: diagnosis?.cure,
+    certainty: diagnosis?.certainty ?? 'unknown',
+    releases: releases.length > 0 ? releases : (earlier?.releases ?? []),
+    isExplained: explanation !== undefined || (earlier?.isExplained === true && earlier.name === entry.name),
+  };
+}
+
+function knownBugOf(cure: Cure | undefined, releases: readonly string[]): ReportedCause['knownBug'] {
+  if (cure?.kind === 'later-release')
+    return cure.change === undefined ? undefined : {ids: [cure.change], fixedIn: cure.release};
+  if (cure?.kind !== 'fixes') return undefined;
+  const bugs = cure.ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
+  const affected = bugs.flatMap((bug) => releasesIn(bug.releases, bug.title));
+  const last = releases.map(versionOf).findLast((release) => affected.includes(release));
+  const later = last === undefined ? [] : RELEASED.slice(RELEASED.findIndex(({release}) => release === last));
+  const fixedIn = later.find(({release}) => !affected.includes(release))?.release;
+  return {ids: cure.ids, title: bugs.map(({title}) => title).join('; '), fixedIn};
+}
+
+/** Sentences, without the last full stop. */
+function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, date: string): string {
+  const {name, own, resembling, past, status} = entry;
+  const likes = likesOf(entry);
+  const finding = likes[0]?.finding;
+  const said =
+    cure === undefined &&
+    likes.every(({experiment}) => experiment === undefined) &&
+    finding &&
+    (isDifferenceEntry(entry) ? finding.message : (assertionOf(finding) ?? finding.error));
+  const lengthMax = isDifferenceEntry(entry) ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
+  const unsure = runCountOf(resembling.filter((one) => one.name !== name).flatMap(({counts}) => counts));
+  const withOther = own?.counts.filter(({like}) => like.hasOther === true) ?? [];
+  const example = withOther[0]?.like;
+  const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
+  return [
+    releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
+    said && `Message: ${said.length > lengthMax ? `${said.slice(0, lengthMax)}…` : said}`,
+    cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
+    cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
+    status === 'new' &&
+      past?.resolvedOn !== undefined &&
+      `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
+    likes.some(({replayOf}) => replayOf !== undefined) &&
+      entry.own?.comparison?.verdict !== 'new' &&
+      `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'minimal reproduction'} of an earlier campaign fails`,
+    unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
+    example !== undefined &&
+      `A second bug makes ${counted(runCountOf(withOther), 'run')} fail even if this one is fixed or accepted, such as ${example.scenario} seed ${example.seed}. ` +
+        'To see that bug alone, run the seed on a release that has this fix',
+  ]
+    .filter(Boolean)
+    .join('. ');
+}
+
+/** Says so if the time limit or a signal is why the entry has no explanation. */
+function earlyEndOf(entry: Entry, {endedBy}: Found): string {
+  const isWanted = isActive(entry) && !isDifferenceEntry(entry) && entry.own?.comparison?.verdict !== 'old';
+  if (endedBy === undefined || !isWanted || explanationOf(entry) !== undefined) return '';
+  const search = entry.own === undefined ? 'the search for its cause' : 'the shrinking and the proof';
+  return `${endedBy === 'time' ? 'The time limit' : 'A signal'} ended ${search}`;
+}
+
+/** A failure without a finished comparison is undecided, whatever has prevented it. */
+function comparisonOf({own}: Entry, {endedBy}: Found): BaselineComparison {
+  const comparison = own?.comparison;
+  if (comparison !== undefined && comparison.isUnfinished !== true) return comparison;
+  const end =
+    endedBy === undefined ? 'the campaign stopped' : `${endedBy === 'time' ? 'the time limit' : 'a signal'} came`;
+  const why = `${end} before the comparison had finished`;
+  return {...(comparison ?? notCompared(why)), why, isUnfinished: true};
+}
+
+export function reportedCause(
+  entry: Entry,
+  {out, program, found}: Place & {readonly found: Found},
+  {date, isReal, hasBaseline}: {readonly date: string; readonly isReal: boolean; readonly hasBaseline: boolean},
+): ReportedCause {
+  const {name, status, past, accepted, inDoubt} = entry;
+  const facts = factsOf(entry);
+  const explanation = explanationOf(entry);
+  const groups = groupsOf(entry);
+  const counts = groups.flatMap((one) => one.counts);
+  const shown = counts.filter((one) => (status === 'accepted' ? !inDoubt.includes(one) : !accepted.includes(one)));
+  const scenarios = [...new Set(shown.map(({like}) => like.scenario))]
+    .map((scenario) => ({scenario, runCount: runCountOf(shown.filter(({like}) => like.scenario === scenario))}))
+    .filter(({runCount}) => runCount > 0);
+  const runs = groups.flatMap((one) => one.runs.toSorted(shortestFirst)).slice(0, KEPT_MAX);
+  const [first] = runs;
+  const isDifference = isDifferenceEntry(entry);
+  const comparison = hasBaseline && isActive(entry) ? comparisonOf(entry, found) : undefined;
+  const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
+  const experiment = first?.experiment ?? comparison?.experiment;
+  const small = explanation && `${explanation.folder}/small.json`;
+  const explain =
+    first?.record === undefined || isReal || isDifference
+      ? undefined
+      : `${program} explain ${shellWord(join(out, first.record))}`;
+  return {
+    name,
+    status,
+    title: facts.title,
+    check: facts.check,
+    detail:
+      [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
+        .filter(Boolean)
+        .join('. ') || undefined,
+    hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
+    knownBug: knownBugOf(facts.cure, facts.releases),
+    certainty: facts.certainty,
+    isExplained: explanation !== undefined || status === 'resolved',
+    ...(isDifference ? {isDifference} : {}),
+    comparison,
+    ...(experiment && {experiment}),
+    ...(isShown && {bothBuilds: baselinePagePath(name)}),
+    isReal,
+    scenarios,
+    firstSeen: past?.firstSeen ?? date,
+    command: small === undefined ? (explain ?? first?.reproduce) : replayLine({program, record: join(out, small)}),
+    page: explanation && `${explanation.folder}/index.html`,
+    small:
+      small === undefined ? undefined : {path: small, faults: explanation?.faults, operations: explanation?.operations},
+    runs: runs.map(({scenario, seed, finding, reproduce}) => ({
+      scenario,
+      seed,
+      message: finding.message,
+      command: reproduce,
+    })),
+    lines: explanation?.lines,
+    binary: explanation?.binary,
+  };
+}

@@ -1,0 +1,112 @@
+// runs/causes/entries.ts: one entry for each cause of a night, with what earlier nights say about it. The report and the state are made from these.
+// Guarantee: a run without an experiment can be listed with a cause that it resembles, but a bug's number never accepts it.
+import type {CauseStatus} from '../../reports/campaign/campaign-report.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {EarlierCause, Past, State} from '../state/state.ts';
+import {nightsBefore, pastOf} from '../state/state.ts';
+import type {Alike, Found, Group, Replay} from './found.ts';
+import {findingNamesOf, isOfDifference, symptomsOf} from './groups.ts';
+import {nameOfCure} from './names.ts';
+
+export interface Entry {
+  readonly name: string;
+  readonly formerNames: readonly string[];
+  /** The runs that have this name; undefined: there are none. */
+  readonly own: Group | undefined;
+  /** Runs that look like its runs, and have had no experiment with a result. */
+  readonly resembling: readonly Group[];
+  readonly earlier: EarlierCause | undefined;
+  readonly past: Past | undefined;
+  readonly status: CauseStatus;
+  /** Of `own` and `resembling`. */
+  readonly accepted: readonly Alike[];
+  /** Runs that only an experiment could accept, or show to be of an open cause. */
+  readonly inDoubt: readonly Alike[];
+}
+
+export interface Evidence {
+  readonly id: string;
+  readonly found: Found;
+  readonly state: State;
+  readonly accepted: AcceptedFailures;
+}
+
+export const groupsOf = ({own, resembling}: Pick<Entry, 'own' | 'resembling'>): Group[] => [
+  ...(own === undefined ? [] : [own]),
+  ...resembling,
+];
+
+export const isDifferenceEntry = ({own}: Pick<Entry, 'own'>): boolean => own !== undefined && isOfDifference(own);
+
+/** Those that this night has found or resolved. */
+export function entriesOf(evidence: Evidence): Entry[] {
+  const {found, state, id} = evidence;
+  const nights = nightsBefore(state, id);
+  const byName = new Map<string, {own?: Group; resembling: Group[]}>();
+  const settled = found.causes.filter(({diagnosis}) => diagnosis?.isUndecided !== true);
+  for (const own of settled) byName.set(own.name, {own, resembling: []});
+  const open = state.causes.filter((one) => isOpen(pastOf(namesOf(one), nights)));
+  const looks = [
+    ...settled.map((one) => ({name: one.name, findingNames: findingNamesOf(one), symptoms: symptomsOf(one)})),
+    ...open,
+  ];
+  const unsettled = [...found.causes.filter((one) => !settled.includes(one)), ...found.waiting];
+  for (const group of unsettled.sort((a, b) => (a.name < b.name ? -1 : 1))) {
+    const symptoms = symptomsOf(group);
+    const known =
+      looks.find((one) => one.name === group.name) ??
+      looks.find((one) => group.counts.every(({like}) => like.replayOf === one.name)) ??
+      looks.find(({findingNames}) => findingNames.includes(group.name)) ??
+      looks.find((one) => one.symptoms.some((symptom) => symptoms.includes(symptom)));
+    // Nothing shows that two findings with one symptom have different causes, so the next such group joins this one.
+    if (known === undefined) looks.push({name: group.name, findingNames: [], symptoms});
+    const {name} = known ?? group;
+    const parts = byName.get(name) ?? {resembling: []};
+    byName.set(name, parts);
+    parts.resembling.push(group);
+  }
+  const entries = [...byName].map(([name, {own, resembling}]): Entry => {
+    const same = state.causes.find((one) => one.name === name);
+    const former = state.causes.filter((one) => !byName.has(one.name) && wasNameOf(own, one));
+    const formerNames = [...new Set([...(same?.formerNames ?? []), ...former.flatMap(namesOf)])];
+    const parts = {name, own, resembling, formerNames, earlier: same ?? former[0]};
+    return judged({...parts, past: pastOf([name, ...formerNames], nights)}, evidence);
+  });
+  const isResolved = ({name}: EarlierCause) => !byName.has(name) && replayOf(found, name)?.result === 'passes';
+  const resolved = open.filter(isResolved).map((earlier): Entry => {
+    const {name, formerNames} = earlier;
+    const none = {own: undefined, resembling: [], accepted: [], inDoubt: []};
+    return {...none, name, formerNames, earlier, past: pastOf(namesOf(earlier), nights), status: 'resolved'};
+  });
+  return [...entries, ...resolved];
+}
+
+export const namesOf = ({name, formerNames}: Pick<Entry, 'name' | 'formerNames'>): string[] => [name, ...formerNames];
+
+export const isOpen = (past: Past | undefined): boolean => past !== undefined && past.resolvedOn === undefined;
+
+export const replayOf = ({replays}: Found, name: string): Replay | undefined =>
+  replays.find((one) => one.name === name);
+
+/** Did an earlier night lack the time to find this bug? Then the experiment on its small case has found it now. */
+const wasNameOf = (group: Group | undefined, {name, cure, isExplained}: EarlierCause): boolean =>
+  cure === undefined &&
+  !isExplained &&
+  group?.diagnosis !== undefined &&
+  nameOfCure(group.diagnosis) !== undefined &&
+  group.counts.some(({like}) => like.replayOf === name);
+
+function judged(entry: Omit<Entry, 'status' | 'accepted' | 'inDoubt'>, {accepted: list}: Evidence): Entry {
+  const {name, own, resembling, earlier, past} = entry;
+  const isListed = ({like}: Alike) => like.plant === undefined && list.hasCause(name);
+  const isAccepted = (one: Alike) => one.like.isAccepted || (isListed(one) && one.like.hasOther !== true);
+  const [sure, unsure] = [own?.counts ?? [], resembling.flatMap(({counts}) => counts)];
+  const accepted = [...sure.filter(isAccepted), ...unsure.filter(({like}) => like.isAccepted)];
+  const rest = unsure.filter((one) => !accepted.includes(one));
+  if (sure.every(isAccepted) && rest.every((one) => isListed(one) || sure.length > 0))
+    return {...entry, status: 'accepted', accepted, inDoubt: rest};
+  if (!isOpen(past)) return {...entry, status: 'new', accepted, inDoubt: []};
+  const seen = [name, ...(earlier?.findingNames ?? []), ...(own === undefined ? [] : findingNamesOf(own))];
+  const inDoubt = rest.filter(({like}) => like.replayOf !== name && !seen.includes(like.findingName));
+  return {...entry, status: 'open', accepted, inDoubt};
+}

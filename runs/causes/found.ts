@@ -1,0 +1,158 @@
+// runs/causes/found.ts: `causes.json` in the output folder: the failed runs of a campaign by cause. A continuation and a merge read it.
+// Its paths are relative to that folder, with `/`.
+import {existsSync} from 'node:fs';
+import {join} from 'node:path';
+import {z} from 'zod';
+import {writeText} from '../../base/host/files.ts';
+import {readVersioned} from '../../base/host/versioned-file.ts';
+import type {Diagnosis} from '../../explain/cause/failure.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {NAME_PATTERN} from './names.ts';
+
+const FORMAT = {format: 'etcdsim-causes', formatVersion: 1} as const;
+const FILE = 'causes.json';
+
+const count = z.int().min(0);
+export const nameSchema = z.string().regex(NAME_PATTERN);
+/** Does the path stay in the folder that it starts from? */
+export const isInside = (path: string): boolean => !/^$|^\/|[\\:]|(^|\/)\.{1,2}(\/|$)/.test(path);
+const inside = z.string().refine(isInside, 'not a path inside the folder');
+
+/** A finding without its evidence. */
+const findingSchema = z
+  .looseObject({rule: z.string(), check: z.string(), message: z.string(), kind: z.literal('violation')})
+  .transform((finding) => finding as Finding);
+
+/** What an experiment has shown, and the line of Go at which a reviewer would say so. */
+const experiment = z.object({text: z.string(), line: z.string().optional()});
+
+const keptRun = z.object({
+  scenario: z.string(),
+  release: z.string().optional(),
+  seed: count,
+  /** Of all members. */
+  releases: z.array(z.string()),
+  plant: z.string().optional(),
+  /** The violation that users care about most, and its name. */
+  finding: findingSchema,
+  findingName: nameSchema,
+  eventCount: count,
+  record: inside.optional(),
+  reproduce: z.string(),
+  /** It is the replay of an earlier failure with this name. */
+  replayOf: nameSchema.optional(),
+  /** The accept file lists its finding. */
+  isAccepted: z.boolean(),
+  /** Its finding is a difference from the model, which --fail-on-difference has made a violation. */
+  failsOnDifference: z.boolean().optional(),
+  /** One of its violations remains without the cause. */
+  hasOther: z.boolean().optional(),
+  /** What the same seed has shown on the baseline. Absent: nothing yet, or nothing that decides. */
+  twinVerdict: z.enum(['old', 'new']).optional(),
+  /** When the builds parted in that run, and the first result that differs. */
+  partedUs: count.optional(),
+  difference: z.string().optional(),
+  experiment: experiment.optional(),
+});
+
+/** Runs that differ in nothing that a report shows. */
+const alike = z.object({like: keptRun, count});
+
+const explanation = z.object({
+  folder: inside,
+  title: z.string(),
+  lines: z.array(z.string()),
+  faults: count,
+  operations: count,
+  /** What the model says about the failure of a binary, its events with their stacks, and the command for git. */
+  binary: z.object({model: z.array(z.string()), events: z.array(z.string()), bisect: z.string().optional()}).optional(),
+});
+
+/** What a later night needs to run a failure again. */
+export const smallCaseSchema = z.object({
+  scenario: z.string(),
+  seed: count,
+  /** Absent: `scenario` is a case of the user, which runs from its file. */
+  plan: z.record(z.string(), z.unknown()).optional(),
+  /** The releases that the campaign chose, which those of a later night replace. */
+  releases: z.array(z.string()),
+  /** Of its finding, which can be another one than that of the original run. */
+  symptom: z.string(),
+  isReal: z.boolean(),
+  /** False: it is a whole failed run, because there was no explanation. */
+  isSmall: z.boolean(),
+});
+
+const comparison = z.object({
+  verdict: z.enum(['new', 'old', 'undecided']),
+  seedCount: count,
+  failedCount: count,
+  baselineFailedCount: count,
+  isSameSeed: z.boolean().optional(),
+  difference: z.string().optional(),
+  fromUs: count.optional(),
+  pValue: z.number().optional(),
+  level: z.number().optional(),
+  why: z.string().optional(),
+  isUnfinished: z.boolean().optional(),
+  experiment: experiment.optional(),
+});
+
+const group = z.object({
+  name: nameSchema,
+  /** Absent: no experiment was made. */
+  diagnosis: z
+    .looseObject({})
+    .transform((one) => one as unknown as Diagnosis)
+    .optional(),
+  /** All of its runs are counted here. */
+  counts: z.array(alike),
+  /** The shortest ones. */
+  runs: z.array(keptRun),
+  explanation: explanation.optional(),
+  /** With the baseline. Absent: none has ended. */
+  comparison: comparison.optional(),
+  small: smallCaseSchema.optional(),
+});
+
+const replay = z.object({
+  name: nameSchema,
+  result: z.enum(['passes', 'fails', 'not-run']),
+  /** Why it was not run. */
+  why: z.string().optional(),
+  failed: keptRun.optional(),
+});
+
+const found = z.object({
+  causes: z.array(group),
+  /** Runs that wait for their experiment, by the name of their finding. */
+  waiting: z.array(group),
+  replays: z.array(replay),
+  /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */
+  decided: z.array(z.tuple([z.string(), nameSchema, z.boolean()])),
+  /** The causes and the kinds of changed behaviour that have a page with both builds. */
+  shown: z.array(nameSchema).optional(),
+  /** What has ended the experiments and explanations, if any were left. */
+  endedBy: z.enum(['time', 'signal']).optional(),
+});
+
+export type KeptRun = z.infer<typeof keptRun>;
+export type Alike = z.infer<typeof alike>;
+export type SavedExplanation = z.infer<typeof explanation>;
+export type SmallCase = z.infer<typeof smallCaseSchema>;
+export type Group = z.infer<typeof group>;
+export type Replay = z.infer<typeof replay>;
+export type Found = z.infer<typeof found>;
+
+/** Undefined: the folder has no such file. Throws InputError. */
+export function readFound(folder: string): Found | undefined {
+  const path = join(folder, FILE);
+  return existsSync(path) ? readVersioned(path, FORMAT, found, 'remove this file') : undefined;
+}
+
+export const writeFound = (folder: string, all: Found): void =>
+  writeText(join(folder, FILE), `${JSON.stringify({...FORMAT, ...all})}\n`);
+
+/** Without replays. */
+export const runCountOf = (counts: readonly Alike[]): number =>
+  counts.reduce((sum, one) => sum + (one.like.replayOf === undefined ? one.count : 0), 0);

@@ -1,0 +1,64 @@
+// runs/causes/kept-runs.ts: under which findings the line of a run counts. A failed run counts once. What the
+// baseline has too never stands for it, and what only follows from its first difference is no further cause.
+import {must} from '../../base/assert.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import {type Identity, isDifference, signatureOf} from '../../history/findings/same-failure.ts';
+import {differenceOverride} from '../../history/overrides.ts';
+import {optionsFor} from '../../reports/reproduce.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import type {KeptRun} from './found.ts';
+import {nameOfFinding} from './names.ts';
+
+interface Context {
+  readonly plant: string | undefined;
+  readonly accepted: AcceptedFailures;
+  readonly hasBaseline: boolean;
+}
+
+const verdictIn = ({twin}: ResultLine, finding: Identity): KeptRun['twinVerdict'] =>
+  twin?.verdicts?.[signatureOf(finding)];
+
+/** The run under the main one of these findings. */
+export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, accepted}: Context): KeptRun {
+  const {releases = [], eventCount = 0, folder, reproduce = '', twin} = line;
+  const verdict = 'violation';
+  const findings = given.map((one) => ({...one, kind: verdict}) as const);
+  const finding = must(mainFinding({findings}), 'a failed run has a finding');
+  const {scenario, release, seed} = keyOfLine(line);
+  return {
+    ...{scenario, release, seed, plant, finding, eventCount, reproduce},
+    findingName: nameOfFinding(finding, scenario),
+    releases: [...releases],
+    record: folder === undefined ? undefined : `${folder}/run.json`,
+    isAccepted: accepted.has({scenario, verdict, findings, releases, plant}),
+    ...(line.experiments?.comment && {experiment: line.experiments.comment}),
+    ...(twin && {twinVerdict: verdictIn(line, finding), partedUs: twin.partedUs, difference: twin.difference?.text}),
+  };
+}
+
+function ofDifferences(line: ResultLine, context: Context): KeptRun[] {
+  const all = (line.differences ?? []).map((one) => {
+    const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
+    return keptRunOf({...line, reproduce: [line.reproduce, ...option].join(' ')}, [one], context);
+  });
+  // One that every run has must hide no other, and without a baseline nothing says which that is.
+  if (!context.hasBaseline || line.twin === undefined) return all;
+  const isOpen = ({twinVerdict, isAccepted}: KeptRun): boolean => twinVerdict !== 'old' && !isAccepted;
+  const first = all.find(isOpen);
+  return all.filter((one) => one === first || !isOpen(one));
+}
+
+export function keptRunsOf(line: ResultLine, context: Context): KeptRun[] {
+  const differing = ofDifferences(line, context);
+  if (line.verdict !== 'violation') return differing;
+  const all = line.findings ?? [line as Identity];
+  const own = all.filter((one) => verdictIn(line, one) !== 'old');
+  const kept = keptRunOf(line, own.length > 0 ? own : all, context);
+  const failed = isDifference(kept.finding) ? {...kept, failsOnDifference: true} : kept;
+  if (own.length === 0) return [failed, ...differing.filter(({twinVerdict}) => twinVerdict !== 'old')];
+  const {first = '', verdicts = {}} = line.twin ?? {};
+  const isIntended = differing.some(({finding, isAccepted}) => isAccepted && signatureOf(finding) === first);
+  const isNew = own.some((one) => verdictIn(line, one) === 'new') || (verdicts[first] === 'new' && !isIntended);
+  return [isNew ? {...failed, twinVerdict: 'new'} : failed];
+}

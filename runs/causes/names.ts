@@ -1,0 +1,89 @@
+// runs/causes/names.ts: the names of causes. Accept files, states and folders contain them, so they depend on no seed, shard or sentence of ours.
+import {basename} from 'node:path';
+import {fingerprintOf} from '../../base/host/fingerprint.ts';
+import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {RULES} from '../../history/findings/rules.ts';
+import type {Identity} from '../../history/findings/same-failure.ts';
+import {assertionOf, masked, signatureOf} from '../../history/findings/same-failure.ts';
+import type {Measure} from '../../reports/baseline/cost-summary.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {isFixable} from '../../server-core/release/released.ts';
+
+/** What every name matches. It is safe as the name of a folder, and in a shell. */
+export const NAME_PATTERN = /^[A-Za-z0-9][\w+.-]{0,199}$/;
+
+/** Between the bugs of a cause that needs several. */
+const AND = '+';
+const OF_CASE = 'case-';
+const OF_CHANGE = 'changed-';
+const OF_COST = 'cost-';
+const WORDS_MAX = 10;
+const WORD_LENGTH_MAX = 16;
+
+/** The words of a message. If some are omitted, four hex digits keep different messages apart. */
+function slugOf(text: string): string {
+  const words = text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  const kept = words.filter((word) => /^[a-z0-9]+$/.test(word) && word.length <= WORD_LENGTH_MAX).slice(0, WORDS_MAX);
+  return [...kept, ...(kept.length < words.length ? [fingerprintOf(words).slice(0, 4)] : [])].join('-');
+}
+
+/** The name of a failure that no known bug explains: its rule, then the step and etcd's own error. A failed assertion has the name of its case. */
+export function nameOfFinding(finding: Identity, scenario: string): string {
+  const {check, rule} = finding;
+  const assertion = assertionOf(finding);
+  if (assertion !== undefined) {
+    const file = slugOf(basename(scenario).replace(/(\.case)?\.\w+(?=#|$)/, ''));
+    // Its place distinguishes it from other assertions with the same message.
+    const [, line, step] = /\.case\.\w+:(\d+)|^step (\d+)/.exec(assertion) ?? [];
+    const place = line === undefined ? step && `step-${step}` : `line-${line}`;
+    return `${OF_CASE}${file}-${place ?? slugOf(masked(assertion))}`.replace(/-$/, '');
+  }
+  const rest = slugOf(signatureOf(finding).slice(`${check}: ${rule}`.length));
+  return rest === '' ? rule : `${rule}-${rest}`;
+}
+
+/** The name of a difference from the baseline that breaks no guarantee. `kind`: its call and field. */
+export const nameOfChange = (kind: string): string => `${OF_CHANGE}${slugOf(kind)}`;
+
+const COSTS: Readonly<Record<Measure, string>> = {
+  allocatedBytes: 'allocations',
+  allocatedObjects: 'allocations',
+  remainingBytes: 'memory',
+  remainingGoroutines: 'goroutines',
+  leakedBytes: 'leak',
+  leakedGoroutines: 'leak',
+  syncs: 'disk',
+  writtenBytes: 'disk',
+  messages: 'network',
+  sentBytes: 'network',
+  responseUs: 'time',
+};
+
+/** The name of a warning about a cost. It has no action, because a change on a common path warns for dozens. */
+export const nameOfCost = (measure: Measure): string => `${OF_COST}${COSTS[measure]}`;
+
+/** The known bugs, or the change of the ledger, whose fix makes the run pass. */
+export function fixesOf({cure}: Pick<Diagnosis, 'cure'>): readonly string[] {
+  if (cure?.kind === 'fixes') return cure.ids;
+  return cure?.kind === 'later-release' && cure.change !== undefined ? [cure.change] : [];
+}
+
+/** '14370', 'ack-before-fsync'; undefined: the experiments have named no bug, change or defect. A release alone can fix several failures. */
+export function nameOfCure(diagnosis: Pick<Diagnosis, 'plant' | 'cure'>): string | undefined {
+  if (diagnosis.cure?.kind === 'no-defect') return diagnosis.plant;
+  return fixesOf(diagnosis).toSorted().join(AND) || undefined;
+}
+
+/** The bugs or changes that a name consists of. */
+export const partsOf = (name: string): string[] => name.split(AND);
+
+/** Does only an experiment give a run this name? */
+export const isNameOfCure = (name: string): boolean => partsOf(name).every((id) => KNOWN_BUGS.has(id) || isFixable(id));
+
+/** Can a finding have this name? */
+export const isNameOfFinding = (name: string): boolean =>
+  /^[a-z0-9-]+$/.test(name) &&
+  (name.startsWith(OF_CASE) ||
+    name.startsWith(OF_CHANGE) ||
+    Object.values(COSTS).some((cost) => name === `${OF_COST}${cost}`) ||
+    Object.keys(RULES).some((rule) => name === rule || name.startsWith(`${rule}-`)));

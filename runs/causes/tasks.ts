@@ -1,0 +1,186 @@
+// runs/causes/tasks.ts: the work for causes that threads do. Tasks and answers are plain data, so a thread can be ended at any time.
+
+import {existsSync} from 'node:fs';
+import {dirname, join} from 'node:path';
+import {readText} from '../../base/host/files.ts';
+import type {UserOutput} from '../../base/host/user-output.ts';
+import {InputError} from '../../base/input-error.ts';
+import {type Diagnosis, mainFinding} from '../../explain/cause/failure.ts';
+import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
+import {runFolder} from '../../explain/repeat/run-folder.ts';
+import {CAUSES_FOLDER, explainRecord, type Known} from '../../explain/save-explanation.ts';
+import {failedByDifference} from '../../history/counted-difference.ts';
+import {signatureOf} from '../../history/findings/same-failure.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {isCasePlan} from '../../library/journal/record.ts';
+import {modelLines} from '../../reports/story/cause-text.ts';
+import type {Story} from '../../reports/story/story.ts';
+import {isReduced} from '../../reports/story/story.ts';
+import {eventLines, requestLines} from '../../reports/story/story-text.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import type {Subject} from '../baseline/experiments/task.ts';
+import {textOf} from '../baseline/experiments/tried.ts';
+import {type Compared, type CompareOptions, compareFailure} from '../baseline/runs/compare-failure.ts';
+import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
+import type {Job} from '../jobs/job.ts';
+import {runJob} from '../jobs/job.ts';
+import type {Replayed, ReplayTask} from '../state/replay.ts';
+import {replayEarlier, smallCaseOf} from '../state/replay.ts';
+import type {Attribution, KnownCauses} from './attribute.ts';
+import {attribute} from './attribute.ts';
+import type {SavedExplanation, SmallCase} from './found.ts';
+import {nameOfCure} from './names.ts';
+
+/** Where a thread gets a failed run: from its record, or by making it again. */
+export interface RunSource {
+  /** Its name in the campaign. */
+  readonly scenario: string;
+  readonly record: string | undefined;
+  readonly job: Job | undefined;
+  /** The run has passed, and this difference from the model is what counts. */
+  readonly difference?: string | undefined;
+  /** The signature of the violation that counts, if the run has several. */
+  readonly about?: string | undefined;
+}
+
+interface AttributeTask extends KnownCauses {
+  readonly kind: 'attribute';
+  readonly run: RunSource;
+}
+
+interface CompareTask extends CompareOptions {
+  readonly kind: 'compare';
+  readonly run: RunSource;
+  /** Of the cause. */
+  readonly name: string;
+  /** Present: a failure that stays undecided is tried as experiments. */
+  readonly subject?: Subject | undefined;
+}
+
+interface ExplainTask extends Known {
+  readonly kind: 'explain';
+  readonly run: RunSource;
+  readonly out: string;
+  readonly program: string;
+  /** Of the cause; and of the finding, in case the explanation finds no bug. */
+  readonly name: string;
+  readonly findingName: string;
+  /** The cause keeps its name whatever the explanation finds. */
+  readonly keepsName: boolean;
+}
+
+export interface ShowTask extends ShowOptions {
+  readonly kind: 'show';
+  readonly run: RunSource;
+}
+
+export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask | ShowTask;
+
+export interface Explained {
+  readonly diagnosis: Diagnosis;
+  readonly folder: string;
+  readonly story: Pick<Story, 'title' | 'small'>;
+  readonly lines: readonly string[];
+  readonly small: SmallCase;
+  readonly binary?: SavedExplanation['binary'];
+}
+
+export type CauseAnswer =
+  | ({readonly kind: 'replay'} & Replayed)
+  | ({readonly kind: 'attribute'} & Attribution)
+  | ({readonly kind: 'compare'} & Compared)
+  | ({readonly kind: 'explain'} & Explained)
+  | {readonly kind: 'show'}
+  | {readonly kind: 'none'; readonly why: string};
+
+/** Such tasks take minutes, so they share the threads with the runs. */
+export const isLong = (task: CauseTask): boolean =>
+  task.kind === 'explain' || (task.kind === 'compare' && !task.isQuick);
+
+/** See PoolOptions.needsProcess. */
+export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
+
+/** Does the task in this thread. */
+export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
+  try {
+    if (task.kind === 'replay') return {kind: 'replay', ...(await replayEarlier(task))};
+    const record = await recordOf(task.run);
+    if (task.kind === 'show' && record !== undefined) {
+      await showBuilds(record, task);
+      return {kind: 'show'};
+    }
+    if (task.kind === 'show' || record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
+    if (task.kind === 'explain') return await explain(record, task);
+    if (task.kind === 'compare') {
+      const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
+      const about = own.length === 0 ? record : {...record, findings: own};
+      const compared = await compareFailure(about, placeOf(task.run), task);
+      return {kind: 'compare', ...(await withExperiment(compared, about, task))};
+    }
+    return {kind: 'attribute', ...(await attribute(record, placeOf(task.run), task))};
+  } catch (error) {
+    if (error instanceof InputError) return {kind: 'none', why: error.message};
+    throw error;
+  }
+}
+
+async function withExperiment(
+  compared: Compared,
+  record: RunRecord,
+  {subject, baseline}: CompareTask,
+): Promise<Compared> {
+  const finding = mainFinding(record);
+  if (compared.comparison.verdict !== 'undecided' || subject === undefined || finding === undefined) return compared;
+  const {experimentFor} = await import('../baseline/experiments/after-failure.ts');
+  const shown = await experimentFor({record, finding}, subject, baseline);
+  if (shown === undefined) return compared;
+  const text = `More seeds did not decide it, but an experiment with the same requests does. ${textOf(shown)}`;
+  const comparison = {...compared.comparison, verdict: 'new', experiment: {text, line: shown.line}} as const;
+  const reduced = {plan: parseRecordedPlan(shown.record.plan, 'an experiment'), seed: shown.record.seed};
+  // The explanation of a case runs its code, and takes no plan.
+  return isCasePlan(record.plan) ? {comparison} : {comparison, reduced};
+}
+
+const placeOf = ({record, scenario}: RunSource): string => record ?? `a run of ${scenario}`;
+
+async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
+  const {record: path, job} = run;
+  const text = path !== undefined && existsSync(path) ? readText(path) : job && (await runJob(job)).record;
+  if (text === undefined) return undefined;
+  const decoded = decodeRunRecord(text, placeOf(run));
+  const record = run.difference === undefined ? decoded : failedByDifference(decoded, run.difference);
+  // The record of another machine names the file of its case as it was there.
+  return job !== undefined && isCasePlan(record.plan) ? {...record, scenario: job.caseFile ?? job.scenario} : record;
+}
+
+async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswer> {
+  const {out, program, name, findingName, run} = task;
+  let why = 'it does not fail a second time';
+  const output: UserOutput = {program, progress: {show: () => {}, clear: () => {}}, warn: (line) => (why = line)};
+  const folderFor = (failure: Diagnosis): FolderChoice => ({
+    wanted: join(
+      out,
+      CAUSES_FOLDER,
+      task.keepsName || failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName),
+    ),
+    // A second explanation of one cause must not look like another cause.
+    otherwise: runFolder(out, record),
+  });
+  const told = await explainRecord(record, placeOf(run), folderFor, output, task);
+  if (told?.page === undefined) return {kind: 'none', why};
+  const folder = dirname(told.page);
+  const story = {title: told.story.title, small: told.story.small};
+  const binary = told.story.binary && {
+    model: modelLines(told.story),
+    events: [...eventLines(told.story), ...requestLines(told.story)],
+    bisect: told.bisect,
+  };
+  const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;
+  const whole = smallCaseOf(record, run.scenario);
+  // A later campaign runs a case from its file.
+  if (isCasePlan(record.plan)) return {...answer, small: whole};
+  const path = join(folder, 'small.json');
+  const {plan, seed, symptom} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
+  return {...answer, small: {...whole, plan, seed, symptom, isSmall: isReduced(told.story)}};
+}

@@ -1,0 +1,139 @@
+// Campaigns with a baseline whose runs and comparisons are made up: what fails the job, and what each output says.
+import {mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, onTestFinished, test} from 'vitest';
+import {annotationLines} from '../../reports/campaign/annotations.ts';
+import {junitXml} from '../../reports/campaign/junit.ts';
+import {summaryMarkdown} from '../../reports/campaign/markdown.ts';
+import {finalLines} from '../../reports/campaign/terminal.ts';
+import {firstLine} from '../../reports/campaign/words.ts';
+import {readFound} from '../causes/found.ts';
+import {AcceptedFailures} from '../results/accepted-failures.ts';
+import {CampaignResults} from '../results/campaign-results.ts';
+import {NO_STATE} from '../state/state.ts';
+import {fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+
+const BUILD = {sha256: 'ab'.repeat(32), version: '3.4.20'};
+const BASELINE = {build: BUILD, release: '3.4.20', replaces: '3.4.20', changed: ['wal.(*WAL).Save']};
+const EXIT = {check: 'panic', rule: 'member-exited', message: 'm1 exited unexpectedly: bad crc', error: 'bad crc'};
+const differs = (expectation) => ({check: 'model', rule: 'response-differs', message: 'm1 differs', expectation});
+
+const NEW = {verdict: 'new', seedCount: 5, failedCount: 5, baselineFailedCount: 0, pValue: 1 / 252, level: 0.05};
+const OLD = {verdict: 'old', seedCount: 2, failedCount: 2, baselineFailedCount: 2};
+const RARE = {verdict: 'undecided', seedCount: 30, failedCount: 1, baselineFailedCount: 0};
+
+/** `answerTo` undefined: the time limit ends that comparison. `failOn` undefined: the option is not given. */
+function campaign({fails = [], differences = [], answerTo = () => undefined, failOn = undefined, ...given}) {
+  const out = mkdtempSync(join(tmpdir(), 'etcdsim-baseline-'));
+  onTestFinished(() => rmSync(out, {recursive: true}));
+  const spec = fakeSpec({baseline: BASELINE, ...given.spec});
+  const results = new CampaignResults({
+    ...{out, spec, state: NO_STATE, stateFolder: out, program: 'etcdsim', command: '', saved: given.saved},
+    failOn: failOn ?? 'new',
+    passesUndecided: failOn === 'new',
+    accepted: new AcceptedFailures(given.accept),
+    local: given.saved === undefined ? {baseline: {...BUILD, file: 'etcd'}} : undefined,
+  });
+  for (const line of [...fakeLines(spec, (seed) => fails[seed - 1])].map((one) => ({...one, executesChange: true})))
+    results.add(line.verdict === 'ok' && differences.length > 0 ? {...line, differences, reproduce: 'run'} : line);
+  const {causes} = results;
+  const tasks = [];
+  for (let task = causes.take(60); task !== undefined; task = causes.take(60)) {
+    if (task.kind !== 'show')
+      tasks.push(task.kind === 'compare' ? `${task.isQuick ? 'quick' : 'thorough'} ${task.name}` : task.kind);
+    const comparison = task.kind === 'compare' ? answerTo(task) : undefined;
+    if (task.kind === 'compare' && comparison === undefined) causes.endedBy = 'time';
+    causes.finish(task, comparison && {kind: 'compare', comparison});
+  }
+  causes.save();
+  const report = results.report(fakeFile(spec));
+  return {report, tasks, line: firstLine(report), failingCount: results.failingCount, found: readFound(out)};
+}
+
+test('a new cause fails the job in every output, and an old one next to it does not', () => {
+  const {report, line, failingCount, tasks} = campaign({
+    fails: [STALE, EXIT],
+    answerTo: ({name}) => (name === 'stale-read' ? NEW : OLD),
+  });
+  expect(line).toBe('FAILED  1 new cause in 30 runs; 1 old cause that the baseline has too');
+  expect([failingCount, tasks]).toEqual([1, ['quick stale-read', 'quick member-exited-bad-crc', 'explain']]);
+  const sentence = 'This build fails with 5 of 5 new seeds, and the baseline with none (p = 0.0040, significant at';
+  for (const text of [finalLines(report).join('\n'), summaryMarkdown(report), junitXml(report)])
+    expect(text).toContain(sentence);
+  expect(annotationLines(report).map((one) => one.split('::')[1])).toEqual([
+    'error title=NEW stale-read',
+    'notice title=OLD member-exited-bad-crc',
+  ]);
+  expect(junitXml(report)).toContain('failures="1" errors="0"');
+});
+
+test.each([
+  ['new', OLD, 'PASSED  no new cause in 30 runs; 1 old cause that the baseline has too'],
+  ['undecided', OLD, 'PASSED  no new cause in 30 runs; 1 old cause that the baseline has too'],
+  ['any', OLD, 'FAILED  no new cause in 30 runs; 1 old cause that the baseline has too'],
+  ['new', RARE, 'PASSED  no new cause in 30 runs; 1 undecided: stale-read'],
+  [undefined, OLD, 'PASSED  no new cause in 30 runs; 1 old cause that the baseline has too'],
+  [
+    undefined,
+    RARE,
+    'UNDECIDED  a guarantee was broken, and it is not shown whether by this change; 1 undecided: stale-read',
+  ],
+  ['undecided', RARE, 'FAILED  no new cause in 30 runs; 1 undecided: stale-read'],
+])('--fail-on %s with %j', (failOn, answer, expected) => {
+  const {line, failingCount} = campaign({fails: [STALE], answerTo: () => answer, failOn});
+  expect([line, failingCount]).toEqual([expected, Number(expected.startsWith('FAILED'))]);
+});
+
+test('a comparison that the time limit ends leaves the cause undecided, and says so', () => {
+  const answerTo = ({isQuick}) => (isQuick ? RARE : undefined);
+  const {report, line, failingCount} = campaign({fails: [STALE], answerTo, failOn: 'undecided'});
+  expect([line, failingCount]).toEqual(['FAILED  no new cause in 30 runs; 1 undecided: stale-read', 0]);
+  expect(finalLines(report).join('\n')).toContain('the time limit came before the comparison had finished');
+  const warning = expect.stringMatching(/^::warning title=UND/);
+  expect(annotationLines(campaign({fails: [STALE], failOn: 'new'}).report)).toEqual([warning]);
+  const error = expect.stringMatching(/^::error title=etcdsim campaign::UNDECIDED/);
+  expect(annotationLines(campaign({fails: [STALE]}).report)).toEqual([error, warning]);
+});
+
+test('quick comparisons of other runs come before a plan is reduced, and --stop-after ends them all', () => {
+  const answerTo = ({isQuick}) => (isQuick ? RARE : NEW);
+  const {tasks, line} = campaign({fails: [STALE, STALE, EXIT], answerTo, spec: {limits: {stopAfter: 1}}});
+  expect(tasks).toEqual([
+    'quick stale-read',
+    'quick stale-read',
+    'quick member-exited-bad-crc',
+    'thorough stale-read',
+    'explain',
+  ]);
+  expect(line).toBe('FAILED  1 new cause in 30 runs; 1 undecided: member-exited-bad-crc');
+});
+
+test('an old cause is compared again in another scenario, where a new bug can have the same finding', () => {
+  const targets = [{scenario: 'swarm'}, {scenario: 'power-loss'}];
+  let count = 0;
+  const {line} = campaign({fails: [STALE], answerTo: () => (count++ === 0 ? OLD : NEW), spec: {targets}});
+  expect(line).toBe('FAILED  1 new cause in 60 runs');
+});
+
+test('in a merge, the shard that has shown a cause to be new decides', () => {
+  const saved = [OLD, NEW, RARE].map((answer) => campaign({fails: [STALE], answerTo: () => answer}).found);
+  expect(campaign({fails: [STALE], saved}).line).toBe('FAILED  1 new cause in 30 runs');
+});
+
+test('differences from the model fail the job if they are new and not accepted, or undecided with --fail-on undecided', () => {
+  const differences = [differs('Range kvs'), differs('Put header')];
+  const answerTo = ({run}) => (run.difference === 'Range kvs' ? NEW : RARE);
+  const judged = (given) => campaign({differences, answerTo, ...given});
+  expect(judged({}).line).toBe('FAILED  1 new cause in 30 runs; 1 undecided: response-differs-put-header');
+  const accepted = judged({accept: ['response-differs-range-kvs']});
+  expect(accepted.line).toBe('PASSED  no new cause in 30 runs; 1 undecided: response-differs-put-header');
+  expect(accepted.report.scenarios).toMatchObject([{violationCount: 0, acceptedCount: 0}]);
+  expect(judged({accept: ['response-differs-range-kvs'], failOn: 'undecided'}).line).toBe(
+    'FAILED  no new cause in 30 runs; 1 undecided: response-differs-put-header',
+  );
+
+  const {line, tasks, report} = judged({failOn: 'any', spec: {baseline: undefined}});
+  expect([line, tasks]).toEqual(['PASSED  30 runs, no failure; 2 differences from the model', []]);
+  expect(finalLines(report).join('\n')).toMatch(/DIFFERS .* 30 runs\n.*\n *run --fail-on-difference 'Range kvs'/);
+});

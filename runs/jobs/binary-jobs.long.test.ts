@@ -1,0 +1,118 @@
+// Jobs on real binaries: a wrong stored state gets its crash, etcd's assertions are findings, and blocks are measured.
+import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, describe, expect, test} from 'vitest';
+import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
+import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {onBuilds, overridesFor} from '../../history/engine.ts';
+import {planFileOverride} from '../../history/overrides.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
+import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
+import {reachedBy} from '../guide/guide.ts';
+import {runJob} from './job.ts';
+
+const RELEASE = '3.7.5';
+const current = findCurrentBinaries().get(RELEASE);
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-jobs-'));
+afterAll(() => rmSync(folder, {recursive: true, force: true}));
+
+const RETURN_ZERO = [0x31, 0xc0, 0xc3];
+const STALLS = {
+  kind: 'stalls',
+  atUs: 1_000_000,
+  durationUs: 1_000_000,
+  target: {who: 'all'},
+  at: 'locks',
+  delayUs: 20_000,
+  oneIn: 4,
+  pick: 1,
+};
+
+/** A build in which that function does nothing. */
+function without(name) {
+  const path = join(folder, name.replace(/\W/g, ''));
+  mkdirSync(path, {recursive: true});
+  writeFileSync(join(path, 'etcd'), withCodeAt(join(current, 'etcd'), name, RETURN_ZERO), {mode: 0o755});
+  return path;
+}
+
+const buildsAt = (path) => findBuilds([{path, place: 'the test'}]);
+
+function run(path, {cluster, ...rest}, job = {}) {
+  const plan = {
+    planVersion: PLAN_VERSION,
+    scenario: 'test',
+    cluster: {release: RELEASE, memberCount: 1, ...cluster},
+    traffic: {clientCount: 4, operationsPerSecond: 20, workloads: {leaseHolders: 4}},
+    safetyUs: 4_000_000,
+    ...rest,
+  };
+  const overrides = [planFileOverride('plan.json', plan), ...overridesFor(onBuilds(buildsAt(path)))];
+  return runJob({scenario: 'test', seed: 1, overrides, twice: false, wantRecord: true, hasNoPage: true, ...job});
+}
+
+describe.runIf(current !== undefined)('a job on a binary', () => {
+  test('reads each commit without changing the run, and crashes the member that has stored a wrong state', async () => {
+    const forgetful = without('schema.MustUnsafePutLease');
+    const eager = {cluster: {memberCount: 3, readsEverySync: true}};
+    const plain = await run(forgetful, {cluster: {memberCount: 3}}, {isOfRecord: true});
+    const read = await run(forgetful, eager, {isOfRecord: true});
+    expect([plain.verdict, read.verdict, read.digest]).toEqual(['ok', 'ok', plain.digest]);
+    expect(JSON.stringify(plain.differences ?? [])).not.toContain('after a commit');
+    const [{member, message, untilUs}] = read.differences;
+    expect(message).toContain('after a commit');
+    const crashed = await run(forgetful, eager);
+    const {plan} = JSON.parse(crashed.record);
+    expect([crashed.verdict, plan.faults]).toEqual([
+      'violation',
+      [{kind: 'kill', atUs: untilUs - 1, durationUs: 100_000, target: {who: 'named', names: [member]}}],
+    ]);
+    expect((await run(forgetful, plan)).digest).toBe(crashed.digest);
+  });
+
+  test('finds nothing in unchanged etcd with stalls, assertions and all commits read', async () => {
+    const cluster = {readsEverySync: true, binaryFlags: {ETCD_VERIFY: 'all'}};
+    expect(await run(current, {cluster, faults: [STALLS]})).toMatchObject({verdict: 'ok', differences: undefined});
+  });
+
+  test('reports an assertion of etcd that fails, in its words', async () => {
+    const path = without('backend.insideApply');
+    expect((await run(path, {})).verdict).toBe('ok');
+    const {verdict, findings} = await run(path, {cluster: {binaryFlags: {ETCD_VERIFY: 'all'}}});
+    expect([verdict, findings[0].message]).toEqual(['violation', expect.stringContaining('Called outside of APPLY!')]);
+  });
+
+  test('reports the blocks that are not known, and is the same run whatever is known', async () => {
+    const plan = {faults: [STALLS]};
+    const known = new KnownBlocks();
+    const measured = () => run(current, plan, {measuresCoverage: true, knownBlocks: known.hashes});
+    const first = await measured();
+    expect(first.newBlocks).toContain('etcdserver.(*EtcdServer).Put@1');
+    expect(first.newBlocks.length).toBeGreaterThan(3 * first.functions.length);
+    known.add(reachedBy(first).blocks.slice(0, -100));
+    const second = await measured();
+    expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
+    const {digest} = await run(current, plan);
+    expect([first.digest, second.digest]).toEqual([digest, digest]);
+  });
+
+  test('tells the code of proxies and clients from that of members', () => {
+    const {outsideMembers} = functionsOf(buildsAt(current)[RELEASE]);
+    const outside = [
+      'grpcproxy.(*kvProxy).Put',
+      'etcdmain.startGateway',
+      'leasing.(*leasingKV).Put',
+      'client.(*maintenance).Status',
+    ];
+    const inside = [
+      'etcdmain.startEtcdOrProxyV2',
+      'client.(*kv).Put',
+      'adapter.(*kvs2kvc).Put',
+      'client.(*authClient).Authenticate',
+    ];
+    expect([...outside, ...inside].filter((name) => outsideMembers.has(name))).toEqual(outside);
+  });
+});

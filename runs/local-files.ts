@@ -1,0 +1,107 @@
+// runs/local-files.ts: a run of a campaign as a job on this machine. A campaign names cases and
+// binaries; each machine has its own paths for them.
+
+import {createHash} from 'node:crypto';
+import {readFileSync} from 'node:fs';
+import {must} from '../base/assert.ts';
+import {reasonOf} from '../base/host/file-failure.ts';
+import {InputError} from '../base/input-error.ts';
+import {findEtcd} from '../cluster/binary/etcd-binary.ts';
+import {type Build, binaryOverride, buildOverridesIn, buildsIn} from '../history/overrides.ts';
+import {isCasePath} from '../library/file/run-file.ts';
+import type {ExperimentsTask, Subject} from './baseline/experiments/task.ts';
+import type {BaselineChoice} from './baseline/runs/same-seed.ts';
+import type {Job} from './jobs/job.ts';
+import type {CampaignSpec, RunKey} from './spec.ts';
+import {isOwnBaseline, isPart} from './spec.ts';
+
+/** Paths on this machine. */
+export interface LocalFiles {
+  /** By the name in the campaign. Absent: the name is the path. */
+  readonly cases?: Readonly<Record<string, string>>;
+  /** By release; all that the campaign names. */
+  readonly binaries?: Readonly<Record<string, string>>;
+  /** A worker of a queue can lack it. */
+  readonly baseline?: Build | undefined;
+}
+
+/** SHA-256, in hex. Throws InputError. */
+export function hashOfFile(path: string): string {
+  try {
+    return createHash('sha256').update(readFileSync(path)).digest('hex');
+  } catch (error) {
+    throw new InputError(`${path}: cannot read it: ${reasonOf(error)}`);
+  }
+}
+
+interface Binary {
+  readonly release: string;
+  readonly path: string;
+}
+
+/** Throws InputError: a binary that does not start is a mistake in the input, not a campaign full of errors. */
+export async function checkedBinary(given: Binary): Promise<Binary & {readonly hash: string}> {
+  const {path} = await findEtcd(given.path, given.release);
+  return {release: given.release, path, hash: hashOfFile(path)};
+}
+
+/** Each comparison costs a second run. A quarter of the time goes to them, unless they decide the verdict. */
+const PAIRED_ONE_IN = 3;
+
+/** Undefined: the campaign has none, or this machine lacks its file. */
+export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {}): BaselineChoice | undefined {
+  const {baseline, limits} = spec;
+  if (baseline === undefined || build === undefined) return undefined;
+  const oneIn = isOwnBaseline(spec) ? 0 : limits.sameBehaviour === true ? 1 : PAIRED_ONE_IN;
+  return {build, release: baseline.release, replaces: baseline.replaces, oneIn};
+}
+
+/** What the experiments test. Without a baseline, that is the `named` release, or else the last binary. */
+export function subjectOf(
+  {baseline: change, overrides, plant}: CampaignSpec,
+  local: LocalFiles,
+  named?: string,
+): Subject {
+  const builds = buildsIn(overrides) ?? {};
+  const release = change?.replaces ?? named ?? must(Object.keys(builds).at(-1), 'experiments have a binary');
+  return {
+    build: {release, build: must(builds[release], 'the release has a binary')},
+    baseline: change && local.baseline && {release: change.release, build: local.baseline},
+    change,
+    plant,
+    hasExemptions: !overrides.some(({path, value}) => path === 'exemptions' && value === false),
+  };
+}
+
+function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): ExperimentsTask {
+  const {limits, seeds, plant} = spec;
+  return {
+    ...subjectOf(spec, local, run.release),
+    index: (limits.firstPart ?? 0) + run.seed - seeds.first,
+    accepted: plant === undefined ? (limits.accepted ?? []) : [],
+  };
+}
+
+/** The job of a run. A failed one returns its record, and no page: its cause gets one. */
+export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {
+  const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
+  const path = local.cases?.[file];
+  const overrides = [
+    ...(isCasePath(scenario) ? buildOverridesIn(spec.overrides) : spec.overrides),
+    ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
+    ...spec.binaries.map((one) =>
+      binaryOverride(one.release, must(local.binaries?.[one.release], 'each binary has a local path')),
+    ),
+  ];
+  const caseFile = path === undefined ? undefined : `${path}${number}`;
+  const options = {
+    twice: false,
+    wantRecord: false,
+    wantRecordOfDifference: true,
+    hasNoPage: true,
+    isOneOfMany: spec.targets.length > 1,
+    baseline: baselineOf(spec, local),
+    ...(isPart(spec, scenario) && {experiments: experimentsOf(spec, {scenario, release, seed}, local)}),
+  };
+  return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
+}

@@ -1,0 +1,128 @@
+// runs/results/accepted-failures.ts: failures that a campaign does not count, because the user lists them
+// with --accept. There is no other list. A line is the name of a cause, or a hash, which shows nothing. A bug's number
+// accepts only runs that an experiment has attributed to that bug.
+
+import {createHash} from 'node:crypto';
+import {readText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {oldAcceptedText} from '../../history/legacy/findings.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {minorOf} from '../../server-core/release/release.ts';
+import {isNameOfCure, isNameOfFinding, nameOfFinding, partsOf} from '../causes/names.ts';
+import type {JobResult} from '../jobs/job.ts';
+
+/** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
+const textOf = (finding: Finding): string => assertionOf(finding) ?? signatureOf(finding);
+
+/** The same failure in another release is another one: a fix may be missing there. */
+function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf): string {
+  const signatures = [...new Set(findings.map(text))].sort();
+  return createHash('sha256')
+    .update(`${minor} ${signatures.join('\n')}`)
+    .digest('hex');
+}
+
+const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
+  findings.filter(({kind}) => kind === 'violation');
+
+/**
+ * The hashes that accept the failure of a run, one for each minor release. A line stands for all violations together:
+ * one of them alone, such as a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a
+ * signature, so it gives the lines of its time.
+ */
+export function acceptedLines(
+  record: Pick<RunRecord, 'findings' | 'releases'> & Partial<Pick<RunRecord, 'formatVersion'>>,
+): string[] {
+  const minors = [...new Set(record.releases.map(minorOf))];
+  const violations = violationsIn(record);
+  const text = record.formatVersion !== undefined && record.formatVersion <= 2 ? oldAcceptedText : textOf;
+  return violations.length === 0 ? [] : minors.map((minor) => hashOf(violations, minor, text));
+}
+
+const HASH = /^[0-9a-f]{64}$/;
+
+export class AcceptedFailures {
+  /** The causes that are listed by their names. */
+  readonly names: readonly string[];
+  /** The known bugs and changes in these names. */
+  readonly fixes: readonly string[];
+  private readonly hashes: ReadonlySet<string>;
+
+  /** `lines`: see parseAccepted(). */
+  constructor(lines: readonly string[] = []) {
+    this.hashes = new Set(lines.filter((line) => HASH.test(line)));
+    this.names = [...new Set(lines.filter((line) => !HASH.test(line)))];
+    this.fixes = [...new Set(this.names.filter(isNameOfCure).flatMap(partsOf))];
+  }
+
+  /** Is the cause listed, or each of the bugs that it consists of? */
+  hasCause(name: string): boolean {
+    return this.names.includes(name) || partsOf(name).every((id) => this.names.includes(id));
+  }
+
+  /**
+   * Is the run accepted: by the name of its finding, by the hashes of its violations together or each alone, or by the
+   * cause that an experiment has found? A deliberate defect is never accepted, because the run tests the checks.
+   */
+  has(
+    run: Pick<JobResult, 'verdict' | 'findings' | 'releases' | 'plant' | 'cause'> &
+      Partial<Pick<JobResult, 'scenario'>>,
+  ): boolean {
+    const {verdict, findings, releases = [], plant, scenario = '', cause} = run;
+    const main = mainFinding(run);
+    if (verdict !== 'violation' || plant !== undefined || main === undefined) return false;
+    if (this.names.length > 0 && this.names.includes(nameOfFinding(main, scenario))) return true;
+    if (cause !== undefined && this.hasCause(cause)) return true;
+    if (this.hashes.size === 0) return false;
+    const isListed = (some: readonly Finding[]) =>
+      releases.some((release) =>
+        [textOf, oldAcceptedText].some((text) => this.hashes.has(hashOf(some, minorOf(release), text))),
+      );
+    const violations = violationsIn({findings});
+    return isListed(violations) || violations.every((finding) => isListed([finding]));
+  }
+}
+
+const isEntry = (word: string): boolean => HASH.test(word) || isNameOfCure(word) || isNameOfFinding(word);
+
+/**
+ * Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. `warn` gets a
+ * line for each further word that looks like an entry. Throws InputError.
+ */
+export function parseAccepted(text: string, path: string, warn: (line: string) => void = console.error): string[] {
+  const entries: string[] = [];
+  const ignored: {readonly name: string; readonly message: string}[] = [];
+  for (const [index, line] of text.split('\n').entries()) {
+    const place = `${path}, line ${index + 1}`;
+    // The line that a campaign prints is also one for a commit message.
+    const [first = '', ...rest] = line
+      .trim()
+      .replace(/^Etcdsim-Accept:\s*/i, '')
+      .split(/\s+/);
+    const name = first.replace(/[:,]$/, '');
+    if (first === '' || first.startsWith('#')) {
+      // Reports write the number of a bug as #14370.
+      const id = name.slice(1);
+      const advice = `write ${id} without # to accept it, or put a space after # to keep it as a comment`;
+      if (isNameOfCure(id)) ignored.push({name: id, message: `${place}: ${name} is a comment; ${advice}`});
+      continue;
+    }
+    if (!isEntry(name))
+      throw new InputError(
+        `${place}: not the number of a known bug, the name of a cause, or a hash; \`etcdsim known-bugs accept run.json\` prints the line of a failed run`,
+      );
+    entries.push(name);
+    const [beforeComment = ''] = rest.join(' ').split(/#(?!\d)/, 1);
+    for (const word of beforeComment.split(/[\s,;#]+/).filter(isEntry))
+      ignored.push({name: word, message: `${place}: ${word} is ignored; to accept it, give it a line of its own`});
+  }
+  for (const {name, message} of ignored) if (!entries.includes(name)) warn(`warning: ${message}`);
+  return entries;
+}
+
+/** The value of --accept, and further entries. Throws InputError. */
+export const readAccepted = (path: string | undefined, others: readonly string[] = []): AcceptedFailures =>
+  new AcceptedFailures([...(path === undefined ? [] : parseAccepted(readText(path), path)), ...others]);

@@ -1,0 +1,79 @@
+// runs/results/coverage.ts: the functions of a binary that a campaign has executed, by package, and
+// the changed lines.
+import {groupBy} from '../../base/group-by.ts';
+import {InputError} from '../../base/input-error.ts';
+import {unknownApiOf} from '../../cluster/binary/api-schema.ts';
+import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {functionsOf, type KnownFunctions} from '../../cluster/binary/etcd-functions.ts';
+import {isOutsideMembers} from '../../cluster/binary/outside-members.ts';
+import {buildsIn} from '../../history/overrides.ts';
+import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
+import {nameOfLine} from '../../sim/linux/stall-places.ts';
+import type {CampaignSpec} from '../spec.ts';
+import type {Tally} from './tally.ts';
+
+const known = new WeakMap<CampaignSpec, KnownFunctions | undefined>();
+
+/** Of the binary that is compared with the baseline, or else of the newest. Undefined: a merge lacks its file. */
+function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
+  if (known.has(spec)) return known.get(spec);
+  const builds = buildsIn(spec.overrides) ?? {};
+  const build = builds[spec.baseline?.replaces ?? ''] ?? Object.values(builds).at(-1);
+  try {
+    known.set(spec, build && functionsOf(build, spec.baseline?.changed ?? []));
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    known.set(spec, undefined);
+  }
+  return known.get(spec);
+}
+
+/** Undefined: nothing was measured. */
+export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 'called'>): Coverage | undefined {
+  const functions = tally.functions.size === 0 ? undefined : functionsIn(spec);
+  if (functions === undefined) return undefined;
+  const {names, outsideMembers, measurable, inlinedInto} = functions;
+  const hasRun = (name: string): boolean =>
+    [name, ...(inlinedInto.get(name) ?? [])].some((one) => tally.functions.has(one) || tally.called.has(one));
+  const partOf = (all: readonly string[]): CoveredFunctions => {
+    const neverRan = all.filter((name) => !hasRun(name));
+    const unreachable = neverRan.filter((name) => outsideMembers.has(name));
+    return {count: all.length, neverRan, ...(unreachable.length > 0 && {unreachable})};
+  };
+  const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
+  const measured = new Set(measurable);
+  const {changed = [], movedCount} = spec.baseline ?? {};
+  const notMeasured = changed.filter((name) => !measured.has(name));
+  return {
+    packages: [...byPackage].map(([name, all]) => ({name, ...partOf(all)})),
+    changed: changed.length === 0 ? undefined : {...partOf(measurable), notMeasured, movedCount},
+  };
+}
+
+/** Undefined: the campaign has no diff. The spec has all that this needs, so a merge does not need the binary. */
+export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, 'called'>): ChangedLines | undefined {
+  if (baseline?.diff === undefined) return undefined;
+  const {lines, warnings} = baseline.diff;
+  return {
+    lines: lines.map(({addresses: _, text: _text, ...line}) => {
+      const hasRun = called.has(nameOfLine(line));
+      return {...line, hasRun, ...(!hasRun && isOutsideMembers(line.file, line.function) && {isUnreachable: true})};
+    }),
+    warnings,
+  };
+}
+
+const untested = new WeakMap<CampaignSpec, readonly string[]>();
+
+/** Of all its binaries. Undefined: there is none, or a merge lacks their files. */
+export function untestedApiOf(spec: CampaignSpec): readonly string[] | undefined {
+  try {
+    const builds = Object.values(buildsIn(spec.overrides) ?? {});
+    const names = untested.get(spec) ?? [...new Set(builds.flatMap((build) => unknownApiOf(locateBuild(build)) ?? []))];
+    untested.set(spec, names);
+    return names.length === 0 ? undefined : names;
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,276 @@
+// runs/results/make-report.ts: judges a campaign, a shard, a merge or the seeds of `run`, and makes its
+// report. Guarantee: it passes only if it has come to its end, with enough runs and all its shards, and every failed
+// run is accepted or of a cause that --fail-on lets pass.
+
+import {groupBy} from '../../base/group-by.ts';
+import {engineOf, offers} from '../../history/engine.ts';
+import {buildsIn, namesOfReleases} from '../../history/overrides.ts';
+import {isCasePath} from '../../library/file/run-file.ts';
+import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
+import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
+import type {
+  CampaignReport,
+  FailOn,
+  Night,
+  ReportedCause,
+  ReportedRun,
+  ReportedScenario,
+} from '../../reports/campaign/campaign-report.ts';
+import {isFailing, isUndecided} from '../../reports/campaign/failing.ts';
+import {counted, listed} from '../../reports/format.ts';
+import {skippedLines} from '../all.ts';
+import type {Place} from '../causes/describe.ts';
+import {reportedCause} from '../causes/describe.ts';
+import type {Entry} from '../causes/entries.ts';
+import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
+import type {Found} from '../causes/found.ts';
+import {runCountOf} from '../causes/found.ts';
+import {findingNamesOf} from '../causes/groups.ts';
+import {partsOf} from '../causes/names.ts';
+import {countedSituations} from '../jobs/situation-counts.ts';
+import type {Manifest} from '../output/manifest.ts';
+import {isFinished} from '../output/manifest.ts';
+import type {CampaignSpec} from '../spec.ts';
+import {hasOnlyCost, isOwnBaseline, isPart, scenariosOf} from '../spec.ts';
+import {nightOf} from '../state/record-night.ts';
+import type {State} from '../state/state.ts';
+import {nightsBefore, pastOf} from '../state/state.ts';
+import type {AcceptedFailures} from './accepted-failures.ts';
+import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
+import {KNOWN_MARKS} from './known-marks.ts';
+import type {Tally} from './tally.ts';
+
+/** What a merge has noticed about its shards. */
+export interface Reservations {
+  /** Which shards did not run to their end, and why else it is no pass; without full stops. */
+  readonly interruption?: string | undefined;
+  readonly doubts?: readonly string[] | undefined;
+  readonly warnings?: readonly string[] | undefined;
+}
+
+export interface ReportInput extends Place, Reservations {
+  readonly file: Manifest;
+  readonly tally: Tally;
+  /** CampaignCauses.found */
+  readonly found: Found;
+  /** As it was before this campaign. */
+  readonly state: State;
+  /** Where `state` is from. Undefined: the command has no state, so there are no nights and no cause is new. */
+  readonly stateFolder: string | undefined;
+  readonly accepted: AcceptedFailures;
+  readonly failOn: FailOn;
+  /** The user has asked that only new causes count, so an undecided one passes. */
+  readonly passesUndecided?: boolean | undefined;
+  /** A warning about a cost fails the job. */
+  readonly failsOnCost?: boolean | undefined;
+  /** Quoted for a shell. */
+  readonly command: string;
+}
+
+const NIGHTS_SHOWN = 30;
+/** For each scenario. */
+const UNDECIDED_SHOWN = 10;
+
+export function makeReport(input: ReportInput): CampaignReport {
+  const {file, tally, found, failOn, command, interruption, doubts = []} = input;
+  const {spec, selfCheck, seconds, merged: shards} = file;
+  const entries = entriesOf({...input, id: spec.id});
+  const tonight = nightOf(input, entries);
+  const isSimulated = spec.binaries.length === 0;
+  const hasState = input.stateFolder !== undefined;
+  const nights = hasState ? [...earlierNights(input, entries), tonight] : [];
+  const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
+  const {baseline} = spec;
+  const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
+  const causes = entries.map((entry) => reportedCause(entry, input, context));
+  const cost = costOf(input);
+  return {
+    ...outcomeOf(input, entries, causes, cost),
+    failOn,
+    baseline: baseline && {
+      ...baseline.build,
+      changed: baseline.changed,
+      ...(isOwnBaseline(spec) && {isSameFile: true}),
+    },
+    ...(baseline !== undefined &&
+      !isOwnBaseline(spec) &&
+      !hasOnlyCost(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
+    cost,
+    command,
+    codeVersion: spec.code,
+    releases: tally.releases,
+    ...(buildsIn(spec.overrides) && {builds: namesOfReleases(tally.releases, spec.overrides)}),
+    date: hasState ? tonight.date : undefined,
+    seconds,
+    shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
+    causes,
+    scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
+    ...skippedOf(spec, tally),
+    nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
+    trust: {
+      selfCheck: selfCheck && {
+        defect: selfCheck.plant,
+        isFound: selfCheck.isFound,
+        runCount: selfCheck.runCount,
+        failure: selfCheck.failure,
+      },
+      runsMin: spec.limits.minRuns,
+      replays: hasState
+        ? {count: found.replays.length, passCount: resultCount('passes'), failCount: resultCount('fails')}
+        : undefined,
+      shards,
+      isInterrupted: !isFinished(file),
+      undecidedRuns: undecidedRuns(tally),
+      pairCount: tally.pairs.size,
+      situationCounts: situationCountsIn(spec, tally),
+      coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
+      untestedApi: untestedApiOf(spec),
+      changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
+      experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),
+      situations:
+        engineOf(spec).program === 'model' && isSimulated
+          ? {count: KNOWN_MARKS.length, neverReached: KNOWN_MARKS.filter((mark) => !tally.marks.has(mark))}
+          : undefined,
+      warnings: [
+        ...[interruption ?? [], doubts].flat().map((text) => `${text}.`),
+        ...(input.warnings ?? []),
+        ...warningsOf(input, entries, cost),
+      ],
+    },
+  };
+}
+
+/** Undefined: the campaign compares none. */
+function costOf({file: {spec}, tally, accepted, failsOnCost = false}: ReportInput): CostSummary | undefined {
+  const isUntested = tally.skipped.has(COST) && !hasRun(COST, tally);
+  const isCompared = isPart(spec, COST) && scenariosOf(spec).includes(COST) && !isUntested;
+  return isCompared ? tally.cost.summary(accepted, failsOnCost) : undefined;
+}
+
+/** A scenario of which only some seeds could not run is tested, and gets a warning. */
+function skippedOf(spec: Manifest['spec'], tally: Tally): Pick<CampaignReport, 'skipped' | 'untested'> {
+  const lacking = [...tally.skipped].filter(([name]) => !hasRun(name, tally));
+  const ofCases = new Map(lacking.filter(([name]) => isCasePath(name) && !tally.mistaken.has(name)));
+  const found = lacking.filter(([name]) => !ofCases.has(name)).map(([scenario, why]) => ({scenario, why}));
+  const untested = [...(spec.untested ?? []), ...found];
+  return {
+    skipped: ofCases.size === 0 ? spec.skipped : [...(spec.skipped ?? []), ...skippedLines(ofCases)],
+    ...(untested.length > 0 && {untested}),
+  };
+}
+
+const hasRun = (name: string, tally: Tally): boolean =>
+  tally.scenarios.some(({scenario, runCount}) => scenario === name && runCount > 0);
+
+/** Moves the runs that experiments have accepted out of the violations. */
+function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
+  const {scenario, runCount, violationCount, acceptedCount, errorCount, unknownCount, seconds} = row;
+  const accepted = entries.flatMap((entry) => (isDifferenceEntry(entry) ? [] : entry.accepted));
+  const count = runCountOf(accepted.filter(({like}) => like.scenario === scenario));
+  const counts = {violationCount: violationCount - count, acceptedCount: acceptedCount + count};
+  return {scenario, runCount, ...counts, errorCount, unknownCount, seconds};
+}
+
+function undecidedRuns({failures}: Tally): ReportedRun[] {
+  const undecided = failures.filter(({line}) => line.verdict !== 'violation');
+  return [...groupBy(undecided, ({scenario}) => scenario).values()]
+    .flatMap((runs) => runs.slice(0, UNDECIDED_SHOWN))
+    .map(({scenario, seed, line}) => ({scenario, seed, message: line.message, command: line.reproduce}));
+}
+
+/** The earlier campaigns for the chart. A cause that has been renamed since then is counted under its new name. */
+function earlierNights({state, file}: ReportInput, entries: readonly Entry[]): Night[] {
+  const today = new Map([...state.causes, ...entries].flatMap((one) => one.formerNames.map((old) => [old, one.name])));
+  return nightsBefore(state, file.spec.id)
+    .slice(1 - NIGHTS_SHOWN)
+    .map((night) => {
+      const causes = new Map<string, number>();
+      for (const [old, count] of Object.entries(night.causes)) {
+        const name = today.get(old) ?? old;
+        causes.set(name, (causes.get(name) ?? 0) + count);
+      }
+      return {...night, causes: Object.fromEntries(causes)};
+    });
+}
+
+/** Open causes that this night has neither found nor resolved. A shard replays only some. */
+function unchecked({state, file, found}: ReportInput, entries: readonly Entry[]) {
+  const nights = nightsBefore(state, file.spec.id);
+  const names = entries.flatMap(namesOf);
+  return state.causes
+    .filter((one) => isOpen(pastOf(namesOf(one), nights)) && !names.includes(one.name))
+    .map(({name}) => ({name, replay: replayOf(found, name)}))
+    .filter(({replay}) => file.spec.shard.count === 1 || replay !== undefined);
+}
+
+/** A violation decides before missing shards or runs do, because more runs could not take it back. */
+function outcomeOf(
+  input: ReportInput,
+  entries: readonly Entry[],
+  causes: readonly ReportedCause[],
+  cost: CostSummary | undefined,
+): Pick<CampaignReport, 'outcome' | 'reason'> {
+  const {file, tally, interruption, doubts: [doubt] = []} = input;
+  const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
+  const {isFound, failure} = file.selfCheck ?? {};
+  if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
+  if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
+  const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
+  if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
+  if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
+  if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
+  if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
+  if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
+  if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
+  if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
+  if (cost?.failure !== undefined)
+    return {outcome: 'undecided', reason: `only the build fails while costs are counted: ${cost.failure}`};
+  const needsCost = (input.failsOnCost === true && cost?.actionCount !== 0) || hasOnlyCost(file.spec);
+  if (needsCost && (cost?.comparedCount ?? 0) === 0 && file.spec.shard.count === 1)
+    return {outcome: 'undecided', reason: 'no cost was compared'};
+  if (input.passesUndecided !== true && causes.some(isUndecided))
+    return {outcome: 'undecided', reason: 'a guarantee was broken, and it is not shown whether by this change'};
+  if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
+  if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
+  if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
+  const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
+  if (inDoubt === 0) return {outcome: 'passed'};
+  const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
+  return {outcome: 'undecided', reason: `${runs} like a known cause, but no experiment has confirmed that`};
+}
+
+function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
+  const {accepted, file} = input;
+  const warnings = unchecked(input, entries).map(({name, replay}) => {
+    const why =
+      replay?.result === 'fails'
+        ? 'its minimal reproduction fails for another reason'
+        : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
+    return `The cause ${name} stays open: ${why}.`;
+  });
+  if (file.spec.baseline?.isTooDifferent === true)
+    warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
+  for (const [name, why] of input.tally.skipped)
+    if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
+  const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
+  used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
+  used.push(...(cost?.differences ?? []).map(({name}) => name));
+  const unused = accepted.names.filter((name) => !used.includes(name));
+  if (unused.length > 0 && file.spec.shard.count === 1)
+    warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
+  for (const {rule, message, run, runCount} of input.tally.warnings)
+    warnings.push(`${rule}, in ${counted(runCount, 'run')}, such as ${run}: ${message}.`);
+  return warnings;
+}
+
+/** Undefined: members in real time show too few of them, and the lines of earlier releases have none. */
+function situationCountsIn(spec: CampaignSpec, {situations}: Tally): CampaignReport['trust']['situationCounts'] {
+  const engine = engineOf(spec);
+  if (situations.size === 0 || !offers(engine, 'raft')) return undefined;
+  return countedSituations(offers(engine, 'inside')).map((name) => ({
+    name,
+    count: 0,
+    runCount: 0,
+    ...situations.get(name),
+  }));
+}

@@ -1,0 +1,201 @@
+// runs/spec.ts: everything about a campaign as plain JSON, and the runs that follow from it. It has no
+// absolute path and no password, so it can be sent to other machines. Guarantee: the shards of one campaign have no run
+// in common, and together they have all.
+
+import {createHash} from 'node:crypto';
+import {z} from 'zod';
+import {must} from '../base/assert.ts';
+import {fingerprintOf} from '../base/host/fingerprint.ts';
+import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
+import {engineOf, offers} from '../history/engine.ts';
+import {buildsIn, planFileIn} from '../history/overrides.ts';
+import {COST} from '../reports/baseline/cost-summary.ts';
+import {CHANGE_FIELDS} from './baseline/change/change.ts';
+
+const whole = z.number().int().min(0);
+
+export const SPEC_SCHEMA = z.object({
+  id: z.string(),
+  /** Version and commit of etcdsim, see codeName(). */
+  code: z.string(),
+  /**
+   * Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name.
+   * Without a release: its own. `takesTurns`: see RunOrder.
+   */
+  targets: z
+    .array(z.object({scenario: z.string(), release: z.string().optional(), takesTurns: z.literal(true).optional()}))
+    .min(1),
+  /** Scenarios and cases that were named, as by `all`, but cannot run with these options. */
+  skipped: z.array(z.string()).optional(),
+  /** Those that a problem of the set-up keeps from running, such as a missing tool. */
+  untested: z.array(z.object({scenario: z.string(), why: z.string()})).optional(),
+  /** The files of the cases. `hash`: see hashOfFile(). `text`: the contents, if they are data and no code. */
+  cases: z.array(z.object({name: z.string(), hash: z.string(), text: z.string().optional()})),
+  /** Not empty: all members are real. */
+  binaries: z.array(z.object({release: z.string(), hash: z.string()})),
+  /** Settings for the scenarios; cases have their own. */
+  overrides: z.array(z.object({path: z.string(), value: z.unknown()})),
+  plant: z.string().optional(),
+  /** Only for the model; see isGuided(). */
+  guided: z.literal(true).optional(),
+  /** The build before the change. */
+  baseline: z
+    .object({
+      build: z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()}),
+      /** Its release, and the release of the binary in whose place it runs. */
+      release: z.string(),
+      replaces: z.string(),
+      ...CHANGE_FIELDS,
+    })
+    .optional(),
+  /** Of all shards together. Without `last`, only a limit ends the campaign. */
+  seeds: z.object({first: whole, last: whole.optional()}),
+  /** `index` counts from 1. */
+  shard: z.object({index: whole.min(1), count: whole.min(1)}),
+  /** They can change when a campaign is continued. Each scenario must run with `requireAll`, or without `minRuns`. */
+  limits: z.object({
+    timeMs: z.number().optional(),
+    stopAfter: whole,
+    minRuns: whole.optional(),
+    requireAll: z.boolean().optional(),
+    /** Any behaviour that differs from the baseline fails the job. */
+    sameBehaviour: z.boolean().optional(),
+    /** The names in the accept file, because an accepted finding must not end a part of the experiments. */
+    accepted: z.array(z.string()).optional(),
+    /** The part of the experiments that the first seed makes, if earlier campaigns have made some. */
+    firstPart: whole.optional(),
+  }),
+});
+
+export type CampaignSpec = Readonly<z.infer<typeof SPEC_SCHEMA>>;
+
+type Targets = CampaignSpec['targets'];
+
+/** What identifies a run in a campaign. */
+export interface RunKey {
+  readonly scenario: string;
+  /** As in the targets of the campaign. */
+  readonly release?: string | undefined;
+  readonly seed: number;
+}
+
+/** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
+export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
+
+/** Does the guide choose its plans? Runs of binaries are too expensive to leave that to the seeds alone. */
+export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true || offers(engineOf(spec), 'functions');
+
+/** Is the baseline the same file as the tested build? */
+export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
+  baseline !== undefined && buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
+
+/** Its SHA-256; empty: there is none. */
+export const lastBuildOf = ({overrides}: CampaignSpec): string =>
+  Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
+
+/** Is it a part of the experiments, or of the comparison of costs? A plan of the user can have that name too. */
+export const isPart = ({overrides}: Pick<CampaignSpec, 'overrides'>, scenario: string): boolean =>
+  (scenario === EXPERIMENTS || scenario === COST) && planFileIn(overrides) === undefined;
+
+/** The scenarios and cases, each once. */
+export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [
+  ...new Set(targets.map(({scenario}) => scenario)),
+];
+
+/** Such a campaign ends when it has compared all actions, and says nothing about failures. */
+export const hasOnlyCost = (spec: Pick<CampaignSpec, 'targets' | 'overrides'>): boolean =>
+  scenariosOf(spec).join() === COST && isPart(spec, COST);
+
+/** The cases that take turns (see RunOrder). A shard or a short campaign need not run all of them. */
+export const inTurnsOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] =>
+  scenariosOf({targets: targets.filter(({takesTurns}) => takesTurns === true)});
+
+/** The seeds of an id begin at a multiple of this, plus one. */
+const SEEDS_PER_ID = 1_000_000;
+const PLACES = 9_000_000_000;
+
+/** Where the seeds of an id begin: at one of nine billion places. */
+export function firstSeedOf(id: string): number {
+  const place = createHash('sha256').update(id).digest().readUIntBE(0, 6) % PLACES;
+  return (place + 1) * SEEDS_PER_ID + 1;
+}
+
+/** Each later seed has this part of the targets that take turns. */
+const TURN_PARTS = 8;
+
+/**
+ * The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th
+ * after it. The first seed of the campaign runs on all targets. Later seeds have only the next few of those that take
+ * turns: the many shipped cases, in which a seed changes only the timing.
+ */
+export class RunOrder {
+  /** Infinity if the seeds have no end. */
+  readonly count: number;
+  private readonly targets: Targets;
+  private readonly steady: Targets;
+  private readonly inTurns: Targets;
+  private readonly turnCount: number;
+  private readonly campaignFirst: number;
+  private readonly first: number;
+  private readonly step: number;
+  /** Runs of each seed, and how many more the first seed of this shard has. */
+  private readonly length: number;
+  private readonly extraCount: number;
+
+  constructor({targets, seeds, shard}: Pick<CampaignSpec, 'targets' | 'seeds' | 'shard'>) {
+    this.targets = targets;
+    this.steady = targets.filter(({takesTurns}) => takesTurns !== true);
+    this.inTurns = targets.filter(({takesTurns}) => takesTurns === true);
+    this.turnCount = Math.ceil(this.inTurns.length / TURN_PARTS);
+    this.campaignFirst = seeds.first;
+    this.first = seeds.first + shard.index - 1;
+    this.step = shard.count;
+    this.length = this.steady.length + this.turnCount;
+    this.extraCount = shard.index === 1 ? targets.length - this.length : 0;
+    const last = seeds.last ?? Number.POSITIVE_INFINITY;
+    const seedCount = Math.floor((last - this.first) / this.step) + 1;
+    this.count = seedCount > 0 ? seedCount * this.length + this.extraCount : 0;
+  }
+
+  at(number: number): RunKey {
+    const round = Math.max(0, Math.floor((number - this.extraCount) / this.length));
+    const seed = this.first + round * this.step;
+    const target = this.targetsOf(seed)[number - this.startOf(round)];
+    const {takesTurns: _, ...key} = must(target, 'a campaign has a target');
+    return {...key, seed};
+  }
+
+  /** Undefined: it is no run of this shard. */
+  numberOf(run: RunKey): number | undefined {
+    const round = (run.seed - this.first) / this.step;
+    if (!Number.isInteger(round) || round < 0) return undefined;
+    const place = this.targetsOf(run.seed).findIndex(
+      ({scenario, release}) => scenario === run.scenario && release === run.release,
+    );
+    const number = this.startOf(round) + place;
+    return place >= 0 && number < this.count ? number : undefined;
+  }
+
+  /** The next run of a target: its first one, or the one after this seed. Undefined: there is none. */
+  after(target: Omit<RunKey, 'seed'>, seed: number | undefined): RunKey | undefined {
+    const from = seed === undefined ? this.first : seed + this.step;
+    // The seeds of a shard repeat their turns after at most this many.
+    for (let round = 0; round <= this.inTurns.length; round++) {
+      const run = {...target, seed: from + round * this.step};
+      if (this.numberOf(run) !== undefined) return run;
+    }
+    return undefined;
+  }
+
+  private startOf(round: number): number {
+    return round === 0 ? 0 : round * this.length + this.extraCount;
+  }
+
+  private targetsOf(seed: number): Targets {
+    const {inTurns, turnCount} = this;
+    if (seed === this.campaignFirst || turnCount === 0) return this.targets;
+    const from = ((seed - this.campaignFirst - 1) * turnCount) % inTurns.length;
+    const due = inTurns.slice(from, from + turnCount);
+    return [...this.steady, ...due, ...inTurns.slice(0, turnCount - due.length)];
+  }
+}

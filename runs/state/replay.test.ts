@@ -1,0 +1,40 @@
+// Which runs a small case gets in a later night, and when it has passed.
+import {expect, test} from 'vitest';
+import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
+import {fakeSpec} from '../testing/fake-shards.ts';
+import {replayEarlier} from './replay.ts';
+
+/** A shrunk plan can have less time to recover than a new one may. */
+const PLAN = {
+  ...{planVersion: PLAN_VERSION, scenario: 'healthy', safetyUs: 100_000, livenessUs: 5_000_000},
+  cluster: {memberCount: 1, release: '3.4.10'},
+};
+
+function replayOn(releases: string[], bugs: string[], changes = {}) {
+  const small = {
+    scenario: 'healthy',
+    seed: 1,
+    plan: PLAN,
+    releases: ['3.4.10'],
+    symptom: '',
+    isReal: false,
+    ...changes,
+  };
+  const spec = fakeSpec({targets: releases.map((release) => ({scenario: 'swarm', release}))});
+  return replayEarlier({kind: 'replay', name: 'x', small, spec, local: {}, bugs, folder: 'out', isResolved: true});
+}
+
+test.each([
+  [['3.4.21', '3.5.0'], undefined],
+  [['3.4.20', '3.5.16'], 'it passes, but etcd 3.4.20 has this bug'],
+  [['3.5.16', '3.5.0'], 'it passes, but etcd 3.5.0 has this bug'],
+])('a case of 3.4.10 for #14370 that passes on %j', async (releases, why) => {
+  expect(await replayOn(releases, ['14370'])).toEqual({result: why === undefined ? 'passes' : 'not-run', why});
+});
+
+test.each([
+  [{scenario: 'other.case.ts'}, 'other.case.ts is no case of this campaign'],
+  [{isReal: true}, 'real binaries failed, and this campaign has none'],
+])('%j is not run', async (changes, message) => {
+  await expect(replayOn(['3.5.16'], [], changes)).rejects.toThrow(message);
+});

@@ -1,0 +1,115 @@
+// runs/state/state.ts: what lasts from night to night (--state): the causes with their small cases, and what each night found.
+// Guarantee: it is one file, which is replaced in one step. A file that cannot be read is never overwritten.
+import {existsSync} from 'node:fs';
+import {join} from 'node:path';
+import {z} from 'zod';
+import {isFolder, writeText} from '../../base/host/files.ts';
+import {readVersioned} from '../../base/host/versioned-file.ts';
+import {InputError} from '../../base/input-error.ts';
+import {nameSchema, smallCaseSchema} from '../causes/found.ts';
+
+const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;
+const FILE = 'state.json';
+
+const count = z.int().min(0);
+const ids = z.array(z.string()).readonly();
+
+const earlierCause = z.object({
+  name: nameSchema,
+  /** Its names before an experiment found the bug. */
+  formerNames: z.array(nameSchema),
+  title: z.string(),
+  check: z.string(),
+  /** The names and the symptoms of the findings that it has caused. */
+  findingNames: z.array(nameSchema),
+  symptoms: z.array(z.string()),
+  /** What makes its runs pass; absent: nothing that is known. */
+  cure: z
+    .discriminatedUnion('kind', [
+      z.object({kind: z.literal('fixes'), ids, needs: ids, evidence: z.enum(['exact', 'likely'])}),
+      z.object({
+        kind: z.literal('later-release'),
+        from: z.string(),
+        release: z.string(),
+        change: z.string().optional(),
+      }),
+      z.object({kind: z.literal('no-defect')}),
+    ])
+    .optional(),
+  /** Of the runs that found it last. */
+  releases: z.array(z.string()),
+  certainty: z.enum(['proven', 'possible', 'unknown']),
+  /** False: its name can still change. */
+  isExplained: z.boolean(),
+  /** Absent: no run of it had a record. */
+  small: smallCaseSchema.optional(),
+});
+
+const night = z.object({
+  /** Of the campaign. */
+  id: z.string(),
+  date: z.iso.date(),
+  runCount: count,
+  scenarios: z.record(z.string(), count),
+  /** Failed runs by cause; 0: only its small case failed. */
+  causes: z.record(nameSchema, count),
+  resolved: z.array(nameSchema),
+  /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */
+  experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
+});
+
+const state = z.object({causes: z.array(earlierCause), nights: z.array(night)});
+
+export type EarlierCause = z.infer<typeof earlierCause>;
+export type StoredNight = z.infer<typeof night>;
+/** Nights are in order, the oldest first. */
+export type State = z.infer<typeof state>;
+
+export const NO_STATE: State = {causes: [], nights: []};
+
+/** The first night has no folder yet. Throws InputError. */
+export function readState(folder: string): State {
+  if (isFolder(folder) === false) throw new InputError(`--state ${folder}: is not a folder`);
+  const path = join(folder, FILE);
+  if (!existsSync(path)) return NO_STATE;
+  return readVersioned(path, FORMAT, state, 'restore it, or remove it to begin again without earlier campaigns');
+}
+
+/** Changes the state as it is now: another campaign can have ended since this one read it. Throws InputError. */
+export function changeState(folder: string, change: (old: State) => State): void {
+  const {causes, nights} = change(readState(folder));
+  const lines = (items: readonly object[]) => `[\n${items.map((item) => JSON.stringify(item)).join(',\n')}\n]`;
+  // A line for each cause and night keeps the differences small if the state is in a repository.
+  const head = JSON.stringify(FORMAT).slice(0, -1);
+  writeText(join(folder, FILE), `${head},"causes":${lines(causes)},"nights":${lines(nights)}}\n`);
+}
+
+/** The nights before this one. A night that runs again is judged as it was the first time, so a retry does not turn a new cause into an open one. */
+export function nightsBefore({nights}: State, id: string): readonly StoredNight[] {
+  const at = nights.findIndex((one) => one.id === id);
+  return at < 0 ? nights : nights.slice(0, at);
+}
+
+/** The part of the experiments with which this night begins. After their end, another build begins again. */
+export function firstPartOf(state: State, id: string, build: string): number {
+  const last = nightsBefore(state, id).findLast(({experiments}) => experiments !== undefined)?.experiments;
+  return last === undefined || (last.hasEnded && last.build !== build) ? 0 : last.nextPart;
+}
+
+export interface Past {
+  /** The date of its first night. */
+  readonly firstSeen: string;
+  /** The date on which it was resolved; undefined: it is open. */
+  readonly resolvedOn: string | undefined;
+}
+
+/** What these nights say about the cause with these names; undefined: none had it. */
+export function pastOf(names: readonly string[], nights: readonly StoredNight[]): Past | undefined {
+  let past: Past | undefined;
+  for (const {date, causes, resolved} of nights) {
+    if (names.some((name) => Object.hasOwn(causes, name)))
+      past = {firstSeen: past?.firstSeen ?? date, resolvedOn: undefined};
+    if (past !== undefined && names.some((name) => resolved.includes(name))) past = {...past, resolvedOn: date};
+  }
+  return past;
+}
