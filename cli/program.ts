@@ -21,6 +21,7 @@ import {addRun} from './run/run-program.ts';
 import {recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
 import {addServe} from './serve/serve-program.ts';
+import {addShortHelp} from './short-help.ts';
 import {addUpgrade} from './upgrade/upgrade-program.ts';
 
 const EXIT_CODES = `
@@ -93,6 +94,7 @@ export function makeProgram(): Command {
     const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
     if (group !== undefined) command.helpGroup(group);
   }
+  addShortHelp(program);
   return program;
 }
 

@@ -50,6 +50,8 @@ export function addPullRequest(program: Command, exits: Exits): void {
     );
   for (const [name, text] of Object.entries(DESCRIPTIONS)) optionOf(name).description = text;
   for (const name of ['--binary', '--baseline']) optionOf(name).helpGroup('Builds:');
+  // It is rejected with a reason, which is more useful than `unknown option`.
+  optionOf('--etcd').hideHelp();
   for (const [name, value] of [['--stop-after', '1'] as const, ['--out', undefined] as const])
     command.setOptionValueWithSource(optionOf(name).default(value).attributeName(), value, 'default');
 }

@@ -9,6 +9,7 @@ export function addPorts(command: Command): void {
   const etcd = command.options.find(({long}) => long === '--etcd');
   if (etcd === undefined) return;
   const option = new Option('--ports <a..b>', 'with --etcd: listen only on these ports, as in 20000..20999');
+  option.hideHelp(etcd.hidden);
   command.addOption(etcd.helpGroupHeading === undefined ? option : option.helpGroup(etcd.helpGroupHeading));
   command.hook('preAction', () => {
     const {ports, etcd: binaries = []} = command.opts<{ports?: string; etcd?: string | readonly string[]}>();
