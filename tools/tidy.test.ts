@@ -19,7 +19,7 @@ test('the tree is tidy', () => {
 
 test.each([
   ['sim/a.ts', "import {x} from '../server-core/raft/node.ts';", 'sim/ must not import server-core/'],
-  ['base/a.ts', "import type {Env} from '../base/env/env.ts';", 'base/ must not import env/'],
+  ['base/a.ts', "import type {Env} from '../base/env/env.ts';", 'base/ must not import base/env/'],
   ['server-core/wal/a.ts', "import {x} from '../mvcc/store.ts';", 'server-core/wal must not import server-core/mvcc'],
   ['checkers/a.ts', "import {\n  x,\n} from '../server-core/a.ts';", 'checkers/ must not import server-core/'],
   ['base/env/a.ts', "import {x} from './fiber';", 'imports name the file with its ending'],
