@@ -55,6 +55,15 @@ test.each([
   [['run', 'my.case.ts', '--members', '3'], '--members is for scenarios; a case has its own cluster and steps'],
   [['run', file('empty.case.yaml', '')], 'empty.case.yaml: there is no case in this file'],
   [['bisect', file('none.case.js', 'export default [];')], 'none.case.js: there is no case in this file'],
+  [
+    [
+      'bisect',
+      file('old.case.yaml', "title: old\nappliesTo: '3.4'\nsteps:\n  - put: {key: a, value: b}\n"),
+      '--releases',
+      '3.6',
+    ],
+    'old: it applies to none of these releases',
+  ],
   [['run', 'my.case.ts'], 'my.case.ts: there is no such file'],
   [['run', 'healthy', '--seeds', '1..2', '--junit', folder], 'is a folder; name a file'],
   [['run', 'lying-disks', '--release', '0.4.9'], 'damages the WAL, which etcd 0.4 does not have'],

@@ -78,7 +78,9 @@ export function exitCodeOfEnding(ending: Ending): number {
   if (failedIn(ending).length > 0) return EXIT_VIOLATION;
   if (mistake !== undefined) return EXIT_INPUT;
   if (chaos?.steps === 'failed' || ending.undone !== undefined) return EXIT_UNKNOWN;
-  return ending.isChecked === false ? EXIT_OK : exitCodeOf(run.verdict);
+  if (ending.isChecked === false) return EXIT_OK;
+  // A session without a command is no test, and no script waits for its verdict.
+  return ending.command !== undefined && untestedIn(ending) !== undefined ? EXIT_UNKNOWN : exitCodeOf(run.verdict);
 }
 
 const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;

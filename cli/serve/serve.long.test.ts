@@ -58,7 +58,7 @@ test.concurrent('--no-check writes nothing, and says that etcd was not checked',
 
 test.concurrent('a command that sends no request has tested nothing', async ({expect}) => {
   const {code, stderr} = await start(['--members', '1', '--', 'true']).ended;
-  expect([code, stderr]).toEqual([0, expect.stringMatching(/passed. Nothing was tested: no client sent a request/)]);
+  expect([code, stderr]).toEqual([3, expect.stringMatching(/passed. Nothing was tested: no client sent a request/)]);
 });
 
 test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({

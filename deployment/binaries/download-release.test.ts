@@ -88,6 +88,7 @@ test.each<[string, () => unknown, RegExp]>([
     () => mirror.files.set(SUMS, (to) => to.writeHead(302, {location: SUMS}).end()),
     /more than 10 times/,
   ],
+  ['of another release', () => mirror.publish('3.9.4', {etcd: '\x7fELF 3.3.25'}), /has another release than 3.9.4/],
   ['without etcd', () => mirror.publish('3.9.4', {etcdctl: ''}), /is not the archive of a release/],
   ['mirror is no URL', () => vi.stubEnv('ETCDSIM_MIRROR', '/srv/etcd'), /ETCDSIM_MIRROR must be a URL/],
   ['proxy is no HTTP', () => vi.stubEnv('https_proxy', 'ftp://127.0.0.1:1'), /https_proxy must be an HTTP proxy/],

@@ -1,7 +1,7 @@
 // deployment/binaries/download-release.ts: puts a release of etcd into the cache, from its official archive.
 // The names of the files are those of etcd's scripts/build-binary.sh and scripts/release.sh.
 import {createHash} from 'node:crypto';
-import {appendFileSync, rmSync, writeFileSync} from 'node:fs';
+import {appendFileSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -119,6 +119,10 @@ async function save(remote: RemoteFile, path: string, place: string, show: (done
   return hash.digest('hex');
 }
 
+/** A program of etcd contains its version as text, so it need not be executed. */
+const isOtherRelease = (program: Buffer, release: string): boolean =>
+  program.toString('latin1', 0, 4) === '\x7fELF' && !program.includes(numbersOf(release));
+
 async function addArchive(archive: string, release: string, place: string): Promise<void> {
   const isProgram = (name: string): boolean => PROGRAMS.includes(name.replace(/^[^/]+\//, ''));
   const notRelease = new InputError(`${place} is not the archive of a release; check ETCDSIM_MIRROR and the proxy`);
@@ -127,6 +131,8 @@ async function addArchive(archive: string, release: string, place: string): Prom
   try {
     const programs = new Map(names.map((name) => [name.replace(/.*\//, ''), join(folder, name)]));
     if (!programs.has('etcd')) throw notRelease;
+    if (isOtherRelease(readFileSync(programs.get('etcd') as string), release))
+      throw new InputError(`${place} has another release than ${release}; correct that file on the mirror`);
     addToCache(releaseFolder(release), {programs}, place);
   } finally {
     // `bisect --download` unpacks many releases before the process ends.

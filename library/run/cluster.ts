@@ -34,6 +34,7 @@ import {toUs} from './duration.ts';
 import {NeedsSimulation} from './errors.ts';
 import {CHAOS_KINDS, checkFaults} from './faults.ts';
 import {flagsOf} from './flags.ts';
+import {OpenChecks} from './forgotten-await.ts';
 import {GoProcess} from './go-process.ts';
 import {awaited, carryOut, handsOf} from './hands.ts';
 import {checkBump, Member, START_OPTIONS} from './member.ts';
@@ -69,6 +70,7 @@ export interface ClusterSetup {
 }
 
 export class Cluster implements api.Cluster {
+  readonly openChecks = new OpenChecks();
   private stated: Conditions | undefined;
   readonly port: ClusterPort;
   readonly time: CaseTime;
@@ -172,8 +174,13 @@ export class Cluster implements api.Cluster {
   }
 
   /** Calls `check` until it neither throws nor returns false; then returns its value. Throws what it threw last, after `within`. */
-  async eventually<T>(
+  eventually<T>(check: () => T | Promise<T>, options?: {readonly within?: Duration}): Promise<T> {
+    return this.openChecks.add((onSuccess) => this.repeatUntil(check, onSuccess, options));
+  }
+
+  private async repeatUntil<T>(
     check: () => T | Promise<T>,
+    onSuccess: () => void,
     {within = WITHIN, ...rest}: {readonly within?: Duration} = {},
   ): Promise<T> {
     checkNames(rest, ['within'], 'eventually');
@@ -183,7 +190,10 @@ export class Cluster implements api.Cluster {
       let failure: unknown;
       try {
         const value = await check();
-        if (value !== false) return value;
+        if (value !== false) {
+          onSuccess();
+          return value;
+        }
       } catch (error) {
         if (error instanceof NeedsSimulation || error instanceof InputError || this.time.ownFailure !== undefined)
           throw error;

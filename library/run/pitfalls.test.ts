@@ -98,6 +98,13 @@ test('a wait that lost a race ends with the case', async () => {
   expect(virtualUs).toBeLessThan(60_000_000);
 });
 
+test('a check that has lost a race may stay open', async () => {
+  const {verdict} = await run(async ({cluster, client}) => {
+    await Promise.race([client.put('a', '1'), cluster.eventually(() => false)]);
+  });
+  expect(verdict).toBe('ok');
+});
+
 test('a rejected promise that nothing handles fails the case, not Node', async () => {
   const {verdict, failure} = await run(async ({cluster, client}) => {
     void client.put('', 'x');
@@ -112,6 +119,13 @@ test.each<[string, (context: Context) => Promise<void>]>([
     'the case ended before its first call was answered; write await',
     async ({client}) => {
       void client.put('a', '1');
+    },
+  ],
+  [
+    'had its result; write await: await cluster.eventually',
+    async ({cluster, client}) => {
+      await client.put('a', '1');
+      void cluster.eventually(() => false);
     },
   ],
   [

@@ -274,7 +274,7 @@ async function bootstrap(cluster: Cluster): Promise<void> {
   }
 }
 
-/** Throws InputError if the body exceeds a limit, or ends before any of its calls is answered. */
+/** Throws InputError if the body exceeds a limit, or ends before any of its calls or one of its checks is answered. */
 async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<void> {
   const {port, driver, time} = cluster;
   const startUs = port.nowUs();
@@ -303,6 +303,7 @@ async function runBody(cluster: Cluster, body: () => Promise<void>): Promise<voi
   if (isWaiting) {
     throw new InputError('the case ended before its first call was answered; write await: await client.put(…)');
   }
+  cluster.openChecks.requireNone();
 }
 
 function failureOfProgram({name, failure}: {readonly name: string; readonly failure: unknown}): Error {

@@ -32,6 +32,7 @@ export const bisectPool = (threadCount: number): Pool<BisectJob, BisectRow[]> =>
 /** Most runs of cases take milliseconds, and their rows are small. */
 const AHEAD_PER_THREAD = 64;
 
+const NO_RELEASE = 'it applies to none of these releases; change --releases, or appliesTo in the case';
 const NO_BINARY = 'none of the binaries has a release that this case runs on; add --binary PATH';
 
 export interface CaseToBisect {
@@ -74,8 +75,8 @@ export async function casesToBisect(paths: readonly string[], choice: ReleaseCho
   );
   const cases = loaded.flat();
   const [first] = cases;
-  if (builds !== undefined && first !== undefined && cases.every(({releases}) => releases.length === 0))
-    throw new InputError(`${first.one.title}: ${NO_BINARY}`);
+  if (first !== undefined && cases.every(({releases}) => releases.length === 0))
+    throw new InputError(`${first.one.title}: ${builds === undefined ? NO_RELEASE : NO_BINARY}`);
   return cases;
 }
 
