@@ -1,5 +1,6 @@
 // explain/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
 
+import {SMALL_FILE} from '../base/run-files.ts';
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
@@ -80,7 +81,7 @@ export async function explainCase(
   const isVerified = typeof small !== 'string' && small.file?.isVerified === true;
   const run =
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
-  const runPath = join(folder, 'small.json');
+  const runPath = join(folder, SMALL_FILE);
   writeText(runPath, encodeRunRecord(run));
   const command = isServed ? replayLine({program, record: path}) : reproduceLine(record, program);
   const trials = typeof small === 'string' ? 0 : small.tries;

@@ -1,5 +1,6 @@
 // explain/save-explanation.ts: explains a failed run for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
 
+import {SMALL_FILE, RUN_PAGE_FILE, RECORD_FILE} from '../base/run-files.ts';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {reasonOf} from '../base/host/file-failure.ts';
@@ -87,15 +88,15 @@ async function explainPlanRun(
     const {story} = parts;
     try {
       const folder = claimFolder(folderFor(failure), run.record);
-      const record = join(folder, 'small.json');
+      const record = join(folder, SMALL_FILE);
       const page = join(folder, 'index.html');
       const reproduce = replayLine({program, record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
       const own = planFileOverride(record, small.plan);
       writeText(record, encodeRunRecord(withCommit({...small, overrides: [own, ...overridesFor(run.engine)]})));
       const places = [
-        {label: 'minimal reproduction', href: 'small.json'},
-        {label: 'original run', href: 'run.html'},
+        {label: 'minimal reproduction', href: SMALL_FILE},
+        {label: 'original run', href: RUN_PAGE_FILE},
       ];
       const bisect = bisectLine(program, ['--plan', record], binary);
       const {paths: logs, shown} = saveLogs(parts, folder);
@@ -116,8 +117,8 @@ async function explainPlanRun(
 
 /** Links the page of the whole run to the explanation. A folder that has no such page, such as that of a cause in a campaign, gets one. */
 async function writeRunPage(record: RunRecord, folder: string, program: string): Promise<void> {
-  const path = join(folder, 'run.html');
-  const recordPath = join(folder, 'run.json');
+  const path = join(folder, RUN_PAGE_FILE);
+  const recordPath = join(folder, RECORD_FILE);
   const isSaved = existsSync(recordPath);
   if (isSaved && existsSync(path)) return writeText(path, linkExplanation(readText(path), 'index.html'));
   // One replay gives the logs too. It costs as much as the whole run did.

@@ -1,4 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
+import {RECORD_FILE} from '../base/run-files.ts';
 import type {GoProgram} from '../history/go-program.ts';
 import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -12,7 +13,7 @@ export interface CommandPlace {
 }
 
 /** For a page that may be read in any folder. */
-export const ANYWHERE: CommandPlace = {program: 'etcdsim', record: 'run.json'};
+export const ANYWHERE: CommandPlace = {program: 'etcdsim', record: RECORD_FILE};
 
 /** A browser has no `process`. */
 const IS_WINDOWS = (globalThis as {readonly process?: {readonly platform: string}}).process?.platform === 'win32';

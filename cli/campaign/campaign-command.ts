@@ -1,6 +1,7 @@
 // cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
 // run the campaign.
 
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
@@ -139,7 +140,7 @@ async function runIn(
   const reproduce = (run: RunKey, isVaried = false): string => {
     const job = guided?.jobOf(run) ?? jobOf(spec, run, local);
     // The command names only the file.
-    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, join(out, folderOfRun(run), 'run.json')) : job);
+    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, join(out, folderOfRun(run), RECORD_FILE)) : job);
   };
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');

@@ -1,5 +1,5 @@
 // cli/campaign/diff-option.ts: `--diff FILE` and `--git-range A..B`: the source of the change that a campaign is aimed at.
-import {spawnSync} from 'node:child_process';
+import {tryGit} from '../../base/host/git.ts';
 import {readFileSync} from 'node:fs';
 import {text as textOf} from 'node:stream/consumers';
 import {reasonOf} from '../../base/host/file-failure.ts';
@@ -12,7 +12,6 @@ export interface DiffGiven {
   readonly gitRange?: string | undefined;
 }
 
-const DIFF_BYTES_MAX = 256 * 1024 * 1024;
 const GIT_DIFF = ['-c', 'diff.relative=false', 'diff', ...GIT_DIFF_FORMAT, '--find-renames', '--submodule=short'];
 
 /** Undefined: neither option was given. Throws InputError. */
@@ -40,10 +39,10 @@ function gitDiff(range: string, place: string): string {
   if (range.startsWith('-') || !range.includes('..'))
     throw new InputError(`${place}: write it as A..B or A...B, as in origin/main...HEAD`);
   const git = (args: readonly string[], advice: string): string => {
-    const {error, status, stdout, stderr} = spawnSync('git', args, {encoding: 'utf8', maxBuffer: DIFF_BYTES_MAX});
+    const {error, status, stdout, stderr} = tryGit('.', args);
     if (error !== undefined) throw new InputError(`${place}: cannot run git: ${reasonOf(error)}. Use --diff FILE`);
-    if (status !== 0) throw new InputError(`${place}: git says "${stderr.trim().split('\n')[0]}". ${advice}`);
-    return stdout;
+    if (status !== 0) throw new InputError(`${place}: git says "${stderr.toString().trim().split('\n')[0]}". ${advice}`);
+    return stdout.toString();
   };
   // Outside a repository, `git diff` would only print its usage.
   git(['rev-parse', '--git-dir'], 'Run the command in the checkout, or use --diff FILE');

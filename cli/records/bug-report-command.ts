@@ -1,5 +1,6 @@
 // cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as Markdown with commands, and as a Go test.
 
+import {SMALL_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {existsSync, readdirSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {isFolder, readText, requireFolder, writeText} from '../../base/host/files.ts';
@@ -9,11 +10,10 @@ import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {RECORD_FILE} from '../../library/journal/journal-name.ts';
 import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {explainOutput} from './explain.ts';
-import {OF_BUG_REPORT, recordIn, SMALL} from './record-in.ts';
+import {OF_BUG_REPORT, recordIn} from './record-in.ts';
 import {repeatAndTell} from './repeat.ts';
 
 const REPORT = 'bug-report.md';
@@ -27,7 +27,7 @@ export async function bugReportCommand(
   const recorded = failedRecordIn(path);
   const folder = out ?? dirname(path);
   requireFolder(folder, '--out');
-  const smallPath = basename(path) === SMALL ? attached(path, folder) : await shrunk(recorded, path, folder);
+  const smallPath = basename(path) === SMALL_FILE ? attached(path, folder) : await shrunk(recorded, path, folder);
   const small = smallPath && (await repeatAndTell(failedRecordIn(smallPath), smallPath, {runsCode: true})).record;
   const finding = small ? mainFinding(small) : undefined;
   if (!smallPath || !small || finding === undefined) {
@@ -35,7 +35,7 @@ export async function bugReportCommand(
     console.log(json ? JSON.stringify({verdict: 'unknown', message: text}) : text);
     return exitCodeOf('unknown');
   }
-  const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL);
+  const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL_FILE);
   const files = {report: join(folder, REPORT), test: test && join(folder, test.file), record: smallPath};
   writeText(files.report, markdown);
   if (test !== undefined) writeText(join(folder, test.file), test.text);
@@ -52,7 +52,7 @@ export async function bugReportCommand(
 function recordPathOf(given: string): string {
   if (given.endsWith('.html')) throw new InputError(`${given}: this is a page; name its folder, ${dirname(given)}`);
   if (isFolder(given) !== true) {
-    const small = join(dirname(given), SMALL);
+    const small = join(dirname(given), SMALL_FILE);
     return basename(given) === RECORD_FILE && existsSync(given) && existsSync(small) ? small : given;
   }
   const path = recordIn(given, OF_BUG_REPORT);
@@ -61,13 +61,13 @@ function recordPathOf(given: string): string {
   const [cause] = isFolder(causes) === true ? readdirSync(causes).sort() : [];
   const example = cause === undefined ? '' : `, such as ${join(causes, cause)}`;
   throw new InputError(
-    `${given}: this folder has no ${SMALL} or ${RECORD_FILE}; name the folder of one failed run, or of one cause${example}`,
+    `${given}: this folder has no ${SMALL_FILE} or ${RECORD_FILE}; name the folder of one failed run, or of one cause${example}`,
   );
 }
 
 /** The report names the record as an attachment, so it belongs in the same folder. */
 function attached(path: string, folder: string): string {
-  const copy = join(folder, SMALL);
+  const copy = join(folder, SMALL_FILE);
   if (!existsSync(copy)) writeText(copy, readText(path));
   else if (readText(copy) !== readText(path))
     throw new InputError(`${copy}: this is the record of another failure; name another folder with --out`);
@@ -91,7 +91,7 @@ async function shrunk(recorded: RunRecord, path: string, folder: string): Promis
   if (explained === undefined) return undefined;
   if (explained.page === undefined)
     throw new InputError(`${folder}: cannot write there; name another folder with --out`);
-  const small = join(dirname(explained.page), SMALL);
+  const small = join(dirname(explained.page), SMALL_FILE);
   // The failure of a served program is explained without a smaller run.
   return existsSync(small) ? small : path;
 }

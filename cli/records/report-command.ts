@@ -1,5 +1,6 @@
 // cli/records/report-command.ts: `etcdsim report <run.json>`: renders a run as an HTML page.
 
+import {SMALL_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {spawn} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {basename, dirname, join, resolve} from 'node:path';
@@ -27,7 +28,7 @@ export async function reportCommand(
   if (resolve(out) === resolve(path) || (out.toLowerCase().endsWith('.json') && existsSync(out)))
     throw new InputError(`--out ${out}: the page would replace this file; name another one, such as page.html`);
   // A file with such a name is replaced only in a folder that etcdsim did not make for a run.
-  if (holds === 'another run' && RUN_FILES.includes(basename(out)) && existsSync(join(folder, 'run.json')))
+  if (holds === 'another run' && RUN_FILES.includes(basename(out)) && existsSync(join(folder, RECORD_FILE)))
     throw new InputError(`${out}: this folder has another run; name another file with --out`);
   let exitCode = EXIT_OK;
   const steps = recordedSteps(record, (lacked) => {
@@ -37,8 +38,8 @@ export async function reportCommand(
   });
   const page = await renderRunPage(record, {program: programName(), record: path}, steps);
   // `explain` writes both files.
-  const isOwn = holds === 'this run' || resolve(path) === resolve(folder, 'small.json');
-  const isExplained = isOwn && ['index.html', 'small.json'].every((name) => existsSync(join(folder, name)));
+  const isOwn = holds === 'this run' || resolve(path) === resolve(folder, SMALL_FILE);
+  const isExplained = isOwn && ['index.html', SMALL_FILE].every((name) => existsSync(join(folder, name)));
   writeText(out, isExplained ? linkExplanation(page, 'index.html') : page);
   console.log(out);
   if (given.open === true) openInBrowser(out);

@@ -157,7 +157,7 @@ async function runGiven(names: readonly string[], given: RunArguments): Promise<
   }
   if (names.length === 0 && given.plan !== undefined && given.seed !== undefined) {
     // Pages print this form of the command.
-    const record = recordIn(given.plan);
+    const record = recordOfPlanFile(given.plan);
     if (record !== undefined && !isCasePlan(record.plan)) return runRecord(record, given.plan, given);
   }
   if (document === undefined) return runNamed(names, given);
@@ -169,7 +169,7 @@ async function runGiven(names: readonly string[], given: RunArguments): Promise<
 }
 
 /** Undefined: the file is no whole record. `--plan` needs only its plan, and says what is wrong with that. */
-function recordIn(file: string): RunRecord | undefined {
+function recordOfPlanFile(file: string): RunRecord | undefined {
   try {
     const document = planOrRecord(file);
     return document?.kind === 'record' ? document.record : undefined;

@@ -6,7 +6,7 @@ import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
 import type {CiJob} from './ci-job.ts';
-import {askGit, git, gitBytes} from './git.ts';
+import {askGit, git, gitBytes} from '../../base/host/git.ts';
 
 export interface Change {
   /** The top of the checkout, and the way from there to the current folder. */

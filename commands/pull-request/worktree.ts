@@ -11,7 +11,7 @@ import {reasonOf} from '../../base/host/file-failure.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {Change} from './change.ts';
-import {askGit, git, withoutRepository} from './git.ts';
+import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {copyBuild} from './kept-builds.ts';
 
 export interface BuildCommand {

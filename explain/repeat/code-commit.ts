@@ -1,6 +1,6 @@
 // explain/repeat/code-commit.ts: which code made a record: the version and the commit. A change of the code can change every run, so the version alone says little.
 
-import {spawnSync} from 'node:child_process';
+import {tryGit} from '../../base/host/git.ts';
 import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {CODE_VERSION} from '../../base/code-version.ts';
@@ -27,12 +27,11 @@ export function codeName(): string {
 export function commitIn(folder: string): string {
   // Without .ts it is an installed package, perhaps in the repository of the user.
   if (!import.meta.url.endsWith('.ts')) return '';
-  // `git describe --dirty` writes the index even with this option, and leaves a lock behind if the disk is full.
-  const git = (...args: string[]) =>
-    spawnSync('git', ['--no-optional-locks', '-C', folder, ...args], {encoding: 'utf8'});
-  const {status, stdout} = git('rev-parse', '--short=7', 'HEAD');
+  const {status, stdout} = tryGit(folder, ['rev-parse', '--short=7', 'HEAD']);
   if (status !== 0) return '';
-  return stdout.trim() + (git('status', '--porcelain', '--untracked-files=no').stdout === '' ? '' : '+');
+  // `git describe --dirty` would always write the index.
+  const isClean = tryGit(folder, ['status', '--porcelain', '--untracked-files=no']).stdout.length === 0;
+  return stdout.toString().trim() + (isClean ? '' : '+');
 }
 
 /** The record, with the commit in its version and the facts of this computer, and sealed. */

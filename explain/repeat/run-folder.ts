@@ -1,5 +1,6 @@
 // explain/repeat/run-folder.ts: gives each run a folder of its own.
 // Guarantee: different runs never get the same folder, also not from two processes at once, and the same run gets its folder again.
+import {SMALL_FILE, RUN_PAGE_FILE, ERROR_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
@@ -10,7 +11,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 
 /** What etcdsim writes to the folder of a run. */
-export const RUN_FILES = ['run.json', 'run.html', 'error.txt', 'small.json', 'small.case.yaml', 'index.html'];
+export const RUN_FILES = [RECORD_FILE, RUN_PAGE_FILE, ERROR_FILE, SMALL_FILE, 'small.case.yaml', 'index.html'];
 
 /** Has the key of the run and the id of the process, from before the first of its files is written. */
 export const CLAIM_FILE = '.run';
@@ -116,12 +117,12 @@ const SOMEBODY = 'somebody';
 
 /** The key of the run in the folder; undefined: it is free. The record decides, because users copy records without the hidden file. */
 function ownerOf(folder: string): string | undefined {
-  const [record, claimed] = [join(folder, 'run.json'), join(folder, CLAIM_FILE)];
+  const [record, claimed] = [join(folder, RECORD_FILE), join(folder, CLAIM_FILE)];
   try {
     if (existsSync(record)) {
       const run = JSON.parse(readFileSync(record, 'utf8').trimStart()) as RunIdentity;
       // A run that passes has no small case, so that is what is left of a failure.
-      return run.verdict === 'ok' && existsSync(join(folder, 'small.json')) ? SOMEBODY : keyOf(run);
+      return run.verdict === 'ok' && existsSync(join(folder, SMALL_FILE)) ? SOMEBODY : keyOf(run);
     }
     const hasFiles = hasRunFiles(folder);
     if (existsSync(claimed)) return readFileSync(claimed, 'utf8').split(' ')[0];
@@ -133,6 +134,6 @@ function ownerOf(folder: string): string | undefined {
 
 /** A guided run names its own record as its plan file, before its folder is known. */
 export function withOwnPlanFile(overrides: readonly PlanOverride[], wanted: string, folder: string): PlanOverride[] {
-  const pathIn = (place: string) => planFileOverride(join(place, 'run.json'), undefined).path;
+  const pathIn = (place: string) => planFileOverride(join(place, RECORD_FILE), undefined).path;
   return overrides.map((one) => (one.path === pathIn(wanted) ? {...one, path: pathIn(folder)} : one));
 }

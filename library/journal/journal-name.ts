@@ -2,9 +2,8 @@
 import {closeSync, openSync, readSync, statSync} from 'node:fs';
 
 export const JOURNAL_FORMAT = 'etcdsim-journal';
-/** The files in the folder of a served run. */
+/** In the folder of a served run. */
 export const JOURNAL_FILE = 'journal.jsonl';
-export const RECORD_FILE = 'run.json';
 
 const BEGINNING = Buffer.from(`{"format":"${JOURNAL_FORMAT}"`);
 

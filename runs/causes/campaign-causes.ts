@@ -1,5 +1,6 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
@@ -434,7 +435,7 @@ export class CampaignCauses {
     }
     const {run, job, release} = replayed;
     const {program} = this.options;
-    const record = join(folder, 'run.json');
+    const record = join(folder, RECORD_FILE);
     if (run.record !== undefined) writeText(record, run.record);
     // Real members cannot be replayed, so their run is made again.
     const isReal = this.options.spec.binaries.length > 0;

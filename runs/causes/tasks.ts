@@ -1,5 +1,6 @@
 // runs/causes/tasks.ts: the work for causes that threads do. Tasks and answers are plain data, so a thread can be ended at any time.
 
+import {SMALL_FILE} from '../../base/run-files.ts';
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {readText} from '../../base/host/files.ts';
@@ -180,7 +181,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   const whole = smallCaseOf(record, run.scenario);
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};
-  const path = join(folder, 'small.json');
+  const path = join(folder, SMALL_FILE);
   const {plan, seed, symptom} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
   return {...answer, small: {...whole, plan, seed, symptom, isSmall: isReduced(told.story)}};
 }

@@ -1,5 +1,6 @@
 // runs/comparison/experiment-job.ts: a part of the experiments as one run of a campaign. So threads, shards and workers
 // divide the parts as they do seeds, and a finding becomes a cause as any failed run does.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {MissingProgram} from '../../base/input-error.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
@@ -48,7 +49,7 @@ export function runPart(task: ExperimentsTask, seed: number): PartRun {
   const common = {releases: [task.build.release], experiments: tried, simulatedUs, eventCount, operationCount};
   if (record === undefined) return {...common, verdict: 'ok', findings: []};
   // No seed draws this plan, so commands that repeat it must name the file.
-  const overrides = [planFileOverride('run.json', record.plan), ...(record.overrides ?? [])];
+  const overrides = [planFileOverride(RECORD_FILE, record.plan), ...(record.overrides ?? [])];
   const saved = {record: encodeRunRecord(withCommit({...record, overrides})), digest: record.digest};
   if (hasChangedOnly) return {...common, ...saved, verdict: 'ok', findings: [], twin: {effect: 'behaviour'}};
   const verdicts = problemsOf(record)

@@ -1,5 +1,6 @@
 // runs/comparison/pages-to-show.ts: which runs of a campaign get a page with both builds, and which have it.
 // Guarantee: a page only illustrates. No verdict reads it, and one that could not be made is not tried again.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import type {Found, Group, KeptRun} from '../causes/found.ts';
 import type {RunSource, ShowTask} from '../causes/tasks.ts';
@@ -82,7 +83,7 @@ export class PagesToShow {
     if (name === undefined || line === undefined) return undefined;
     const key = keyOfLine(line);
     const job = {...(this.options.jobOf?.(key) ?? jobOf(spec, key, local)), baseline: undefined, wantRecord: true};
-    const run = {scenario: key.scenario, record: line.folder && join(out, line.folder, 'run.json'), job};
+    const run = {scenario: key.scenario, record: line.folder && join(out, line.folder, RECORD_FILE), job};
     return {name, run, command: line.reproduce, known: line.twin?.difference};
   }
 }

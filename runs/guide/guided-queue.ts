@@ -1,6 +1,7 @@
 // runs/guide/guided-queue.ts: the runs of a guided campaign on one machine, chosen by what earlier runs have reached.
 // Guarantee: the same id and state give the same runs, with any number of threads, and also if the campaign is
 // continued. A run is chosen with exactly the results up to a fixed number of places before it, and only their lines count.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
@@ -142,7 +143,7 @@ export class GuidedQueue {
       counted: spec.baseline?.changed,
       diff: spec.baseline?.diff,
     };
-    const job = guide.choose(drawn, join(out, folderOfRun(run), 'run.json'), this.stored.get(lane)?.shift()?.plan);
+    const job = guide.choose(drawn, join(out, folderOfRun(run), RECORD_FILE), this.stored.get(lane)?.shift()?.plan);
     const number = must(this.order.numberOf(run), 'it is a run of this shard');
     const counts = {
       knownCount: guide.functions.size,

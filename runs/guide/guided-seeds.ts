@@ -1,5 +1,6 @@
 // runs/guide/guided-seeds.ts: the runs of `run --guided`. They keep the order of their seeds, and the guide
 // replaces the plans of about half of them.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {runFolder, withOwnPlanFile} from '../../explain/repeat/run-folder.ts';
 import type {Job, JobResult} from '../jobs/job.ts';
@@ -46,7 +47,7 @@ export class GuidedSeeds {
 
   /** The job as it is, or with a changed plan. */
   choose(job: Job): Job {
-    const chosen = this.guide.choose(job, join(runFolder(this.out, job), 'run.json'));
+    const chosen = this.guide.choose(job, join(runFolder(this.out, job), RECORD_FILE));
     this.chosen.set(nameOf(job), chosen);
     return chosen;
   }

@@ -1,6 +1,7 @@
 // runs/jobs/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {writeText} from '../../base/host/files.ts';
@@ -387,8 +388,8 @@ function mistakeIn(
   if (commands !== undefined) {
     const {run, folder} = placed(withCommit(made), commands.out);
     if (folder !== undefined) {
-      writeText(join(folder, 'run.json'), encodeRunRecord(run));
-      lines.push(`record ${join(folder, 'run.json')}`);
+      writeText(join(folder, RECORD_FILE), encodeRunRecord(run));
+      lines.push(`record ${join(folder, RECORD_FILE)}`);
     }
     lines.push(`reproduce: ${reproduceLine(made, commands.program)}`);
   }
@@ -434,7 +435,7 @@ async function documentsOf(made: RunRecord, job: Job): Promise<Documents> {
       return {record, logs: hasFinding && job.wantLogs === true ? logFilesOf(run) : undefined};
     const place = commands && {
       program: commands.program,
-      record: join(folder ?? runFolder(commands.out, job), 'run.json'),
+      record: join(folder ?? runFolder(commands.out, job), RECORD_FILE),
     };
     const steps = hasFinding && wantMessages ? recordedSteps(run) : undefined;
     return {record, folder, page: await renderRunPage(run, place, steps)};

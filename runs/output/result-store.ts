@@ -3,6 +3,7 @@
 // runs that were not reported yet (run-jobs.ts). Guarantee: a full disk or a folder without write permission ends no
 // campaign. The user gets one warning, and all findings as text.
 
+import {RUN_PAGE_FILE, ERROR_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {errorReport} from '../../base/host/error-report.ts';
@@ -118,9 +119,9 @@ export class ResultStore {
     }
     const folder = folderOfRun(run);
     const isSaved = this.attempt(() => {
-      if (record !== undefined) writeWhole(join(this.out, folder, 'run.json'), record);
+      if (record !== undefined) writeWhole(join(this.out, folder, RECORD_FILE), record);
       for (const [name, text] of Object.entries(logs)) writeWhole(join(this.out, folder, name), text);
-      if (stack !== undefined) writeWhole(join(this.out, folder, 'error.txt'), errorReport(line.reproduce, stack));
+      if (stack !== undefined) writeWhole(join(this.out, folder, ERROR_FILE), errorReport(line.reproduce, stack));
     });
     const saved = isSaved ? {...line, folder} : line;
     this.countSaved(saved);
@@ -130,7 +131,7 @@ export class ResultStore {
   /** Counts the record of a line towards the limit. */
   countSaved(line: ResultLine): void {
     if (line.folder === undefined) return;
-    this.length += statSync(join(this.out, line.folder, 'run.json'), {throwIfNoEntry: false})?.size ?? 0;
+    this.length += statSync(join(this.out, line.folder, RECORD_FILE), {throwIfNoEntry: false})?.size ?? 0;
     this.savedCounts.set(signatureIn(line), (this.savedCounts.get(signatureIn(line)) ?? 0) + 1);
   }
 
@@ -176,9 +177,9 @@ export class ResultStore {
     };
     return {
       folder,
-      record: put('run.json', record),
-      page: put('run.html', page),
-      error: put('error.txt', failure && errorReport(this.options.reproduce(result), failure.stack ?? failure.message)),
+      record: put(RECORD_FILE, record),
+      page: put(RUN_PAGE_FILE, page),
+      error: put(ERROR_FILE, failure && errorReport(this.options.reproduce(result), failure.stack ?? failure.message)),
     };
   }
 

@@ -1,4 +1,5 @@
 // runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if every run of it does.
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
@@ -105,7 +106,7 @@ function trialsOf(task: ReplayTask): Trial[] {
   const job = jobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
     const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
-    const overrides = [planFileOverride(join(folder, 'run.json'), changed), ...job.overrides];
+    const overrides = [planFileOverride(join(folder, RECORD_FILE), changed), ...job.overrides];
     return {
       job: {...job, overrides, plan: parseRecordedPlan(changed, 'its plan')},
       release: [...replaced.values()].at(-1),

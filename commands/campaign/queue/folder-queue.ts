@@ -1,5 +1,6 @@
 // commands/campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has
 // the lock of the folder.
+import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
@@ -95,7 +96,7 @@ export class FolderQueue implements Queue {
       const path = join(this.store.out, folder ?? '', name);
       return folder !== undefined && existsSync(path) ? readText(path) : undefined;
     };
-    return {record: textOf('run.json'), stack: textOf('error.txt')};
+    return {record: textOf(RECORD_FILE), stack: textOf(ERROR_FILE)};
   }
 
   async close(): Promise<void> {}

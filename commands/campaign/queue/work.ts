@@ -1,6 +1,7 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
 // `worker`.
 
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
 import {planFileIn} from '../../../history/overrides.ts';
@@ -41,7 +42,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
       counted: spec.baseline?.changed,
       diff: spec.baseline?.diff,
     };
-    return guide?.choose(job, join(folderOfRun(run), 'run.json')) ?? job;
+    return guide?.choose(job, join(folderOfRun(run), RECORD_FILE)) ?? job;
   };
   const resultOf = (run: RunKey, job: Job, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, stored);

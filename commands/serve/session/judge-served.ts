@@ -1,6 +1,7 @@
 // commands/serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
 // ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
 
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {basename, dirname, join, resolve} from 'node:path';
 import {setImmediate as turn} from 'node:timers/promises';
 import {getHeapStatistics} from 'node:v8';
@@ -16,7 +17,7 @@ import {encodeRunRecord} from '../../../history/record-text.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import type {Input} from '../../../library/journal/inputs.ts';
 import {type JournalHead, type JournalLine, openJournal} from '../../../library/journal/journal-file.ts';
-import {JOURNAL_FILE, RECORD_FILE} from '../../../library/journal/journal-name.ts';
+import {JOURNAL_FILE} from '../../../library/journal/journal-name.ts';
 import {SteppedTime} from '../../../library/journal/judge-journal.ts';
 import {recordOf, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer} from '../../../library/journal/replay.ts';

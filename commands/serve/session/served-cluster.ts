@@ -1,6 +1,7 @@
 // commands/serve/session/served-cluster.ts: the cluster of a case whose time is the wall clock, on real ports. What real clients do is one more kind of input.
 // While it is served, nothing observes the members and the journal goes to a file; judge-served.ts makes the verdict and the record from that file.
 
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
@@ -19,7 +20,7 @@ import type {LeaderOptions} from '../../../library/api/cluster.ts';
 import {releaseInCase} from '../../../library/file/release-range.ts';
 import type {Input, JournalEntry} from '../../../library/journal/inputs.ts';
 import {JournalWriter} from '../../../library/journal/journal-file.ts';
-import {JOURNAL_FILE, RECORD_FILE} from '../../../library/journal/journal-name.ts';
+import {JOURNAL_FILE} from '../../../library/journal/journal-name.ts';
 import {type ServedWorld, worldOf} from '../../../library/journal/record.ts';
 import {engineOfCase} from '../../../library/run/case-world.ts';
 import {Cluster, type ClusterSetup} from '../../../library/run/cluster.ts';

@@ -1,6 +1,6 @@
-// commands/pull-request/git.ts: runs git in a folder, without the user's hooks.
-import {spawnSync} from 'node:child_process';
-import {InputError} from '../../base/input-error.ts';
+// base/host/git.ts: runs git in a folder, without the user's hooks.
+import {type SpawnSyncReturns, spawnSync} from 'node:child_process';
+import {InputError} from '../input-error.ts';
 
 export interface GitOptions {
   readonly input?: Buffer;
@@ -14,14 +14,20 @@ export function withoutRepository(): NodeJS.ProcessEnv {
   return rest;
 }
 
-function spawnGit(folder: string, args: readonly string[], {input, index}: GitOptions) {
+/** Throws nothing: the result has the error. */
+export function tryGit(folder: string, args: readonly string[], {input, index}: GitOptions = {}): SpawnSyncReturns<Buffer> {
   const env = {...withoutRepository(), ...(index === undefined ? {} : {GIT_INDEX_FILE: index})};
+  // Without the first option, a question can write the index, and leaves a lock behind if the disk is full.
   const own = ['--no-optional-locks', '-c', 'core.hooksPath=/dev/null', '-c', 'core.quotePath=false', '-C', folder];
-  const result = spawnSync('git', [...own, ...args], {
+  return spawnSync('git', [...own, ...args], {
     env,
     maxBuffer: 2 ** 30,
     ...(input === undefined ? {} : {input}),
   });
+}
+
+function spawnGit(folder: string, args: readonly string[], options: GitOptions): SpawnSyncReturns<Buffer> {
+  const result = tryGit(folder, args, options);
   if (result.error !== undefined)
     throw new InputError(`git cannot be run (${result.error.message}); install it, or give --binary and --baseline`);
   return result;
