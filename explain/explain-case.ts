@@ -1,10 +1,10 @@
 // explain/explain-case.ts: explains the failed run of a case for `explain`: writes a small case file, its run, and the page of the failure.
 
-import {SMALL_FILE} from '../base/run-files.ts';
 import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
+import {SMALL_FILE} from '../base/run-files.ts';
 import {findPlant} from '../cluster/plants.ts';
 import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isExit} from '../history/findings/same-failure.ts';

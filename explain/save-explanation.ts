@@ -1,12 +1,12 @@
 // explain/save-explanation.ts: explains a failed run for `run` and `explain`: writes the small case and the page of the failure, and returns what is printed.
 
-import {SMALL_FILE, RUN_PAGE_FILE, RECORD_FILE} from '../base/run-files.ts';
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
+import {RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../base/run-files.ts';
 import {engineOf, isRepeatable, overridesFor} from '../history/engine.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';

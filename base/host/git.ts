@@ -6,6 +6,8 @@ export interface GitOptions {
   readonly input?: Buffer;
   /** Another index than that of the checkout. */
   readonly index?: string;
+  /** GIT_DIR and its like choose the repository, as they do in the user's shell. */
+  readonly keepsVariables?: boolean;
 }
 
 /** In a hook of git, these variables would send each command in the temporary worktree to the user's own checkout. */
@@ -15,8 +17,12 @@ export function withoutRepository(): NodeJS.ProcessEnv {
 }
 
 /** Throws nothing: the result has the error. */
-export function tryGit(folder: string, args: readonly string[], {input, index}: GitOptions = {}): SpawnSyncReturns<Buffer> {
-  const env = {...withoutRepository(), ...(index === undefined ? {} : {GIT_INDEX_FILE: index})};
+export function tryGit(
+  folder: string,
+  args: readonly string[],
+  {input, index, keepsVariables}: GitOptions = {},
+): SpawnSyncReturns<Buffer> {
+  const env = {...(keepsVariables === true ? process.env : withoutRepository()), ...(index === undefined ? {} : {GIT_INDEX_FILE: index})};
   // Without the first option, a question can write the index, and leaves a lock behind if the disk is full.
   const own = ['--no-optional-locks', '-c', 'core.hooksPath=/dev/null', '-c', 'core.quotePath=false', '-C', folder];
   return spawnSync('git', [...own, ...args], {

@@ -1,13 +1,13 @@
 // cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
 // run the campaign.
 
-import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';

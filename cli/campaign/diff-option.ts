@@ -1,8 +1,9 @@
 // cli/campaign/diff-option.ts: `--diff FILE` and `--git-range A..B`: the source of the change that a campaign is aimed at.
-import {tryGit} from '../../base/host/git.ts';
+
 import {readFileSync} from 'node:fs';
 import {text as textOf} from 'node:stream/consumers';
 import {reasonOf} from '../../base/host/file-failure.ts';
+import {tryGit} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {type FileDiff, GIT_DIFF_FORMAT, readDiff} from '../../runs/baseline/change/source-diff.ts';
 
@@ -39,9 +40,10 @@ function gitDiff(range: string, place: string): string {
   if (range.startsWith('-') || !range.includes('..'))
     throw new InputError(`${place}: write it as A..B or A...B, as in origin/main...HEAD`);
   const git = (args: readonly string[], advice: string): string => {
-    const {error, status, stdout, stderr} = tryGit('.', args);
+    const {error, status, stdout, stderr} = tryGit('.', args, {keepsVariables: true});
     if (error !== undefined) throw new InputError(`${place}: cannot run git: ${reasonOf(error)}. Use --diff FILE`);
-    if (status !== 0) throw new InputError(`${place}: git says "${stderr.toString().trim().split('\n')[0]}". ${advice}`);
+    if (status !== 0)
+      throw new InputError(`${place}: git says "${stderr.toString().trim().split('\n')[0]}". ${advice}`);
     return stdout.toString();
   };
   // Outside a repository, `git diff` would only print its usage.

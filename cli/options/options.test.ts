@@ -4,17 +4,12 @@ import {expect, test} from 'vitest';
 import {PLANTS} from '../../cluster/plants.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {makeProgram} from '../program.ts';
+import {wholeHelpOf as helpOf} from '../testing/whole-help.ts';
 import {withEnds, withPath} from './release-path.ts';
 import {oneSeedNote, parseBinary, parseRelease, parseSeedsOrCount} from './values.ts';
 
 const all = (command: Command): Command[] => [command, ...command.commands.flatMap(all)];
 const named = (name: string) => makeProgram().commands.find((command) => command.name() === name);
-
-function helpOf(command: Command): string {
-  let text = '';
-  command.configureOutput({writeOut: (more) => (text += more)}).outputHelp();
-  return text;
-}
 
 test('the help lists values and `demo`, and names no folder of a checkout', () => {
   for (const {name} of PLANTS) expect(helpOf(named('run'))).toContain(name);

@@ -1,10 +1,10 @@
 // cli/records/bug-report-command.ts: `etcdsim bug-report run.json`: a failure as Markdown with commands, and as a Go test.
 
-import {SMALL_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {existsSync, readdirSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {isFolder, readText, requireFolder, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';

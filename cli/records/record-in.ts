@@ -1,7 +1,8 @@
 // cli/records/record-in.ts: the file that the folder of a run or of a cause stands for.
-import {SMALL_FILE, RECORD_FILE} from '../../base/run-files.ts';
+
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
+import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {JOURNAL_FILE} from '../../library/journal/journal-name.ts';
 
 /** Each in the order of preference. After `kill -9`, a served run has only its journal. */

@@ -1,11 +1,11 @@
 // cli/records/report-command.ts: `etcdsim report <run.json>`: renders a run as an HTML page.
 
-import {SMALL_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {spawn} from 'node:child_process';
 import {existsSync} from 'node:fs';
 import {basename, dirname, join, resolve} from 'node:path';
 import {readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import {differenceText} from '../../explain/repeat/repeat-record.ts';
 import {folderHolds, RUN_FILES} from '../../explain/repeat/run-folder.ts';

@@ -3,10 +3,10 @@
 import {cpSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
+import {askGit, git, gitBytes} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
 import type {CiJob} from './ci-job.ts';
-import {askGit, git, gitBytes} from '../../base/host/git.ts';
 
 export interface Change {
   /** The top of the checkout, and the way from there to the current folder. */

@@ -8,10 +8,10 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {onEndSignals} from '../../base/host/end-signals.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
+import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {Change} from './change.ts';
-import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {copyBuild} from './kept-builds.ts';
 
 export interface BuildCommand {

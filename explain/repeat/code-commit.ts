@@ -1,10 +1,10 @@
 // explain/repeat/code-commit.ts: which code made a record: the version and the commit. A change of the code can change every run, so the version alone says little.
 
-import {tryGit} from '../../base/host/git.ts';
 import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
+import {tryGit} from '../../base/host/git.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {machineDifferences, machineFactsFor} from './machine-facts.ts';
 

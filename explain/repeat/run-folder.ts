@@ -1,10 +1,11 @@
 // explain/repeat/run-folder.ts: gives each run a folder of its own.
 // Guarantee: different runs never get the same folder, also not from two processes at once, and the same run gets its folder again.
-import {SMALL_FILE, RUN_PAGE_FILE, ERROR_FILE, RECORD_FILE} from '../../base/run-files.ts';
+
 import {existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
+import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {binariesIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';

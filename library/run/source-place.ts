@@ -15,7 +15,8 @@ const IS_CHECKOUT = import.meta.url.endsWith('.ts');
 /** The root of a checkout, or the folder of the bundle in a package. */
 const ROOT = fileURLToPath(new URL(IS_CHECKOUT ? '../..' : '.', import.meta.url));
 /** A checkout can also contain cases, tests and the user's own files. These folders contain the code that runs them. */
-const OWN_IN_CHECKOUT = /^(base|bin|checkers|cli|cluster|commands|deployment|explain|history|library|runs|server-core|sim)[/\\]/;
+const OWN_IN_CHECKOUT =
+  /^(base|bin|checkers|cli|cluster|commands|deployment|explain|history|library|runs|server-core|sim)[/\\]/;
 const FRAME = /(?:\(|at (?:async )?)((?:file:|\/|[A-Z]:).*):(\d+):(\d+)\)?$/;
 /** Enough for the calls between the user's line and the driver. */
 const FRAME_COUNT = 40;

@@ -1,10 +1,11 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {assertionOf, isDifference, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';

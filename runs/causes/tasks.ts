@@ -1,11 +1,11 @@
 // runs/causes/tasks.ts: the work for causes that threads do. Tasks and answers are plain data, so a thread can be ended at any time.
 
-import {SMALL_FILE} from '../../base/run-files.ts';
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
+import {SMALL_FILE} from '../../base/run-files.ts';
 import {type Diagnosis, mainFinding} from '../../explain/cause/failure.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';

@@ -1,7 +1,8 @@
 // runs/comparison/experiment-job.ts: a part of the experiments as one run of a campaign. So threads, shards and workers
 // divide the parts as they do seeds, and a finding becomes a cause as any failed run does.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {MissingProgram} from '../../base/input-error.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import type {Finding} from '../../history/findings/finding.ts';

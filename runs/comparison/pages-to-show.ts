@@ -1,7 +1,8 @@
 // runs/comparison/pages-to-show.ts: which runs of a campaign get a page with both builds, and which have it.
 // Guarantee: a page only illustrates. No verdict reads it, and one that could not be made is not tried again.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {join} from 'node:path';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import type {Found, Group, KeptRun} from '../causes/found.ts';
 import type {RunSource, ShowTask} from '../causes/tasks.ts';
 import type {Job} from '../jobs/job.ts';

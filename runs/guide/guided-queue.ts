@@ -1,10 +1,11 @@
 // runs/guide/guided-queue.ts: the runs of a guided campaign on one machine, chosen by what earlier runs have reached.
 // Guarantee: the same id and state give the same runs, with any number of threads, and also if the campaign is
 // continued. A run is chosen with exactly the results up to a fixed number of places before it, and only their lines count.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';

@@ -1,7 +1,8 @@
 // runs/guide/guided-seeds.ts: the runs of `run --guided`. They keep the order of their seeds, and the guide
 // replaces the plans of about half of them.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {join} from 'node:path';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {runFolder, withOwnPlanFile} from '../../explain/repeat/run-folder.ts';
 import type {Job, JobResult} from '../jobs/job.ts';
 import {Guide, reachedBy} from './guide.ts';

@@ -1,12 +1,12 @@
 // runs/jobs/job.ts: one seed of one scenario as a job for a worker thread, and its result.
 // Guarantee: every job has a result. An exception in the simulator or in a checker is a result too, with the verdict 'error'.
 
-import {RECORD_FILE} from '../../base/run-files.ts';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {writeText} from '../../base/host/files.ts';
 import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {withView} from '../../cluster/binary/current-view.ts';
 import type {BlockHashes} from '../../cluster/binary/etcd-blocks.ts';
 import {type Covered, withCoverage} from '../../cluster/binary/etcd-functions.ts';

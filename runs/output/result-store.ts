@@ -3,13 +3,13 @@
 // runs that were not reported yet (run-jobs.ts). Guarantee: a full disk or a folder without write permission ends no
 // campaign. The user gets one warning, and all findings as text.
 
-import {RUN_PAGE_FILE, ERROR_FILE, RECORD_FILE} from '../../base/run-files.ts';
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
 import {errorReport} from '../../base/host/error-report.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder, writeWhole} from '../../base/host/write-file.ts';
+import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE} from '../../base/run-files.ts';
 import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from '../../explain/repeat/run-folder.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {isCasePath} from '../../library/file/run-file.ts';

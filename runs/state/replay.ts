@@ -1,7 +1,8 @@
 // runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if every run of it does.
-import {RECORD_FILE} from '../../base/run-files.ts';
+
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';

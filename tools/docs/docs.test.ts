@@ -3,6 +3,7 @@ import {existsSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {makeProgram} from '../../cli/program.ts';
+import {wholeHelpOf} from '../../cli/testing/whole-help.ts';
 import {ROOT, sourceFiles} from '../source-files.ts';
 import {generatedFiles, manualPages, readFromRoot} from './generated.ts';
 import {withSections} from './markdown.ts';
@@ -41,11 +42,10 @@ test('the README or CONTRIBUTING.md leads to every page', () => {
 });
 
 test('pages, changelog and help have no date, commit or path outside the repository', () => {
-  const helpOf = (command) => {
-    let text = '';
-    command.configureOutput({writeOut: (part) => (text += part)}).outputHelp();
-    return [{path: `${command.name()} --help`, text}, ...command.commands.flatMap(helpOf)];
-  };
+  const helpOf = (command) => [
+    {path: `${command.name()} --help`, text: wholeHelpOf(command)},
+    ...command.commands.flatMap(helpOf),
+  ];
   expect(pages.map(({path}) => path)).toContain('CHANGELOG.md');
   expect(found([...pages, ...helpOf(makeProgram())], diaryIn)).toEqual([]);
 });

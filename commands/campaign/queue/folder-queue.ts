@@ -1,9 +1,10 @@
 // commands/campaign/queue/folder-queue.ts: the queue of one machine: the runs that results.jsonl lacks. The caller has
 // the lock of the folder.
-import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
+
 import {existsSync, statSync, truncateSync} from 'node:fs';
 import {join} from 'node:path';
 import {readText} from '../../../base/host/files.ts';
+import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
 import {keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
 import {ResultStore} from '../../../runs/output/result-store.ts';
 import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';

@@ -1,9 +1,9 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
 // `worker`.
 
-import {RECORD_FILE} from '../../../base/run-files.ts';
 import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {planFileIn} from '../../../history/overrides.ts';
 import {Guide, reachedBy} from '../../../runs/guide/guide.ts';
 import type {GuidedQueue} from '../../../runs/guide/guided-queue.ts';

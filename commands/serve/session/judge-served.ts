@@ -1,13 +1,13 @@
 // commands/serve/session/judge-served.ts: the end of a served run. Its journal is replayed with the observers that were absent while it was served, then the run
 // ends and is judged as a case is. Guarantee: a replay that differs from the served run, or covers only a part of it, is never `ok`.
 
-import {RECORD_FILE} from '../../../base/run-files.ts';
 import {basename, dirname, join, resolve} from 'node:path';
 import {setImmediate as turn} from 'node:timers/promises';
 import {getHeapStatistics} from 'node:v8';
 import {writeText} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {LIMITS, limitText} from '../../../base/limits.ts';
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {Exits} from '../../../cluster/members/exits.ts';
 import {exactSeconds} from '../../../deployment/files/member-disk.ts';
 import {codeName, withCommit} from '../../../explain/repeat/code-commit.ts';

@@ -1,13 +1,13 @@
 // commands/serve/session/served-cluster.ts: the cluster of a case whose time is the wall clock, on real ports. What real clients do is one more kind of input.
 // While it is served, nothing observes the members and the journal goes to a file; judge-served.ts makes the verdict and the record from that file.
 
-import {RECORD_FILE} from '../../../base/run-files.ts';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {explained} from '../../../base/host/file-failure.ts';
 import {requireFolder} from '../../../base/host/files.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {SCHEDULE_VERSION} from '../../../base/schedule-version.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {StartSpec} from '../../../cluster/port.ts';
