@@ -64,6 +64,7 @@ test.each([
     ],
     'old: it applies to none of these releases',
   ],
+  [['run', 'healthy', '--for', '13h'], '--for 13h: give at most 12'],
   [['run', 'my.case.ts'], 'my.case.ts: there is no such file'],
   [['run', 'healthy', '--seeds', '1..2', '--junit', folder], 'is a folder; name a file'],
   [['run', 'lying-disks', '--release', '0.4.9'], 'damages the WAL, which etcd 0.4 does not have'],

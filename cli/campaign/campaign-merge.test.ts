@@ -92,13 +92,14 @@ test('the first line counts the scenarios that did not run or were skipped, and 
   const targets = [{scenario: 'swarm'}, {scenario: 'healthy'}];
   const spec = {targets, skipped: ['power-loss'], seeds: {first: 1, last: 1}, shard: {index: 1, count: 1}};
   const short = changed(shard(1, {spec, file: {ended: 'time', runCount: 1}}), 'results.jsonl', without('healthy/1'));
-  const untried = '; 1 of 2 scenarios did not run; 1 scenario skipped\n';
+  const untried = '; 1 of 2 scenarios did not run; 1 scenario skipped';
+  const shortage = `NOT ENOUGH  1 run in 60 seconds${untried}; raise --time, or name fewer scenarios\n`;
   for (const [args, status, text] of [
-    [['--min-runs', '1'], 0, 'PASSED  1 run, no failure'],
-    [['--min-runs', '1', '--require-all'], 3, 'NOT ENOUGH  1 run in 60 seconds'],
-    [[], 3, 'NOT ENOUGH  1 run in 60 seconds'],
+    [['--min-runs', '1'], 0, `PASSED  1 run, no failure${untried}\n`],
+    [['--min-runs', '1', '--require-all'], 3, shortage],
+    [[], 3, shortage],
   ])
-    expect(await merge(short, ...args)).toMatchObject({status, stdout: expect.stringContaining(`${text}${untried}`)});
+    expect(await merge(short, ...args)).toMatchObject({status, stdout: expect.stringContaining(text)});
 });
 
 test.each([

@@ -1,6 +1,7 @@
 // cli/options/plan-options.ts: the options of `run` and `campaign` that change plans.
 import {InputError} from '../../base/input-error.ts';
-import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
+import {limitText} from '../../base/limits.ts';
+import {MEMBERS_MAX, TIME_US_MAX} from '../../cluster/setup/limits.ts';
 import {BLACK_BOX_OVERRIDE, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../../history/overrides.ts';
 import {parseOverride} from '../../scenarios/plan/overrides.ts';
 import {parseCount, parseDurationUs} from './values.ts';
@@ -28,6 +29,8 @@ export const releaseOverride = (release: string | undefined): PlanOverride[] =>
 export function overridesOf(given: PlanGiven): PlanOverride[] {
   const overrides = given.set.map(parseOverride);
   const safetyUs = given.for === undefined ? undefined : parseDurationUs(given.for, '--for');
+  if (safetyUs !== undefined && safetyUs > TIME_US_MAX)
+    throw new InputError(`--for ${given.for}: give at most ${limitText('planTime')}`);
   if (safetyUs !== undefined && given.plan !== undefined) {
     const way = `to change the length of the phase alone, use --set safetyUs=${safetyUs}`;
     throw new InputError(

@@ -85,7 +85,7 @@ test('a self-check that finds nothing ends the campaign, and is no night', async
 
 test('the time limit ends a thread that never answers, and a scenario without a run is no pass', async () => {
   expect(await campaign(['hangs'], {limits: {stopAfter: 10, timeMs: 300}})).toMatchObject({
-    line: 'NOT ENOUGH  0 runs in 1 second; 1 of 1 scenario did not run',
+    line: 'NOT ENOUGH  0 runs in 1 second; 1 of 1 scenario did not run; raise --time, or name fewer scenarios',
     ended: 'time',
   });
 });
@@ -93,7 +93,9 @@ test('the time limit ends a thread that never answers, and a scenario without a 
 test('--min-runs', async () => {
   const withMinimum = async (minRuns: number) => (await campaign(['ok'], {limits: {stopAfter: 10, minRuns}})).line;
   expect(await withMinimum(3)).toBe('PASSED  3 runs, no failure');
-  expect(await withMinimum(4)).toBe('NOT ENOUGH  3 runs in 1 second; --min-runs requires 4');
+  expect(await withMinimum(4)).toBe(
+    'NOT ENOUGH  3 runs in 1 second; --min-runs requires 4; raise --time, or name fewer scenarios',
+  );
 });
 
 test('input that does not fit a seed keeps the results, and the campaign stays unfinished', async () => {

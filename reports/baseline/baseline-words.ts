@@ -36,11 +36,14 @@ export function changeCounts(change: ChangeSummary): string {
   return `${runs}Your change behaves differently from the baseline:`;
 }
 
-function runCounts({executedCount, identicalCount, timingCount, differences}: ChangeSummary): string {
+function runCounts({executedCount, isUnlocated, identicalCount, timingCount, differences}: ChangeSummary): string {
   const ofRuns = differences.filter(({isOfExperiment}) => isOfExperiment !== true);
   const differingCount = ofRuns.reduce((sum, {runCount}) => sum + runCount, 0);
   const comparedCount = identicalCount + timingCount + differingCount;
-  const executed = `${counted(executedCount, 'passing run')} executed your change`;
+  const executed =
+    isUnlocated === true
+      ? `${counted(executedCount, 'run')} passed`
+      : `${counted(executedCount, 'passing run')} executed your change`;
   if (comparedCount === 0) return `${executed}${executedCount === 0 ? '' : ', and none of them ran on the baseline'}.`;
   return [
     `${executed}${comparedCount < executedCount ? `, and ${grouped(comparedCount)} of them ran on the baseline too` : ''}.`,

@@ -252,6 +252,8 @@ export interface ChangedBehaviour {
 /** The runs that pass and execute the change, and what the same seeds gave on the baseline. */
 export interface ChangeSummary {
   readonly executedCount: number;
+  /** No changed function is known, so every run that passes is counted. */
+  readonly isUnlocated?: boolean;
   readonly identicalCount: number;
   readonly timingCount: number;
   readonly differences: readonly ChangedBehaviour[];

@@ -45,7 +45,7 @@ const OUTCOMES = [
   ['FAILED  1 cause in 3,388 runs', {...PASSED, outcome: 'failed', causes: [{...EXIT, scenarios: []}]}],
   ['INTERRUPTED  after 3,388 runs; run the same command to continue', {...PASSED, outcome: 'interrupted'}],
   [
-    'NOT ENOUGH  3,388 runs in 20 minutes; --min-runs requires 4,000',
+    'NOT ENOUGH  3,388 runs in 20 minutes; --min-runs requires 4,000; raise --time, or name fewer scenarios',
     {...PASSED, outcome: 'not-enough', trust: {runsMin: 4000}},
   ],
   [
@@ -53,7 +53,7 @@ const OUTCOMES = [
     {...PASSED, outcome: 'not-enough', trust: {shards: {count: 16, missing: [7]}}},
   ],
   [
-    'NOT ENOUGH  9 runs in 20 minutes; 1 of 2 scenarios did not run',
+    'NOT ENOUGH  9 runs in 20 minutes; 1 of 2 scenarios did not run; raise --time, or name fewer scenarios',
     {...PASSED, outcome: 'not-enough', trust: {}, scenarios: [scenario('swarm', 9), scenario('power-loss', 0)]},
   ],
   ['UNDECIDED  4 runs have no verdict', {...PASSED, outcome: 'undecided', scenarios: withSwarm({unknownCount: 4})}],

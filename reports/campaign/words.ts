@@ -38,6 +38,19 @@ const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[]
 const hasReachedChange = ({trust}: CampaignReport): boolean =>
   trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
 
+function untestedChange(report: CampaignReport): string[] {
+  const {outcome, change} = report;
+  if (outcome !== 'passed' || change === undefined || hasReachedChange(report)) return [];
+  if (change.isUnlocated === true) return ['no changed function is known, so your change may be untested'];
+  return change.executedCount === 0 ? ['no passing run executed your change'] : [];
+}
+
+/** More time helps with neither a missing shard nor a scenario that cannot start. */
+function needsMoreTime(report: CampaignReport): boolean {
+  const {outcome, reason, trust, untested = []} = report;
+  return outcome === 'not-enough' && reason === undefined && !trust.shards?.missing.length && untested.length === 0;
+}
+
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
 export function reasonText(report: CampaignReport): string {
   const {scenarios, skipped = [], untested = []} = report;
@@ -46,15 +59,14 @@ export function reasonText(report: CampaignReport): string {
   return [
     outcomeText(report),
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
-    ...(report.outcome === 'passed' && report.change?.executedCount === 0 && !hasReachedChange(report)
-      ? ['no passing run executed your change']
-      : []),
+    ...untestedChange(report),
     ...(report.outcome === 'passed' && report.baseline !== undefined && experiments ? [endText(experiments)] : []),
     ...remainingCauses(report),
     ...costWarningText(report.cost),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
+    ...(needsMoreTime(report) ? ['raise --time, or name fewer scenarios'] : []),
   ].join('; ');
 }
 

@@ -32,10 +32,10 @@ const LEASE = {
   text: 'KV/Range {"keysOnly":true}: kvs[0].lease is 7; on the baseline it is 0',
 };
 
-function campaign(runs, {accept = [], limits = {}, passesUndecided = false} = {}) {
+function campaign(runs, {accept = [], limits = {}, passesUndecided = false, baseline = BASELINE} = {}) {
   const out = mkdtempSync(join(tmpdir(), 'etcdsim-twins-'));
   onTestFinished(() => rmSync(out, {recursive: true}));
-  const spec = fakeSpec({baseline: BASELINE, limits: {stopAfter: 10, ...limits}});
+  const spec = fakeSpec({baseline, limits: {stopAfter: 10, ...limits}});
   const results = new CampaignResults({
     ...{out, spec, failOn: 'new', passesUndecided, state: NO_STATE, stateFolder: out, program: 'etcdsim', command: ''},
     accepted: new AcceptedFailures(accept),
@@ -83,6 +83,12 @@ test('a broken guarantee that is neither old nor new does not pass, unless the u
 
 test('a job in which no run executed the change says so in its first line', () => {
   expect(campaign([]).line).toBe('PASSED  30 runs, no failure; no passing run executed your change');
+});
+
+test('if no changed function is known, no run is said to have executed the change', () => {
+  const {line, report} = campaign([passed('identical')], {baseline: {...BASELINE, changed: []}});
+  expect(line).toContain('no changed function is known, so your change may be untested');
+  expect(summaryMarkdown(report)).toContain('1 run passed. 1 is identical on the baseline.');
 });
 
 test('a change that the model contradicts too has one name', () => {

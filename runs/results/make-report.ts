@@ -94,7 +94,12 @@ export function makeReport(input: ReportInput): CampaignReport {
     },
     ...(baseline !== undefined &&
       !isOwnBaseline(spec) &&
-      !hasOnlyCost(spec) && {change: tally.change.summary(input.accepted, found.shown)}),
+      !hasOnlyCost(spec) && {
+        change: {
+          ...tally.change.summary(input.accepted, found.shown),
+          ...(baseline.changed.length === 0 && {isUnlocated: true}),
+        },
+      }),
     cost,
     command,
     codeVersion: spec.code,
