@@ -58,7 +58,7 @@ test.each([
   [
     [
       'bisect',
-      file('old.case.yaml', "title: old\nappliesTo: '3.4'\nsteps:\n  - put: {key: a, value: b}\n"),
+      file('only-3.4.case.yaml', "title: old\nappliesTo: '3.4'\nsteps:\n  - put: {key: a, value: b}\n"),
       '--releases',
       '3.6',
     ],

@@ -25,6 +25,7 @@ const COMMANDS = [
   'explain',
   'bug-report',
   'diagnose',
+  'recover',
   'completion',
   'demo',
   'pull-request',

@@ -107,7 +107,11 @@ test.concurrent('a signal goes to the command, which can still use the cluster',
   const {child, ended, printed} = start(['--chaos', 'swarm', '--seed', '7', '--', process.execPath, '-e', code]);
   await printed('waits');
   child.kill('SIGTERM');
-  expect(await ended).toMatchObject({code: 0, stderr: expect.stringContaining('Omitted from swarm')});
+  // The command has passed, but has sent no request to etcd.
+  expect(await ended).toMatchObject({
+    code: 3,
+    stderr: expect.stringMatching(/Omitted from swarm.*Your command .* passed/s),
+  });
 });
 
 const PAUSED = `
