@@ -22,7 +22,10 @@ export function tryGit(
   args: readonly string[],
   {input, index, keepsVariables}: GitOptions = {},
 ): SpawnSyncReturns<Buffer> {
-  const env = {...(keepsVariables === true ? process.env : withoutRepository()), ...(index === undefined ? {} : {GIT_INDEX_FILE: index})};
+  const env = {
+    ...(keepsVariables === true ? process.env : withoutRepository()),
+    ...(index === undefined ? {} : {GIT_INDEX_FILE: index}),
+  };
   // Without the first option, a question can write the index, and leaves a lock behind if the disk is full.
   const own = ['--no-optional-locks', '-c', 'core.hooksPath=/dev/null', '-c', 'core.quotePath=false', '-C', folder];
   return spawnSync('git', [...own, ...args], {
