@@ -91,7 +91,7 @@ const OWN: readonly Example[] = [
   ),
   // The README's `go test` needs a Go project, so Node stands in for it.
   passes(
-    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")'`,
+    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")' 2>&1 | grep -F 'passed. Nothing was tested'`,
   ),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
