@@ -5,7 +5,8 @@ import type {TranscribedCall} from '../../cluster/members/transcript.ts';
 import {plainResponse, requestTypeOf, valueAt, withEachValue} from '../script/messages.ts';
 import {type Binding, idOf, MOVED, nameInPeerUrl, type Variable} from '../script/script.ts';
 
-const CHOSEN: Readonly<Record<string, {readonly kind: Variable['$']; readonly path: readonly string[]}>> = {
+/** By RPC: the kind of value that its response has, and where. */
+export const CHOSEN: Readonly<Record<string, {readonly kind: Variable['$']; readonly path: readonly string[]}>> = {
   'Lease/LeaseGrant': {kind: 'lease', path: ['ID']},
   'Cluster/MemberAdd': {kind: 'member', path: ['member', 'ID']},
   'Auth/Authenticate': {kind: 'token', path: ['token']},
