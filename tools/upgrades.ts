@@ -11,6 +11,7 @@ import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/options/values.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
+import {newestOf} from '../server-core/release/released.ts';
 import {runTool} from './run-tool.ts';
 import {SavedAnswers} from './saved-answers.ts';
 import {ROOT} from './source-files.ts';
@@ -21,27 +22,34 @@ interface Row {
   readonly knows?: readonly string[];
 }
 
+/** A minor stands for its newest patch, so the table follows new releases. */
+const withNewestPatches = (row: Row): Row => ({
+  ...row,
+  given: row.given.replaceAll(/(?<= )\d+\.\d+(?= |$)/g, (minor) => newestOf(minor)),
+});
+
 /** The newest patches, up and down; then the pairs that upstream's reports name. */
 const ROWS: readonly Row[] = [
-  {given: '--from 3.4.45 --to 3.5.33', knows: ['11943', 'tokens-of-two-releases']},
-  {given: '--from 3.5.33 --to 3.6.14'},
-  {given: '--from 3.6.14 --to 3.7.1', knows: ['v2-entries-in-3.7']},
-  {given: '--from 3.4.45 --to 3.6.14', knows: ['11943']},
-  {given: '--from 3.5.33 --to 3.7.1', knows: ['v2-entries-in-3.7']},
-  {given: '--from 3.7.1 --to 3.6.14'},
-  {given: '--from 3.6.14 --to 3.5.33'},
-  {given: '--from 3.5.33 --to 3.4.45'},
-  {given: '--from 3.5.19 --to 3.6.14', knows: ['19557']},
-  {given: '--from 3.5.25 --to 3.6.14 --was 3.4.23', knows: ['20967']},
-  {given: '--from 3.5.16 --via 3.5.33 --to 3.6.14 --by replacing', knows: ['19557']},
-  {given: '--from 3.5.33 --to 3.6.3', knows: ['20340']},
-  {given: '--from 3.4.23 --to 3.5.33', knows: ['auth-status-in-3.4']},
-  {given: '--from 3.4.23 --to 3.6.14', knows: ['17009']},
-  {given: '--from 3.4.45 --to 3.5.0', knows: ['13196']},
-  {given: '--from 3.4.45 --to 3.5.2', knows: ['13766']},
-  {given: '--from 3.3.27 --to 3.4.45'},
-  {given: '--from 3.2.30 --to 3.3.27'},
-];
+  {given: '--from 3.4 --to 3.5', knows: ['11943', 'tokens-of-two-releases']},
+  {given: '--from 3.5 --to 3.6'},
+  {given: '--from 3.6 --to 3.7'},
+  {given: '--from 3.4 --to 3.6', knows: ['11943']},
+  {given: '--from 3.5 --to 3.7'},
+  {given: '--from 3.7 --to 3.6'},
+  {given: '--from 3.6 --to 3.5'},
+  {given: '--from 3.5 --to 3.4'},
+  {given: '--from 3.5.19 --to 3.6', knows: ['19557']},
+  {given: '--from 3.5.25 --to 3.6 --was 3.4.23', knows: ['20967']},
+  {given: '--from 3.5.16 --via 3.5 --to 3.6 --by replacing', knows: ['19557']},
+  {given: '--from 3.5 --to 3.6.3', knows: ['20340']},
+  {given: '--from 3.6 --to 3.7.3', knows: ['v2-entries-in-3.7']},
+  {given: '--from 3.4.23 --to 3.5', knows: ['auth-status-in-3.4']},
+  {given: '--from 3.4.23 --to 3.6', knows: ['17009']},
+  {given: '--from 3.4 --to 3.5.0', knows: ['13196']},
+  {given: '--from 3.4 --to 3.5.2', knows: ['13766']},
+  {given: '--from 3.3 --to 3.4'},
+  {given: '--from 3.2 --to 3.3'},
+].map(withNewestPatches);
 
 const TABLE = join(ROOT, 'docs/upgrade-table.md');
 const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
