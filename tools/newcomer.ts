@@ -1,8 +1,7 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
 // empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the one
-// that installs the tarball those of the guides. The git URL names the last commit.
-// `--packed FOLDER` takes the tarball from there. Packing rewrites dist/, so it must not run beside the tests.
-import {exec} from 'node:child_process';
+// that installs the tarball those of the other pages (tools/docs/examples/).
+// The git URL names the last commit. `--packed FOLDER` takes the tarball from there. Packing rewrites dist/, so it must not run beside the tests.
 import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
@@ -10,12 +9,20 @@ import {pathToFileURL} from 'node:url';
 import {parseArgs} from 'node:util';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
-import {findRealBinaries} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
-import {type Mirror, startMirror} from '../deployment/binaries/testing/mirror.ts';
 import {shellWord} from '../reports/reproduce.ts';
-import type {Example} from './readme-examples.ts';
-import {differenceFrom, examplesIn} from './readme-examples.ts';
+import {useLocalMirror} from './docs/examples/local-mirror.ts';
+import {OMISSION} from './docs/examples/shown-output.ts';
+import {
+  differenceFrom,
+  execute,
+  makePageFolder,
+  needsBinary,
+  type PageStep,
+  type Step,
+  stepsOf,
+} from './docs/examples/steps.ts';
+import {manualPages} from './docs/generated.ts';
 import {runTool} from './run-tool.ts';
 import {ROOT} from './source-files.ts';
 
@@ -33,9 +40,6 @@ const SETTINGS: Readonly<Record<string, Setting>> = {
   24: {node: '24', npm: '11', from: 'tarball', type: 'module'},
 };
 const OLDEST_AND_NEWEST = '20,24';
-
-/** Their commands take about a minute, so only the installation from the tarball runs them. */
-const GUIDES = ['first-case', 'nightly', 'upgrade-guide'];
 
 const INSTALL = 'npm install --no-audit --no-fund';
 const TARBALL = `etcdsim-${CODE_VERSION}.tgz`;
@@ -60,14 +64,16 @@ export default defineCase('wrong', {members: 1}, async ({client}) => {
 `,
 };
 
-const passes = (command: string, firstLine?: string): Example => ({command, firstLine, exitCode: EXIT_OK});
-const fails = (command: string): Example => ({command, exitCode: EXIT_VIOLATION});
+const passes = (command: string, firstLine?: string): Step => ({
+  command,
+  exitCode: EXIT_OK,
+  outputs: firstLine === undefined ? [] : [[firstLine, OMISSION]],
+});
 
 /** They take long, and depend on no kind of project. So only the oldest Node runs them. */
-const OWN_ONCE: readonly Example[] = [
-  passes('npx etcdsim run swarm --seeds 1..4 --jobs 2'),
-  fails('npx etcdsim run healthy --seed 6 --plant stale-read --out defect'),
-  passes("grep -l '</html>' defect/*/index.html && grep -l '</html>' defect/*/run.html"),
+const OWN_ONCE: readonly Step[] = [
+  // The README's first example has written these pages.
+  passes("cd README/etcdsim-out && grep -l '</html>' */index.html && grep -l '</html>' */run.html"),
   passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
   passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
   passes(
@@ -75,10 +81,13 @@ const OWN_ONCE: readonly Example[] = [
     'NO PROBLEM FOUND…',
   ),
   passes("grep -l '</html>' change.html"),
+  passes(
+    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")' 2>&1 | grep -F 'passed. Nothing was tested'`,
+  ),
 ];
 
-/** What the README does not show. */
-const OWN: readonly Example[] = [
+/** What the manual does not show. */
+const OWN: readonly Step[] = [
   passes('npx etcdsim --version', CODE_VERSION),
   passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
   passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
@@ -89,10 +98,6 @@ const OWN: readonly Example[] = [
   passes(
     'npx etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\'',
   ),
-  // The README's `go test` needs a Go project, so Node stands in for it.
-  passes(
-    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")' 2>&1 | grep -F 'passed. Nothing was tested'`,
-  ),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
   passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),
@@ -100,26 +105,14 @@ const OWN: readonly Example[] = [
   passes('NODE_OPTIONS=--experimental-vm-modules npx jest --testTimeout 60000 examples/jest.test.mjs'),
 ];
 
-/** Has the release of the README's example, unless that binary is missing. No command may download from the internet. */
-async function useMirror(): Promise<Mirror> {
-  const mirror = await startMirror();
-  const folder = findRealBinaries().get('3.3.25');
-  if (folder !== undefined) await mirror.publish('3.3.25', {etcd: readFileSync(join(folder, 'etcd'))});
-  process.env['ETCDSIM_MIRROR'] = mirror.url;
-  process.env['no_proxy'] = [process.env['no_proxy'] ?? process.env['NO_PROXY'], '127.0.0.1'].filter(Boolean).join(',');
-  return mirror;
-}
-
-/** The README's example with a real binary, as a user other than root with an empty cache. Empty where that binary is missing, and may be. */
-function withRealBinary(): Example[] {
-  if (!findRealBinaries().has('3.3.25')) return [];
+/** The manual's example with a real binary, as a user other than root with an empty cache. Its failure must also replay. */
+function asOtherUser(step: Step): Step[] {
   const asUser = process.getuid?.() === 0 ? 'setpriv --reuid=65534 --regid=65534 --clear-groups ' : '';
-  const etcdsim = `XDG_CACHE_HOME="$PWD/own/cache" ${asUser}node node_modules/etcdsim/bin/etcdsim.js`;
-  const search = 'power-loss --members 1 --binary 3.3.25 --seeds 1..20 --max-failures 1 --jobs 1 --no-explain';
+  const etcdsim = `cd own && XDG_CACHE_HOME="$PWD/cache" ${asUser}node ../node_modules/etcdsim/bin/etcdsim.js`;
   return [
-    passes('mkdir -m 777 own'),
-    fails(`${etcdsim} run ${search} --out own/lost`),
-    passes(`${etcdsim} replay "$(ls own/lost/power-loss-*/run.json | head -n 1)" | grep ', as recorded'`),
+    passes('mkdir -p -m 777 own'),
+    {...step, command: step.command.replace('npx etcdsim', () => etcdsim)},
+    passes(`${etcdsim} replay "$(ls etcdsim-out/*/run.json | head -n 1)" | grep ', as recorded'`),
   ];
 }
 
@@ -131,18 +124,14 @@ interface Shell {
 }
 
 /** Runs a line in a shell; prints its output if it is not as expected. */
-function run(example: Example, {label, cwd, bin}: Shell): Promise<boolean> {
+async function run(step: Step, {label, cwd, bin}: Shell): Promise<boolean> {
   const startMs = performance.now();
-  const env = bin === undefined ? process.env : usersEnvironment(bin);
-  return new Promise((done) => {
-    exec(example.command, {cwd, env, maxBuffer: Number.POSITIVE_INFINITY}, (error, stdout, stderr) => {
-      const difference = differenceFrom(example, error === null ? 0 : (error.code ?? -1), stdout);
-      const seconds = ((performance.now() - startMs) / 1000).toFixed(0).padStart(3);
-      console.log(`${label}  ${difference === undefined ? 'ok    ' : 'FAILED'} ${seconds} s  ${example.command}`);
-      if (difference !== undefined) console.log(`${difference}\n${stdout}${stderr}`);
-      done(difference === undefined);
-    });
-  });
+  const result = await execute(step.command, cwd, bin === undefined ? process.env : usersEnvironment(bin));
+  const difference = differenceFrom(step, result);
+  const seconds = ((performance.now() - startMs) / 1000).toFixed(0).padStart(3);
+  console.log(`${label}  ${difference === undefined ? 'ok    ' : 'FAILED'} ${seconds} s  ${step.command}`);
+  if (difference !== undefined) console.log(`${difference}\nIt has printed:\n${result.stdout}${result.stderr}`);
+  return difference === undefined;
 }
 
 /** Without what `npm run` added for this checkout: the user must not find its Node or its tools. */
@@ -162,7 +151,8 @@ function nodePackage(): string {
 async function trySetting(
   {node, npm, from, type}: Setting,
   folder: string,
-  once: readonly Example[],
+  once: readonly Step[],
+  ofPages: readonly PageStep[],
 ): Promise<boolean> {
   const label = `Node ${node}, npm ${npm}, ${from}, ${type ?? 'no type'}`;
   const [runtime, cwd] = [join(folder, `node-${node}`), join(folder, `project-${node}`)];
@@ -188,24 +178,11 @@ async function trySetting(
   for (const [name, text] of Object.entries(FILES)) writeFileSync(join(cwd, name), text);
   cpSync(join(cwd, 'node_modules/etcdsim/docs/examples'), join(cwd, 'examples'), {recursive: true});
   let isOk = true;
-  for (const example of [...once, ...OWN]) isOk = (await run(example, shell)) && isOk;
-  for (const guide of from === 'tarball' ? GUIDES : []) isOk = (await followGuide(guide, shell)) && isOk;
-  return isOk;
-}
-
-/** Without commands that need a binary: withRealBinary() runs the same command where there is one. */
-function guideExamples(name: string): Example[] {
-  const examples = examplesIn(readFileSync(join(ROOT, `docs/${name}.md`), 'utf8'));
-  if (examples.length === 0) throw new InputError(`docs/${name}.md has no line that begins with \`$ npx etcdsim\``);
-  return examples.filter(({command}) => !command.includes('--binary'));
-}
-
-/** Runs the commands of a guide in a new folder, which contains the files that the reader is told to save. */
-async function followGuide(name: string, shell: Shell): Promise<boolean> {
-  const cwd = join(shell.cwd, name);
-  cpSync(join(shell.cwd, 'examples/first-case'), cwd, {recursive: true});
-  let isOk = true;
-  for (const example of guideExamples(name)) isOk = (await run(example, {...shell, cwd})) && isOk;
+  for (const path of new Set(ofPages.map((step) => step.path))) {
+    const inFolder = {...shell, cwd: makePageFolder(cwd, path)};
+    for (const step of ofPages.filter((one) => one.path === path)) isOk = (await run(step, inFolder)) && isOk;
+  }
+  for (const step of [...once, ...OWN]) isOk = (await run(step, shell)) && isOk;
   return isOk;
 }
 
@@ -217,22 +194,26 @@ await runTool('newcomer', async () => {
       throw new InputError(`--node: '${major}' is not one of ${Object.keys(SETTINGS).join(', ')}`);
     return setting;
   });
-  const readme = examplesIn(readFileSync(join(ROOT, 'README.md'), 'utf8'));
-  if (readme.length === 0) throw new InputError('README.md has no line that begins with `$ npx etcdsim`');
+  const steps = stepsOf(manualPages());
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-newcomer-'));
   // Some commands run as another user.
   chmodSync(folder, 0o755);
-  const mirror = await useMirror();
+  const mirror = await useLocalMirror();
   try {
     const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
     if (values.packed !== undefined) cpSync(join(values.packed, TARBALL), join(folder, TARBALL));
     else if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
-    // The upgrade guide begins with the README's slowest command.
-    const quick = readme.filter(({command}) => !guideExamples('upgrade-guide').some((one) => one.command === command));
-    const once = [...quick, ...OWN_ONCE, ...withRealBinary()];
+    const withBinary = steps.filter(needsBinary);
+    if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
+    const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
     const oldest = Math.min(...settings.map(({node}) => Number.parseInt(node, 10)));
     const results = await Promise.all(
-      settings.map((setting) => trySetting(setting, folder, Number.parseInt(setting.node, 10) === oldest ? once : [])),
+      settings.map((setting) => {
+        const isOldest = Number.parseInt(setting.node, 10) === oldest;
+        const isOwn = ({path}: PageStep): boolean => (path === 'README.md' ? isOldest : setting.from === 'tarball');
+        const ofPages = steps.filter((step) => isOwn(step) && !needsBinary(step));
+        return trySetting(setting, folder, isOldest ? once : [], ofPages);
+      }),
     );
     return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {

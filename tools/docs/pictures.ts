@@ -1,19 +1,15 @@
-// tools/docs/pictures.ts: `npm run pictures [-- NAME…]`: makes the screenshots of the manual. Each shows the page that a
-// command of the README or of a guide writes.
-import {spawnSync} from 'node:child_process';
-import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
-import {tmpdir} from 'node:os';
+// tools/docs/pictures.ts: the screenshots of the manual. Each shows the page that an example of the README or of a guide writes.
+import {existsSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {chromium} from 'playwright-core';
-import {InputError} from '../../base/input-error.ts';
 import {findChromium} from '../../base/testing/outside.ts';
-import {EXIT_OK, EXIT_VIOLATION} from '../../cli/exit-code.ts';
-import {nameIn} from '../../cli/program-name.ts';
-import {examplesIn} from '../readme-examples.ts';
-import {runTool} from '../run-tool.ts';
-import {ROOT} from '../source-files.ts';
+import {EXIT_VIOLATION} from '../../cli/exit-code.ts';
+import {ROOT, type SourceFile} from '../source-files.ts';
+import {commandsIn} from './examples/page-commands.ts';
+import {exitCodeOf} from './examples/shown-output.ts';
+import type {PageStep} from './examples/steps.ts';
 
-interface Picture {
+export interface Picture {
   readonly name: string;
   /** The page of the manual whose first failing command writes `page`. */
   readonly shownIn: string;
@@ -28,38 +24,31 @@ const PICTURES: readonly Picture[] = [
 ];
 const WIDTH = 1200;
 
-/** Runs the command in an empty folder, and returns its page as a user of the installed package would see it. */
-function pageOf({shownIn, page}: Picture): string {
-  const examples = examplesIn(readFileSync(join(ROOT, shownIn), 'utf8'));
-  const {command = ''} = examples.find(({exitCode}) => exitCode === EXIT_VIOLATION) ?? {};
-  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-pictures-'));
-  try {
-    const program = nameIn({checkout: ROOT, folder, env: process.env});
-    const {status, stderr} = spawnSync(command.replace('npx etcdsim', program), {cwd: folder, shell: true});
-    if (status !== EXIT_VIOLATION) throw new Error(`${command}: exit code ${status}\n${stderr}`);
-    return readFileSync(join(folder, page), 'utf8').replaceAll(program, 'npx etcdsim');
-  } finally {
-    rmSync(folder, {recursive: true, force: true});
-  }
-}
+/** The pictures of these pages that must be taken right after this step, because a later one can overwrite their file. */
+export const picturesOf = (step: PageStep, pages: readonly SourceFile[]): Picture[] =>
+  PICTURES.filter(({shownIn}) => {
+    const commands = pages.filter(({path}) => path === shownIn).flatMap(commandsIn);
+    return commands.find(({shown = []}) => exitCodeOf(shown) === EXIT_VIOLATION)?.command === step.command;
+  });
 
-await runTool('pictures', async () => {
-  const names = process.argv.slice(2);
-  const unknown = names.find((name) => !PICTURES.some((picture) => picture.name === name));
-  if (unknown !== undefined) throw new InputError(`${unknown}: use ${PICTURES.map(({name}) => name).join(', ')}`);
+/** Returns why there is no picture, if so. `asInstalled` gives the commands in the page the name that users see. */
+export async function takePicture(
+  {name, page, height}: Picture,
+  folder: string,
+  asInstalled: (html: string) => string,
+): Promise<string | undefined> {
+  const path = `docs/pictures/${name}.png`;
+  if (!existsSync(join(folder, page))) return `${path} is unchanged, because the command has not written ${page}`;
   const executablePath = findChromium();
-  if (executablePath === undefined) throw new InputError('install Chromium first');
+  if (executablePath === undefined) return `${path} is unchanged, because Chromium is missing`;
   const browser = await chromium.launch({executablePath});
   try {
-    for (const picture of PICTURES.filter(({name}) => names.length === 0 || names.includes(name))) {
-      const tab = await browser.newPage({viewport: {width: WIDTH, height: picture.height}, reducedMotion: 'reduce'});
-      await tab.setContent(pageOf(picture));
-      const path = `docs/pictures/${picture.name}.png`;
-      await tab.screenshot({path: join(ROOT, path)});
-      console.log(`wrote ${path}`);
-    }
+    const tab = await browser.newPage({viewport: {width: WIDTH, height}, reducedMotion: 'reduce'});
+    await tab.setContent(asInstalled(readFileSync(join(folder, page), 'utf8')));
+    await tab.screenshot({path: join(ROOT, path)});
+    console.log(`wrote ${path}`);
+    return undefined;
   } finally {
     await browser.close();
   }
-  return EXIT_OK;
-});
+}

@@ -1,0 +1,111 @@
+// tools/docs/examples/other-commands.ts: what tests each command of the README and the guides that has no output to compare.
+// It is executed with the inputs that are given here, or it has a reason why not. examples.test.ts demands an entry for each,
+// and parses all of them.
+import {EXIT_OK, EXIT_UNKNOWN} from '../../../cli/exit-code.ts';
+import {shellWord} from '../../../reports/reproduce.ts';
+import type {PageCommand} from './page-commands.ts';
+
+export type Treatment =
+  | {
+      readonly kind: 'executed';
+      /** The command of the page, with what it needs before and around it. */
+      readonly script: (command: string) => string;
+      readonly exitCode: number;
+      /** Written like an output in a page. */
+      readonly shown: readonly string[];
+    }
+  | {readonly kind: 'not-executed'; readonly reason: string};
+
+const notExecuted = (reason: string): Treatment => ({kind: 'not-executed', reason});
+
+const executed = (script: (command: string) => string, line: string, exitCode = EXIT_OK): Treatment => ({
+  kind: 'executed',
+  script,
+  exitCode,
+  shown: ['…', line, '…'],
+});
+
+const after =
+  (...setup: readonly string[]) =>
+  (command: string): string =>
+    [...setup, command].join(' && ');
+
+const LOG_LINE = shellWord(
+  '{"level":"fatal","msg":"failed to start","error":"membership: too many learner members in cluster"}',
+);
+const POD_LOGS = 'kube-system_etcd-0';
+const FINDS_THE_BUG = '1. … 19557: …';
+
+/** Three directories of a healthy simulated cluster, a backup, and a unit for each member. */
+const MEMBERS = [
+  'npx etcdsim run healthy --seed 1 --members 3 --out healthy >/dev/null',
+  `for m in m1 m2 m3; do npx etcdsim data-dir export healthy/healthy-1/run.json $m/etcd --member $m >/dev/null && tar -C $m -czf $m.tar.gz etcd && printf '[Service]\\nExecStart=/usr/bin/etcd --name %s --data-dir /var/lib/etcd\\n' $m >$m/etcd.service; done`,
+  'cp m1/etcd/member/snap/db backup.db',
+];
+
+/** As the command of `serve`, which then says that no client has sent a request. */
+const whileServed = (command: string): string => `npx etcdsim serve -- sh -c ${shellWord(`${command} --silent`)}`;
+
+/** A `go` whose test only asks for the version, and so tests nothing. */
+const GO = [
+  'mkdir stand-ins',
+  `printf '%s\\n' '#!/bin/sh' 'curl --silent "\${ETCDCTL_ENDPOINTS%%,*}/version"' >stand-ins/go`,
+  'chmod +x stand-ins/go',
+  'export PATH="$PWD/stand-ins:$PATH"',
+];
+
+const OF_PULL_REQUEST = 'it needs a failed campaign on two builds of etcd, which takes minutes';
+const OF_OWN_CLUSTER = 'it needs the manifest and the data of a cluster, and tries upgrades for minutes';
+
+/** By page, and by how the command begins. The first entry that fits applies. */
+export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Treatment>>>> = {
+  'README.md': {
+    'npm install && npm start': notExecuted('.ci/run does that, with `npm ci`'),
+    'npm test': notExecuted('.ci/run does that'),
+    'npm install --save-dev git+': notExecuted('its URL is a placeholder; newcomer installs from the URL of the clone'),
+  },
+  'docs/pull-requests.md': {
+    'npx etcdsim pull-request': notExecuted(
+      'it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it',
+    ),
+    'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
+    'npx etcdsim run --plan': notExecuted(OF_PULL_REQUEST),
+  },
+  'docs/upgrade-guide.md': {
+    'npx etcdsim upgrade --to 3.6.18 --config': notExecuted(OF_OWN_CLUSTER),
+  },
+  'docs/diagnose.md': {
+    journalctl: executed(after(`journalctl() { echo ${LOG_LINE}; }`), FINDS_THE_BUG),
+    kubectl: executed(after(`kubectl() { echo ${LOG_LINE}; }`), '…3.5.16…'),
+    'npx etcdsim diagnose m1.log': executed(
+      (command) =>
+        after(
+          `echo ${LOG_LINE} >m1.log`,
+          'gzip <m1.log >m2.log.gz',
+          `mkdir ${POD_LOGS} && cp m1.log ${POD_LOGS}/0.log`,
+        )(command.replace('/var/log/pods/', '')),
+      FINDS_THE_BUG,
+    ),
+    'npx etcdsim diagnose --reproduce': notExecuted('it downloads 3.6.18, which the local mirror does not have'),
+  },
+  'docs/recover.md': {
+    'tar -C /var/lib': notExecuted('it reads the data of this machine; the next command gets such archives'),
+    'npx etcdsim recover': executed(after(...MEMBERS), 'NOTHING IS LOST…'),
+  },
+  'docs/serve.md': {
+    'npx etcdsim serve': executed((command) => `${after(...GO)(command)} 2>&1`, '…Nothing was tested…', EXIT_UNKNOWN),
+    'npx etcdsim explain': notExecuted('it needs the failure of a client in real time, which does not repeat'),
+    'curl "$ETCDSIM_API/command"': executed(whileServed, '…"result":…', EXIT_UNKNOWN),
+    'curl "$ETCDSIM_API/status"': executed(whileServed, '…"members":…', EXIT_UNKNOWN),
+  },
+  'docs/programs.md': {
+    'cp -r node_modules': notExecuted('it only prepares the next command'),
+    'CGO_ENABLED=0 go test': notExecuted(
+      'it takes long; cli/run/go-program.long.test.ts finds the failure of that test',
+    ),
+    'npx etcdsim run clients': notExecuted("it needs the reader's server; cli/run/go-service.long.test.ts runs one"),
+  },
+};
+
+export const treatmentOf = ({path, command}: PageCommand): Treatment | undefined =>
+  Object.entries(OTHER_COMMANDS[path] ?? {}).find(([beginning]) => command.startsWith(beginning))?.[1];
