@@ -10,7 +10,7 @@ import {fileURLToPath} from 'node:url';
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 if (!existsSync(join(root, 'cli', 'main.ts'))) {
-  await import('../dist/main.js');
+  await (await import('../dist/main.js')).ended;
 } else if (!existsSync(join(root, 'node_modules', 'commander'))) {
   fail(`run 'npm ci' in ${root} first`);
 } else if (!process.features.typescript) {
@@ -22,7 +22,7 @@ if (!existsSync(join(root, 'cli', 'main.ts'))) {
   process.env.NODE_COMPILE_CACHE ??= join(root, 'node_modules', '.cache', 'etcdsim');
   module.enableCompileCache(process.env.NODE_COMPILE_CACHE);
   const {load} = await import('./checkout.js');
-  await load(new URL('../cli/main.ts', import.meta.url).href);
+  await (await load(new URL('../cli/main.ts', import.meta.url).href)).ended;
 }
 
 /** @param {string} message */

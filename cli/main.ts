@@ -36,10 +36,11 @@ process.on('uncaughtException', (error) => {
   process.exit();
 });
 
-try {
+async function main(): Promise<void> {
   await makeProgram()
     .hook('preAction', (_program, command) => showBusy(`etcdsim ${command.name()}: still running`))
     .parseAsync();
-} catch (error) {
-  fail(error);
 }
+
+/** bin/etcdsim.js waits for it, so a command that never finishes cannot exit with 0. The bundle cannot wait at its top level. */
+export const ended: Promise<void> = main().catch(fail);

@@ -1,4 +1,5 @@
 // base/host/pool-worker.ts: the side of a thread or process of pool.ts: answers one input after the other until its parent ends it.
+import {channel} from 'node:diagnostics_channel';
 import {parentPort, workerData} from 'node:worker_threads';
 import {showEventsIn} from '../current-event.ts';
 import {InputError} from '../input-error.ts';
@@ -17,6 +18,9 @@ export function serve<Input, Output>(work: (input: Input) => Output | Promise<Ou
       // Everything else ends the thread; the pool reports it and starts another one.
       if (!(error instanceof InputError)) throw error;
       return {kind: 'invalid', message: error.message};
+    } finally {
+      // Now bin/load-bundle.js can keep the compiled code; after the answer, this thread may be ended.
+      channel('etcdsim:answer').publish(undefined);
     }
   };
   const port = parentPort;

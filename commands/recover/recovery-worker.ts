@@ -40,5 +40,7 @@ async function resultOf(job: RecoveryJob): Promise<RecoveryResult & Pick<Rehears
   }
 }
 
-const result = await resultOf((await json(process.stdin)) as RecoveryJob);
-process.stdout.write(JSON.stringify(result), () => process.exit());
+void json(process.stdin).then(async (job) => {
+  const result = await resultOf(job as RecoveryJob);
+  process.stdout.write(JSON.stringify(result), () => process.exit());
+});

@@ -19,5 +19,7 @@ async function resultOf(job: RehearsalJob): Promise<RehearsalResult> {
   }
 }
 
-const result = await resultOf((await json(process.stdin)) as RehearsalJob);
-process.stdout.write(JSON.stringify(result), () => process.exit());
+void json(process.stdin).then(async (job) => {
+  const result = await resultOf(job as RehearsalJob);
+  process.stdout.write(JSON.stringify(result), () => process.exit());
+});

@@ -1,0 +1,47 @@
+// bin/load-bundle.js, with a bundle of one line.
+import {execFileSync} from 'node:child_process';
+import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, test} from 'vitest';
+
+const LOADER = new URL('../bin/load-bundle.js', import.meta.url);
+
+/** A bundle that has been started once. */
+function started() {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
+  const path = join(folder, 'bundle.cjs');
+  const write = (word: string) =>
+    writeFileSync(path, `exports.main = async () => (await lentImport('node:path')).basename('/${word}');`);
+  const code = `import {loadBundle} from '${LOADER}'; process.stdout.write(await loadBundle(process.argv[1], 'main'));`;
+  const start = () => execFileSync(process.execPath, ['--input-type=module', '-e', code, path], {encoding: 'utf8'});
+  write('old');
+  expect(start()).toBe('old');
+  return {write, start, cache: join(folder, readdirSync(folder).find((name) => name.endsWith('.cache')) ?? 'missing')};
+}
+
+test('the second start uses the cache of the first', () => {
+  const {start, cache} = started();
+  const {ino} = statSync(cache);
+  expect([start(), statSync(cache).ino]).toEqual(['old', ino]);
+});
+
+test('other code of the same length is not taken from the cache', () => {
+  const {write, start} = started();
+  write('new');
+  expect(start()).toBe('new');
+});
+
+test.each([0, 100])('a cache that is cut to %i bytes is written again', (size) => {
+  const {start, cache} = started();
+  writeFileSync(cache, readFileSync(cache).subarray(0, size));
+  expect(start()).toBe('old');
+  expect(statSync(cache).size).toBeGreaterThan(size);
+});
+
+test('a cache that cannot be written does not matter', () => {
+  const {start, cache} = started();
+  rmSync(cache);
+  mkdirSync(cache);
+  expect(start()).toBe('old');
+});
