@@ -1,9 +1,12 @@
 // vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs *.long.test.ts: tests that take
 // many seconds, replace modules with vi.mock(), or need something from outside (base/testing/outside.ts).
+import {existsSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 
 const LONG = '**/*.long.test.ts';
+/** The copy of a mutant has no tools/. */
+const BUNDLER = fileURLToPath(new URL('tools/bundle-checkout.ts', import.meta.url));
 
 const propertySeed = Number(process.env['ETCDSIM_TEST_SEED'] ?? 1);
 if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be a whole number, such as 2');
@@ -27,7 +30,16 @@ export default defineConfig({
         },
       },
       // Some take a minute, and several times as long on a busy machine.
-      {extends: true, test: {name: 'long', include: [LONG], testTimeout: 600_000, hookTimeout: 600_000}},
+      {
+        extends: true,
+        test: {
+          name: 'long',
+          include: [LONG],
+          globalSetup: [BUNDLER].filter(existsSync),
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
+        },
+      },
     ],
     maxWorkers: 2,
     setupFiles: ['base/testing/setup.ts'],

@@ -1,7 +1,10 @@
 // bin/checkout.js: loads a program of a checkout. Node would search the disk for each of thousands of imports, and read package.json for it: a third
 // of the start of each thread. An installed package is bundled, and does not have this file.
 import module from 'node:module';
+import {pathToFileURL} from 'node:url';
 import {isMainThread} from 'node:worker_threads';
+import {BUNDLE, bundledPrograms} from './checkout-bundle.js';
+import {loadBundle} from './load-bundle.js';
 
 /** In older versions, module.registerHooks changes how CommonJS loads. */
 const HOOKS_FROM = 25;
@@ -11,6 +14,8 @@ export function load(url) {
   // Only what the program imports by itself: the files of users are found as always.
   const own = new Set([url]);
   if (Number.parseInt(process.versions.node, 10) >= HOOKS_FROM) {
+    // Only in tests: elsewhere, stack traces and debuggers should show the sources.
+    if (process.env.VITEST !== undefined) useBundleFor(url);
     module.registerHooks({
       resolve(name, context, next) {
         if (!name.startsWith('.') || !name.endsWith('.ts') || !own.has(context.parentURL)) return next(name, context);
@@ -21,6 +26,26 @@ export function load(url) {
     });
   }
   return import(url);
+}
+
+/**
+ * If the bundle has this program, all its programs are taken from there. A case then gets the library of the code that runs it.
+ * @param {string} url
+ */
+function useBundleFor(url) {
+  const names = new Map(
+    Object.entries(bundledPrograms() ?? {}).map(([name, path]) => [pathToFileURL(path).href, name]),
+  );
+  if (!names.has(url)) return;
+  module.registerHooks({
+    load(imported, context, next) {
+      const name = names.get(imported);
+      if (name === undefined) return next(imported, context);
+      const source = `import {loadBundle} from ${JSON.stringify(new URL('load-bundle.js', import.meta.url))};
+        export const {${Object.keys(loadBundle(BUNDLE, name))}} = loadBundle(${JSON.stringify(BUNDLE)}, '${name}');`;
+      return {format: 'module', source, shortCircuit: true};
+    },
+  });
 }
 
 // As the program of a thread (base/host/pool.ts).
