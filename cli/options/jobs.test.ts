@@ -1,6 +1,6 @@
 // `--jobs` has the forms of vitest and Playwright.
 import {afterEach, expect, test, vi} from 'vitest';
-import {parseJobs} from './jobs.ts';
+import {parseJobs, threadsForRuns} from './jobs.ts';
 
 test.each([
   [undefined, 6],
@@ -26,4 +26,15 @@ test('ETCDSIM_CORES is the number of cores', () => {
   expect(parseJobs('50%')).toBe(3);
   vi.stubEnv('ETCDSIM_CORES', 'all');
   expect(() => parseJobs('auto')).toThrow('ETCDSIM_CORES=all: write a whole number');
+});
+
+test.each([
+  [10, 2, 2, 1],
+  [11, 2, 2, 2],
+  [80, 16, 16, 8],
+  [80, 3, 16, 3],
+  [1, 1, 1, 1],
+  [Number.POSITIVE_INFINITY, 16, 16, 16],
+])('%d short runs, with memory for %d threads on %d cores, get %d', (count, most, cores, threadCount) => {
+  expect(threadsForRuns(count, most, cores)).toBe(threadCount);
 });

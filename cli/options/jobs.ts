@@ -16,3 +16,12 @@ export function parseJobs(text = 'auto', auto = threadsOfMachine(), cores = core
     `--jobs ${text}: takes a whole number from 1 to ${JOBS_MAX}, a part of the cores such as 50%, or auto`,
   );
 }
+
+/** For about this many short runs, V8 compiles as long as a thread simulates, on another core. */
+const RUNS_WHILE_COMPILING = 10;
+
+/** What `auto` means for this many short runs of the model. Each thread compiles the code again, so for few runs, more threads would only wait for cores. */
+export function threadsForRuns(count: number, most = threadsOfMachine(), cores = coreCount()): number {
+  const half = Math.ceil(cores / 2);
+  return count <= half * RUNS_WHILE_COMPILING ? Math.min(half, most) : most;
+}

@@ -38,7 +38,7 @@ import {requireRunnable} from '../../scenarios/runnable.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
-import {parseJobs} from '../options/jobs.ts';
+import {parseJobs, threadsForRuns} from '../options/jobs.ts';
 import {overridesOf, releaseOverride, viewOverride} from '../options/plan-options.ts';
 import {inPlaceOf, type ProgramGiven, programOverrides, requireBinaryFor} from '../options/program-option.ts';
 import type {PathGiven} from '../options/release-path.ts';
@@ -322,8 +322,10 @@ async function runAll(
 ): Promise<number> {
   const {scenarios, words} = named;
   const engine = engineOf({overrides});
+  const isShort = engine.view === 'inside' && (given.for ?? given.plan) === undefined && !words.some(isCasePath);
+  const shortCount = isShort ? scenarios.length * (range.last - range.first + 1) : Number.POSITIVE_INFINITY;
   // Real members that wait for a core or a disk miss their timeouts.
-  const threadCount = parseJobs(given.jobs, engine.clock === 'real' ? 1 : undefined);
+  const threadCount = parseJobs(given.jobs, engine.clock === 'real' ? 1 : threadsForRuns(shortCount));
   const limits = limitsOf(given);
   const isOne = range.first === range.last && scenarios.length === 1;
   const isGuided = given.guided === true;
