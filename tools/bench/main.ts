@@ -3,6 +3,7 @@
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
 // So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and experiments and recover, which need --binary PATH.
+// So does installed, which takes --node PATH, and --against FOLDER with another installed etcdsim.
 
 import {execFileSync} from 'node:child_process';
 import {existsSync} from 'node:fs';
@@ -21,6 +22,7 @@ import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
 import {experimentBenches} from './experiments.ts';
 import type {Figure} from './figure.ts';
+import {installedBenches} from './installed.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
 import {runRaftBench} from './raft.ts';
@@ -157,6 +159,8 @@ async function main(): Promise<void> {
       etcd: {type: 'string'},
       binary: {type: 'string'},
       releases: {type: 'string'},
+      node: {type: 'string', default: process.execPath},
+      against: {type: 'string'},
     },
   });
   const shared = join(sharedFolder(), 'data');
@@ -191,7 +195,9 @@ async function main(): Promise<void> {
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
   const ofReleases =
     values.only === 'release-costs' ? releaseCosts(must(values.releases, 'add --releases FOLDER')) : [];
-  const figures = [...ratios, ...ofBinary, ...ofUpgrade, ...ofReleases, ...others];
+  const {node, against, quick: isQuick} = values;
+  const ofPackage = values.only === 'installed' ? installedBenches({node, against, isQuick}) : [];
+  const figures = [...ratios, ...ofPackage, ...ofBinary, ...ofUpgrade, ...ofReleases, ...others];
   if (values.json) console.log(JSON.stringify({node: process.version, figures}));
   else {
     const rows = figures.map(({name, value, unit, goal, better}) => [
