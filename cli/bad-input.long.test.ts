@@ -105,7 +105,7 @@ test.each([
   [['run', 'healthy', '--max-failures', '3'], '--max-failures needs a number of seeds or a time limit'],
   [['run', 'healthy', '--accept', file('hashes.txt', '')], '--accept takes more than one seed'],
   [['run', 'healthy', '--seed', '1', '--guided'], '--guided takes more than one seed'],
-  [['run', OLD_CASE, '--seeds', '1..4', '--guided'], 'not cases, plan files or --etcd'],
+  [['run', OLD_CASE, '--seeds', '1..4', '--guided'], 'not cases, plan files or --real-time'],
   [restoring({release: '3.6.14', bumpRevision: 9}), 'set both bumpRevision and markCompacted, or neither'],
   [restoring({release: '3.4.20', bumpRevision: 9, markCompacted: true}), 'etcd 3.4.20 has no --bump-revision'],
   [

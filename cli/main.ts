@@ -1,10 +1,11 @@
 // cli/main.ts: starts the command line (program.ts). Exit codes are in exit-code.ts. A user's mistake gets one line and exit code 2, a
 // mistake of etcdsim one line, a file with the stack trace, and exit code 4.
-import {CommanderError} from 'commander';
+import {type Command, CommanderError} from 'commander';
 import {InputError} from '../base/input-error.ts';
 import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
+import {asTyped} from './options/old-names.ts';
 import {withoutUserCommand} from './options/user-words.ts';
 import {showBusy} from './output/busy.ts';
 import {makeProgram} from './program.ts';
@@ -12,11 +13,14 @@ import {withProgramName} from './program-name.ts';
 
 process.argv = withoutPasswords(withoutUserCommand(process.argv));
 
+let running: Command | undefined;
+
 /** Reports what ended the command, and sets the exit code. */
 function fail(error: unknown): void {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT_INPUT;
   else if (error instanceof InputError) {
-    console.error(`etcdsim: ${withProgramName(error.message)}`);
+    const message = running === undefined ? error.message : asTyped(error.message, running, process.argv);
+    console.error(`etcdsim: ${withProgramName(message)}`);
     process.exitCode = EXIT_INPUT;
   } else {
     for (const line of failureLines(error, process.argv.slice(1))) console.error(line);
@@ -38,7 +42,10 @@ process.on('uncaughtException', (error) => {
 
 async function main(): Promise<void> {
   await makeProgram()
-    .hook('preAction', (_program, command) => showBusy(`etcdsim ${command.name()}: still running`))
+    .hook('preAction', (_program, command) => {
+      running = command;
+      showBusy(`etcdsim ${command.name()}: still running`);
+    })
     .parseAsync();
 }
 

@@ -9,9 +9,18 @@ import {addCases} from './case/case-program.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir/data-dir-program.ts';
 import {addDiagnose} from './diagnose/diagnose-program.ts';
+import {addShortHelp} from './help.ts';
 import {addKnownBugs} from './known-bugs/known-bugs-program.ts';
 import {FORMATS, MODELS} from './options/check-names.ts';
-import {binaryOption, hiddenOption, jobsOption, listedOption, pathOptions} from './options/options.ts';
+import {
+  addRealTime,
+  binaryOption,
+  hiddenOption,
+  jobsOption,
+  listedOption,
+  pathOptions,
+  seedsOption,
+} from './options/options.ts';
 import {addVerbose} from './output/verbose.ts';
 import {withProgramName} from './program-name.ts';
 import {addPullRequest} from './pull-request/pull-request-program.ts';
@@ -21,11 +30,7 @@ import {addRun} from './run/run-program.ts';
 import {recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
 import {addServe} from './serve/serve-program.ts';
-import {addShortHelp} from './short-help.ts';
 import {addUpgrade} from './upgrade/upgrade-program.ts';
-
-const EXIT_CODES = `
-Exit codes: 0 ok, 1 violation, 2 invalid usage or input, 3 unknown (a check has no result), 4 error (etcdsim itself failed)`;
 
 /** Aliases are only for old scripts, and the empty default of a repeatable option is not the real default. */
 const SHORTER_HELP: Partial<Help> = {
@@ -54,7 +59,6 @@ export function makeProgram(): Command {
   const program = new Command('etcdsim')
     .description('A deterministic cluster simulator and correctness tester for etcd.')
     .version(CODE_VERSION)
-    .addHelpText('after', EXIT_CODES)
     .showHelpAfterError('(see --help)')
     .configureHelp(SHORTER_HELP)
     .exitOverride()
@@ -90,10 +94,6 @@ export function makeProgram(): Command {
   addPorts(program);
   for (const command of program.commands.flatMap((one) => [one, ...one.commands]))
     if (['run', 'campaign', 'pull-request', 'merge', 'serve', 'bisect'].includes(command.name())) addVerbose(command);
-  for (const command of program.commands) {
-    const group = Object.keys(GROUPS).find((heading) => GROUPS[heading]?.includes(command.name()));
-    if (group !== undefined) command.helpGroup(group);
-  }
   addShortHelp(program);
   return program;
 }
@@ -124,15 +124,6 @@ function addFilesOfRecords(program: Command): void {
   }
 }
 
-/** Headings of the help. */
-const GROUPS: Readonly<Record<string, readonly string[]>> = {
-  'Get started:': ['demo', 'init', 'new'],
-  'Test etcd:': ['run', 'campaign', 'pull-request', 'worker', 'upgrade', 'scenarios', 'known-bugs', 'bisect'],
-  'Test your program:': ['serve'],
-  'Understand a run:': ['replay', 'explain', 'bug-report', 'logs', 'report'],
-  'Real etcd:': ['diagnose', 'recover', 'check', 'data-dir'],
-};
-
 function addDemo(program: Command): void {
   program
     .command('demo')
@@ -152,13 +143,13 @@ function addCompletion(program: Command): void {
 }
 
 function addDiskFaults(program: Command): void {
-  program
-    .command('disk-faults', {hidden: true})
+  const command = program
+    .command('disk-faults')
     .description('what a member does when its disk fails: a table of files, failures and phases (docs/disk-faults.md)')
-    .option('--release <x.y.z>', 'etcd release to simulate (default: that of --etcd, or 3.5.16)')
+    .option('--release <x.y.z>', 'etcd release to simulate (default: that of --real-time, or the newest)')
     .addOption(listedOption('--only <text>', 'only parts with this text in their name, as in WAL', DISK_PARTS))
-    .addOption(jobsOption('all cores, or 1 with --etcd'))
-    .option('--etcd <release=path>', 'a real binary, which starts on the same damaged files')
+    .addOption(jobsOption('all cores, or 1 with --real-time'));
+  addRealTime(command, 'this etcd starts on the same damaged files, in real time')
     .addOption(hiddenOption('--write', 'write docs/disk-faults.md'))
     .addHelpText('after', '\nExample: etcdsim disk-faults --only snapshots')
     .action(exits(async (given) => (await import('./run/disk-faults.ts')).diskFaultsCommand(given)));
@@ -265,19 +256,19 @@ function addCheck(program: Command): void {
 }
 
 function addCompare(program: Command): void {
-  program
-    .command('compare', {hidden: true})
+  const command = program
+    .command('compare')
     .description('send the same requests to a real etcd and a simulated cluster; report differences')
     .optionsGroup('Clusters:')
-    .addOption(binaryOption('an etcd to run on the virtual clock, and that of the minor before for upgrades'))
-    .option('--etcd <path>', 'an etcd to run in real time: a binary, or a folder with one')
+    .addOption(binaryOption('an etcd to run on the virtual clock, and that of the minor before for upgrades'));
+  addRealTime(command, 'an etcd to run in real time; its path alone is enough')
     .option('--release <x.y.z>', 'etcd release to simulate (default: that of the binary)')
     .option('--members <1|3>', 'number of members of each cluster', '1')
     .option('--older <path>', 'an etcd binary of the minor before: some sequences start with it and upgrade')
     .addOption(new Option('--self', 'compare two real clusters, to see what may differ').hideHelp())
     .optionsGroup('Sequences:')
     .option('--seed <n>', 'seed of the sequence (default: random, and printed)')
-    .option('--seeds <a..b>', 'run several sequences, as in 1..20; one number is that seed alone')
+    .addOption(seedsOption('each is a sequence'))
     .option('--ops <n>', 'number of operations in a sequence', '2000')
     .addOption(
       listedOption('--setting <name>', 'flags and kind of the sequence', SETTING_NAMES, 'default: chosen by the seed'),
@@ -289,8 +280,12 @@ function addCompare(program: Command): void {
     .option('--no-shrink', 'do not search for the smallest sequence with a difference')
     .option('--rules', 'print what is not compared, and why')
     .option('--json', 'print one JSON document')
-    .addHelpText('after', '\nExample: etcdsim compare --etcd ~/.cache/real-etcd/3.5.16 --members 3 --seed 7 --ops 500')
-    .action(exits(async (given) => (await import('./compare/compare-command.ts')).compareCommand(given)));
+    .addHelpText('after', '\nExample: etcdsim compare --binary 3.7.5 --members 3 --seed 7 --ops 500')
+    .action(
+      exits(async (given) =>
+        (await import('./compare/compare-command.ts')).compareCommand({...given, etcd: given.etcd.at(-1)}),
+      ),
+    );
 }
 
 function addReport(program: Command): void {

@@ -1,5 +1,5 @@
 // history/counted-difference.ts: a difference from the model does not change the verdict of a run. To shrink, compare
-// or bisect one, the engine names it (`--fail-on-difference`), and then it is a violation like any other.
+// or bisect one, the engine names it (`--fail-on difference`), and then it is a violation like any other.
 import type {Finding} from './findings/finding.ts';
 import {differenceOverride} from './overrides.ts';
 import type {RunRecord} from './run-record.ts';

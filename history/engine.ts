@@ -152,7 +152,7 @@ export const namedReleasesOf = (engine: Engine): readonly string[] =>
 
 /** The option that gives this engine a binary of a release. */
 export const optionForBinary = ({clock}: Engine, release: string): string =>
-  clock === 'real' ? `--etcd ${release}=PATH` : `--binary PATH (${release})`;
+  clock === 'real' ? `--real-time ${release}=PATH` : `--binary PATH (${release})`;
 
 /** Do the same plan and seed give the same run again? Replays, shrinking and explanations depend on that. */
 export const isRepeatable = (run: WithOverrides): boolean => engineOf(run).clock === 'virtual';

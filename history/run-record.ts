@@ -214,7 +214,7 @@ export const runRecordSchema = z.strictObject({
   findings: z.array(finding),
   /** Where a binary has behaved differently from the model of its release. They do not change the verdict. Absent: nowhere, or not compared. */
   differences: optional(z.array(finding)),
-  /** Mistakes that the requests of the user's program show. With `--fail-on-warning` they are among the findings instead. Absent: none. */
+  /** Mistakes that the requests of the user's program show. With `--fail-on warning` they are among the findings instead. Absent: none. */
   warnings: optional(z.array(finding)),
   /** Checks whose findings do not count, each with the reason; absent: none. */
   accept: optional(z.array(z.strictObject({check: z.string(), why: z.string()}))),

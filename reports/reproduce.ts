@@ -47,7 +47,7 @@ export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): stri
 function programOptions({file, args, variables, files, replicas, keys = {}, localPorts, tls}: GoProgram): string {
   const words = [
     ...(replicas === undefined ? [] : ['--replicas', String(replicas)]),
-    ...Object.entries(keys).flatMap(([key, value]) => ['--key', `${key}=${value}`]),
+    ...Object.entries(keys).flatMap(([key, value]) => ['--put', `${key}=${value}`]),
     ...(localPorts === undefined ? [] : ['--local-ports', localPorts.join()]),
     ...(tls?.options ?? []),
     ...Object.entries(variables).flatMap(([name, text]) => ['--env', `${name}=${text}`]),
@@ -58,17 +58,17 @@ function programOptions({file, args, variables, files, replicas, keys = {}, loca
 
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
-  if (choice.kind === 'binary') return `--etcd ${shellWord(`${choice.release}=${choice.file}`)}`;
+  if (choice.kind === 'binary') return `--real-time ${shellWord(`${choice.release}=${choice.file}`)}`;
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
   if (choice.kind === 'program') return programOptions(choice.program);
   if (choice.kind === 'schedule') return `--schedule ${choice.version}`;
   if (choice.kind === 'warnings')
     return [
-      ...(choice.fails ? ['--fail-on-warning'] : []),
-      ...choice.off.map((rule) => `--ignore-warning ${shellWord(rule)}`),
+      ...(choice.fails ? ['--fail-on warning'] : []),
+      ...choice.off.map((rule) => `--accept warning=${shellWord(rule)}`),
     ].join(' ');
   if (choice.kind === 'black-box') return '--black-box';
-  if (choice.kind === 'difference') return `--fail-on-difference ${shellWord(choice.about)}`;
+  if (choice.kind === 'difference') return `--fail-on ${shellWord(`difference=${choice.about}`)}`;
   const {path, value} = choice;
   if (path === NO_EXEMPTIONS_OVERRIDE.path && value === false) return '--no-exemptions';
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;

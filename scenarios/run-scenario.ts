@@ -119,7 +119,7 @@ function withBinaries(scenario: Scenario, choice: DrawChoice, engine: Engine): D
   // If it does not fit either, drawing it says why.
   if (scenario.changesRelease !== true && (releases.length === 1 || problemOf(scenario, stays) === undefined))
     return stays;
-  const place = `${engine.clock === 'real' ? '--etcd' : '--binary'}: the path`;
+  const place = `${engine.clock === 'real' ? '--real-time' : '--binary'}: the path`;
   throw problem instanceof OptionError && problem.option === '--path' ? problem.named(place) : problem;
 }
 

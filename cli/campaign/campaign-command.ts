@@ -35,14 +35,13 @@ import {reproduceLine} from '../run/reproduce.ts';
 import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
-import {failOnOf, type GivenFailOn} from './fail-on.ts';
+import {type FailOnGiven, failOnOf} from './fail-on.ts';
 
 /** The options as commander returns them. */
-export interface CampaignArguments extends SpecArguments {
+export interface CampaignArguments extends SpecArguments, FailOnGiven {
   readonly jobs?: string;
   readonly queue?: Address;
   readonly state: string;
-  readonly failOn?: GivenFailOn;
   readonly accept?: string;
   readonly out: string;
   readonly json?: boolean;
@@ -73,7 +72,7 @@ export async function campaignCommand(
   // Real members that wait for a core or a disk miss their timeouts.
   const threadCount = parseJobs(given.jobs, given.etcd.length === 0 ? undefined : 1);
   const wanted = await wantedCampaign(names, given);
-  const failOn = failOnOf(given.failOn, wanted.specFor(undefined));
+  const failOn = failOnOf(given, wanted.specFor(undefined));
   const earlier = {state: readState(given.state), accepted: readAccepted(given.accept, accepted), ...failOn};
   const stored = readStoredPlans(given.state);
   // Shards only read it.

@@ -24,13 +24,12 @@ import {exitCodeOfOutcome} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseCount, parseTimeLimitMs} from '../options/values.ts';
 import {programName} from '../program-name.ts';
-import {failOnOf, type GivenFailOn} from './fail-on.ts';
+import {type FailOnGiven, failOnOf} from './fail-on.ts';
 
 /** The options as commander returns them. */
-export interface MergeArguments {
+export interface MergeArguments extends FailOnGiven {
   readonly out: string;
   readonly state: string;
-  readonly failOn?: GivenFailOn;
   readonly accept?: string;
   readonly minRuns?: string;
   readonly requireAll?: boolean;
@@ -50,7 +49,7 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
   const accepted = readAccepted(given.accept);
   const state = readState(given.state);
   const shards = findShards(folders, out);
-  const failOn = failOnOf(given.failOn, shards.spec);
+  const failOn = failOnOf(given, shards.spec);
   const file = mergedFile(shards, {minRuns, requireAll: given.requireAll});
   requireFolder(given.state, '--state');
   requireFolder(out, '--out');

@@ -1,10 +1,19 @@
 // cli/campaign/campaign-program.ts: the command `campaign` and its options.
 import type {Command} from 'commander';
-import {Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {addProgramOptions, binaryOption, jobsOption, listedOption, queueOption} from '../options/options.ts';
+import {type AcceptName, addAccept, addFailOn, type FailOnName, OF_CAUSES} from '../options/failure-options.ts';
+import {nameOfOption} from '../options/old-names.ts';
+import {
+  addProgramOptions,
+  addRealTime,
+  binaryOption,
+  jobsOption,
+  listedOption,
+  queueOption,
+  seedsOption,
+} from '../options/options.ts';
 import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
 
@@ -38,15 +47,16 @@ export function addCampaign(program: Command, exits: Exits): void {
         );
       }),
     );
-  addCampaignOptions(campaign);
+  addCampaignOptions(campaign, ['warning']);
   addProgramOptions(campaign);
   addMerge(campaign, exits);
 }
 
-export function addCampaignOptions(campaign: Command): void {
+/** `ofProgram`: the values of --fail-on and --accept that need the user's program. */
+export function addCampaignOptions(campaign: Command, ofProgram: readonly 'warning'[] = []): void {
   addLimits(campaign.optionsGroup('Seeds and limits:'));
   addCluster(campaign.optionsGroup('Cluster and plan:'));
-  addNights(campaign.optionsGroup('Results:'));
+  addNights(campaign.optionsGroup('Results:'), ['behaviour', ...ofProgram], ofProgram);
   addChange(campaign.optionsGroup('The change, with --baseline:'));
 }
 
@@ -75,14 +85,16 @@ function addMerge(campaign: Command, exits: Exits): void {
             !merge.options.some(({long}) => long === one.long),
         );
         if (other !== undefined)
-          throw new InputError(`${other.long} is for the shards; \`campaign merge\` takes it from their folders`);
+          throw new InputError(
+            `${nameOfOption(other)} is for the shards; \`campaign merge\` takes it from their folders`,
+          );
         return (await import('./campaign-merge.ts')).campaignMergeCommand(folders, merge.optsWithGlobals());
       }),
     );
-  addNights(merge.optionsGroup('Results:'));
+  addNights(merge.optionsGroup('Results:'), [], []);
 }
 
-function addNights(command: Command): void {
+function addNights(command: Command, failOn: readonly FailOnName[], accept: readonly AcceptName[]): void {
   command
     .option(
       '--baseline <path>',
@@ -92,17 +104,9 @@ function addNights(command: Command): void {
       '--state <folder>',
       'where the root causes of earlier campaigns and their minimal reproductions are kept',
       '.etcdsim',
-    )
-    .addOption(
-      new Option(
-        '--fail-on <causes>',
-        'which root causes fail the job. new: only those that neither an earlier campaign nor the baseline had. undecided: also those whose comparison with the baseline has no result. cost: as the default, and also a warning about a cost (default: any; with --baseline new, and an undecided cause gives exit code 3)',
-      ).choices(['any', 'new', 'undecided', 'cost']),
-    )
-    .option(
-      '--accept <file>',
-      'root causes that do not fail the job; each line is the number of a bug or the name of a cause',
-    )
+    );
+  addFailOn(command, [...OF_CAUSES, 'cost', ...failOn]);
+  addAccept(command, ['file', ...accept])
     .option('--out <folder>', 'write results, causes and reports to this folder', 'etcdsim-campaign')
     .option('--json', 'print one JSON document');
 }
@@ -116,10 +120,6 @@ function addChange(campaign: Command): void {
     .option(
       '--git-range <a..b>',
       'the same for the diff between two commits in the current folder, as in origin/main...HEAD',
-    )
-    .option(
-      '--same-behaviour',
-      'for a refactoring: fail if a client or the stored data shows a difference from the baseline, even if it breaks no guarantee',
     );
 }
 
@@ -129,7 +129,7 @@ function addLimits(campaign: Command): void {
       '--time <duration>',
       'end the command after this time, explanations included (default: 10m without --seeds)',
     )
-    .option('--seeds <a..b>', 'run these seeds, as in 1..5000 (default: those that --id selects)')
+    .addOption(seedsOption('default: those that --id selects'))
     .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
     .option('--guided', 'on the model too, vary the plans of runs that reached something new (always on with --binary)')
@@ -137,7 +137,7 @@ function addLimits(campaign: Command): void {
     .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
     .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')
     .addOption(queueOption('hand the runs to `etcdsim worker` processes on other machines, through this database'))
-    .addOption(jobsOption('all cores, or 1 with --etcd'));
+    .addOption(jobsOption('all cores, or 1 with --real-time'));
 }
 
 function addCluster(campaign: Command): void {
@@ -149,8 +149,8 @@ function addCluster(campaign: Command): void {
       collect,
       [],
     )
-    .addOption(binaryOption('run this etcd on the virtual clock'))
-    .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
+    .addOption(binaryOption('run this etcd on the virtual clock'));
+  addRealTime(campaign, 'run this etcd in real time; may be repeated, oldest first')
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults in each run, as in 30s')
     .option('--plan <file>', 'run the plan in this file with each seed')

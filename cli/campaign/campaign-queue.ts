@@ -36,6 +36,6 @@ export function workerLine({shown}: Address, {cases, binaries, targets, baseline
     .filter(({name, text}) => text === undefined && !shipped.includes(name))
     .map(({name}) => shellWord(name));
   const ofBuilds = baseline === undefined ? [] : ['--binary PATH --baseline PATH'];
-  const etcd = [...binaries.map(({release}) => `--etcd ${release}=PATH`), ...ofBuilds];
+  const etcd = [...binaries.map(({release}) => `--real-time ${release}=PATH`), ...ofBuilds];
   return `on each machine, run: ${[programName(), 'worker', ...code, '--queue', shellWord(shown), ...etcd].join(' ')}`;
 }

@@ -77,14 +77,14 @@ export async function wantedCampaign(
     );
   if (given.sameBehaviour === true && (given.baseline === undefined || given.queue !== undefined))
     throw new InputError(
-      '--same-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
+      '--fail-on changed-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
     );
   const namedId = idOf(given, shard, env);
   if (given.guided === true && given.etcd.length > 0)
-    throw new InputError('--guided needs the virtual clock; use --binary in place of --etcd');
+    throw new InputError('--guided needs the virtual clock; use --binary in place of --real-time');
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
-    throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+    throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
   const diff = await givenDiff(given);
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
   const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');

@@ -1,4 +1,4 @@
-// cli/compare/compare-case.ts: `etcdsim run my.case.ts --etcd RELEASE=PATH --compare`: a case on real and on simulated members, call by call.
+// cli/compare/compare-case.ts: `etcdsim run my.case.ts --real-time RELEASE=PATH --compare`: a case on real and on simulated members, call by call.
 
 import type {CallDifference, CaseComparison} from '../../commands/fidelity/compare/compare-case.ts';
 import {compareCase, endOf} from '../../commands/fidelity/compare/compare-case.ts';

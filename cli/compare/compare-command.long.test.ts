@@ -5,7 +5,7 @@ import {type CompareGiven, compareCommand} from './compare-command.ts';
 
 describe('invalid input is rejected in one line', () => {
   test.each<[CompareGiven, string]>([
-    [{}, '--etcd is missing'],
+    [{}, '--real-time is missing'],
     [{etcd: '/nowhere'}, 'no such file or folder'],
     [{etcd: '/bin/true', members: '2'}, '--members 2: takes 1 or 3'],
     [{etcd: '/bin/true', members: '4'}, '--members 4'],
@@ -74,7 +74,7 @@ describe.skipIf(real34 === undefined)('etcd 3.4.23 against a simulation of anoth
     expect(text).toContain('other: {"ok":{');
     expect(text).toMatch(/smallest sequence found \(\d+ tries\):\n {2}1\. call Auth\/AuthStatus .*\n(?! {2}2\.)/);
     expect(text).toContain(
-      `reproduce: ${programName()} compare --etcd ${path} --release 3.5.16 --members 1 --seed 3 --ops 12`,
+      `reproduce: ${programName()} compare --real-time ${path} --release 3.5.16 --members 1 --seed 3 --ops 12`,
     );
   });
   test('--json has the same in full', async () => {

@@ -1,6 +1,7 @@
 // cli/compare/compare-command.ts: `etcdsim compare`: compares the simulated cluster with a real etcd, and prints the
 // differences as a table.
 
+import {existsSync} from 'node:fs';
 import {threadsOfMachine} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {type EtcdBinary, findEtcd} from '../../cluster/binary/etcd-binary.ts';
@@ -15,7 +16,7 @@ import {checkRelease, isNewerThanTables} from '../../server-core/release/release
 import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
-import {oneSeedNote, parseCount, parseRelease, parseSeed, parseSeeds} from '../options/values.ts';
+import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds} from '../options/values.ts';
 import {pauseBusy, showsProgress} from '../output/busy.ts';
 import {Progress} from '../output/progress.ts';
 import {tableLines} from '../output/table.ts';
@@ -94,12 +95,16 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
 /** Throws InputError. */
 async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pick<CompareJob, 'etcd' | 'older'>> {
   if (etcd === undefined && binary.length === 0)
-    throw new InputError('--etcd is missing: the path of an etcd binary, or of a folder with one; or give --binary');
+    throw new InputError(
+      '--real-time is missing: the path of an etcd binary, or of a folder with one; or give --binary',
+    );
   if (etcd !== undefined && binary.length > 0)
-    throw new InputError('--binary runs members on the virtual clock, and --etcd in real time; give only one of them');
+    throw new InputError(
+      '--binary runs members on the virtual clock, and --real-time in real time; give only one of them',
+    );
   if (etcd !== undefined)
     return {
-      etcd: await findEtcd(etcd, undefined),
+      etcd: await etcdNamed(etcd),
       older: older === undefined ? undefined : await findEtcd(older, undefined),
     };
   const builds = Object.entries(
@@ -112,11 +117,18 @@ async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pic
   return {etcd: newest, older: before};
 }
 
+/** `RELEASE=PATH` as in other commands, or the path alone. */
+function etcdNamed(text: string): Promise<EtcdBinary> {
+  if (existsSync(text) || !text.includes('=')) return findEtcd(text, undefined);
+  const {release, path} = parseBinary(text);
+  return findEtcd(path, release);
+}
+
 /** The options that name the binaries again. */
 const binaryOptions = ({etcd = '', binary = []}: CompareGiven, release?: string): string =>
   binary.length > 0
     ? binary.map((path) => `--binary ${shellWord(path)}`).join(' ')
-    : `--etcd ${shellWord(release === undefined ? etcd : `${release}=${etcd}`)}`;
+    : `--real-time ${shellWord(release === undefined || !existsSync(etcd) ? etcd : `${release}=${etcd}`)}`;
 
 function comparedAtOnce(jobs: readonly CompareJob[], threadCount: number): Promise<Map<number, Comparison>> {
   const progress = new Progress(jobs.length);
@@ -138,7 +150,7 @@ async function comparedAlone(job: CompareJob): Promise<Comparison> {
 /** The release to simulate: the binary's own, or another one, to see what differences look like. */
 function simulatedRelease({release, self}: CompareGiven, etcd: EtcdBinary): string {
   if (release === undefined)
-    return isNewerThanTables(etcd.release) ? etcd.release : checkRelease(etcd.release, `--etcd ${etcd.path}`);
+    return isNewerThanTables(etcd.release) ? etcd.release : checkRelease(etcd.release, `--real-time ${etcd.path}`);
   const named = parseRelease(release, [etcd.release]);
   if (self === true && named !== etcd.release) {
     throw new InputError(`--release ${release}: with --self nothing is simulated, and the binary is ${etcd.release}`);

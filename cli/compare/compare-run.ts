@@ -1,4 +1,4 @@
-// cli/compare/compare-run.ts: `etcdsim run SCENARIO --etcd RELEASE=PATH --compare`: the same steps on real and on simulated members, in one table.
+// cli/compare/compare-run.ts: `etcdsim run SCENARIO --real-time RELEASE=PATH --compare`: the same steps on real and on simulated members, in one table.
 
 import type {SeenStep} from '../../cluster/operator/look.ts';
 import type {WorldComparison} from '../../commands/fidelity/compare-worlds.ts';

@@ -29,7 +29,9 @@ export async function realRolling(direction: Direction, given: RealGiven): Promi
   const path = Object.keys(binariesOf(given));
   if (path.length < 2) {
     const order = direction === 'upgrade' ? 'oldest' : 'newest';
-    throw new InputError(`--etcd: give at least two releases, the ${order} first, each as in --etcd 3.5.16=PATH`);
+    throw new InputError(
+      `--real-time: give at least two releases, the ${order} first, each as in --real-time 3.5.16=PATH`,
+    );
   }
   if (!['1', '3', '5'].includes(members)) throw new InputError(`--members ${members}: takes 1, 3 or 5`);
   const seed = seedOf(given);
@@ -53,7 +55,7 @@ function binariesOf({etcd}: RealGiven): Record<string, string> {
   const binaries: Record<string, string> = {};
   for (const text of etcd) {
     const {release, path} = parseBinary(text);
-    if (release in binaries) throw new InputError(`--etcd ${text}: ${release} is named twice`);
+    if (release in binaries) throw new InputError(`--real-time ${text}: ${release} is named twice`);
     binaries[release] = path;
   }
   return binaries;

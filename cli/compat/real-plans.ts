@@ -34,7 +34,7 @@ export function rollingPlan(direction: Direction, {path, memberCount, seed, how}
   try {
     (direction === 'upgrade' ? checkUpgradePath : checkDowngradePath)(command, path);
   } catch (error) {
-    throw error instanceof OptionError ? error.named('--etcd') : error;
+    throw error instanceof OptionError ? error.named('--real-time') : error;
   }
   const names = Array.from({length: memberCount}, (_, index) => `m${index + 1}`);
   const random = Random.fromSeed(seed).stream('order');
@@ -118,7 +118,7 @@ export function withKillsAsSteps(plan: Plan, seed: number, file: string): Plan {
     const at = steps.findIndex(({kind}, place) => place >= first && kind === 'wait-healthy');
     const outage = outageOf(fault, runningAfter(initialNames(plan), steps.slice(0, at)), random);
     if (typeof outage === 'string') {
-      const way = 'for faults on real members, use `etcdsim run --plan FILE --etcd RELEASE=PATH`';
+      const way = 'for faults on real members, use `etcdsim run --plan FILE --real-time RELEASE=PATH`';
       throw new InputError(`${file}: faults.${index}: ${outage}; ${way}`);
     }
     outages[at]?.push(...outage);

@@ -1,11 +1,11 @@
-// cli/compat/real-program.ts: the hidden command `real` of etcdsim 0.1. Its successor is `run … --etcd … --compare`.
+// cli/compat/real-program.ts: the hidden command `real` of etcdsim 0.1. Its successor is `run … --real-time … --compare`.
 import type {Command} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {collect} from '../options/values.ts';
+import {addRealTime} from '../options/options.ts';
 import type {RealGiven} from './real-command.ts';
 
 const SUCCESSOR = `
-In new scripts, use \`run\`: etcdsim run rolling-upgrade --path 3.4.23,3.5.16 --etcd 3.4.23=PATH --etcd 3.5.16=PATH --compare`;
+In new scripts, use \`run\`: etcdsim run rolling-upgrade --path 3.4.23,3.5.16 --real-time 3.4.23=PATH --real-time 3.5.16=PATH --compare`;
 
 /** Adds the command. */
 export function addReal(program: Command, exits: Exits): void {
@@ -14,10 +14,7 @@ export function addReal(program: Command, exits: Exits): void {
     .description('run the same steps on real and simulated members; exit code 1 if they differ')
     .addHelpText('afterAll', SUCCESSOR);
   const subcommand = (name: string, description: string, order: string): Command =>
-    real
-      .command(name)
-      .description(description)
-      .option('--etcd <release=path>', `a real binary; repeat it for each release${order}`, collect, [])
+    addRealTime(real.command(name).description(description), `a real binary; repeat it for each release${order}`)
       .option('--seed <n>', 'seed of the run (default: random, and printed)')
       .option('--json', 'print one JSON document');
   for (const [direction, order] of [

@@ -1,7 +1,7 @@
 // cli/known-bugs/known-bugs-program.ts: `etcdsim known-bugs` (alias `errata`) and its subcommands on the command line.
 import type {Command} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {jobsOption} from '../options/options.ts';
+import {jobsOption, seedsOption} from '../options/options.ts';
 
 /** Adds the command. */
 export function addKnownBugs(program: Command, exits: Exits): void {
@@ -28,7 +28,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .description('run the case that shows a bug; exit code 1 if the bug appears')
     .argument('<id>')
     .option('--release <x.y.z>', 'release to run (default: the newest one with the bug)')
-    .option('--seeds <a..b>', 'seeds to run, as in 1..20; one number is that seed alone (default: that of the case)')
+    .addOption(seedsOption('default: that of the case'))
     .addOption(jobsOption())
     .option('--json', 'print one JSON document')
     .action(
@@ -66,7 +66,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .option('--edges', 'only the first and last release of each minor, and those around each change of the result')
     .addOption(jobsOption())
-    .option('--seeds <a..b>', 'search these seeds, only in the last release with the bug and the first one without it')
+    .addOption(seedsOption('only in the last release with the bug and the first one without it'))
     .option('--write', 'write the results to docs/track-record.md')
     .option('--json', 'print one JSON document')
     .action(

@@ -4,30 +4,26 @@
 import {type Command, Option} from 'commander';
 import {parseAddress} from '../../commands/campaign/queue/postgres-address.ts';
 import {HISTORY_NAMES} from '../../scenarios/operations/history-names.ts';
+import {addWithOldName, withOldName} from './old-names.ts';
 import {collect} from './values.ts';
 
 const VALUES = new WeakMap<Option, readonly string[]>();
 
-/** An option with these values. Its command checks them, because it can say more about a wrong one than commander. */
-export function listedOption(flags: string, description: string, values: readonly string[], after = ''): Option {
-  const shown = values.map((value) => (value.includes(' ') ? `"${value}"` : value)).join(', ');
-  const option = new Option(flags, `${description}: ${shown}${after === '' ? '' : ` (${after})`}`);
+/** An option whose values the completion offers. */
+export function optionWithValues(flags: string, description: string, values: readonly string[]): Option {
+  const option = new Option(flags, description);
   VALUES.set(option, values);
   return option;
 }
 
+/** An option with these values. Its command checks them, because it can say more about a wrong one than commander. */
+export function listedOption(flags: string, description: string, values: readonly string[], after = ''): Option {
+  const shown = values.map((value) => (value.includes(' ') ? `"${value}"` : value)).join(', ');
+  return optionWithValues(flags, `${description}: ${shown}${after === '' ? '' : ` (${after})`}`, values);
+}
+
 /** The values that the help lists for an option; undefined: it has no list. */
 export const valuesOf = (option: Option): readonly string[] | undefined => VALUES.get(option) ?? option.argChoices;
-
-/**
- * An option that has got a clearer name, followed by its old name, which is hidden and keeps working. Commands read
- * the value of both under the old name.
- */
-export function withOldName(option: Option, oldName: string): [Option, Option] {
-  const old = new Option(option.flags.replace(/^\S+/, oldName), `the same as ${option.long}`).hideHelp();
-  option.attributeName = () => old.attributeName();
-  return [option, old];
-}
 
 /** An option for old scripts, or for the maintenance of etcdsim. It works, but the help does not list it. */
 export const hiddenOption = (flags: string, description: string): Option => new Option(flags, description).hideHelp();
@@ -61,14 +57,18 @@ export const pathOptions = (): Option[] => [
 export const binaryOption = (purpose: string): Option =>
   new Option(
     '--binary <path>',
-    `${purpose}: a release to download (3.7.4), the program, its folder, its archive or a saved image; may be repeated`,
+    `${purpose}: a release to download (3.7.4), a path or a saved image; may be repeated`,
   ).argParser(collect);
 
-export function addWarningOptions(command: Command): void {
-  command
-    .option('--fail-on-warning', 'a mistake that the requests of your program show is a failure')
-    .option('--ignore-warning <rule>', 'turn this rule for its requests off; may be repeated', collect);
+/** `--real-time`. Unlike `--binary`, it runs etcd as ordinary processes, so no run can be repeated. */
+export function addRealTime(command: Command, description: string): Command {
+  const option = new Option('--real-time <release=path>', description).argParser(collect).default([]);
+  return addWithOldName(command, option, '--etcd');
 }
+
+/** `--seeds`. What one number means is kept from earlier releases, and differs: see oneSeedNote(). */
+export const seedsOption = (rest = ''): Option =>
+  new Option('--seeds <a..b>', `use these seeds, as in 1..20${rest === '' ? '' : ` (${rest})`}`);
 
 export function addProgramOptions(command: Command): void {
   command
@@ -77,9 +77,9 @@ export function addProgramOptions(command: Command): void {
     .option('--file <path>', 'a file or folder that the program can read; may be repeated', collect)
     .option('--service', 'the program is a server: it is restarted if it exits, and ends with SIGTERM')
     .option('--replicas <n>', 'run this number of servers; {replica} in arguments and variables is the number of each')
-    .option('--key <key=value>', 'put this key before the program starts; may be repeated', collect)
     .option('--local-ports <a,b,…>', 'these ports of localhost lead to m1, m2 and so on, besides 2379');
-  addWarningOptions(command);
+  const put = new Option('--put <key=value>', 'put this key before the program starts; may be repeated');
+  addWithOldName(command, put.argParser(collect), '--key');
   command
     .optionsGroup('TLS for that program:')
     .option('--cert-file <file>', 'the members serve the program with TLS and this certificate, for localhost')

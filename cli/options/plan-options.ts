@@ -52,7 +52,9 @@ export function overridesOf(given: PlanGiven): PlanOverride[] {
 export function viewOverride(given: Pick<PlanGiven, 'blackBox' | 'etcd' | 'builds'>): PlanOverride[] {
   const {blackBox, etcd = [], builds = []} = given;
   if (builds.length > 0 && etcd.length > 0)
-    throw new InputError('--binary runs members on the virtual clock, and --etcd in real time; give only one of them');
+    throw new InputError(
+      '--binary runs members on the virtual clock, and --real-time in real time; give only one of them',
+    );
   if (blackBox === true && etcd.length + builds.length > 0)
     throw new InputError('--black-box is for the model; real members are always seen from outside, so remove it');
   return blackBox === true ? [BLACK_BOX_OVERRIDE] : [...builds];

@@ -25,7 +25,7 @@ const OPTIONS = {
   file: '--file',
   service: '--service',
   replicas: '--replicas',
-  key: '--key',
+  key: '--put',
   localPorts: '--local-ports',
   certFile: '--cert-file',
   keyFile: '--key-file',
@@ -83,7 +83,7 @@ export function inPlaceOf(recorded: GoProgram, given: readonly PlanOverride[] = 
 
 function keyOf(text: string): [key: string, value: string] {
   const [, key, value = ''] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
-  if (key === undefined) throw new InputError(`--key ${text}: write KEY=VALUE`);
+  if (key === undefined) throw new InputError(`--put ${text}: write KEY=VALUE`);
   return [key, value];
 }
 

@@ -57,9 +57,9 @@ test('in a plan', () => {
 });
 
 test('with real binaries', () => {
-  const {status, stderr} = etcdsim(['run', 'rolling-upgrade', '--etcd', 'v3.4.23=a', '--etcd', 'v3.5.16=b']);
-  expect([status, stderr]).toEqual([2, expect.stringContaining('--etcd a: no such file')]);
-  const unknown = etcdsim(['run', 'rolling-upgrade', '--etcd', 'new=a', '--etcd', '3.5.16=b']);
+  const {status, stderr} = etcdsim(['run', 'rolling-upgrade', '--real-time', 'v3.4.23=a', '--real-time', 'v3.5.16=b']);
+  expect([status, stderr]).toEqual([2, expect.stringContaining('--real-time a: no such file')]);
+  const unknown = etcdsim(['run', 'rolling-upgrade', '--real-time', 'new=a', '--real-time', '3.5.16=b']);
   expect([unknown.status, unknown.stderr]).toEqual([
     2,
     expect.stringContaining("this etcdsim has no etcd release 'new'"),

@@ -80,18 +80,18 @@ export function parseTimeLimitMs(text: string, option: string): number {
   return us / 1_000;
 }
 
-/** A real binary: `--etcd 3.5.16=PATH`. */
+/** A real binary: `--real-time 3.5.16=PATH`. */
 export function parseBinary(text: string): {readonly release: string; readonly path: string} {
   const at = text.indexOf('=');
   if (at <= 0 || at === text.length - 1)
-    throw new InputError(`--etcd ${text}: write it as RELEASE=PATH, as in --etcd 3.5.16=/usr/bin/etcd`);
+    throw new InputError(`--real-time ${text}: write it as RELEASE=PATH, as in --real-time 3.5.16=/usr/bin/etcd`);
   if (/^v?\d+\.\d+=/.test(text))
     throw new InputError(
-      `--etcd ${text}: add the patch of the binary, as in 3.5.16=PATH; \`etcd --version\` prints it`,
+      `--real-time ${text}: add the patch of the binary, as in 3.5.16=PATH; \`etcd --version\` prints it`,
     );
   const name = normalizeRelease(text.slice(0, at));
   // The binary shows that its release exists, also if the table lacks it.
-  const release = isNewerThanTables(name) ? name : checkRelease(name, '--etcd', 'v2-and-v3');
+  const release = isNewerThanTables(name) ? name : checkRelease(name, '--real-time', 'v2-and-v3');
   return {release, path: text.slice(at + 1)};
 }
 

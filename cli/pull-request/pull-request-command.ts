@@ -92,7 +92,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
 }
 
 function requireBuilds({build, built, binary = [], baseline, etcd}: PullRequestArguments): void {
-  if (etcd.length > 0) throw new InputError('--etcd: builds are compared on the virtual clock; use --binary');
+  if (etcd.length > 0) throw new InputError('--real-time: builds are compared on the virtual clock; use --binary');
   if (build === undefined) {
     if (binary.length === 0 || baseline === undefined)
       throw new InputError(

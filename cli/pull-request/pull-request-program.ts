@@ -35,7 +35,7 @@ export function addPullRequest(program: Command, exits: Exits): void {
     .option('--built <path>', 'the etcd that this command makes (default: bin/etcd)')
     .option(
       '--base <ref>',
-      'the branch or commit that the change is for (default: the base of the pull request in Prow and on GitHub, else the default branch)',
+      'the branch or commit that the change is for (default: that of the pull request in CI, else the nearest of the default and release branches)',
     )
     .action(
       exits(async (names: string[], given) =>
@@ -51,7 +51,9 @@ export function addPullRequest(program: Command, exits: Exits): void {
   for (const [name, text] of Object.entries(DESCRIPTIONS)) optionOf(name).description = text;
   for (const name of ['--binary', '--baseline']) optionOf(name).helpGroup('Builds:');
   // It is rejected with a reason, which is more useful than `unknown option`.
-  optionOf('--etcd').hideHelp();
+  optionOf('--real-time').hideHelp();
+  // Runs of binaries are always guided.
+  optionOf('--guided').hideHelp();
   for (const [name, value] of [['--stop-after', '1'] as const, ['--out', undefined] as const])
     command.setOptionValueWithSource(optionOf(name).default(value).attributeName(), value, 'default');
 }

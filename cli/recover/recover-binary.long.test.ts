@@ -18,7 +18,7 @@ test.runIf(etcd !== undefined)('a binary decides, also with users whose password
     await m1.stop();
     saved.m1 = without(filesOf(m1), '/db');
   });
-  const words = ['recover', 'm1', '--binary', etcd, '--rehearse', '--use', 'force-m1', '--json'];
+  const words = ['recover', 'm1', '--binary', etcd, '--rehearse', '--recovery', 'force-m1', '--json'];
   const {code, stdout} = await startEtcdsim(words, save(saved)).end();
   expect([code, JSON.parse(stdout)]).toMatchObject([
     0,

@@ -52,7 +52,7 @@ async function answered(outage: Outage, state: OutageState, given: RecoverGiven)
   console.error('real servers execute the steps');
   const rehearsal = await rehearse(outage, chosen, outage.build.file);
   if (rehearsal?.works === true) return {...answer, rehearsal};
-  const steps = 'No steps. To rehearse another recovery, add --use NAME.';
+  const steps = 'No steps. To rehearse another recovery, add --recovery NAME.';
   const recoveries = answer.recoveries.map((one) =>
     one === chosen.shown ? {...one, result: 'fails' as const, failure: rehearsal?.failure} : one,
   );

@@ -1,6 +1,7 @@
 // cli/recover/recover-program.ts: the command `recover`.
-import type {Command} from 'commander';
+import {type Command, Option} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
+import {addWithOldName} from '../options/old-names.ts';
 import {binaryOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
 
@@ -9,7 +10,7 @@ Example: etcdsim recover m1 m2 m3 backup.db
 Exit codes: 0 the recovery provably loses nothing, 1 it loses something or may, 3 none was found`;
 
 export function addRecover(program: Command, exits: Exits): void {
-  program
+  const recover = program
     .command('recover')
     .description('try the recoveries of a broken cluster on copies, and print the steps of the one that loses least')
     .argument('<path...>', "the members' data directories, backups and logs, also packed. They are only read")
@@ -21,8 +22,9 @@ export function addRecover(program: Command, exits: Exits): void {
     )
     .option('--release <x.y.z>', 'release of the members (default: what the logs, the image or the data show)')
     .addOption(binaryOption('the etcd of the members, which then tries the recoveries in place of the model'))
-    .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary')
-    .option('--use <name>', 'print the steps of this recovery, and not those of the best')
+    .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary');
+  const recovery = new Option('--recovery <name>', 'print the steps of this recovery, and not those of the best');
+  addWithOldName(recover, recovery, '--use')
     .option('--out <file|dir>', 'also write a page (FILE.html, or DIR/recover.html)')
     .option('--json', 'print one JSON document')
     .addHelpText('after', AFTER)

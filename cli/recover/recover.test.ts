@@ -69,7 +69,7 @@ test.each([
   [['empty'], {}, /no files of etcd; give the folder/],
   [['etcd.log'], {}, /a text file; add the data directories/],
   [['m1', 'other'], {}, /no member in common with .*; give the files of one cluster/],
-  [['m1'], {use: 'luck'}, /^--use luck: there is no such recovery; use start, /],
+  [['m1'], {use: 'luck'}, /^--recovery luck: there is no such recovery; use start, /],
   [['m1'], {rehearse: true}, /add --binary/],
 ])('%j with %j is bad input', async (names, given, message) => {
   const folder = save({m1: had.m1, other: had.other, 'etcd.log': 'a line\n'});

@@ -92,7 +92,7 @@ describe.runIf(real.size > 0)('--binary', () => {
     chmodSync(join(cwd, 'plain'), 0o644);
     symlinkSync(join(real.get('3.5.16'), 'etcdutl'), join(cwd, 'tool'));
     const expected = {
-      arm: /a program for arm64.*--etcd RELEASE=PATH/,
+      arm: /a program for arm64.*--real-time RELEASE=PATH/,
       cut: /the file is incomplete/,
       script: /it is a script/,
       text: /it is not a program/,
@@ -115,7 +115,7 @@ describe.runIf(real.size > 0)('--binary', () => {
     const env = {...process.env, NODE_OPTIONS: '--require ./lack.cjs'};
     const run = (...args: string[]) => spawnSync(PROGRAM, ['run', ...SHORT, ...args], {cwd, encoding: 'utf8', env});
     const {status, stderr} = run('--binary', real.get('3.5.16'));
-    expect([status, stderr]).toEqual([2, expect.stringMatching(`^etcdsim: .*${reason}.*--etcd RELEASE=PATH\n$`)]);
+    expect([status, stderr]).toEqual([2, expect.stringMatching(`^etcdsim: .*${reason}.*--real-time RELEASE=PATH\n$`)]);
     expect(run().status).toBe(0);
   });
 

@@ -1,5 +1,5 @@
 // cli/run/disk-faults.ts: `etcdsim disk-faults`: what a member does when its disk fails: for each part of its files, each failure and each phase.
-// --write writes docs/disk-faults.md. With --etcd, a real member starts on the files that each failure has left, and must do the same.
+// --write writes docs/disk-faults.md. With --real-time, a real member starts on the files that each failure has left, and must do the same.
 
 import {writeFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
@@ -10,6 +10,7 @@ import {runChecks} from '../../commands/fidelity/disk/checks.ts';
 import {diskFaultPage} from '../../commands/fidelity/disk/faults-page.ts';
 import {DISK_PARTS} from '../../commands/fidelity/disk/places.ts';
 import {diskJobs, isRefuted, runRows} from '../../commands/fidelity/disk-rows.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseBinary, parseRelease} from '../options/values.ts';
@@ -19,21 +20,21 @@ import {Progress} from '../output/progress.ts';
 export interface DiskFaultsGiven {
   readonly release?: string;
   readonly only?: string;
-  readonly etcd?: string;
+  readonly etcd: readonly string[];
   readonly jobs?: string;
   readonly write?: boolean;
 }
 
-const DEFAULT_RELEASE = '3.5.16';
-
 /** Runs the command: 1 if a real member did something else. */
-export async function diskFaultsCommand({release, only, etcd, jobs, write = false}: DiskFaultsGiven): Promise<number> {
+export async function diskFaultsCommand(given: DiskFaultsGiven): Promise<number> {
+  const {release, only, jobs, write = false} = given;
+  const etcd = given.etcd.at(-1);
   if (write && only !== undefined) throw new InputError('--write needs the whole table: remove --only');
   const binary = etcd === undefined ? undefined : parseBinary(etcd);
   const simulated =
-    release === undefined ? (binary?.release ?? DEFAULT_RELEASE) : parseRelease(release, binary && [binary.release]);
+    release === undefined ? (binary?.release ?? newestOf()) : parseRelease(release, binary && [binary.release]);
   if (binary !== undefined && binary.release !== simulated)
-    throw new InputError(`--etcd ${etcd}: the table is for ${simulated}`);
+    throw new InputError(`--real-time ${etcd}: the table is for ${simulated}`);
   const parts = DISK_PARTS.filter((part) => only === undefined || part.includes(only));
   if (parts.length === 0)
     throw new InputError(`--only ${only}: no part has this in its name; the parts are: ${DISK_PARTS.join(', ')}`);

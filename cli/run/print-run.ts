@@ -153,7 +153,7 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
     ...coverageLines(tally.leftOut),
     ...tally.warnings.flatMap(({rule, message, run, runCount}) => [
       warningLine({rule, message}),
-      `  in ${counted(runCount, 'run')}, such as ${run}; --fail-on-warning shrinks it`,
+      `  in ${counted(runCount, 'run')}, such as ${run}; --fail-on warning shrinks it`,
     ]),
     ...tally.scenarios.flatMap(acceptedLines),
     ...skippedCaseLines(tally),

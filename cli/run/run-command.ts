@@ -108,7 +108,8 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly isOfRecord?: boolean;
 }
 
-const ONE_SIMULATED_RUN = 'takes one scenario, case file or plan and one seed, without --binary, --etcd or --black-box';
+const ONE_SIMULATED_RUN =
+  'takes one scenario, case file or plan and one seed, without --binary, --real-time or --black-box';
 
 /** Runs and prints; returns the exit code. */
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
@@ -128,14 +129,14 @@ export async function runCommand(names: readonly string[], typed: RunArguments):
 function chosenWarnings(typed: RunArguments): PlanOverride[] {
   const overrides = warningOverrides(typed);
   if (overrides.length > 0 && typed.binary === undefined)
-    throw new InputError('--fail-on-warning and --ignore-warning are for Go programs, which need --binary PATH');
+    throw new InputError('--fail-on warning and --accept warning are for Go programs, which need --binary PATH');
   return overrides;
 }
 
 function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {
   if (failOnDifference === undefined) return [];
   if (binary.length === 0)
-    throw new InputError('--fail-on-difference: only a binary can differ from the model; add --binary PATH');
+    throw new InputError('--fail-on difference: only a binary can differ from the model; add --binary PATH');
   return [differenceOverride(failOnDifference)];
 }
 
@@ -243,7 +244,7 @@ async function compareOne(
   {json = false}: RunArguments,
 ): Promise<number> {
   const etcd = binariesIn(overrides);
-  if (etcd === undefined) throw new InputError('--compare needs real binaries: add --etcd RELEASE=PATH');
+  if (etcd === undefined) throw new InputError('--compare needs real binaries: add --real-time RELEASE=PATH');
   if (plan === undefined || others.length > 0 || first !== last)
     throw new InputError('--compare takes one scenario and one seed');
   const {compareRunCommand} = await import('../compare/compare-run.ts');
@@ -292,7 +293,7 @@ async function compareInBothWorlds(
   {release, json = false}: RunArguments,
 ): Promise<number> {
   const etcd = binariesIn(overrides);
-  if (etcd === undefined) throw new InputError('--compare needs real binaries: add --etcd RELEASE=PATH');
+  if (etcd === undefined) throw new InputError('--compare needs real binaries: add --real-time RELEASE=PATH');
   if (seed !== last) throw new InputError('--compare takes one seed');
   const cases = await Promise.all(names.map(namedCase));
   const {compareCases} = await import('../compare/compare-case.ts');
@@ -330,7 +331,7 @@ async function runAll(
   const isOne = range.first === range.last && scenarios.length === 1;
   const isGuided = given.guided === true;
   if (isGuided && (engine.clock === 'real' || planFileIn(overrides) !== undefined || words.some(isCasePath)))
-    throw new InputError('--guided takes scenarios with simulated members, not cases, plan files or --etcd');
+    throw new InputError('--guided takes scenarios with simulated members, not cases, plan files or --real-time');
   if (isGuided && isOne) throw new InputError('--guided takes more than one seed: use --seeds 1..500 or --time 20m');
   if (given.trace === true && !isOne) throw new InputError('--trace goes with one scenario and one seed');
   if (given.trace === true && given.json === true)

@@ -2,13 +2,16 @@
 import type {Command} from 'commander';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
+import {addAccept, addFailOn} from '../options/failure-options.ts';
 import {
   addProgramOptions,
+  addRealTime,
   binaryOption,
   hiddenOption,
   jobsOption,
   listedOption,
   pathOptions,
+  seedsOption,
 } from '../options/options.ts';
 import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
@@ -44,13 +47,13 @@ export function addRun(program: Command, exits: Exits): void {
 function addSeeds(run: Command): void {
   run
     .option('--seed <n>', 'run one seed (default: random, and printed; for a case, its own seed or 1)')
-    .option('--seeds <a..b>', 'run many seeds, as in 1..500; one number is that seed alone')
+    .addOption(seedsOption())
     .option(
       '--time <duration>',
       'end after this time, explanations included, as in 20m; without --seeds: run all seeds from 1',
     )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
-    .addOption(jobsOption('all cores, or 1 with --etcd'))
+    .addOption(jobsOption('all cores, or 1 with --real-time'))
     .option('--guided', 'coverage-guided search: mutate the plans of runs that reached new coverage points')
     .addOption(hiddenOption('--twice', 'run each seed twice and compare digests'));
 }
@@ -60,7 +63,7 @@ function addCluster(run: Command): void {
   run
     .option(
       '--release <x.y.z>',
-      'etcd release to simulate; 3.5 is the newest patch of 3.5 (default: that of the scenario or case)',
+      'etcd release to simulate; 3.5 is the newest patch of 3.5 (default: the newest, unless the scenario or case chooses)',
     )
     .option('--members <n>', 'number of initial members, from 1 to 9')
     .option('--for <duration>', 'length of the phase with faults, as in 10m')
@@ -71,12 +74,8 @@ function addCluster(run: Command): void {
 }
 
 function addFailures(run: Command): void {
-  run
-    .option(
-      '--accept <file>',
-      'do not count the failures listed there; `etcdsim known-bugs accept run.json` prints lines',
-    )
-    .option('--fail-on-difference <what>', 'with --binary: this difference from the model is a violation')
+  addFailOn(run, ['warning', 'difference']);
+  addAccept(run, ['file', 'warning'])
     .addOption(
       hiddenOption('--schedule <version>', '1: order the events as etcdsim 0.3.0 did, to repeat its runs').choices([
         '1',
@@ -93,7 +92,7 @@ function addOutput(run: Command): void {
   run
     .option(
       '--out <folder>',
-      'write results, and the records and pages of failed runs, to this folder; with --seed, also those of a run that passes (default: etcdsim-out, only for failures)',
+      'write results and failed runs to this folder; with --seed, also a run that passes (default: etcdsim-out)',
     )
     .option('--junit <file>', 'write a JUnit report')
     .option('--json', 'print one JSON document')
@@ -106,10 +105,9 @@ function addOutput(run: Command): void {
 }
 
 function addReal(run: Command): void {
-  run
-    .addOption(binaryOption('run this etcd on the virtual clock'))
-    .option('--etcd <release=path>', 'run on this real binary in real time; may be repeated, oldest first', collect, [])
+  run.addOption(binaryOption('run this etcd on the virtual clock'));
+  addRealTime(run, 'run this etcd in real time; may be repeated, oldest first')
     .option('--black-box', 'observe the model only from outside, as real members are observed')
-    .option('--compare', 'with --etcd: run the steps in the simulation too, and compare what the members report')
+    .option('--compare', 'with --real-time: run the steps in the simulation too, and compare what the members report')
     .addOption(hiddenOption('--check', 'the same as --compare').implies({compare: true}));
 }

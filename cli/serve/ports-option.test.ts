@@ -18,7 +18,7 @@ function parse(...words: string[]): void {
   const program = new Command();
   program
     .command('run')
-    .option('--etcd <path>')
+    .option('--real-time <path>')
     .action(() => undefined);
   addPorts(program);
   program.parse(['run', ...words], {from: 'user'});
@@ -30,17 +30,17 @@ test('each command that starts real members has the option', () => {
 });
 
 test.each(['20000-20999', '20000..20062', '80..999', '65000..65536'])('%s is rejected', (ports) => {
-  expect(() => parse('--etcd', 'x', '--ports', ports)).toThrow(`--ports ${ports}: takes at least 64 ports`);
+  expect(() => parse('--real-time', 'x', '--ports', ports)).toThrow(`--ports ${ports}: takes at least 64 ports`);
 });
 
-test('it needs --etcd', () => {
-  expect(() => parse('--ports', '20000..20999')).toThrow('--ports is for --etcd');
+test('it needs --real-time', () => {
+  expect(() => parse('--ports', '20000..20999')).toThrow('--ports is for --real-time');
 });
 
 test('members and relays stay in the range', async () => {
   // Below the ports of other tests.
   const [first, last] = [9_100, 9_899];
-  parse('--etcd', 'x', '--ports', `${first}..${last}`);
+  parse('--real-time', 'x', '--ports', `${first}..${last}`);
   const {ports, release} = await reservePorts(2);
   const network = await MemberNetwork.open(ports.slice(0, 1), Random.fromSeed(1), canFindOwners);
   try {

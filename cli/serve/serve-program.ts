@@ -3,7 +3,8 @@ import type {Command} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {addWarningOptions, binaryOption, listedOption} from '../options/options.ts';
+import {addAccept, addFailOn} from '../options/failure-options.ts';
+import {binaryOption, listedOption} from '../options/options.ts';
 import {userCommand} from '../options/user-words.ts';
 import {collect} from '../options/values.ts';
 
@@ -70,5 +71,6 @@ export function addServe(program: Command, exits: Exits): void {
         return (await import('./serve-command.ts')).serveCommand(all);
       }),
     );
-  addWarningOptions(serve.optionsGroup('The requests of your program:'));
+  addFailOn(serve.optionsGroup('Failures:'), ['warning']);
+  addAccept(serve, ['warning']);
 }

@@ -53,7 +53,7 @@ export async function requireBuilds(
   const ipv6 = urls.find((url) => url.includes('['));
   if (ipv6 !== undefined)
     throw new InputError(
-      `--binary: a member has the URL ${ipv6}, and the virtual network has no IPv6; use --rehearse --etcd`,
+      `--binary: a member has the URL ${ipv6}, and the virtual network has no IPv6; use --rehearse --real-time`,
     );
   return withDownloads(given, releases);
 }

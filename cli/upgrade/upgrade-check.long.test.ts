@@ -25,7 +25,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
   const at = (name: string) => join(folder, name);
   const args = (etcd = next) => [
     ...['--from', '3.4.23', '--to', '3.5.16', '--data-dir', at('one'), '--wal-dir', at('wal')],
-    ...['--rehearse', '--etcd', `3.4.23=${old}`, '--etcd', `3.5.16=${etcd}`],
+    ...['--rehearse', '--real-time', `3.4.23=${old}`, '--real-time', `3.5.16=${etcd}`],
   ];
   const script = (name: string, text: string): string => {
     writeFileSync(at(name), `#!/bin/sh\n${text}\n`, {mode: 0o755});

@@ -12,11 +12,11 @@ import type {Upgrade} from '../../deployment/steps/upgrade.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {parseBinary} from '../options/values.ts';
 
-/** Reads `--etcd RELEASE=PATH`, given several times. */
+/** Reads `--real-time RELEASE=PATH`, given several times. */
 export const binariesOf = (texts: readonly string[]): Binaries =>
   Object.fromEntries(texts.map(parseBinary).map(({release, path}) => [release, path]));
 
-const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--etcd ${one}=PATH`).join(' ');
+const optionsFor = (releases: readonly string[]): string => releases.map((one) => `--real-time ${one}=PATH`).join(' ');
 
 /** Throws InputError if a release of the route has no binary, or if copies of the data cannot be isolated. */
 export async function requireCheck({route, data, facts, by}: Upgrade, etcd: Binaries): Promise<void> {

@@ -82,7 +82,7 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
   const requestCount = requestCountOf(given, upgrade.now ?? '');
   if (check) await requireCheck(upgrade, etcd);
   else if (given.etcd.length > 0)
-    throw new InputError('--etcd is for --rehearse, which runs the upgrade on real servers');
+    throw new InputError('--real-time is for --rehearse, which runs the upgrade on real servers');
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const out = page === undefined ? DEFAULT_OUT : dirname(page);
   const binaries =

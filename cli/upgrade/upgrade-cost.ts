@@ -20,7 +20,7 @@ export function requestCountOf(
 ): number | undefined {
   const {cost} = given;
   if (cost === undefined) return undefined;
-  if (given.check !== true) throw new InputError('--cost measures real servers; add --rehearse and --etcd');
+  if (given.check !== true) throw new InputError('--cost measures real servers; add --rehearse and --real-time');
   if (process.platform !== 'linux') throw new InputError('--cost reads /proc, so it needs Linux; run without it');
   if (isV2Only(now)) throw new InputError(`--cost uses the v3 API, which ${now} lacks; run without it`);
   return typeof cost === 'string' ? parseCount(cost, '--cost', REQUESTS.min, REQUESTS.max) : REQUESTS.usual;
@@ -41,7 +41,7 @@ export async function measureCost(answer: UpgradeAnswer, etcd: Binaries, request
     const missing = releasesWithoutBinary(route, etcd);
     console.error(`real servers: the load on ${release} …`);
     const {data} = upgrade;
-    if (missing.length > 0) sides.push({release, failure: `add --etcd ${missing[0]}=PATH`});
+    if (missing.length > 0) sides.push({release, failure: `add --real-time ${missing[0]}=PATH`});
     else if (data !== undefined) sides.push(await loadOnCopies({...upgrade, route}, data, etcd, requestCount));
     else
       sides.push(

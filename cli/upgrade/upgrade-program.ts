@@ -3,7 +3,9 @@ import type {Command} from 'commander';
 import {Option} from 'commander';
 import {METHODS, PROPERTIES, SIZES} from '../../deployment/steps/setting.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
-import {binaryOption, hiddenOption, jobsOption, listedOption, withOldName} from '../options/options.ts';
+import {addAccept} from '../options/failure-options.ts';
+import {withOldName} from '../options/old-names.ts';
+import {addRealTime, binaryOption, hiddenOption, jobsOption, listedOption, seedsOption} from '../options/options.ts';
 import {collect} from '../options/values.ts';
 
 const DEFAULT_SIZES = 'default: what your inputs show, or else 1, 3 and 5';
@@ -39,13 +41,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
       'how the members are started: a static pod, StatefulSet, Compose file, systemd unit, environment file, configuration file or command line. You can repeat the option',
       collect,
       [],
-    )
-    .option(
-      '--harmless <key>',
-      'a key of --config that the answer has not understood, and that you have checked. You can repeat the option',
-      collect,
-      [],
-    )
+    );
+  addAccept(command, ['config'])
     .option(
       '--data-dir <dir,…>',
       'data directories of your members, or archives of them (tar, tar.gz, zip); they are only read. You can repeat the option',
@@ -67,11 +64,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--flags <flags>', "flags of your members, as in '--quota-backend-bytes=8000000000 --pre-vote'");
   withEndpointOptions(command)
     .optionsGroup('Runs:')
-    .option(
-      '--seeds <n|a..b>',
-      'try each kind of cluster with this number of seeds, or with these seeds, as in 21..40',
-      '1',
-    )
+    .addOption(seedsOption('for each kind of cluster; default: 1..1'))
     .addOption(jobsOption())
     .optionsGroup('Output:')
     .addOption(steps)
@@ -83,8 +76,8 @@ export function addUpgrade(program: Command, exits: Exits): void {
     .option('--download', 'as --binary, and download the official release wherever a route has no binary')
     .addOption(rehearse)
     .addOption(oldCheck)
-    .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}))
-    .option('--etcd <release=path>', 'a real binary for --rehearse; repeat it for each release', collect, [])
+    .addOption(hiddenOption('--compare', 'the same as --rehearse').implies({check: true}));
+  addRealTime(command, 'the etcd that --rehearse runs in real time; repeat it for each release')
     .option(
       '--cost [requests]',
       "with --rehearse: measure the members' memory and CPU time under the same load before and after (default: 50000 requests)",
@@ -109,7 +102,10 @@ function renamedOptions() {
     '--plan',
   );
   const [rehearse, oldCheck] = withOldName(
-    new Option('--rehearse', 'also run the upgrade on real servers, with --data-dir on isolated copies; needs --etcd'),
+    new Option(
+      '--rehearse',
+      'also run the upgrade on real servers, with --data-dir on isolated copies; needs --real-time',
+    ),
     '--check',
   );
   return {clusterHistory, oldHistory, steps, oldPlan, rehearse, oldCheck};

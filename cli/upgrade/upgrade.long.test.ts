@@ -33,8 +33,8 @@ test.each([
     ['--from', '3.3.25', '--to', '3.4.45', '--cluster-history', 'promoted-learner'],
     '--cluster-history promoted-learner: no cluster that was created on 3.3.25 can have it',
   ],
-  [['--from', '3.5.9', '--to', '3.6.18', '--etcd', '3.5.9=/etcd'], '--etcd is for --rehearse'],
-  [['--from', '3.5.9', '--to', '3.6.18', '--rehearse'], 'add --etcd 3.5.9=PATH --etcd 3.6.18=PATH'],
+  [['--from', '3.5.9', '--to', '3.6.18', '--real-time', '3.5.9=/etcd'], '--real-time is for --rehearse'],
+  [['--from', '3.5.9', '--to', '3.6.18', '--rehearse'], 'add --real-time 3.5.9=PATH --real-time 3.6.18=PATH'],
 ])('bad input: upgrade %j', (args, message) => {
   const {status, stdout, stderr} = upgrade(...args);
   expect([status, stdout]).toEqual([2, '']);

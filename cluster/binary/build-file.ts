@@ -82,7 +82,7 @@ function sha256OfReadable(file: string, place: string): string | undefined {
 const cannotRun = (place: string, reason: string): InputError =>
   new InputError(
     `${place}: cannot run on the virtual clock: ${reason}. ` +
-      'An etcd that runs on this computer can be tested in real time with --etcd RELEASE=PATH',
+      'An etcd that runs on this computer can be tested in real time with --real-time RELEASE=PATH',
   );
 
 /** The user has named this program, so a record with its hash may execute it. Returns the hash. */

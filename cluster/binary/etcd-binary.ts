@@ -34,17 +34,17 @@ export async function findEtcd(
   wanted: string | undefined,
   timeoutMs = VERSION_TIMEOUT_MS,
 ): Promise<EtcdBinary> {
-  if (!existsSync(given)) throw new InputError(`--etcd ${given}: no such file or folder`);
+  if (!existsSync(given)) throw new InputError(`--real-time ${given}: no such file or folder`);
   const path = resolve(statSync(given).isDirectory() ? join(given, 'etcd') : given);
-  if (!existsSync(path)) throw new InputError(`--etcd ${given}: the folder contains no file named etcd`);
+  if (!existsSync(path)) throw new InputError(`--real-time ${given}: the folder contains no file named etcd`);
   const output = await askVersion(path, timeoutMs);
   const release = /^etcd (?:Version:|version) (\d+\.\d+\.\d+[^\s]*)/m.exec(output)?.[1];
   if (release === undefined) {
-    throw new InputError(`--etcd ${given}: 'etcd --version' does not print a release: ${firstLine(output)}`);
+    throw new InputError(`--real-time ${given}: 'etcd --version' does not print a release: ${firstLine(output)}`);
   }
   // A build from etcd's source, such as 3.8.0-alpha.0, may stand for the release that it is nearest to.
   if (wanted !== undefined && wanted !== release && isReleased(release)) {
-    throw new InputError(`--etcd ${given}: the binary is ${release}, not ${wanted}`);
+    throw new InputError(`--real-time ${given}: the binary is ${release}, not ${wanted}`);
   }
   const goMinor = Number(/^Go Version: go1\.(\d+)/m.exec(output)?.[1] ?? 0);
   return {path, release, goMinor};
@@ -61,7 +61,7 @@ async function askVersion(path: string, timeoutMs: number): Promise<string> {
     return await firstOutput(path, folder, watchdog, timeoutMs);
   } catch (error) {
     const reason = error instanceof Error ? firstLine(error.message) : String(error);
-    throw new InputError(`--etcd ${path}: cannot be run: ${reason}`);
+    throw new InputError(`--real-time ${path}: cannot be run: ${reason}`);
   } finally {
     watchdog.close();
   }

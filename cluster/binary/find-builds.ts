@@ -49,7 +49,7 @@ export function findBuilds(given: readonly GivenBuild[], baseline?: Build): Read
     const build = inspectBuild(programAt(path, place), place, baseline);
     const [release = ''] = RELEASE_IN_VERSION.exec(build.version) ?? [];
     if (!isSince(release, OLDEST_RELEASE))
-      throw new InputError(`${place}: etcd ${build.version} is older than 3.3; run it with --etcd RELEASE=PATH`);
+      throw new InputError(`${place}: etcd ${build.version} is older than 3.3; run it with --real-time RELEASE=PATH`);
     if ([...builds.values()].some(({sha256}) => sha256 === build.sha256)) continue;
     const earlierCount = [...builds.keys()].filter((name) => versionOf(name) === release).length;
     builds.set(numberedBuild(release, earlierCount + 1), build);

@@ -55,7 +55,7 @@ export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
   if (pipe === undefined) {
     rmSync(folder, {recursive: true, force: true});
     throw new InputError(
-      `real etcd binaries need ${shellPath}, which cannot be started; use Linux or WSL, or run without --etcd`,
+      `real etcd binaries need ${shellPath}, which cannot be started; use Linux or WSL, or run without --real-time`,
     );
   }
   const alive = new Set<ChildProcess>();

@@ -157,7 +157,7 @@ export class MemberProcesses {
     const spec = this.withLocalDiscovery(withDiscovery(atSite, name, member.peerUrl));
     const binary = this.setup.binaries.get(spec.release);
     if (binary === undefined) {
-      throw new MissingProgram(`no binary of etcd ${spec.release}: add --etcd ${spec.release}=PATH`);
+      throw new MissingProgram(`no binary of etcd ${spec.release}: add --real-time ${spec.release}=PATH`);
     }
     const listeners = listenersOfStart(spec);
     member.otherPorts = otherPortsOf(listeners);

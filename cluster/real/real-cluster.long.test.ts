@@ -86,7 +86,7 @@ describe('an etcd that hangs on --version', () => {
     const {path, pids} = hangs('hangs');
     await expect(findEtcd(path, undefined, 1_000)).rejects.toMatchObject({
       name: 'InputError',
-      message: `--etcd ${path}: cannot be run: no response to --version within 1 s; it was killed, with its child processes`,
+      message: `--real-time ${path}: cannot be run: no response to --version within 1 s; it was killed, with its child processes`,
     });
     expect(pids()).toHaveLength(2);
     for (const pid of pids()) expect(await untilTrue(() => !isAlive(pid))).toBe(true);

@@ -7,6 +7,7 @@ import {decidingFinding, type Job} from '../../runs/jobs/job.ts';
 import {type BlocksOptions, runJobs} from '../../runs/jobs/run-jobs.ts';
 import type {Manifest} from '../../runs/output/manifest.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 
 const PLANT = 'stale-read';
 const RUNS_MAX = 20;
@@ -17,7 +18,7 @@ const FAILURES_MAX = 3;
 const PLAN = {
   planVersion: PLAN_VERSION,
   scenario: 'self-check',
-  cluster: {memberCount: 3, release: '3.6.0'},
+  cluster: {memberCount: 3, release: newestOf()},
   world: {linkLatencyUsMin: 100, linkLatencyUsSpread: 100, fsyncUsSpread: 50_000},
   traffic: {clientCount: 6, keyCount: 1, operationsPerSecond: 200},
   safetyUs: 2_000_000,

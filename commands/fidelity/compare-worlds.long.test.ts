@@ -1,4 +1,4 @@
-// `etcdsim run SCENARIO --etcd … --compare`: real and simulated members report the same after every step, and differences are found.
+// `etcdsim run SCENARIO --real-time … --compare`: real and simulated members report the same after every step, and differences are found.
 import {spawn} from 'node:child_process';
 import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -66,7 +66,7 @@ describe('no process outlives the command', () => {
     const version = `if [ "$1" = --version ]; then echo "etcd Version: 3.4.23"; exit 0; fi`;
     writeFileSync(path, `#!/bin/sh\n${version}\necho "$$ $@" >> ${notes}\nexec sleep 600\n`, {mode: 0o755});
     const main = join(import.meta.dirname, '../../cli/main.ts');
-    const given = ['run', 'healthy', '--seed', '1', '--members', '3', '--etcd', `3.4.23=${path}`];
+    const given = ['run', 'healthy', '--seed', '1', '--members', '3', '--real-time', `3.4.23=${path}`];
     const us = spawn(process.execPath, [main, ...given], {stdio: 'ignore'});
     const ended = new Promise((done) => us.once('exit', done));
     const noted = (): string[] => (existsSync(notes) ? readFileSync(notes, 'utf8').trim().split('\n') : []);

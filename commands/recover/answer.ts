@@ -40,7 +40,7 @@ function chosenOf(recoveries: readonly Recovery[], wanted: string | undefined): 
   const names = recoveries.filter(({shown}) => shown.result !== 'fails').map(({shown}) => shown.name);
   const problem = failure === undefined ? 'there is no such recovery' : `it fails: ${failure}`;
   throw new InputError(
-    `--use ${wanted}: ${problem}; ${names.length > 0 ? `use ${listed(names, 'or')}` : 'no other works'}`,
+    `--recovery ${wanted}: ${problem}; ${names.length > 0 ? `use ${listed(names, 'or')}` : 'no other works'}`,
   );
 }
 

@@ -18,7 +18,7 @@ export function requireSupervisor(place: string): void {
     if (!(error instanceof CannotSupervise)) throw error;
     throw new InputError(
       `${place}: cannot run on the virtual clock: ${error.message}. ` +
-        'An etcd that runs on this computer can be tested in real time with --etcd RELEASE=PATH',
+        'An etcd that runs on this computer can be tested in real time with --real-time RELEASE=PATH',
     );
   }
 }
@@ -30,7 +30,7 @@ export async function getRelease(release: string, place: string, output: Downloa
   requireSupervisor(place);
   if (!isSupervisable(release))
     throw new InputError(
-      `${place}: etcd ${release} is older than 3.3; download it yourself, and run it with --etcd ${release}=PATH`,
+      `${place}: etcd ${release} is older than 3.3; download it yourself, and run it with --real-time ${release}=PATH`,
     );
   await downloadRelease(release, place, output);
   return folder;

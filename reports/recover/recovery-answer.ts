@@ -80,7 +80,7 @@ export interface Loss extends Changes {
 export type Method = 'start' | 'replace' | 'replay' | 'force' | 'restore';
 
 export interface TriedRecovery {
-  /** For --use. */
+  /** For --recovery. */
   readonly name: string;
   readonly method: Method;
   readonly title: string;
@@ -109,7 +109,7 @@ export interface RecoveryAnswer extends OutageState {
   readonly verdict: 'loses-nothing' | 'may-lose' | 'loses' | 'none-found';
   /** Those that work come first, and among them the one that loses least. */
   readonly recoveries: readonly TriedRecovery[];
-  /** The name of the first, or that of --use. */
+  /** The name of the first, or that of --recovery. */
   readonly chosen?: string | undefined;
   /** Of the chosen one; a sentence if there are none. */
   readonly steps: readonly PlanPart[] | string;

@@ -41,7 +41,7 @@ export function recoveryLines(answer: RecoveryAnswer, printed: OutageState = ans
     ...details.flatMap(({text, items}) => [`  ${text}`, ...items.map((item) => `      ${item}`)]),
     ...(recoveries.length > 0 ? ['', `All recoveries. ${engineText(answer)}`] : []),
     ...recoveries.map((one) => `  ${one.name.padEnd(width)}  ${outcomeText(one)}`),
-    ...(recoveries.length > 1 && chosen !== undefined ? ['For the steps of another one, add --use NAME.'] : []),
+    ...(recoveries.length > 1 && chosen !== undefined ? ['For the steps of another one, add --recovery NAME.'] : []),
     ...(rehearsal === undefined ? [] : ['', rehearsal]),
     '',
     ...(typeof steps === 'string' ? [steps] : partsText(steps)),

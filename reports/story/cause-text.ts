@@ -24,7 +24,7 @@ export function causeLines(cause: Cause, variants: readonly Variant[]): string[]
     case 'new':
       return [
         `Root cause: unknown. ${unknownText(cause)}`,
-        `Confirm it on a real server (--etcd). ${REPORT_PRIVATELY}`,
+        `Confirm it on a real server (--real-time). ${REPORT_PRIVATELY}`,
       ];
     case 'later-release': {
       const {release, change} = cause;

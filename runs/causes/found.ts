@@ -43,7 +43,7 @@ const keptRun = z.object({
   replayOf: nameSchema.optional(),
   /** The accept file lists its finding. */
   isAccepted: z.boolean(),
-  /** Its finding is a difference from the model, which --fail-on-difference has made a violation. */
+  /** Its finding is a difference from the model, which --fail-on difference has made a violation. */
   failsOnDifference: z.boolean().optional(),
   /** One of its violations remains without the cause. */
   hasOther: z.boolean().optional(),

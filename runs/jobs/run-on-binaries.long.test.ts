@@ -56,7 +56,7 @@ describe('a plan for binaries', () => {
 
   test('needs every release of the plan, and no plant', async () => {
     const plan = planOf('rolling-upgrade', {seed: 1, overrides: [old, newer]});
-    await expect(runPlanOnBinaries(plan, {'3.4.23': '/a'}, {seed: 1})).rejects.toThrow('add --etcd 3.5.16=PATH');
+    await expect(runPlanOnBinaries(plan, {'3.4.23': '/a'}, {seed: 1})).rejects.toThrow('add --real-time 3.5.16=PATH');
     const planted = runPlanOnBinaries(plan, {'3.4.23': '/a', '3.5.16': '/b'}, {seed: 1, plant: 'stale-read'});
     await expect(planted).rejects.toThrow(InputError);
   });
@@ -87,7 +87,7 @@ describe.runIf(real.size === 3)('real members', () => {
 
   test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async () => {
     const program = fileURLToPath(new URL('../../bin/etcdsim', import.meta.url));
-    const args = ['run', 'healthy', '--etcd', `3.5.16=${real.get('3.5.16')}`, '--seeds', '1..3', '--for', '60s'];
+    const args = ['run', 'healthy', '--real-time', `3.5.16=${real.get('3.5.16')}`, '--seeds', '1..3', '--for', '60s'];
     const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
     onTestFinished(() => rmSync(cwd, {recursive: true, force: true, maxRetries: 3}));
     const child = spawn(program, args, {cwd, detached: true});

@@ -27,7 +27,7 @@ export async function runPlanOnBinaries(
   origin: RunOrigin,
 ): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   if (origin.plant !== undefined)
-    throw new InputError('--plant and --etcd cannot be combined: plants are defects of simulated members');
+    throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
   requireBinaries(plan, onRealMembers(etcd));
   return withKeyFile((directory) => runIn(directory, plan, etcd, origin));
 }

@@ -99,7 +99,7 @@ export class PlanProgram {
       for (const [key, value] of keys) {
         const error = yield* putKey(env, {port, targets: members.names}, fromUtf8Text(key), fromUtf8Text(value));
         if (error !== undefined)
-          programs.obstacle ??= new InputError(`--key ${printable(key)}: cannot put it: ${error}`);
+          programs.obstacle ??= new InputError(`--put ${printable(key)}: cannot put it: ${error}`);
         leftCount--;
       }
     });

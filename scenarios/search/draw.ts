@@ -7,13 +7,14 @@ import {hashText} from '../../base/digest.ts';
 import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {PLAN_VERSION} from '../plan/plan-schema.ts';
 import {operationsPerSecondMax} from '../plan/plan-size.ts';
 import type {DrawChoice, Scenario} from '../scenario.ts';
 
 /** The release of scenarios without a path of releases. */
-const NEWEST_DRAWN = '3.6.0';
+const NEWEST_DRAWN = newestOf();
 
 /** Returns the plan that an arbitrary draws for a seed. */
 export function drawPlan(arbitrary: fc.Arbitrary<Plan>, seed: number): Plan {

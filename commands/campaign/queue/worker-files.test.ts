@@ -39,7 +39,7 @@ test.each<[Partial<CampaignSpec>, string]>([
   [{code: '9.0.0 (1234567)'}, 'it needs etcdsim 9.0.0 (1234567), and the worker is '],
   [{cases: [{name: 'mine.case.ts', hash: 'cc'}]}, 'it needs the case mine.case.ts with SHA-256 cc'],
   [{cases: [{name: 'a.case.js', hash: 'cc', text: 'export default 1'}]}, 'it needs the case a.case.js'],
-  [{binaries: [{release: '3.5.16', hash: 'cc'}]}, 'give the worker that binary with --etcd 3.5.16=PATH'],
+  [{binaries: [{release: '3.5.16', hash: 'cc'}]}, 'give the worker that binary with --real-time 3.5.16=PATH'],
   [{targets: [{scenario: '/here/other.case.ts'}]}, 'is damaged'],
   [{overrides: [binaryOverride('3.5.16', '/here/other')]}, 'is damaged'],
   [{targets: []}, 'is damaged'],

@@ -52,7 +52,7 @@ export function acceptCampaign(
     const path = own.binaries.get(hash);
     if (path !== undefined) return [release, path];
     throw new InputError(
-      `it needs etcd ${release} with SHA-256 ${short(hash)}; give the worker that binary with --etcd ${release}=PATH`,
+      `it needs etcd ${release} with SHA-256 ${short(hash)}; give the worker that binary with --real-time ${release}=PATH`,
     );
   });
   const overrides = spec.overrides.map((override) => withOwnBuild(override, own));

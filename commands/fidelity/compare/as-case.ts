@@ -1,4 +1,4 @@
-// commands/fidelity/compare/as-case.ts: a sequence of `etcdsim compare` as a case file, for a bug report and for `etcdsim run FILE --etcd … --compare`.
+// commands/fidelity/compare/as-case.ts: a sequence of `etcdsim compare` as a case file, for a bug report and for `etcdsim run FILE --real-time … --compare`.
 // Not expressed: streams, calls that stay open, and plain HTTP requests, for which case files have no step.
 import {InputError} from '../../../base/input-error.ts';
 import {fieldsOf, textOf} from '../../../cluster/generator/bindings.ts';

@@ -141,7 +141,7 @@ export function diskFaultPage({release, rows, checks, isCompared}: DiskFaultTabl
     'A cell is empty if the member does nothing there in that phase.',
     ...(isCompared ? [comparison] : []),
     '',
-    `<!-- Made by \`bin/etcdsim disk-faults --etcd ${release}=PATH --write\`; do not edit. -->`,
+    `<!-- Made by \`bin/etcdsim disk-faults --real-time ${release}=PATH --write\`; do not edit. -->`,
     ...tables,
     ...(checks.length === 0 ? [] : checkLines(checks)),
     '',

@@ -59,7 +59,7 @@ export const unreadItems = ({unreadSettings = []}: UpgradeAnswer): string[] =>
     const text =
       key === undefined
         ? `Not read (${placeOf(first)}): ${what}. To decide, ${solution}.`
-        : `Not understood (${placeOf(first)}): ${what}. To decide, ${solution}, and then add --harmless ${shellWord(key, false)}.`;
+        : `Not understood (${placeOf(first)}): ${what}. To decide, ${solution}, and then add --accept config=${shellWord(key, false)}.`;
     return printable(text);
   });
 
@@ -73,7 +73,7 @@ export const imageItems = ({configChanges = [], configs = [], upgrade}: UpgradeA
       : [
           `Docker Hub has no new tags of Bitnami's image, so do not count on ${listed(unpublished, 'or')}. ` +
             `etcd's own image needs other settings; to change to it, ask again with --to quay.io/coreos/etcd:v${upgrade.route.at(-1)?.release}. ` +
-            'If you have the image, give it with --binary, or add --harmless image.',
+            'If you have the image, give it with --binary, or add --accept config=image.',
         ]),
     ...configChanges.flatMap(({image}) => image.notes),
     ...(harmless.length === 0 ? [] : [`Harmless, as you say: ${listed(harmless)}.`]),

@@ -1,7 +1,7 @@
 // `--help` stays short, and `--help-all` has the rest.
 import {expect, test} from 'vitest';
+import {SHORT_HELP} from './help.ts';
 import {makeProgram} from './program.ts';
-import {SHORT_HELP} from './short-help.ts';
 
 function helpOf(name, option) {
   const program = makeProgram();
@@ -29,5 +29,5 @@ test.each(Object.entries(SHORT_HELP))('%s has two examples, and all options in -
 
 test('pull-request does not offer the options that it rejects', () => {
   const {shown} = helpOf('pull-request', '--help-all');
-  expect(['--diff', '--etcd', '--ports'].filter((long) => shown.includes(long))).toEqual(['--diff']);
+  expect(['--diff', '--real-time', '--ports'].filter((long) => shown.includes(long))).toEqual(['--diff']);
 });

@@ -1,0 +1,129 @@
+// cli/options/failure-options.ts: `--fail-on` says what fails, and `--accept` names the exceptions. A value means the same in every
+// command, and each command takes the values that it can act on.
+import {type Command, InvalidArgumentError} from 'commander';
+import {oldOption} from './old-names.ts';
+import {optionWithValues} from './options.ts';
+import {collect} from './values.ts';
+
+interface Value {
+  /** With `=`, a text follows. */
+  readonly form: string;
+  readonly meaning: string;
+  /** Where the command finds it. */
+  readonly field: string;
+  readonly isRepeatable?: true;
+  /** The option of earlier releases. It sets the same field. */
+  readonly old?: string;
+}
+
+const CAUSES = 'failOn';
+
+const FAIL_ON = {
+  any: {form: 'any', meaning: 'every root cause (default without --baseline)', field: CAUSES},
+  new: {form: 'new', meaning: 'only causes that neither an earlier campaign nor the baseline had', field: CAUSES},
+  undecided: {
+    form: 'undecided',
+    meaning: 'new causes, and those that the baseline may have too (by default they give exit code 3)',
+    field: CAUSES,
+  },
+  behaviour: {
+    form: 'changed-behaviour',
+    meaning: 'for a refactoring, any difference from the baseline that a client or the stored data shows',
+    field: 'sameBehaviour',
+    old: '--same-behaviour',
+  },
+  cost: {form: 'cost', meaning: 'a warning about a cost', field: 'failOnCost'},
+  warning: {
+    form: 'warning',
+    meaning: 'a mistake in the requests of your program',
+    field: 'failOnWarning',
+    old: '--fail-on-warning',
+  },
+  difference: {
+    form: 'difference=WHAT',
+    meaning: 'this difference of a binary from the model',
+    field: 'failOnDifference',
+    old: '--fail-on-difference <what>',
+  },
+} as const satisfies Record<string, Value>;
+
+const FILE = 'FILE';
+
+const ACCEPT = {
+  file: {
+    form: FILE,
+    meaning: 'the causes in this file, whose lines `etcdsim known-bugs accept` prints',
+    field: 'accept',
+  },
+  warning: {
+    form: 'warning=RULE',
+    meaning: 'this mistake in the requests of your program',
+    field: 'ignoreWarning',
+    isRepeatable: true,
+    old: '--ignore-warning <rule>',
+  },
+  config: {
+    form: 'config=KEY',
+    meaning: 'a key of --config that the answer has not understood, and that you have checked',
+    field: 'harmless',
+    isRepeatable: true,
+    old: '--harmless <key>',
+  },
+} as const satisfies Record<string, Value>;
+
+export type FailOnName = keyof typeof FAIL_ON;
+export type AcceptName = keyof typeof ACCEPT;
+
+/** The values of `--fail-on` that say which root causes count. */
+export const OF_CAUSES: readonly FailOnName[] = ['any', 'new', 'undecided'];
+
+export function addFailOn(command: Command, names: readonly FailOnName[]): Command {
+  const values = names.map((name) => FAIL_ON[name]);
+  // The text of a difference can have commas.
+  const split = (text: string): string[] => text.split(/(?<!=.*),/);
+  return addOption(command, {long: '--fail-on', purpose: 'what fails', values, split});
+}
+
+export function addAccept(command: Command, names: readonly AcceptName[]): Command {
+  const values = names.map((name) => ACCEPT[name]);
+  return addOption(command, {long: '--accept', purpose: 'what does not fail', values, split: (text) => [text]});
+}
+
+interface ValuesOption {
+  readonly long: string;
+  readonly purpose: string;
+  readonly values: readonly Value[];
+  readonly split: (text: string) => readonly string[];
+}
+
+const nameIn = (text: string): string => text.replace(/=.*/s, '');
+
+function addOption(command: Command, {long, purpose, values, split}: ValuesOption): Command {
+  const forms = values.map(({form}) => form);
+  const meanings = values.map(({form, meaning}) => `${form}: ${meaning}`).join('. ');
+  const words = forms.filter((form) => form !== FILE).map((form) => form.replace(/=.*/, '='));
+  const flags = `${long} <${forms.includes(FILE) ? 'file|what' : 'what'}>`;
+  const option = optionWithValues(flags, `${purpose}; may be repeated. ${meanings}`, words).argParser((text) => {
+    for (const word of split(text)) store(command, values, word);
+    return text;
+  });
+  // Commander stores the text, which must not replace a field.
+  option.attributeName = () => `${option.name()}-text`;
+  command.addOption(option);
+  for (const {form, old, isRepeatable} of values) {
+    if (old === undefined) continue;
+    const hidden = oldOption(old, `${long} ${nameIn(form)}`);
+    command.addOption(isRepeatable === true ? hidden.argParser(collect) : hidden);
+  }
+  return command;
+}
+
+function store(command: Command, values: readonly Value[], word: string): void {
+  const [, name, text] = /^([a-z-]+)=(.+)$/s.exec(word) ?? [];
+  const named = values.find(({form}) => (name === undefined ? form === word : form.startsWith(`${name}=`)));
+  const value = named ?? values.find(({form}) => form === FILE);
+  if (value === undefined) throw new InvalidArgumentError(`Use ${values.map(({form}) => form).join(', ')}.`);
+  const given = value.form === FILE || value.field === CAUSES ? word : text;
+  const stored = value.isRepeatable === true ? collect(given ?? '', command.getOptionValue(value.field)) : given;
+  command.setOptionValueWithSource(value.field, stored ?? true, 'cli');
+}
