@@ -1,27 +1,33 @@
 // cli/exit-code.ts: the exit codes of all commands.
+import type {Conclusion} from '../history/conclusion.ts';
 import type {VerdictKind} from '../history/verdict.ts';
 import type {Outcome} from '../reports/campaign/campaign-report.ts';
 
+/** For a command that gives no verdict. All others use exitCodeOf(). */
 export const EXIT_OK = 0;
 export const EXIT_VIOLATION = 1;
 /** Invalid usage or input. */
 export const EXIT_INPUT = 2;
-/** A check has no result. */
+/** A check has no result, or nothing was tested. */
 export const EXIT_UNKNOWN = 3;
 /** The simulator or the tester itself failed. */
 export const EXIT_ERROR = 4;
 
-export function exitCodeOf(verdict: VerdictKind): number {
-  switch (verdict) {
-    case 'ok':
-      return EXIT_OK;
-    case 'violation':
-      return EXIT_VIOLATION;
-    case 'unknown':
-      return EXIT_UNKNOWN;
-    case 'error':
-      return EXIT_ERROR;
-  }
+const CODES: Readonly<Record<VerdictKind, number>> = {
+  ok: EXIT_OK,
+  violation: EXIT_VIOLATION,
+  unknown: EXIT_UNKNOWN,
+  error: EXIT_ERROR,
+};
+
+/** Only conclude() can say `ok`. */
+export const exitCodeOf = (result: Conclusion | Exclude<VerdictKind, 'ok'>): number =>
+  CODES[typeof result === 'string' ? result : result.verdict];
+
+/** For a command whose own output does not say what was untested. */
+export function tellExitCode(conclusion: Conclusion): number {
+  if (conclusion.untested !== undefined) console.error(`No result: ${conclusion.untested}.`);
+  return exitCodeOf(conclusion);
 }
 
 const VERDICT_OF_OUTCOME: Readonly<Record<Outcome, VerdictKind>> = {
@@ -36,4 +42,5 @@ const VERDICT_OF_OUTCOME: Readonly<Record<Outcome, VerdictKind>> = {
 /** `run` names the outcome of its campaign by a verdict. */
 export const verdictOfOutcome = (outcome: Outcome): VerdictKind => VERDICT_OF_OUTCOME[outcome];
 
-export const exitCodeOfOutcome = (outcome: Outcome): number => exitCodeOf(verdictOfOutcome(outcome));
+/** runs/results/outcome.ts has concluded it. */
+export const exitCodeOfOutcome = (outcome: Outcome): number => CODES[verdictOfOutcome(outcome)];

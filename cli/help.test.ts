@@ -2,6 +2,7 @@
 import {expect, test} from 'vitest';
 import {SHORT_HELP} from './help.ts';
 import {makeProgram} from './program.ts';
+import {withProgramName} from './program-name.ts';
 
 function helpOf(name, option) {
   const program = makeProgram();
@@ -30,4 +31,21 @@ test.each(Object.entries(SHORT_HELP))('%s has two examples, and all options in -
 test('pull-request does not offer the options that it rejects', () => {
   const {shown} = helpOf('pull-request', '--help-all');
   expect(['--diff', '--real-time', '--ports'].filter((long) => shown.includes(long))).toEqual(['--diff']);
+});
+
+test('the help of the program fits a screen, and --help-all has every command of the manual', () => {
+  const textOf = (option) => {
+    let text = '';
+    const fresh = makeProgram().configureOutput({writeOut: (part) => (text += part), getOutHelpWidth: () => 80});
+    expect(() => fresh.parse([option], {from: 'user'})).toThrow('(outputHelp)');
+    return text;
+  };
+  expect(textOf('--help').split('\n').length).toBeLessThan(40);
+  expect(textOf('--help')).not.toContain('compare');
+  for (const command of listed) expect(textOf('--help-all')).toContain(`\n  ${command.name()} `);
+});
+
+test('every command is printed under the name by which the user starts etcdsim', () => {
+  const unchanged = listed.map((one) => `etcdsim ${one.name()}`).filter((text) => withProgramName(text) === text);
+  expect(unchanged).toEqual([]);
 });

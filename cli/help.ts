@@ -1,4 +1,5 @@
 // cli/help.ts: `--help` shows the commands and options that most people need, and `--help-all` shows all.
+import type {EventEmitter} from 'node:events';
 import {type Command, Help, Option} from 'commander';
 
 interface ShortHelp {
@@ -66,13 +67,25 @@ Example: etcdsim run swarm --seeds 1..10
 Example: etcdsim upgrade --from 3.5.16 --to 3.6
 Exit codes: 0 ok, 1 violation, 2 invalid input, 3 no result, 4 etcdsim failed`;
 
+/** Commander gives an option to the first command that has it, wherever it stands. */
+function namedBelow(command: Command): Command & EventEmitter {
+  let root = command;
+  while (root.parent !== null) root = root.parent;
+  const {rawArgs} = root as Command & {readonly rawArgs: readonly string[]};
+  const below = (parent: Command, word: string): Command =>
+    parent.commands.find((one) => [one.name(), ...one.aliases()].includes(word)) ?? parent;
+  return rawArgs.reduce(below, command) as Command & EventEmitter;
+}
+
 function shorten(command: Command, all: string, short: Partial<Help>): void {
   let showsAll = false;
   command
     .addOption(new Option('--help-all', `show all ${all}`).helpGroup('Options:'))
     .on('option:help-all', () => {
+      const named = namedBelow(command);
+      if (named !== command && named.emit('option:help-all')) return;
       showsAll = true;
-      command.help();
+      named.help();
     })
     // Only the text is shorter: the manual and the completion still get everything.
     .configureHelp({

@@ -27,7 +27,7 @@ import {addPullRequest} from './pull-request/pull-request-program.ts';
 import {OF_BUG_REPORT, OF_RUN, recordIn} from './records/record-in.ts';
 import {addRecover} from './recover/recover-program.ts';
 import {addRun} from './run/run-program.ts';
-import {recordsForJournals} from './serve/journal-argument.ts';
+import {recordArgument, recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
 import {addServe} from './serve/serve-program.ts';
 import {addUpgrade} from './upgrade/upgrade-program.ts';
@@ -180,7 +180,7 @@ function addReplay(program: Command): void {
   program
     .command('replay')
     .description('replay a recorded run')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option('--until-event <n>', 'stop after this event number')
     .option('--trace', 'print every event')
     .option('--member <name>', 'with --trace: only what this member did, sent and received, as in m2')
@@ -200,7 +200,7 @@ function addExplain(program: Command): void {
   program
     .command('explain')
     .description('find the root cause of a failed run, and shrink it to a minimal reproduction')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option(
       '--out <folder>',
       'write the minimal reproduction and the page to this folder (default: that of the record)',
@@ -229,7 +229,7 @@ function addLogs(program: Command): void {
   program
     .command('logs')
     .description('print what the members of a recorded run logged, as their releases write it')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option('--member <name>', 'only this member, as in m2')
     .option('--since <duration>', 'only from this time of the run on, as in 12s')
     .option(
@@ -292,7 +292,7 @@ function addReport(program: Command): void {
   program
     .command('report')
     .description('render a run as an HTML page')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option('--out <file.html>', 'write the page to this file (default: next to the record)')
     .option('--open', 'open the page in the browser')
     .addHelpText('after', '\nExample: etcdsim report etcdsim-out/swarm-7/run.json --open')

@@ -13,7 +13,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {isNamedCase} from '../library/file/named-case.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
-import {optionsFor, replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
+import {optionsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story/story-text.ts';
@@ -83,7 +83,7 @@ export async function explainCase(
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
   const runPath = join(folder, SMALL_FILE);
   writeText(runPath, encodeRunRecord(run));
-  const command = isServed ? replayLine({program, record: path}) : reproduceLine(record, program);
+  const command = repeatLine(record, {program, record: path});
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
   const told = caseStory({

@@ -13,7 +13,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
-import {replayLine, reproduceLine, shellWord} from '../reports/reproduce.ts';
+import {repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {storyLines} from '../reports/story/story-text.ts';
@@ -63,11 +63,12 @@ type FolderFor = (failure: Diagnosis) => FolderChoice;
 /** Explains the run of a plan, and writes `small.json` and `index.html`. Undefined: it does not fail a second time. */
 async function explainPlanRun(
   run: FailedRun,
+  path: string,
   folderFor: FolderFor,
   {program, progress, warn}: UserOutput,
   {reduced, changed}: Known,
 ): Promise<ExplainedRun | undefined> {
-  const command = reproduceLine(run.record, program);
+  const command = repeatLine(run.record, {program, record: path});
   try {
     const events = explanationEvents(run.engine);
     // A pull request waits for this, and its author already has both builds side by side.
@@ -151,7 +152,7 @@ export async function explainRecord(
   const folderFor: FolderFor = typeof out === 'string' ? () => ({wanted: out, otherwise: runFolder(out, record)}) : out;
   if (!isCasePlan(record.plan)) {
     const run = failedRunIn(record, parseRecordedPlan(record.plan, path));
-    return run && explainPlanRun(run, folderFor, output, known);
+    return run && explainPlanRun(run, path, folderFor, output, known);
   }
   const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
   const finding = mainFinding(record);

@@ -1,4 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
+import {CODE_VERSION} from '../base/code-version.ts';
 import {RECORD_FILE} from '../base/run-files.ts';
 import type {GoProgram} from '../history/go-program.ts';
 import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
@@ -16,7 +17,17 @@ export interface CommandPlace {
 export const ANYWHERE: CommandPlace = {program: 'etcdsim', record: RECORD_FILE};
 
 /** A browser has no `process`. */
-const IS_WINDOWS = (globalThis as {readonly process?: {readonly platform: string}}).process?.platform === 'win32';
+const {process: host} = globalThis as {readonly process?: {readonly platform: string; cwd(): string}};
+const IS_WINDOWS = host?.platform === 'win32';
+
+/** `run` finds a shipped case by this end of its path, wherever the package is. */
+const INSTALLED_CASE = /^(?:.*\/)?node_modules\/etcdsim\/(scenarios\/cases\/[^/#]+)$/;
+
+/** A file below the current folder has the same place in another checkout or job. */
+function fromHere(path: string): string {
+  const folder = `${host?.cwd()}/`;
+  return path.startsWith(folder) ? `./${path.slice(folder.length)}` : path;
+}
 
 /** Overrides that have their own option. */
 const OWN_OPTIONS: Readonly<Record<string, string>> = {
@@ -32,10 +43,23 @@ export function reproduceLine(
 ): string {
   // A plan file contains the name of its scenario.
   const isOwn = planFileIn(overrides) !== undefined;
-  const parts = [`${program} run`, ...(isOwn ? [] : [shellWord(scenario)]), `--seed ${seed}`];
+  const parts = [
+    `${program} run`,
+    ...(isOwn ? [] : [shellWord(scenario.replace(INSTALLED_CASE, '$1'))]),
+    `--seed ${seed}`,
+  ];
   if (plant !== undefined) parts.push(`--plant ${shellWord(plant)}`);
   return [...parts, ...optionsFor({overrides})].join(' ');
 }
+
+/** For a stored run. Its seed draws another plan in another version of etcdsim, and no seed gives the requests of real clients again. */
+export function repeatLine(record: RunRecord, place: CommandPlace): string {
+  const hasSeed = isThisVersion(record.codeVersion) && record.plan['served'] === undefined;
+  return hasSeed ? reproduceLine(record, place.program) : replayLine(place);
+}
+
+/** `code`: a version, perhaps with its commit. */
+export const isThisVersion = (code: string): boolean => code.split(' ', 1)[0] === CODE_VERSION;
 
 /** The options of `run` that give these overrides. Nothing may follow them, because a program takes all words after it. */
 export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): string[] {
@@ -53,13 +77,13 @@ function programOptions({file, args, variables, files, replicas, keys = {}, loca
     ...Object.entries(variables).flatMap(([name, text]) => ['--env', `${name}=${text}`]),
     ...Object.keys(files).flatMap((path) => ['--file', path]),
   ];
-  return [...words, '--', file, ...args].map((word) => shellWord(word)).join(' ');
+  return [...words, '--', fromHere(file), ...args].map((word) => shellWord(word)).join(' ');
 }
 
 function optionFor(choice: Choice): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--real-time ${shellWord(`${choice.release}=${choice.file}`)}`;
-  if (choice.kind === 'build') return `--binary ${shellWord(choice.build.file)}`;
+  if (choice.kind === 'build') return `--binary ${shellWord(choice.build.source ?? fromHere(choice.build.file))}`;
   if (choice.kind === 'program') return programOptions(choice.program);
   if (choice.kind === 'schedule') return `--schedule ${choice.version}`;
   if (choice.kind === 'warnings')

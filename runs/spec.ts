@@ -60,6 +60,11 @@ export const SPEC_SCHEMA = z.object({
     requireAll: z.boolean().optional(),
     /** Any behaviour that differs from the baseline fails the job. */
     sameBehaviour: z.boolean().optional(),
+    /**
+     * A pull request passes only if its change was tested. `in-build`: the builds are known to be those before and after it.
+     * `claimed`: only the user says so.
+     */
+    change: z.enum(['in-build', 'claimed']).optional(),
     /** The names in the accept file, because an accepted finding must not end a part of the experiments. */
     accepted: z.array(z.string()).optional(),
     /** The part of the experiments that the first seed makes, if earlier campaigns have made some. */

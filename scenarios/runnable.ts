@@ -1,6 +1,7 @@
 // scenarios/runnable.ts: whether an engine can run a scenario. A scenario whose faults cannot act would pass without
 // having tested what its name says, so it is refused before it runs.
 import {InputError, MissingProgram} from '../base/input-error.ts';
+import {SECOND_US} from '../base/time-units.ts';
 import {obstacleTo} from '../cluster/faults/fault-needs.ts';
 import {clientOf, type Engine, engineOf, MODEL, offers, optionForBinary} from '../history/engine.ts';
 import {type PlanOverride, planFileIn} from '../history/overrides.ts';
@@ -35,6 +36,25 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   throw new MissingProgram(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
 }
 
+/** Every scenario with faults has some within this time. */
+const WITH_FAULTS_US = 3 * SECOND_US;
+
+/** Throws InputError if the phase with faults is so short that no seed has one. */
+function requireTimeForFaults(scenario: string, overrides: readonly PlanOverride[]): void {
+  const length = overrides.findLast(({path}) => path === 'safetyUs');
+  if (typeof length?.value !== 'number' || length.value >= WITH_FAULTS_US) return;
+  const acts = (chosen: readonly PlanOverride[], seed: number): boolean => {
+    const {faults, steps, requests = []} = planOf(scenario, {seed, overrides: chosen});
+    return faults.length + steps.length + requests.length > 0;
+  };
+  const seeds = Array.from({length: SEEDS_TRIED}, (_, index) => index + 1);
+  const usual = overrides.filter((one) => one !== length);
+  if (!acts(usual, 1) || seeds.some((seed) => acts(overrides, seed))) return;
+  throw new InputError(
+    `--for: ${scenario} has no fault in so short a time, so it would not be tested; use at least ${WITH_FAULTS_US / SECOND_US}s, or the scenario healthy`,
+  );
+}
+
 /**
  * Throws InputError if the scenario does not take these options, or if their engine cannot inject its faults: in most
  * of its plans, most faults could not act. The user's own plan is refused only if none of its faults can act.
@@ -57,6 +77,7 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
   for (const plan of plans) requireBinaries(plan, engine);
   const lacking = plans.flatMap((plan) => setupProblemOf(plan, engine) ?? []);
   if (lacking.length > plans.length / 2) throw lacking[0];
+  if (!isOwnPlan) requireTimeForFaults(scenario, overrides);
   const hindered = plans.flatMap(({faults}) => {
     const obstacles = faults.flatMap((fault) => obstacleTo(fault, engine) ?? []);
     const toleratedCount = isOwnPlan ? faults.length - 1 : faults.length / 2;

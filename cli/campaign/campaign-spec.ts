@@ -45,6 +45,8 @@ export interface SpecArguments
   readonly requireAll?: boolean;
   readonly sameBehaviour?: boolean;
   readonly queue?: unknown;
+  /** No option: `pull-request` sets it. */
+  readonly change?: CampaignSpec['limits']['change'];
 }
 
 export interface WantedCampaign {
@@ -173,6 +175,7 @@ export function limitsOf({seeds, time = seeds === undefined ? DEFAULT_TIME : und
     ...(given.minRuns === undefined ? {} : {minRuns: count(given.minRuns, '--min-runs')}),
     ...(given.requireAll === true ? {requireAll: true} : {}),
     ...(given.sameBehaviour === true ? {sameBehaviour: true} : {}),
+    ...(given.change === undefined ? {} : {change: given.change}),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import {printable} from '../../base/printable.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {type LeftOut, leftOutLines} from '../../history/left-out.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {Case} from '../../library/api/case.ts';
@@ -12,7 +13,7 @@ import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '
 import {bisectResultOf, doubtsAbout} from '../../runs/bisect/partly-examined.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
-import {EXIT_INPUT, EXIT_OK, EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
+import {EXIT_INPUT, exitCodeOf, tellExitCode} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {Progress} from '../output/progress.ts';
@@ -68,8 +69,15 @@ export function exitCodeOfBisect(results: readonly BisectResult[]): number {
   if (rows.some(({outcome}) => outcome.verdict === 'error')) return exitCodeOf('error');
   if (rows.some(({isMistake}) => isMistake === true)) return EXIT_INPUT;
   const unexpected = rows.filter((row) => !isAsExpected(row));
-  if (unexpected.length === 0) return EXIT_OK;
-  return unexpected.every(({outcome}) => outcome.verdict === 'unknown') ? exitCodeOf('unknown') : EXIT_VIOLATION;
+  const isOpen = unexpected.every(({outcome}) => outcome.verdict === 'unknown');
+  const decidedCount = rows.filter(({outcome}) => outcome.verdict !== 'unknown').length;
+  return tellExitCode(
+    conclude(unexpected.length === 0 ? 'ok' : isOpen ? 'unknown' : 'violation', {
+      count: decidedCount,
+      lack: 'no release has a verdict',
+      advice: 'choose other --releases, or use --binary',
+    }),
+  );
 }
 
 const isUnusual = ({name}: LeftOut): boolean => name !== 'watches' && name !== 'leases';

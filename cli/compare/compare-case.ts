@@ -3,10 +3,11 @@
 import type {CallDifference, CaseComparison} from '../../commands/fidelity/compare/compare-case.ts';
 import {compareCase, endOf} from '../../commands/fidelity/compare/compare-case.ts';
 import {show} from '../../commands/fidelity/compare/difference.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {onRealMembers} from '../../history/engine.ts';
 import type {Case} from '../../library/api/case.ts';
 import {releaseOn} from '../../library/file/run-file.ts';
-import {EXIT_ERROR, EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
+import {EXIT_ERROR, tellExitCode} from '../exit-code.ts';
 
 export interface CompareCaseOptions {
   readonly release: string | undefined;
@@ -29,7 +30,10 @@ export async function compareCases(
   if (json) console.log(JSON.stringify(comparisons.map(jsonOf)));
   if (comparisons.some(({real, simulated}) => [real, simulated].some(({verdict}) => verdict === 'error')))
     return EXIT_ERROR;
-  return comparisons.every(({differences}) => differences.length === 0) ? EXIT_OK : EXIT_VIOLATION;
+  const isEqual = comparisons.every(({differences}) => differences.length === 0);
+  const count = Math.min(...comparisons.map(({exactCount, toldCount}) => exactCount + toldCount));
+  const ofCalls = {count, lack: 'a case has made no call that can be compared', advice: 'let it send a request'};
+  return tellExitCode(conclude(isEqual ? 'ok' : 'violation', ofCalls));
 }
 
 /** The report of one case as text. */

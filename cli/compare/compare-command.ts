@@ -10,10 +10,11 @@ import {type Comparison, compareSeed, type WrittenCase} from '../../commands/fid
 import {type Difference, show, showOp} from '../../commands/fidelity/compare/difference.ts';
 import {RULES, rulesLines} from '../../commands/fidelity/compare/rules.ts';
 import {type CompareJob, equalAmong} from '../../commands/fidelity/compare-seeds.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {checkRelease, isNewerThanTables} from '../../server-core/release/released.ts';
-import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
+import {EXIT_OK, tellExitCode} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeed, parseSeeds} from '../options/values.ts';
@@ -89,7 +90,9 @@ export async function compareCommand(given: CompareGiven): Promise<number> {
   const isEqual = comparisons.every(({differences}) => differences.length === 0);
   if (given.json) console.log(JSON.stringify(toJson(comparisons, isEqual), undefined, 2));
   else for (const line of reportLines(comparisons, given)) console.log(line);
-  return isEqual ? EXIT_OK : EXIT_VIOLATION;
+  const count = comparisons.reduce((sum, {doneCount}) => sum + doneCount, 0);
+  const ofOperations = {count, lack: 'no operation was made in both clusters', advice: 'raise --ops'};
+  return tellExitCode(conclude(isEqual ? 'ok' : 'violation', ofOperations));
 }
 
 /** Throws InputError. */

@@ -3,10 +3,11 @@
 import type {SeenStep} from '../../cluster/operator/look.ts';
 import type {WorldComparison} from '../../commands/fidelity/compare-worlds.ts';
 import {compareWorlds} from '../../commands/fidelity/compare-worlds.ts';
+import {conclude} from '../../history/conclusion.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOfAll} from '../../history/verdict.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
-import {EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
+import {tellExitCode} from '../exit-code.ts';
 import {tableLines} from '../output/table.ts';
 
 const OUTCOME_SHOWN = 60;
@@ -23,8 +24,10 @@ export async function compareRunCommand(
   return exitCodeOfComparison(comparison);
 }
 
-export function exitCodeOfComparison({real, simulated, differences}: WorldComparison): number {
-  return differences.length > 0 ? EXIT_VIOLATION : exitCodeOf(verdictOfAll([real.verdict, simulated.verdict]));
+export function exitCodeOfComparison({real, simulated, steps, differences}: WorldComparison): number {
+  const found = differences.length > 0 ? 'violation' : verdictOfAll([real.verdict, simulated.verdict]);
+  const ofSteps = {count: steps.length, lack: 'no step was compared', advice: 'use a scenario with steps'};
+  return tellExitCode(conclude(found, ofSteps));
 }
 
 /** The report as text. */

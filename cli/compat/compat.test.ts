@@ -100,6 +100,6 @@ test('`real` rejects what it cannot do before it starts a member', async () => {
   await expect(realRolling('upgrade', {etcd: ['3.5.16=a']})).rejects.toThrow('at least two releases');
   await expect(realRolling('upgrade', {etcd: ['3.5.16=a', '3.5.16=b']})).rejects.toThrow('named twice');
   await expect(realRolling('upgrade', {etcd: ['3.5.16=a', '3.4.23=b']})).rejects.toThrow(
-    '--etcd: 3.5.16 -> 3.4.23 is no',
+    '--real-time: 3.5.16 -> 3.4.23 is no',
   );
 });

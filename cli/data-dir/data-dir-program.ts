@@ -1,8 +1,10 @@
 // cli/data-dir/data-dir-program.ts: `etcdsim data-dir …`, registered with the program.
+
 import type {Command} from 'commander';
 import {Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {collect} from '../options/values.ts';
+import {recordArgument} from '../serve/journal-argument.ts';
 import type {ExportArguments} from './data-dir-export.ts';
 import type {ImportArguments} from './data-dir-import.ts';
 import type {InspectArguments} from './data-dir-inspect.ts';
@@ -40,7 +42,7 @@ export function addDataDir(program: Command, exits: Exits): void {
   dataDir
     .command('export')
     .description('write the disk of a simulated member as a real etcd data directory')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .argument('<dir>', 'an empty or new folder')
     .option('--member <name>', 'name of the member', 'm1')
     .option('--at <time>', 'virtual time since the start, as in 12s (default: the end of the run)')

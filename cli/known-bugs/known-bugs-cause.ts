@@ -23,7 +23,7 @@ export async function knownBugsCauseCommand(path: string, {json = false}: {reado
   if (verdict !== 'violation') {
     if (json) console.log(JSON.stringify({ids: [], variations: 0, failing: 0, isProven: false, verdict, repeated}));
     else console.log(`${verdict}: the recorded failure was not found again, so its cause cannot be tested`);
-    return exitCodeOf(verdict);
+    return exitCodeOf(verdict === 'ok' ? 'unknown' : verdict);
   }
   if (record.plant !== undefined) throw new InputError(`${path}: this run has the deliberate defect ${record.plant}`);
   const found = await diagnose(await repeatableOf(record, path), UNLIMITED);

@@ -1,7 +1,9 @@
 // cli/known-bugs/known-bugs-program.ts: `etcdsim known-bugs` (alias `errata`) and its subcommands on the command line.
+
 import type {Command} from 'commander';
 import type {Exits} from '../data-dir/data-dir-program.ts';
 import {jobsOption, seedsOption} from '../options/options.ts';
+import {recordArgument} from '../serve/journal-argument.ts';
 
 /** Adds the command. */
 export function addKnownBugs(program: Command, exits: Exits): void {
@@ -41,7 +43,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
     .description(
       'find the known bug that made a run fail: repeats it with single bugs fixed; exit code 1 if there is none',
     )
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option('--json', 'print one JSON document')
     .action(
       exits(async (path: string, _given, command: Command) =>
@@ -51,7 +53,7 @@ export function addKnownBugs(program: Command, exits: Exits): void {
   knownBugs
     .command('accept')
     .description('print the line for an --accept file that tolerates the failure of this run')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .option('--hash', 'print hashes in place of names, so that a public repository reveals nothing')
     .action(
       exits(async (path: string, given) =>

@@ -1,9 +1,10 @@
 // cli/options/binary-option.ts: `--binary PATH`, for every command that has it.
 
-import {statSync} from 'node:fs';
-import {delimiter, resolve} from 'node:path';
+import {existsSync, statSync} from 'node:fs';
+import {delimiter, dirname, resolve} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
 import {
   BINARIES_VARIABLE,
   otherPlaces,
@@ -23,6 +24,7 @@ import {
 } from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {optionsFor, shellWord} from '../../reports/reproduce.ts';
+import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
 
@@ -33,9 +35,22 @@ export async function buildsAt(paths: readonly string[], option: string, baselin
     const place = `${option} ${path}`;
     // The user has not typed the names that `--download` asks for, so a folder of that name is a coincidence.
     const find = option === '--download' ? pathOfRelease : pathOfBinary;
-    given.push({path: await find(path, place, downloadOutput()), place});
+    const found = await find(path, place, downloadOutput());
+    // A minor means another patch in a later etcdsim.
+    const source = existsSync(path) && option !== '--download' ? path : releaseNamed(path, place);
+    given.push({path: found, place, source: found === path ? undefined : source});
   }
-  return Object.entries(findBuilds(given, baseline));
+  const builds = Object.entries(findBuilds(given, baseline));
+  for (const [name, build] of builds) requireNamedRelease(name, build);
+  return builds;
+}
+
+/** Only the program knows its release for sure. Throws InputError. */
+function requireNamedRelease(name: string, {file, source}: Build): void {
+  if (source === undefined || dirname(file) !== resolve(releaseFolder(source)) || versionOf(name) === source) return;
+  throw new InputError(
+    `the download of etcd ${source} is etcd ${versionOf(name)}; correct that file on the mirror, and delete ${dirname(file)}`,
+  );
 }
 
 /** Threads and child processes find these files by their hashes, even if no folder can remember them. */

@@ -29,6 +29,8 @@ export const nameOfOption = (option: Option): string => NEW_NAMES.get(option) ??
 /** A message knows only the new names. Returns it with those that the user has typed in `words`. */
 export function asTyped(message: string, {options}: Command, words: readonly string[]): string {
   const isTyped = ({long}: Option): boolean => words.some((word) => word.split('=', 1)[0] === long);
+  const hasEnds = options.some((one) => one.long === '--to' && isTyped(one));
+  const hasPath = options.some((one) => one.long === '--path' && isTyped(one));
   return options
     .filter((option) => NEW_NAMES.has(option) && isTyped(option))
     .reduce(
@@ -36,6 +38,9 @@ export function asTyped(message: string, {options}: Command, words: readonly str
         text.replaceAll(new RegExp(`${nameOfOption(option)}(?![\\w-])(=?)`, 'g'), (_, sign) =>
           sign === '' ? `${option.long}` : `${option.long} `,
         ),
-      message,
+      // Commands turn one form of a path into the other (release-path.ts).
+      hasEnds === hasPath
+        ? message
+        : message.replace(hasEnds ? /^--path\b/ : /^--(?:from|via|to)\b/, hasEnds ? '--from and --to' : '--path'),
     );
 }

@@ -53,7 +53,7 @@ test.each([
 
 test('the help omits synonyms, tools for maintenance and empty defaults', () => {
   const shown = ['run', 'campaign', 'known-bugs'].map((name) => helpOf(named(name)));
-  expect(helpOf(makeProgram()) + shown.join()).not.toMatch(/errata|disk-faults|verify|--twice|--shrink|default: \[\]/);
+  expect(helpOf(makeProgram()) + shown.join()).not.toMatch(/errata|verify|--twice|--shrink|default: \[\]/);
 });
 
 test('a minor is its newest patch, or that of the binary', () => {

@@ -4,6 +4,8 @@ import {basename} from 'node:path';
 import {expect, onTestFinished, test, vi} from 'vitest';
 import {binaryOverride, buildOverride} from '../../history/overrides.ts';
 import {casesOfAll} from '../../runs/all.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {namesRuns, scenarioNames, shippedCasesIn} from './scenario-names.ts';
 
 const on = (release: string) => ({seed: 1, overrides: [{path: 'cluster.release', value: release}]});
@@ -76,4 +78,8 @@ test('a scenario without a path of releases runs on a binary', () => {
 test('after --, scenarios, known bugs and cases are no program', () => {
   const runs = ['healthy', 'swarm,all', '#14370', 'cases/lock.case.ts', import.meta.dirname];
   expect([...runs, './tickets.test', 'etcdctl'].filter(namesRuns)).toEqual(runs);
+});
+
+test.each(['healthy', 'swarm', 'power-loss', 'search'])('%s runs the newest release by default', (scenario) => {
+  expect(planOf(scenario, {seed: 1, overrides: []}).cluster.release).toBe(newestOf());
 });

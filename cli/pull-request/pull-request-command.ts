@@ -1,4 +1,5 @@
 // cli/pull-request/pull-request-command.ts: `etcdsim pull-request`: gets the builds before and after a change, and gives them to `campaign`.
+
 import {cpSync, existsSync, readdirSync, rmSync, writeFileSync} from 'node:fs';
 import {isAbsolute, join, normalize, resolve} from 'node:path';
 import {must} from '../../base/assert.ts';
@@ -11,6 +12,7 @@ import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
 import {BUILDS_FOLDER, hashOfBuild, keepBuild} from '../../commands/pull-request/kept-builds.ts';
 import {BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
+import type {Build} from '../../history/overrides.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
@@ -21,7 +23,7 @@ import {limitsOf} from '../campaign/campaign-spec.ts';
 import {EXIT_OK, EXIT_UNKNOWN} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
-import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
+import {type NoCampaign, PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
 
 /** The options as commander returns them. */
 interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
@@ -41,6 +43,8 @@ interface Job {
 interface Builds {
   readonly binary: readonly string[];
   readonly baseline: string;
+  /** They are known to be those after and before the change. */
+  readonly isOfChange: boolean;
 }
 
 /** A run takes a few seconds on one core, so even a slow laptop makes this many. A job that runs almost nothing does not. */
@@ -69,20 +73,24 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   for (const {name, place} of carried) say(`accepts ${name}, as ${place} says`);
 
   const job = {given, out, say};
-  let builds: Builds | string;
+  let builds: Builds | NoCampaign;
   try {
     builds =
-      given.build === undefined ? await finishedBuilds(job) : await ownBuilds(job, must(change, 'it has a range'));
+      given.build === undefined
+        ? await finishedBuilds(job, change)
+        : await ownBuilds(job, must(change, 'it has a range'));
   } catch (error) {
     if (!(error instanceof BuildInterrupted)) throw error;
     console.error(`INTERRUPTED  ${error.message}`);
     return EXIT_UNKNOWN;
   }
-  if (typeof builds === 'string') return reportNothingToTest(builds, ci, given.json === true);
+  if ('reason' in builds) return reportNothingToTest(builds, ci, given.json === true);
 
   makeFolder(out);
   const diff = given.gitRange === undefined ? (given.diff ?? savedDiff(change, out)) : undefined;
-  const options = {...given, ...builds, out, diff, state: copyOfState(given.state, out), ...(minRuns && {minRuns})};
+  const {isOfChange, ...paths} = builds;
+  const own = {change: isOfChange ? ('in-build' as const) : ('claimed' as const), ...(minRuns && {minRuns})};
+  const options = {...given, ...paths, ...own, out, diff, state: copyOfState(given.state, out)};
   const code = await campaignCommand(names, options, {
     startedMs: performance.now(),
     accepted: carried.map(({name}) => name),
@@ -124,39 +132,45 @@ function changeLines({base, source, commits, files, uncommitted, isShallow}: Cha
   ];
 }
 
-/** A text says why there is nothing to test. */
-async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds | string> {
+async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds | NoCampaign> {
   const {build: command = '', built = 'bin/etcd', binary: older = []} = given;
   // A job with a wrong base must not be green for every pull request.
   if (change.files.length === 0 && change.commits.length === 0)
     throw new InputError(
       `${change.source}: nothing has changed since then; name the commit before your change with --base`,
     );
-  if (!hasCode(change)) return 'the change touches no code of the binary';
+  if (!hasCode(change)) return {reason: 'the change touches no code of the binary', isOfChange: true};
   const worktree = new Worktree(change);
   try {
     say('building the change');
     const tested = await worktree.build('change', {command, built});
     say('building the base');
     const baseline = await worktree.build('base', {command, built});
-    const builds = kept({binary: [tested], baseline}, out);
-    return typeof builds === 'string' ? builds : {...builds, binary: [...older, ...builds.binary]};
+    const builds = kept({binary: [tested], baseline, isOfChange: true}, out);
+    return 'reason' in builds ? builds : {...builds, binary: [...older, ...builds.binary]};
   } finally {
     worktree.close();
   }
 }
 
-async function finishedBuilds({given, out}: Job): Promise<Builds | string> {
-  const filesAt = async (paths: readonly string[], option: string): Promise<string[]> =>
-    (await buildsAt(paths, option)).map(([, {file}]) => file);
-  const binary = await filesAt(given.binary ?? [], '--binary');
-  const [baseline] = await filesAt([must(given.baseline, 'it was checked')], '--baseline');
-  return kept({binary, baseline: must(baseline, 'a path has a build')}, out);
+async function finishedBuilds({given, out}: Job, change: Change | undefined): Promise<Builds | NoCampaign> {
+  const buildsOf = async (paths: readonly string[], option: string): Promise<Build[]> =>
+    (await buildsAt(paths, option)).map(([, build]) => build);
+  const tested = await buildsOf(given.binary ?? [], '--binary');
+  const baseline = must((await buildsOf([must(given.baseline, 'it was checked')], '--baseline'))[0], 'a path has one');
+  // etcd's scripts/build_lib.sh links the commit into the binary.
+  const isAt = (hash: string, {commit}: Build): boolean => commit !== undefined && hash.startsWith(commit);
+  const isOfChange =
+    change !== undefined &&
+    change.files.length > 0 &&
+    (!hasCode(change) || (isAt(change.base, baseline) && tested.some((one) => isAt(change.head, one))));
+  return kept({binary: tested.map(({file}) => file), baseline: baseline.file, isOfChange}, out);
 }
 
-function kept({binary, baseline}: Builds, out: string): Builds | string {
-  if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline))) return 'both builds are the same file';
-  return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out)};
+function kept({binary, baseline, isOfChange}: Builds, out: string): Builds | NoCampaign {
+  if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline)))
+    return {reason: 'both builds are the same file', isOfChange};
+  return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out), isOfChange};
 }
 
 /** Returns the path. Unlike a range of commits, it includes what is not committed yet. */

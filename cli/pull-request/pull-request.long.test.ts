@@ -53,7 +53,7 @@ test('builds the files as they are and the merge base, and leaves the checkout a
   const {code, stdout, stderr} = await start(['--build', 'cat *.go; mkdir bin; echo same > bin/etcd']).end();
   expect(stderr).toBe('edited\nnew\ngone\nbase\n');
   expect(stdout).toContain('3 files in 1 commit and uncommitted changes');
-  expect(stdout).toContain('PASSED  Nothing was tested, because both builds are the same file.');
+  expect(stdout).toContain('SKIPPED  There is nothing to test, because both builds are the same file.');
   expect([code, git('status', '--porcelain')]).toEqual([0, before]);
   expectNoWorktree();
 });

@@ -5,10 +5,11 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {CheckedHistory} from '../../checkers/check-history.ts';
 import {checkHistoryFile, checkReport, inputsAt} from '../../deployment/files/history-files.ts';
+import {conclude, type Evidence} from '../../history/conclusion.ts';
 import {leftOutLines} from '../../history/left-out.ts';
 import {verdictOfAll} from '../../history/verdict.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';
-import {EXIT_INPUT, exitCodeOf} from '../exit-code.ts';
+import {EXIT_INPUT, tellExitCode} from '../exit-code.ts';
 import {FORMATS, MODELS} from '../options/check-names.ts';
 import {parseCount} from '../options/values.ts';
 import {withProgramName} from '../program-name.ts';
@@ -42,15 +43,28 @@ export function checkCommand(paths: readonly string[], given: CheckArguments): n
     for (const {path, isReport} of ifUsable(() => inputsAt(argument)) ?? []) {
       const checked = ifUsable(() => (isReport ? checkReport : checkHistoryFile)(path, format, model, budget));
       if (checked === undefined) continue;
-      results.push({path, ...checked});
-      if (given.json !== true) printResult({path, ...checked});
+      const {verdict, untested} = conclude(checked.verdict, evidenceIn(checked));
+      const notes = untested === undefined ? {} : {notes: [...(checked.notes ?? []), untested]};
+      const result = {path, ...checked, verdict, ...notes};
+      results.push(result);
+      if (given.json !== true) printResult(result);
     }
   }
   if (given.json === true && results.length > 0) console.log(JSON.stringify(results));
   const verdict = verdictOfAll(results.map((result) => result.verdict));
+  const ofFiles = {count: results.length, lack: 'no history was found', advice: 'name its file'};
   // Unusable input must not hide a violation or a failure of etcdsim.
-  return hasUnusable && (verdict === 'ok' || verdict === 'unknown') ? EXIT_INPUT : exitCodeOf(verdict);
+  return hasUnusable && (verdict === 'ok' || verdict === 'unknown')
+    ? EXIT_INPUT
+    : tellExitCode(conclude(verdict, ofFiles));
 }
+
+/** A record is more than a history: a case that only starts members has no operation. */
+const evidenceIn = ({format, operationCount}: CheckedHistory): Evidence => ({
+  count: format === 'etcdsim' ? 1 : operationCount,
+  lack: 'the history has no operation',
+  advice: 'check that it is the whole file',
+});
 
 function printResult({path, ...result}: {readonly path: string} & CheckedHistory): void {
   const {verdict, model, operationCount, findings, recorded = [], accepted = [], warnings = [], coverage} = result;

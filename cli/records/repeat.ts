@@ -21,7 +21,8 @@ export function printNotice(path: string, text: string): void {
 /** For commands that give no verdict: 0, unless the recorded seed has lost its failure or the simulation is not deterministic. */
 export function exitCodeAfter({record, repeated}: Repetition): number {
   const {reason, failure = 'recurs'} = repeated ?? {};
-  return failure === 'recurs' && reason !== 'not-deterministic' ? EXIT_OK : exitCodeOf(record.verdict);
+  const isAsRecorded = failure === 'recurs' && reason !== 'not-deterministic';
+  return isAsRecorded || record.verdict === 'ok' ? EXIT_OK : exitCodeOf(record.verdict);
 }
 
 /** One line that is replaced, on a terminal only. */

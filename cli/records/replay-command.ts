@@ -5,6 +5,7 @@ import {InputError} from '../../base/input-error.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
@@ -15,7 +16,7 @@ import type {Job} from '../../runs/jobs/job.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {firstDifference} from '../../sim/trace.ts';
-import {exitCodeOf} from '../exit-code.ts';
+import {exitCodeOf, tellExitCode} from '../exit-code.ts';
 import {parseCount} from '../options/values.ts';
 import {repeatAndTell} from './repeat.ts';
 import type {TraceArguments} from './trace-filter.ts';
@@ -53,7 +54,8 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
     const isSame = record.digest === recorded.digest;
     console.log(`digest ${record.digest}${isSame ? ', as recorded' : `, recorded was ${recorded.digest}`}`);
   }
-  return exitCodeOf(record.verdict);
+  const ofEvents = {count: record.statistics.eventCount, lack: 'the record has no event', advice: 'run its case again'};
+  return tellExitCode(conclude(record.verdict, ofEvents));
 }
 
 interface PartOutput extends Pick<RunRecord, 'repeated'> {

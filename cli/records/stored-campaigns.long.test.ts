@@ -46,6 +46,8 @@ test.each([
   expect(resultsIn(at('out'))).toEqual(resultsIn(at('campaign')));
   expect(readdirSync(at(`out/causes/${name}`))).toEqual(readdirSync(at(`campaign/causes/${name}`)));
   expect(readState(at('state'))).toMatchObject(state);
+  // Its seeds give other runs now.
+  expect(readFileSync(at(`out/causes/${name}/seeds.txt`), 'utf8')).toMatch(/^(\S+ replay \S+\n)+$/);
 });
 
 test.each(VERSIONS)(

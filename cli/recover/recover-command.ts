@@ -1,4 +1,5 @@
 // cli/recover/recover-command.ts: `etcdsim recover`: from what is left of a cluster to the recovery that loses least.
+
 import {InputError} from '../../base/input-error.ts';
 import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
 import {readInputs} from '../../commands/recover/inputs.ts';
@@ -6,11 +7,13 @@ import {type Outage, outageOf} from '../../commands/recover/outage.ts';
 import {outageStateOf} from '../../commands/recover/outage-state.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
+import {conclude} from '../../history/conclusion.ts';
 import type {Build} from '../../history/overrides.ts';
+import type {VerdictKind} from '../../history/verdict.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import type {OutageState, RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
 import {recoveryLines, stateLines} from '../../reports/recover/text.ts';
-import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
+import {tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {seenInLogs} from './recover-logs.ts';
 import {recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
@@ -25,11 +28,11 @@ interface RecoverGiven {
   readonly json?: boolean;
 }
 
-const EXIT_CODES: Readonly<Record<RecoveryAnswer['verdict'], number>> = {
-  'loses-nothing': EXIT_OK,
-  'may-lose': EXIT_VIOLATION,
-  loses: EXIT_VIOLATION,
-  'none-found': EXIT_UNKNOWN,
+const VERDICTS: Readonly<Record<RecoveryAnswer['verdict'], VerdictKind>> = {
+  'loses-nothing': 'ok',
+  'may-lose': 'violation',
+  loses: 'violation',
+  'none-found': 'unknown',
 };
 
 async function programOf(
@@ -82,5 +85,7 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   print(recoveryLines(answer, state));
   if (given.json === true) console.log(JSON.stringify(answer, undefined, 2));
   if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true);
-  return EXIT_CODES[answer.verdict];
+  const count = answer.recoveries.filter(({result}) => result === 'works').length;
+  const ofRecoveries = {count, lack: 'no recovery has worked on the copies', advice: 'add a backup'};
+  return tellExitCode(conclude(VERDICTS[answer.verdict], ofRecoveries));
 }

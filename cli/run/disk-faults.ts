@@ -10,8 +10,9 @@ import {runChecks} from '../../commands/fidelity/disk/checks.ts';
 import {diskFaultPage} from '../../commands/fidelity/disk/faults-page.ts';
 import {DISK_PARTS} from '../../commands/fidelity/disk/places.ts';
 import {diskJobs, isRefuted, runRows} from '../../commands/fidelity/disk-rows.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {newestOf} from '../../server-core/release/released.ts';
-import {EXIT_OK, EXIT_VIOLATION} from '../exit-code.ts';
+import {tellExitCode} from '../exit-code.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseBinary, parseRelease} from '../options/values.ts';
 import {Progress} from '../output/progress.ts';
@@ -47,5 +48,8 @@ export async function diskFaultsCommand(given: DiskFaultsGiven): Promise<number>
   const page = diskFaultPage({release: simulated, rows, checks, isCompared: binary !== undefined});
   if (write) writeFileSync(fileURLToPath(new URL('docs/disk-faults.md', ROOT)), page);
   else console.log(page);
-  return rows.some(isRefuted) ? EXIT_VIOLATION : EXIT_OK;
+  const cells = rows.flatMap((row) => row.cells);
+  const count = cells.filter(({isConfirmed}) => binary === undefined || isConfirmed !== undefined).length;
+  const ofCells = {count, lack: 'no failure was tried on the real member', advice: 'choose other parts with --only'};
+  return tellExitCode(conclude(rows.some(isRefuted) ? 'violation' : 'ok', ofCells));
 }

@@ -1,11 +1,12 @@
 // Releases from a mirror on loopback, and images that umoci and skopeo have made, as a user meets them.
 import {execFileSync} from 'node:child_process';
-import {cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
+import {cpSync, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, truncateSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, afterEach, beforeAll, beforeEach, describe, expect, test} from 'vitest';
 import {findImageTools, findRealBinaries} from '../../base/testing/outside.ts';
 import {readImageFacts} from '../../deployment/binaries/image-facts.ts';
 import {archivePath, type Mirror, startMirror} from '../../deployment/binaries/testing/mirror.ts';
+import {reproduceLine} from '../../reports/reproduce.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const real = findRealBinaries();
@@ -40,6 +41,26 @@ describe.runIf(real.size > 0)('releases', () => {
     mkdirSync(join(cwd, '3.4.23'));
     const {code, stderr} = await etcdsim('run', ...SHORT, '--binary', '3.4.23');
     expect([code, stderr, mirror.requests]).toEqual([2, expect.stringContaining('no file named etcd'), []]);
+  });
+
+  test('commands name the release and not the cache, and a damaged copy says how to replace it', async () => {
+    await publish('3.4.23');
+    expect((await etcdsim('run', ...SHORT, '--binary', 'v3.4.23', '--out', 'kept')).code).toBe(0);
+    expect(reproduceLine(JSON.parse(readFileSync(join(cwd, 'kept/healthy-1/run.json'), 'utf8')))).toContain(
+      '--binary 3.4.23',
+    );
+    truncateSync(join(cache, 'v3.4.23/etcd'), 1_000_000);
+    const {code, stderr} = await etcdsim('run', ...SHORT, '--binary', 'v3.4.23');
+    expect([code, stderr]).toEqual([
+      2,
+      expect.stringContaining(`delete ${join(cache, 'v3.4.23')} to download it again`),
+    ]);
+  });
+
+  test('3.5.16 does not pass for 3.5.1', async () => {
+    await mirror.publish('3.5.1', {etcd: readFileSync(etcdOf('3.5.16'))});
+    const {code, stderr} = await etcdsim('run', ...SHORT, '--binary', '3.5.1');
+    expect([code, stderr]).toEqual([2, expect.stringContaining('the download of etcd 3.5.1 is etcd 3.5.16')]);
   });
 
   test('a minor says which patch it means, and a missing release is bad input', async () => {

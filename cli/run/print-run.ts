@@ -1,13 +1,16 @@
 // cli/run/print-run.ts: the text output of a run and of a campaign.
 
 import pc from 'picocolors';
+import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
+import {mainFinding} from '../../explain/cause/failure.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../../reports/format.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {skippedLines} from '../../runs/all.ts';
 import {inOrder} from '../../runs/causes/describe.ts';
@@ -61,6 +64,13 @@ export function announceProgram(
   console.error([head, ...outputLines(output), 'Looking for the faults that it needs…'].join('\n'));
 }
 
+/** Says at once what has failed, because the other runs and the explanation can take minutes. */
+export function failureNote(result: JobResult): string {
+  const finding = must(mainFinding(result), 'a violation has a finding');
+  const {title} = finding.check === 'expectation' ? {title: 'The case failed'} : guaranteeOf(finding);
+  return printable(`FOUND  ${result.scenario} seed ${result.seed}: ${title}: ${cut(finding.message, LINE_LENGTH_MAX)}`);
+}
+
 /** One run. */
 export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined, isExplained = false): string[] {
   const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
@@ -74,7 +84,7 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
     ? [`${count} in ${seconds(simulatedUs)} on real binaries${etcd}`]
     : [
         `${count}, ${eventCount} events in ${seconds(simulatedUs)} of virtual time${etcd}`,
-        `digest ${digest}${repeated}`,
+        ...(digest === undefined ? [] : [`digest ${digest}${repeated}`]),
       ];
   const {availability} = result;
   if (isVerbose() && availability !== undefined && availability.leaderChangeCount + availability.rejectedCount > 0)
@@ -194,7 +204,9 @@ function skippedCaseLines({skipped, mistaken}: Tally): string[] {
 
 function partialText({scenarios}: Tally, outcome: Outcome): string {
   const idleCount = scenarios.filter(({runCount}) => runCount === 0).length;
-  return outcome === 'interrupted' ? 'the campaign was interrupted' : `${counted(idleCount, 'scenario')} did not run`;
+  return outcome === 'interrupted'
+    ? 'the campaign was interrupted; run it again'
+    : `${counted(idleCount, 'scenario')} did not run; raise --time, or name fewer scenarios`;
 }
 
 function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioTotals): string[] {

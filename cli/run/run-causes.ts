@@ -117,7 +117,7 @@ export function causeDocument(cause: ListedCause): object {
 export function causeLines(causes: readonly ListedCause[], tally: Tally, isOver: boolean): string[] {
   const share = `${tally.total('violationCount')} of ${counted(tally.total('runCount'), 'run')}`;
   const lines = [`FAILED  ${counted(causes.length, 'cause')} in ${share}`];
-  for (const cause of causes) lines.push('', ...linesOf(cause));
+  for (const cause of causes) lines.push('', ...linesOf(cause).toSpliced(1, 0, ...differenceFrom(causes, cause)));
   const rest = causes.filter(({explanation}) => explanation === undefined).length;
   if (rest > 0 && (rest < causes.length || isOver)) {
     const why = isOver ? ', because the time was over' : '';
@@ -126,10 +126,20 @@ export function causeLines(causes: readonly ListedCause[], tally: Tally, isOver:
   return lines;
 }
 
+/** A cause without an explanation shows its message anyway. */
+function differenceFrom(causes: readonly ListedCause[], cause: ListedCause): string[] {
+  const {name, explanation, runs} = cause;
+  const hasTwin = causes.some((other) => other !== cause && other.explanation?.title === explanation?.title);
+  return explanation !== undefined && hasTwin ? [`This one is ${name}: ${runs[0].finding.message}`] : [];
+}
+
 function linesOf(cause: ListedCause): string[] {
   const {runs, doubtful, diagnosis, explanation, condition} = cause;
   const [first, ...others] = runs;
-  const rest = others.length === 0 ? [] : [`  other seeds  ${seedsText(others, first)}`];
+  const rest =
+    others.length === 0
+      ? []
+      : [`  also fails with ${others.length === 1 ? 'seed' : 'seeds'} ${seedsText(others, first)}`];
   // A run of an old release can have several bugs.
   if (others.length > 0 && diagnosis?.cure?.kind === 'fixes' && doubtful.length > 0)
     rest.push(`  these runs can have other failures too: ${seedsText(doubtful, first)}`);

@@ -36,6 +36,7 @@ import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
+import {defaultsOfSchedule1} from '../compat/schedule-1.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
 import {parseJobs, threadsForRuns} from '../options/jobs.ts';
@@ -122,8 +123,10 @@ export async function runCommand(names: readonly string[], typed: RunArguments):
     ...chosenWarnings(typed),
   ];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
+  const named = withShippedCases(names);
+  const ofSchedule = typed.schedule === '1' ? defaultsOfSchedule1(named, real) : {};
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
-  return runGiven(withShippedCases(names), {...withPath(typed, real), ...release, builds, program});
+  return runGiven(named, {...ofSchedule, ...withPath(typed, real), ...release, builds, program});
 }
 
 function chosenWarnings(typed: RunArguments): PlanOverride[] {
@@ -371,7 +374,7 @@ async function runAll(
     const code = await run(failed.overrides, {first: range.first, last: range.first}, {...given, explain});
     if (code !== 0) return code;
     console.error(`That depends on the seed. It shows with: ${reproduceLine(failed, failed)}`);
-    return exitCodeOf(result.verdict);
+    return exitCodeOf(result.verdict === 'ok' ? 'unknown' : result.verdict);
   } finally {
     stopper.close();
   }

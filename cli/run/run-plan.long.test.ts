@@ -1,10 +1,13 @@
 // `etcdsim run --plan`: the example of the documentation runs, small plans have a name, and other files are rejected in one line.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {expect, test} from 'vitest';
 import {decodeRunRecord} from '../../history/record-text.ts';
+import {LOST_WRITE} from '../../scenarios/testing/plans.ts';
+import {startEtcdsim} from '../testing/campaigns.ts';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
@@ -58,4 +61,20 @@ test.each([
   const {status, stdout, stderr} = etcdsim('run', ...args);
   expect([status, stdout, stderr.trim().split('\n').length]).toEqual([2, '', 1]);
   expect(stderr).toContain(message);
+});
+
+test('many seeds: a failure and the table come before the explanation', async () => {
+  const words = ['run', planFile('lost.json', {planVersion: 1, ...LOST_WRITE}), '--seeds', '1..2'];
+  const running = startEtcdsim(words, folder, {ETCDSIM_PROGRESS: '1'});
+  await running.until(({stdout, stderr}) => stderr.includes('explaining') && stdout.includes('2 runs'));
+  running.child.kill('SIGKILL');
+  const {stdout, stderr} = await running.end();
+  expect(stderr).toMatch(/^FOUND {2}power-loss seed \d: An acknowledged write was lost/m);
+  expect(stdout).not.toContain('Minimal reproduction');
+});
+
+test('--schedule 1 repeats a command of 0.3.0, or says that it cannot', () => {
+  const old = ['--seed', '1', '--schedule', '1'];
+  expect(etcdsim('run', 'healthy', '--for', '100ms', ...old).stdout).toContain('etcd 3.6.0');
+  expect(etcdsim('run', 'power-loss', ...old)).toMatchObject({status: 2, stderr: expect.stringContaining('replay')});
 });

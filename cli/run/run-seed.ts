@@ -6,6 +6,7 @@ import {endSearchesWhen} from '../../explain/repeat/budget.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import type {ExplainedRun} from '../../explain/save-explanation.ts';
 import {EXPLAIN_SECONDS_MAX, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
+import {conclude} from '../../history/conclusion.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
@@ -76,13 +77,16 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   const {junit} = given;
   if (junit !== undefined) await writeJunit(junit, await campaignReportOf(job, {out, end, finished}));
   const result = finished?.result;
-  const verdict = result?.verdict ?? 'unknown';
+  const ofRun = {count: Number(result !== undefined), lack: 'the run was stopped', advice: 'give it more time'};
+  const conclusion = conclude(result?.verdict ?? 'ok', ofRun);
   const written = reportOf(job, result, given.robustnessReport);
   if (given.json === true) {
     const text = result?.record ?? `${JSON.stringify(withoutRecord(job, result, end))}\n`;
     process.stdout.write(given.search?.withFields(text) ?? text);
   } else if (result === undefined) {
-    console.log(`${stopLine({...end, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result.`);
+    console.log(
+      `${stopLine({...end, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result; ${ofRun.advice}.`,
+    );
   } else {
     // A run that did not finish has no trace either: its exception would come again.
     if (given.trace === true && result.digest !== undefined) printTrace(job, result.record);
@@ -108,10 +112,10 @@ export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: 
   }
   if (written instanceof InputError) {
     // The exit code of a failed run matters more than that of a missing report.
-    if (verdict === 'ok') throw written;
+    if (conclusion.verdict === 'ok') throw written;
     warn(`etcdsim: ${written.message}`);
   }
-  return exitCodeOf(verdict);
+  return exitCodeOf(conclusion);
 }
 
 interface SeedEnd {

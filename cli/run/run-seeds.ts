@@ -22,7 +22,7 @@ import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
 import {Progress} from '../output/progress.ts';
 import {programName} from '../program-name.ts';
-import {announceProgram, campaignLines, outputLines} from './print-run.ts';
+import {announceProgram, campaignLines, failureNote, outputLines} from './print-run.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
 import {causeDocument, causeLines, type ListedCause, labelOf, listedCauses, withRunDetails} from './run-causes.ts';
 import {resultsFor, type SeedRuns} from './run-results.ts';
@@ -90,22 +90,22 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   const early = await save([]);
   const isExplained = given.explain !== false && !stopper.isInterrupted && tally.total('violationCount') > 0;
   const [first] = tally.failures;
+  const print = (lines: readonly string[]): void => {
+    for (const line of given.json === true ? [] : lines) console.log(line);
+  };
+  print(campaignLines(tally, end, {...early, store, isExplained, inTurns: runs.inTurns ?? []}));
   if (isExplained && given.json !== true && first?.finding.check === 'program')
     announceProgram(first, finished.programOutput);
   const causes = isExplained ? await findCauses(finished, runs, stopper) : [];
-  const {outcome, page} = isExplained ? await save(causes) : early;
+  const {outcome} = isExplained ? await save(causes) : early;
   if (given.json === true)
     console.log(JSON.stringify(documentOf(finished, {...given, range: runs.range, outcome, causes})));
-  else {
-    const lines = [
-      ...campaignLines(tally, end, {outcome, store, page, isExplained, inTurns: runs.inTurns ?? []}),
-      ...(isExplained ? ['', ...causeLines(causes, tally, stopper.secondsLeft < EXPLAIN_SECONDS_MIN)] : []),
-      ...(!isExplained && first?.finding.check === 'program' ? outputLines(finished.programOutput) : []),
-      ...(guide === undefined ? [] : growthLines(guide.growth)),
-      ...digests,
-    ];
-    for (const line of lines) console.log(line);
-  }
+  print([
+    ...(isExplained ? ['', ...causeLines(causes, tally, stopper.secondsLeft < EXPLAIN_SECONDS_MIN)] : []),
+    ...(!isExplained && first?.finding.check === 'program' ? outputLines(finished.programOutput) : []),
+    ...(guide === undefined ? [] : growthLines(guide.growth)),
+    ...digests,
+  ]);
   // The table above has the runs before the seed that does not fit.
   if (end.invalid !== undefined) throw end.invalid;
   return exitCodeOfOutcome(outcome);
@@ -141,6 +141,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, stopper.secondsLeft / 3);
   const digests: string[] = [];
   let programOutput: string | undefined;
+  const announced = new Set<string | undefined>();
   const end = await storeRuns({
     jobs: jobs(),
     threadCount,
@@ -155,6 +156,10 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
       if (given.digests === true && result.digest !== undefined)
         digests.push(`${result.scenario} ${result.seed} ${result.digest}`);
       if (result.verdict === 'violation') programOutput ??= result.programOutput;
+      if (line.verdict === 'violation' && line.accepted !== true && !announced.has(line.check) && showsProgress()) {
+        announced.add(line.check);
+        progress.note(failureNote(result));
+      }
       guide?.learn(result);
       given.search?.add(result);
       progress.add(result.verdict !== 'ok' && !results.tally.isSkipped(line));

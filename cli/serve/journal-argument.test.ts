@@ -4,13 +4,13 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {Command} from 'commander';
 import {expect, test} from 'vitest';
-import {recordsForJournals} from './journal-argument.ts';
+import {recordArgument, recordsForJournals} from './journal-argument.ts';
 
 test('the folder of a run stands for its record; any other stays, for the message of the reader', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   const received = [];
   const command = new Command('replay')
-    .argument('<run.json>')
+    .addArgument(recordArgument())
     .hook('preAction', recordsForJournals)
     .action((path) => void received.push(path));
   await command.parseAsync([folder], {from: 'user'});

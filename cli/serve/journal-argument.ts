@@ -1,8 +1,17 @@
 // cli/serve/journal-argument.ts: a command that takes a run record also takes the journal of a served run, as `kill -9` leaves it. Its record is made first.
 
-import type {Command} from 'commander';
+import {Argument, type Command} from 'commander';
 import {isJournal} from '../../library/journal/journal-name.ts';
 import {OF_RUN, recordIn} from '../records/record-in.ts';
+
+const OF_RECORD = new WeakSet<Argument>();
+
+/** A run record, its folder, or a journal. */
+export function recordArgument(): Argument {
+  const argument = new Argument('<run.json>');
+  OF_RECORD.add(argument);
+  return argument;
+}
 
 /** Their arguments are files of any kind. `serve` reads a journal itself. */
 const WITH_FILES: readonly string[] = ['run', 'check'];
@@ -11,11 +20,11 @@ const WITH_FILES: readonly string[] = ['run', 'check'];
 export async function recordsForJournals(command: Command): Promise<void> {
   if (command.name() === 'serve') return;
   for (const [index, argument] of command.registeredArguments.entries()) {
-    if (argument.name() !== 'run.json' && !WITH_FILES.includes(command.name())) continue;
+    if (!OF_RECORD.has(argument) && !WITH_FILES.includes(command.name())) continue;
     const given: string | string[] = command.processedArgs[index];
     const paths: string[] = [];
     for (const named of [given].flat()) {
-      const path = argument.name() === 'run.json' ? (recordIn(named, OF_RUN) ?? named) : named;
+      const path = OF_RECORD.has(argument) ? (recordIn(named, OF_RUN) ?? named) : named;
       paths.push(isJournal(path) ? await recordFor(path) : path);
     }
     command.processedArgs[index] = Array.isArray(given) ? paths : paths[0];

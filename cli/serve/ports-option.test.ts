@@ -6,6 +6,7 @@ import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {MemberNetwork} from '../../cluster/real/member-network.ts';
 import {PORTS_VARIABLE} from '../../cluster/real/port-range.ts';
 import {canFindOwners} from '../../cluster/real/socket-owners.ts';
+import {addRealTime} from '../options/options.ts';
 import {makeProgram} from '../program.ts';
 import {addPorts} from './ports-option.ts';
 
@@ -16,10 +17,7 @@ afterEach(() => {
 
 function parse(...words: string[]): void {
   const program = new Command();
-  program
-    .command('run')
-    .option('--real-time <path>')
-    .action(() => undefined);
+  addRealTime(program.command('run'), '').action(() => undefined);
   addPorts(program);
   program.parse(['run', ...words], {from: 'user'});
 }

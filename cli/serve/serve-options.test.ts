@@ -121,7 +121,9 @@ test.each([
   ['ok', {mistake: 'kil m1'}, 2],
   ['unknown', {command: {exitCode: 0}}, 3],
   ['ok', {chaos: {steps: 'failed'}}, 3],
+  ['ok', {chaos: {steps: 'none', faultCount: 0}}, 3],
+  ['ok', {chaos: {steps: 'none', faultCount: 1}}, 0],
   ['error', {command: {exitCode: 1}}, 4],
 ])('%s with %j has the exit code %i', (verdict, parts, code) => {
-  expect(exitCodeOfEnding({run: {verdict}, ...parts})).toBe(code);
+  expect(exitCodeOfEnding({run: {verdict, requestCount: 1}, ...parts})).toBe(code);
 });

@@ -7,6 +7,7 @@ import type {Chaos, ChaosPlan} from '../../commands/serve/control/chaos.ts';
 import type {Status} from '../../commands/serve/control/control.ts';
 import {statusLines} from '../../commands/serve/control/control.ts';
 import type {CommandEnd} from '../../commands/serve/control/user-command.ts';
+import {type Conclusion, conclude, type Evidence} from '../../history/conclusion.ts';
 import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {verdictOf} from '../../history/verdict.ts';
@@ -78,9 +79,32 @@ export function exitCodeOfEnding(ending: Ending): number {
   if (failedIn(ending).length > 0) return EXIT_VIOLATION;
   if (mistake !== undefined) return EXIT_INPUT;
   if (chaos?.steps === 'failed' || ending.undone !== undefined) return EXIT_UNKNOWN;
-  if (ending.isChecked === false) return EXIT_OK;
-  // A session without a command is no test, and no script waits for its verdict.
-  return ending.command !== undefined && untestedIn(ending) !== undefined ? EXIT_UNKNOWN : exitCodeOf(run.verdict);
+  const conclusion = concluded(ending);
+  return ending.isChecked === false || (!isTest(ending) && conclusion.untested !== undefined)
+    ? EXIT_OK
+    : exitCodeOf(conclusion);
+}
+
+/** Otherwise the user has only asked for a cluster, and may end it unused. */
+const isTest = ({command, chaos, failOnWarning}: Ending): boolean =>
+  command !== undefined || chaos !== undefined || failOnWarning === true;
+
+/** The verdict about etcd. */
+function concluded(ending: Ending): Conclusion {
+  const {run, chaos} = ending;
+  // A case sends its own requests, and a failure shows that something was tested.
+  const hasResult = ending.case !== undefined || failedIn(ending).length > 0;
+  const ofRequests: Evidence = {
+    count: hasResult ? 1 : run.requestCount,
+    lack: 'Nothing was tested: no client sent a request to etcd',
+    advice: 'let your program connect to $ETCDCTL_ENDPOINTS',
+  };
+  const ofFaults: Evidence = {
+    count: hasResult || chaos === undefined || chaos.steps !== 'none' ? 1 : chaos.faultCount,
+    lack: 'Nothing was tested under faults, because none had acted yet',
+    advice: 'let the run last longer',
+  };
+  return conclude(run.verdict, ofRequests, ofFaults);
 }
 
 const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
@@ -123,7 +147,9 @@ export class ServeOutput {
     // The arguments of the command may have passwords.
     const {run, command, ...rest} = ending;
     const end = command && {exitCode: command.exitCode, signal: command.signal};
-    console.log(JSON.stringify({kind: 'result', failed: failedIn(ending), ...run, command: end, ...rest}));
+    console.log(
+      JSON.stringify({kind: 'result', failed: failedIn(ending), ...run, ...concluded(ending), command: end, ...rest}),
+    );
   }
 }
 
@@ -146,8 +172,9 @@ function eventText(event: ServedEvent): string {
 
 function resultLines(ending: Ending): string[] {
   const {run, chaos} = ending;
-  if (ending.isChecked === false) return [conclusionOf(ending)];
-  const {verdict, findings, record, journal} = run;
+  if (ending.isChecked === false) return [lastLineOf(ending)];
+  const {findings, record, journal} = run;
+  const {verdict} = concluded(ending);
   const faults =
     chaos === undefined ? '' : `, ${counted(chaos.faultCount, 'fault')} of ${chaos.scenario} seed ${chaos.seed}`;
   const lines = [`${verdict}, ${counted(run.operationCount, 'operation')} in ${seconds(run.virtualUs)}${faults}`];
@@ -156,14 +183,13 @@ function resultLines(ending: Ending): string[] {
   for (const {check, message} of findings.slice(0, FINDINGS_SHOWN)) lines.push(`${pc.bold(check)}: ${message}`);
   if (findings.length > FINDINGS_SHOWN) lines.push(`… and ${findings.length - FINDINGS_SHOWN} more findings`);
   lines.push(...run.warnings.map(warningLine), ...run.notes.map(withProgramName));
-  if (chaos?.faultCount === 0 && chaos.steps === 'none') lines.push('No fault has acted yet; let the run last longer.');
   if (chaos?.steps === 'running') lines.push('The steps of the scenario had not ended.');
   if (ending.case?.state === 'running') lines.push('The case had not ended.');
   if (record !== undefined) lines.push(`record ${record}`);
   if (journal !== undefined) lines.push(`journal ${journal}`);
   if (record !== undefined && failedIn(ending).some((who) => who !== 'case'))
     lines.push(`explain: ${programName()} explain ${shellWord(record)}`);
-  return [...lines, conclusionOf(ending)];
+  return [...lines, lastLineOf(ending)];
 }
 
 const OF_ETCD = {
@@ -173,17 +199,8 @@ const OF_ETCD = {
   error: 'etcdsim itself failed; this says nothing about etcd.',
 } as const;
 
-/** Undefined: something has failed, or the run has tested something. */
-function untestedIn(ending: Ending): string | undefined {
-  const {run, chaos, case: one} = ending;
-  if (run.verdict !== 'ok' || one !== undefined || failedIn(ending).length > 0) return undefined;
-  if (run.requestCount === 0) return 'Nothing was tested: no client sent a request to etcd.';
-  const isCalm = chaos?.faultCount === 0 && chaos.steps === 'none';
-  return isCalm ? `${OF_ETCD.ok} Nothing was tested under faults, because none had acted yet.` : undefined;
-}
-
 /** The last line says who failed. */
-function conclusionOf(ending: Ending): string {
+function lastLineOf(ending: Ending): string {
   const {run, command, case: one, chaos, mistake} = ending;
   const sentences: string[] = [];
   if (command !== undefined) {
@@ -200,10 +217,11 @@ function conclusionOf(ending: Ending): string {
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');
   if (ending.undone !== undefined) sentences.push(`A command did not succeed: ${ending.undone}.`);
   const isUnchecked = ending.isChecked === false && run.verdict !== 'error';
-  const untested = isUnchecked ? undefined : untestedIn(ending);
-  sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : (untested ?? OF_ETCD[run.verdict]));
+  const {untested} = concluded(ending);
+  const ofEtcd = untested === undefined ? OF_ETCD[run.verdict] : `${untested}.`;
+  sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : ofEtcd);
   const code = exitCodeOfEnding(ending);
-  if (isUnchecked && code === EXIT_OK && command === undefined) return sentences.join(' ');
+  if (code === EXIT_OK && (isUnchecked || untested !== undefined)) return sentences.join(' ');
   const word = code === EXIT_VIOLATION ? pc.red('FAILED') : code === 0 ? pc.green('PASSED') : pc.yellow('NO RESULT');
   return `${word}  ${sentences.join(' ')}`;
 }

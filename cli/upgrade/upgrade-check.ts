@@ -35,6 +35,8 @@ export interface RealCheck {
   readonly lines: string[];
   /** No run has another result than in the simulation. */
   readonly isAsSimulated: boolean;
+  /** The runs that have a result. */
+  readonly decidedCount: number;
   /** With the user's data. */
   readonly runs?: readonly CopyRun[];
 }
@@ -51,15 +53,23 @@ export async function checkLines(answer: UpgradeAnswer, etcd: Binaries): Promise
   const {route, now = route[0]?.release ?? '', flags} = answer.upgrade;
   const unchecked = uncheckedFlags(now, flags);
   if (unchecked.length > 0) lines.push(`Left out, and so not tested: ${listed(unchecked)}.`);
-  return {lines: ['Real servers:', ...lines], isAsSimulated: !runs.some(({differs}) => differs)};
+  return {lines: ['Real servers:', ...lines], ...totalsOf(runs)};
 }
+
+const isDecided = ({missing, failure}: RealRun | CopyRun): boolean =>
+  missing.length === 0 && failure?.isUndecided !== true;
+
+const totalsOf = (runs: readonly (RealRun | CopyRun)[]): Pick<RealCheck, 'isAsSimulated' | 'decidedCount'> => ({
+  isAsSimulated: !runs.some(({differs}) => differs),
+  decidedCount: runs.filter(isDecided).length,
+});
 
 function copyCheck(runs: readonly CopyRun[], replaced: readonly string[]): RealCheck {
   const lines = runs.map((run) => printable(`  ${routeOf(run)}: ${resultOf(run)}`));
   const title = 'Real servers, on copies of your data in a network namespace without a way out:';
   return {
     lines: [title, ...lines, agreementOf(runs), `Replaced or left out, and so not tested: ${listed(replaced)}.`],
-    isAsSimulated: !runs.some(({differs}) => differs),
+    ...totalsOf(runs),
     runs,
   };
 }
@@ -72,7 +82,7 @@ const routeOf = ({kind, releases}: Pick<CopyRun, 'kind' | 'releases'>): string =
 function agreementOf(runs: readonly CopyRun[]): string {
   if (runs.some(({differs}) => differs))
     return 'Real servers do NOT agree with the simulation. Trust the real servers.';
-  const decided = runs.filter(({missing, failure}) => missing.length === 0 && failure?.isUndecided !== true);
+  const decided = runs.filter(isDecided);
   if (decided.length === 0) return 'Real servers have no result, so they do not confirm the answer.';
   if (decided.length < runs.length)
     return 'Real servers confirm only a part of the answer: not every route has a result.';

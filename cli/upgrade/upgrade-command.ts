@@ -1,4 +1,5 @@
 // cli/upgrade/upgrade-command.ts: `etcdsim upgrade`: is this upgrade safe for this cluster?
+
 import {dirname} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
@@ -13,7 +14,8 @@ import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
 import {withConfigs} from '../../commands/upgrade/with-configs.ts';
 import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
-import {EXIT_ERROR, EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../exit-code.ts';
+import {conclude} from '../../history/conclusion.ts';
+import {EXIT_ERROR, EXIT_UNKNOWN, EXIT_VIOLATION, tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {withEnds} from '../options/release-path.ts';
@@ -136,8 +138,10 @@ async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
     (json ? console.error : console.log)(`\nPage: ${page}`);
   }
   if (real?.isAsSimulated === false) return EXIT_ERROR;
-  if (answer.safety === 'undecided') return EXIT_UNKNOWN;
-  return answer.safety === 'no-problem-found' ? EXIT_OK : EXIT_VIOLATION;
+  const found = answer.safety === 'undecided' ? 'unknown' : answer.safety === 'no-problem-found' ? 'ok' : 'violation';
+  const ofRuns = {count: answer.runCount, lack: 'no cluster was tried', advice: 'describe yours with fewer options'};
+  const ofReal = {lack: 'real servers have not confirmed the answer', advice: 'correct what their lines above name'};
+  return tellExitCode(conclude(found, ofRuns, ...(real === undefined ? [] : [{count: real.decidedCount, ...ofReal}])));
 }
 
 /** Without the contents of data directories. */

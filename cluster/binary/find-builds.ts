@@ -34,6 +34,8 @@ function programAt(given: string, place: string): string {
 export interface GivenBuild {
   readonly path: string;
   readonly place: string;
+  /** See Build. */
+  readonly source?: string | undefined;
 }
 
 /** A packager's suffix is dropped, as in the name of a release. That of a pre-release stays. */
@@ -45,14 +47,14 @@ const RELEASE_IN_VERSION = /^\d+\.\d+\.\d+(?:-(?:alpha|beta|rc)[.\d]*\d)?/;
  */
 export function findBuilds(given: readonly GivenBuild[], baseline?: Build): Readonly<Record<string, Build>> {
   const builds = new Map<string, Build>();
-  for (const {path, place} of given) {
+  for (const {path, place, source} of given) {
     const build = inspectBuild(programAt(path, place), place, baseline);
     const [release = ''] = RELEASE_IN_VERSION.exec(build.version) ?? [];
     if (!isSince(release, OLDEST_RELEASE))
       throw new InputError(`${place}: etcd ${build.version} is older than 3.3; run it with --real-time RELEASE=PATH`);
     if ([...builds.values()].some(({sha256}) => sha256 === build.sha256)) continue;
     const earlierCount = [...builds.keys()].filter((name) => versionOf(name) === release).length;
-    builds.set(numberedBuild(release, earlierCount + 1), build);
+    builds.set(numberedBuild(release, earlierCount + 1), {...build, ...(source !== undefined && {source})});
   }
   const isFinal = (name: string): number => Number(versionOf(name) === numbersOf(name));
   return Object.fromEntries(

@@ -77,7 +77,7 @@ async function campaign(
 
 test('a self-check that finds nothing ends the campaign, and is no night', async () => {
   expect(await campaign(['ok'], {hasSelfCheck: true})).toMatchObject({
-    line: 'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result; 1 of 1 scenario did not run',
+    line: 'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result; 1 of 1 scenario did not run; please report this to etcdsim',
     ended: 'self-check',
     nights: [],
   });

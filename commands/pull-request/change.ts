@@ -46,8 +46,8 @@ const NEW_SOURCES = [
   ':(exclude,glob)**/node_modules/**',
 ];
 
-/** Any other file can be an input of the build. */
-const NO_CODE = /(\.md|_test\.go)$|^\.github\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
+/** Any other file can be an input of the build. etcd's `tests` is a module that the server does not import. */
+const NO_CODE = /(\.md|_test\.go)$|^(\.github|tests)\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
 
 export const hasCode = ({files}: Pick<Change, 'files'>): boolean => files.some((file) => !NO_CODE.test(file));
 

@@ -77,7 +77,11 @@ describe('keys and commands', () => {
     ['RootDirectory', unit('RootDirectory=/srv')],
   ])('%s is named, and there is no plan until the user has checked it (%#)', (key, file) => {
     const {safety, text, plan} = ask(file);
-    expect([safety, text.includes(`--harmless ${key}`), plan.startsWith('No plan')]).toEqual(['undecided', true, true]);
+    expect([safety, text.includes(`--accept config=${key}`), plan.startsWith('No plan')]).toEqual([
+      'undecided',
+      true,
+      true,
+    ]);
     const checked = ask(file, {harmless: [key, ...ownImageIn(file)]});
     expect([checked.safety, checked.plan.includes('For each member')]).toEqual(['no-problem-found', true]);
   });

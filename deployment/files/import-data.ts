@@ -16,7 +16,7 @@ import {DATA_DIR, stepsWith} from './data-dir-files.ts';
 import {KIND_TEXT, NO_FILES, notDataDir} from './data-dir-place.ts';
 
 const DEFAULT_TOKEN = 'etcd-cluster';
-/** The default release of each minor: the newest one that was compared with a real server. */
+/** Data shows only its minor. These are assumed, because the newest patch would hide the bugs that many clusters still have. */
 export const DEFAULT_RELEASES: Readonly<Record<string, string>> = {
   '3.3': '3.3.25',
   '3.4': '3.4.23',

@@ -1,9 +1,11 @@
 // The story of a program that has failed shows what was done to it, and never blames etcd.
+
 import {expect, test} from 'vitest';
 import {recordOf} from '../../library/journal/record.ts';
 import {served} from '../../library/testing/through-gate.ts';
 import {runView} from '../../reports/run/view-model.ts';
 import {plain} from '../../reports/story/story.ts';
+import {programLines} from '../../reports/story/story-text.ts';
 import {mainFinding} from '../cause/failure.ts';
 import {programStory} from './program-story.ts';
 
@@ -141,4 +143,10 @@ test('a mark alone is no failure', async () => {
 test('a violation by etcd comes before the failure of the program', () => {
   const findings = ['program', 'one-vote-per-term'].map((check) => ({check, kind: 'violation'}));
   expect(mainFinding({findings} as never)?.check).toBe('one-vote-per-term');
+});
+
+test('the story has the warnings about the requests, directly below its title', async () => {
+  const record = await recorded(async (_, cluster) => exit(cluster, 1));
+  const {story} = told({...record, warnings: [{rule: 'watch-gap', message: 'the program has missed events'}]});
+  expect(programLines(story)[1]).toBe('A mistake in its requests (watch-gap): the program has missed events.');
 });

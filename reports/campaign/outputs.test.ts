@@ -49,16 +49,19 @@ const OUTCOMES = [
     {...PASSED, outcome: 'not-enough', trust: {runsMin: 4000}},
   ],
   [
-    'NOT ENOUGH  3,388 runs in 20 minutes; shard 7 is missing',
+    'NOT ENOUGH  3,388 runs in 20 minutes; shard 7 is missing; give the folder of every shard',
     {...PASSED, outcome: 'not-enough', trust: {shards: {count: 16, missing: [7]}}},
   ],
   [
     'NOT ENOUGH  9 runs in 20 minutes; 1 of 2 scenarios did not run; raise --time, or name fewer scenarios',
     {...PASSED, outcome: 'not-enough', trust: {}, scenarios: [scenario('swarm', 9), scenario('power-loss', 0)]},
   ],
-  ['UNDECIDED  4 runs have no verdict', {...PASSED, outcome: 'undecided', scenarios: withSwarm({unknownCount: 4})}],
   [
-    'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result',
+    'UNDECIDED  4 runs have no verdict; repeat one with its command to see why',
+    {...PASSED, outcome: 'undecided', scenarios: withSwarm({unknownCount: 4})},
+  ],
+  [
+    'ETCDSIM FAILED  deliberate defect not found in 20 runs: do not trust this result; please report this to etcdsim',
     {...PASSED, outcome: 'etcdsim-failed', trust: {selfCheck: {defect: 'x', isFound: false, runCount: 20}}},
   ],
   ['ETCDSIM FAILED  the disk is full', {...PASSED, outcome: 'etcdsim-failed', reason: 'the disk is full'}],

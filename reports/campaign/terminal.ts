@@ -42,7 +42,9 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const parts = [
     [firstLine(report)],
     causes.flatMap((cause) => causeLines(cause, report, margin, folder)),
-    old.map((cause) => `  OLD  ${cause.name}, in ${counted(runCountOf(cause), 'run')}: the baseline has it too`),
+    old.length === 0
+      ? []
+      : [`  OLD  the baseline has ${old.length === 1 ? 'it' : 'them'} too: ${old.map(oldText).join(', ')}`],
     report.change === undefined ? [] : changeLines(report.change, folder),
     costLines(report, folder),
     [
@@ -60,6 +62,8 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
     .map(logLine);
 }
+
+const oldText = (cause: ReportedCause): string => `${cause.name} (${counted(runCountOf(cause), 'run')})`;
 
 const baselinePageLines = (path: string | undefined, folder: string, indent: string): string[] =>
   path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];

@@ -45,10 +45,18 @@ function untestedChange(report: CampaignReport): string[] {
   return change.executedCount === 0 ? ['no passing run executed your change'] : [];
 }
 
-/** More time helps with neither a missing shard nor a scenario that cannot start. */
-function needsMoreTime(report: CampaignReport): boolean {
+/** A failure is followed by the commands that show it, and an interruption or a lack of evidence says this itself. */
+function nextStep(report: CampaignReport): string[] {
   const {outcome, reason, trust, untested = []} = report;
-  return outcome === 'not-enough' && reason === undefined && !trust.shards?.missing.length && untested.length === 0;
+  if (outcome === 'etcdsim-failed' && reason === undefined) return ['please report this to etcdsim'];
+  if (outcome === 'undecided' && withVerdict(report, 'undecided').length > 0)
+    return ['raise --time, or let such a cause pass with --fail-on new'];
+  if (outcome === 'undecided' && reason === undefined) return ['repeat one with its command to see why'];
+  if (outcome !== 'not-enough') return [];
+  if (trust.shards?.missing.length) return ['give the folder of every shard'];
+  return [
+    untested.length > 0 ? 'correct the set-up, or name other scenarios' : 'raise --time, or name fewer scenarios',
+  ];
 }
 
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
@@ -66,7 +74,7 @@ export function reasonText(report: CampaignReport): string {
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
     ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
-    ...(needsMoreTime(report) ? ['raise --time, or name fewer scenarios'] : []),
+    ...nextStep(report),
   ].join('; ');
 }
 

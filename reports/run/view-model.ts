@@ -11,7 +11,7 @@ import {describeAction} from '../../history/operator-step.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from '../describe.ts';
-import {ANYWHERE, type CommandPlace, replayLine, reproduceLine, serveLine} from '../reproduce.ts';
+import {ANYWHERE, type CommandPlace, repeatLine, replayLine, serveLine} from '../reproduce.ts';
 import {findingViews} from './finding-view.ts';
 import {KeyIndex} from './key-index.ts';
 import {packRows} from './lanes.ts';
@@ -68,8 +68,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     codeVersion: record.codeVersion,
     plant: record.plant,
     releases: namesOfReleases(record.releases, record.overrides),
-    // No seed gives the requests of real clients again.
-    reproduce: record.plan['served'] === undefined ? reproduceLine(record, place.program) : replayLine(place),
+    reproduce: repeatLine(record, place),
     replay: replayLine(place),
     serve: engineOf(record).view === 'inside' ? serveLine(place) : undefined,
     planSummary: [...summarizePlan(record.plan), ...(record.excerpt === undefined ? [] : [ONLY_AN_EXCERPT])],

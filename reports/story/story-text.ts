@@ -70,6 +70,7 @@ export const REQUESTS_TITLE = 'The requests of the minimal reproduction';
 export const requestLines = ({requests}: Story): string[] =>
   requests === undefined ? [] : ['', `${REQUESTS_TITLE}:`, ...requests.map((line) => `  ${line}`)];
 
+export const WARNING_TITLE = 'A mistake in its requests';
 export const OUTPUT_TITLE = 'The last output of your program';
 const OUTPUT_SHOWN = 10;
 
@@ -77,7 +78,8 @@ const OUTPUT_SHOWN = 10;
 export function programLines(story: Story): string[] {
   const output = (story.output ?? []).slice(-OUTPUT_SHOWN).map((line) => `  ${line}`);
   const printed = output.length === 0 ? [] : ['', `${OUTPUT_TITLE}:`, ...output];
-  return [failedLine(story), plain(story.why), '', ...eventLines(story), ...printed];
+  const warnings = (story.warnings ?? []).map(({rule, message}) => `${WARNING_TITLE} (${rule}): ${message}.`);
+  return [failedLine(story), ...warnings, plain(story.why), '', ...eventLines(story), ...printed];
 }
 
 /** The story in lines without line ends. */
@@ -128,8 +130,11 @@ function verdictLines(story: Story): string[] {
   const {cause, variants, binary, guarantee} = story;
   if (cause.kind !== 'new') return causeLines(cause, variants);
   const isOwnAssertion = guarantee.check === 'expectation';
-  if (binary !== undefined)
-    return [...modelLines(story), ...(binary.changed === undefined && !isOwnAssertion ? [REPORT_PRIVATELY] : [])];
+  if (binary !== undefined) {
+    const isPublic = ['known-bug', 'later-release'].includes(binary.model?.cause?.kind ?? '');
+    const isForEtcd = binary.changed === undefined && !isOwnAssertion && !isPublic;
+    return [...modelLines(story), ...(isForEtcd ? [REPORT_PRIVATELY] : [])];
+  }
   return isOwnAssertion ? [`${unknownText(cause)} Check what the case expects.`] : causeLines(cause, variants);
 }
 

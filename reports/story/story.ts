@@ -156,6 +156,8 @@ export interface Story {
   /** The requests that the plan of the small run lists, in lines. */
   readonly requests?: readonly string[] | undefined;
   readonly picture: Picture;
+  /** The mistakes that the requests of the user's program show, if it is what failed. */
+  readonly warnings?: readonly {readonly rule: string; readonly message: string}[] | undefined;
   /** The last lines that the user's program has printed, if it is what failed. */
   readonly output?: readonly string[] | undefined;
   /** Present if the members are binaries. */

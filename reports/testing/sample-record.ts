@@ -1,7 +1,9 @@
 // reports/testing/sample-record.ts: run records for tests and for looking at pages: hand-written ones, and random ones
 // of any size. The random ones come from one store that responds in order of time, so they are correct by construction,
 // except for injected errors.
+
 import {must} from '../../base/assert.ts';
+import {CODE_VERSION} from '../../base/code-version.ts';
 import {Random} from '../../base/random.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {KeyValue, KvRequest, KvResponse, KvStep, Operation, StepResponse} from '../../history/operation.ts';
@@ -17,7 +19,7 @@ export function recordOf(given: Partial<RunRecord> = {}): RunRecord {
   return {
     format: RUN_RECORD_FORMAT,
     formatVersion: RUN_RECORD_VERSION,
-    codeVersion: '0.1.0',
+    codeVersion: CODE_VERSION,
     scenario: 'swarm',
     seed: 17,
     members: MEMBERS,

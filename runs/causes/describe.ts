@@ -35,6 +35,9 @@ const RELEASES_SHOWN = 4;
 
 export const inOrder = (releases: Iterable<string>): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
 
+const shortened = (text: string, lengthMax: number): string =>
+  text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
+
 const likesOf = (entry: Entry): KeptRun[] => groupsOf(entry).flatMap(({counts}) => counts.map(({like}) => like));
 
 const explanationOf = (entry: Entry) => groupsOf(entry).find(({explanation}) => explanation)?.explanation;
@@ -98,7 +101,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
   const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
   return [
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
-    said && `Message: ${said.length > lengthMax ? `${said.slice(0, lengthMax)}…` : said}`,
+    said && `Message: ${shortened(said, lengthMax)}`,
     cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
     cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
     status === 'new' &&
@@ -192,4 +195,16 @@ export function reportedCause(
     lines: explanation?.lines,
     binary: explanation?.binary,
   };
+}
+
+/** A reader must see why causes with the same title are not one, so each of them gets the message of its first run. */
+export function withDifferences(causes: readonly ReportedCause[]): ReportedCause[] {
+  return causes.map((cause) => {
+    const {name, title, detail, runs} = cause;
+    if (!causes.some((other) => other !== cause && other.title === title)) return cause;
+    const message = runs?.[0]?.message;
+    const own =
+      message === undefined || detail?.includes('Message: ') ? '' : `: ${shortened(message, ERROR_LENGTH_MAX)}`;
+    return {...cause, detail: [`This one is ${name}${own}`, detail].filter(Boolean).join('. ')};
+  });
 }

@@ -1,4 +1,4 @@
-// A difference from the model fails a campaign without a baseline only if --fail-on-difference has made it a violation.
+// A difference from the model fails a campaign without a baseline only if --fail-on difference has made it a violation.
 import {expect, test} from 'vitest';
 import {AcceptedFailures} from '../results/accepted-failures.ts';
 import {NO_STATE} from '../state/state.ts';

@@ -80,6 +80,9 @@ export const partsOf = (name: string): string[] => name.split(AND);
 /** Does only an experiment give a run this name? */
 export const isNameOfCure = (name: string): boolean => partsOf(name).every((id) => KNOWN_BUGS.has(id) || isFixable(id));
 
+/** In an accept file or after `Etcdsim-Accept:`, it lets a change pass that no run can reach, such as one of the gRPC proxy. */
+export const UNTESTED_CHANGE = 'untested-change';
+
 /** Can a finding have this name? */
 export const isNameOfFinding = (name: string): boolean =>
   /^[a-z0-9-]+$/.test(name) &&

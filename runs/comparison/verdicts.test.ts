@@ -35,7 +35,10 @@ function campaign({fails = [], differences = [], answerTo = () => undefined, fai
     accepted: new AcceptedFailures(given.accept),
     local: given.saved === undefined ? {baseline: {...BUILD, file: 'etcd'}} : undefined,
   });
-  for (const line of [...fakeLines(spec, (seed) => fails[seed - 1])].map((one) => ({...one, executesChange: true})))
+  for (const line of [...fakeLines(spec, (seed) => fails[seed - 1])].map((one) => ({
+    ...one,
+    executesChange: given.executesChange ?? true,
+  })))
     results.add(line.verdict === 'ok' && differences.length > 0 ? {...line, differences, reproduce: 'run'} : line);
   const {causes} = results;
   const tasks = [];
@@ -77,7 +80,7 @@ test.each([
   [
     undefined,
     RARE,
-    'UNDECIDED  a guarantee was broken, and it is not shown whether by this change; 1 undecided: stale-read',
+    'UNDECIDED  a guarantee was broken, and it is not shown whether by this change; 1 undecided: stale-read; raise --time, or let such a cause pass with --fail-on new',
   ],
   ['undecided', RARE, 'FAILED  no new cause in 30 runs; 1 undecided: stale-read'],
 ])('--fail-on %s with %j', (failOn, answer, expected) => {
@@ -135,5 +138,28 @@ test('differences from the model fail the job if they are new and not accepted, 
 
   const {line, tasks, report} = judged({failOn: 'any', spec: {baseline: undefined}});
   expect([line, tasks]).toEqual(['PASSED  30 runs, no failure; 2 differences from the model', []]);
-  expect(finalLines(report).join('\n')).toMatch(/DIFFERS .* 30 runs\n.*\n *run --fail-on-difference 'Range kvs'/);
+  expect(finalLines(report).join('\n')).toMatch(/DIFFERS .* 30 runs\n.*\n *run --fail-on 'difference=Range kvs'/);
+});
+
+test('causes with one title say how they differ, and old ones take one line together', () => {
+  const fails = [EXIT, {...EXIT, message: 'm2 exited unexpectedly: no space', error: 'no space'}];
+  const {causes} = campaign({fails, answerTo: () => NEW}).report;
+  expect(new Set(causes.map(({title}) => title)).size).toBe(1);
+  expect(causes.map(({detail}) => detail.split('.')[0]).toSorted()).toEqual([
+    'This one is member-exited-bad-crc',
+    'This one is member-exited-no-space',
+  ]);
+  const lines = finalLines(campaign({fails, answerTo: () => OLD}).report).filter((line) => line.includes('OLD'));
+  expect(lines).toEqual([
+    '  OLD  the baseline has them too: member-exited-bad-crc (1 run), member-exited-no-space (1 run)',
+  ]);
+});
+
+test.each([
+  [true, [], /^PASSED/],
+  [false, [], /^UNDECIDED {2}your change was not tested, because no run has executed it; raise --time, or accept/],
+  [false, ['untested-change'], /^PASSED .*no passing run executed your change/],
+])('a pull request whose change is executed: %s, with %j accepted', (executesChange, accept, expected) => {
+  const spec = {limits: {stopAfter: 1, change: 'in-build'}};
+  expect(campaign({spec, accept, executesChange}).line).toMatch(expected);
 });

@@ -11,7 +11,7 @@ import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {isNameOfCure, isNameOfFinding, nameOfFinding, partsOf} from '../causes/names.ts';
+import {isNameOfCure, isNameOfFinding, nameOfFinding, partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
 import type {JobResult} from '../jobs/job.ts';
 
 /** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
@@ -86,7 +86,8 @@ export class AcceptedFailures {
   }
 }
 
-const isEntry = (word: string): boolean => HASH.test(word) || isNameOfCure(word) || isNameOfFinding(word);
+const isEntry = (word: string): boolean =>
+  HASH.test(word) || isNameOfCure(word) || isNameOfFinding(word) || word === UNTESTED_CHANGE;
 
 /**
  * Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. `warn` gets a

@@ -7,7 +7,8 @@ import {saveProfiles} from '../comparison/cost-tally.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {recordNight} from '../state/record-night.ts';
-import {makeReport, type ReportInput, type Reservations} from './make-report.ts';
+import {makeReport} from './make-report.ts';
+import type {ReportInput, Reservations} from './report-input.ts';
 import {type RunDetails, Tally} from './tally.ts';
 
 export type ResultsOptions = CausesOptions &

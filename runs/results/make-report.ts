@@ -1,71 +1,31 @@
-// runs/results/make-report.ts: judges a campaign, a shard, a merge or the seeds of `run`, and makes its
-// report. Guarantee: it passes only if it has come to its end, with enough runs and all its shards, and every failed
-// run is accepted or of a cause that --fail-on lets pass.
+// runs/results/make-report.ts: the report of a campaign, a shard, a merge or the seeds of `run`.
 
 import {groupBy} from '../../base/group-by.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../history/overrides.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
-import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
-import type {
-  CampaignReport,
-  FailOn,
-  Night,
-  ReportedCause,
-  ReportedRun,
-  ReportedScenario,
-} from '../../reports/campaign/campaign-report.ts';
-import {isFailing, isUndecided} from '../../reports/campaign/failing.ts';
+import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {skippedLines} from '../all.ts';
-import type {Place} from '../causes/describe.ts';
-import {reportedCause} from '../causes/describe.ts';
+import {reportedCause, withDifferences} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
-import type {Found} from '../causes/found.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
-import {partsOf} from '../causes/names.ts';
+import {partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {hasOnlyCost, isOwnBaseline, isPart, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
-import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
-import type {AcceptedFailures} from './accepted-failures.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
+import {outcomeOf} from './outcome.ts';
+import type {ReportInput} from './report-input.ts';
 import type {Tally} from './tally.ts';
-
-/** What a merge has noticed about its shards. */
-export interface Reservations {
-  /** Which shards did not run to their end, and why else it is no pass; without full stops. */
-  readonly interruption?: string | undefined;
-  readonly doubts?: readonly string[] | undefined;
-  readonly warnings?: readonly string[] | undefined;
-}
-
-export interface ReportInput extends Place, Reservations {
-  readonly file: Manifest;
-  readonly tally: Tally;
-  /** CampaignCauses.found */
-  readonly found: Found;
-  /** As it was before this campaign. */
-  readonly state: State;
-  /** Where `state` is from. Undefined: the command has no state, so there are no nights and no cause is new. */
-  readonly stateFolder: string | undefined;
-  readonly accepted: AcceptedFailures;
-  readonly failOn: FailOn;
-  /** The user has asked that only new causes count, so an undecided one passes. */
-  readonly passesUndecided?: boolean | undefined;
-  /** A warning about a cost fails the job. */
-  readonly failsOnCost?: boolean | undefined;
-  /** Quoted for a shell. */
-  readonly command: string;
-}
 
 const NIGHTS_SHOWN = 30;
 /** For each scenario. */
@@ -82,7 +42,7 @@ export function makeReport(input: ReportInput): CampaignReport {
   const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
   const {baseline} = spec;
   const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
-  const causes = entries.map((entry) => reportedCause(entry, input, context));
+  const causes = withDifferences(entries.map((entry) => reportedCause(entry, input, context)));
   const cost = costOf(input);
   return {
     ...outcomeOf(input, entries, causes, cost),
@@ -208,42 +168,6 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
     .filter(({replay}) => file.spec.shard.count === 1 || replay !== undefined);
 }
 
-/** A violation decides before missing shards or runs do, because more runs could not take it back. */
-function outcomeOf(
-  input: ReportInput,
-  entries: readonly Entry[],
-  causes: readonly ReportedCause[],
-  cost: CostSummary | undefined,
-): Pick<CampaignReport, 'outcome' | 'reason'> {
-  const {file, tally, interruption, doubts: [doubt] = []} = input;
-  const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
-  const {isFound, failure} = file.selfCheck ?? {};
-  if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
-  if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
-  const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
-  if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
-  if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
-  if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
-  if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
-  if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
-  if (failure !== undefined) return {outcome: 'undecided', reason: `the build fails in the self-check: ${failure}`};
-  if (doubt !== undefined) return {outcome: 'undecided', reason: doubt};
-  if (cost?.failure !== undefined)
-    return {outcome: 'undecided', reason: `only the build fails while costs are counted: ${cost.failure}`};
-  const needsCost = (input.failsOnCost === true && cost?.actionCount !== 0) || hasOnlyCost(file.spec);
-  if (needsCost && (cost?.comparedCount ?? 0) === 0 && file.spec.shard.count === 1)
-    return {outcome: 'undecided', reason: 'no cost was compared'};
-  if (input.passesUndecided !== true && causes.some(isUndecided))
-    return {outcome: 'undecided', reason: 'a guarantee was broken, and it is not shown whether by this change'};
-  if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
-  if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
-  if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
-  const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
-  if (inDoubt === 0) return {outcome: 'passed'};
-  const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
-  return {outcome: 'undecided', reason: `${runs} like a known cause, but no experiment has confirmed that`};
-}
-
 function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
   const {accepted, file} = input;
   const warnings = unchecked(input, entries).map(({name, replay}) => {
@@ -259,7 +183,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
-  used.push(...(cost?.differences ?? []).map(({name}) => name));
+  used.push(UNTESTED_CHANGE, ...(cost?.differences ?? []).map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.includes(name));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);

@@ -1,7 +1,9 @@
 // Plans with which no cluster can make progress are rejected with the place and the way out; plans next to them are accepted.
+
 import {describe, expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {ALL_SCENARIOS} from '../catalog.ts';
 import {planOf} from '../run-scenario.ts';
 import {slowSettings} from './feasibility.ts';
@@ -58,7 +60,7 @@ describe('rejected before the run, and the nearest plan that is accepted', () =>
       'requests above the limit',
       limited(500),
       limited(499),
-      'traffic.valueSizeBytes: etcd 3.6.0 rejects requests above 500',
+      `traffic.valueSizeBytes: etcd ${newestOf()} rejects requests above 500`,
     ],
     [
       'an election timeout above the limit for progress',

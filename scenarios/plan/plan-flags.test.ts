@@ -57,7 +57,7 @@ test.each([
   ['nonsense', 'there is no such history; use fresh, promoted-learner'],
   ['came-from:3.4.23', 'came-from:3.4.23, but the initial members run 3.6.0'],
 ])('a history named %s', (history, message) => {
-  const plan = planOf('healthy', {seed: 1});
+  const plan = planOf('healthy', {seed: 1, overrides: [{path: 'cluster.release', value: '3.6.0'}]});
   expect(() => parsePlan({...plan, history}, 'p.json')).toThrow(InputError);
   expect(() => parsePlan({...plan, history}, 'p.json')).toThrow(message);
   expect(parsePlan({...plan, history: 'came-from:3.6.0'}, 'p.json').history).toBe('came-from:3.6.0');

@@ -16,6 +16,7 @@ const restore = {kind: 'snapshot-restore', members: ['m4', 'm5', 'm6'], release:
 function checksOf(steps: readonly object[], accept?: readonly object[]): (readonly string[])[] {
   const overrides = [
     {path: 'cluster.memberCount', value: 3},
+    {path: 'cluster.release', value: restore.release},
     {path: 'traffic.watcherCount', value: 2},
     {path: 'steps', value: steps},
     ...(accept === undefined ? [] : [{path: 'accept', value: accept}]),

@@ -15,6 +15,12 @@ export function whyNotGoProgram(file: Buffer): string | undefined {
   const machine = file[5] === 1 ? file.readUInt16LE(18) : file.readUInt16BE(18);
   if (machine !== ARCHITECTURE.elfMachine)
     return `it is a program for ${MACHINES[machine] ?? 'another architecture'}, not for ${ARCHITECTURE.name}`;
-  if (get64(file, 40) > file.length) return 'the file is incomplete';
+  if (isIncomplete(file)) return 'the file is incomplete';
   return file.includes('runtime.goexit') ? undefined : 'it is not a Go program';
 }
+
+/** Is it a program for Linux without its end, where its table of sections is? */
+export const isIncomplete = (file: Buffer): boolean =>
+  file.length < SECTION_HEADER_BYTES
+    ? '\x7fELF'.startsWith(file.toString('latin1', 0, 4))
+    : file.toString('latin1', 0, 4) === '\x7fELF' && get64(file, 40) > file.length;

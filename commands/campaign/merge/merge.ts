@@ -6,7 +6,9 @@ import {appendFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
+import {RECORD_FILE} from '../../../base/run-files.ts';
 import {counted, listed} from '../../../reports/format.ts';
+import {isThisVersion, replayLine} from '../../../reports/reproduce.ts';
 import type {Found} from '../../../runs/causes/found.ts';
 import {readFound} from '../../../runs/causes/found.ts';
 import {KEPT_MAX} from '../../../runs/causes/groups.ts';
@@ -15,7 +17,7 @@ import {isFinished} from '../../../runs/output/manifest.ts';
 import type {ResultLine} from '../../../runs/output/result-line.ts';
 import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
-import type {Reservations} from '../../../runs/results/make-report.ts';
+import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
 import {copyFolder, copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
@@ -82,13 +84,23 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   };
   const add = (read: ResultLine, shard: Shard): void => {
     const line = withFiles(read, shard);
-    results.add(line);
+    results.add(isThisVersion(options.spec.code) ? line : withReplay(line, options));
     batch.push(`${JSON.stringify(line)}\n`);
     if (batch.length === BATCH) flush();
   };
   for (const ofOneShard of groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
   flush();
   return {results, doubts, interruption: interruptionOf(given), warnings: uncountedIn(given)};
+}
+
+/** In this version, the seed of another one would give another run, which may pass. */
+function withReplay(
+  line: ResultLine,
+  {out, program, spec}: Pick<ResultsOptions, 'out' | 'program' | 'spec'>,
+): ResultLine {
+  if (line.reproduce === undefined) return line;
+  if (line.folder === undefined) return {...line, reproduce: `# only with etcdsim ${spec.code}: ${line.reproduce}`};
+  return {...line, reproduce: replayLine({program, record: join(out, line.folder, RECORD_FILE)})};
 }
 
 function interruptionOf(given: Shards): string | undefined {

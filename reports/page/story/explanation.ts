@@ -4,7 +4,7 @@ import {isOnlyExpected} from '../../guarantees.ts';
 import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
 import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
-import {OUTPUT_TITLE, OWN_ASSERTION, REQUESTS_TITLE} from '../../story/story-text.ts';
+import {OUTPUT_TITLE, OWN_ASSERTION, REQUESTS_TITLE, WARNING_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
@@ -12,7 +12,7 @@ import {quotedNodes} from './text.ts';
 /** What etcd guarantees, and what to do about a known bug. */
 export function guarantee(story: Story): HTMLElement | undefined {
   const {guarantee: rule, cause, second, binary} = story;
-  if (cause.kind === 'program') return undefined;
+  if (cause.kind === 'program') return warningList(story);
   const notes = [
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
@@ -43,6 +43,12 @@ export function guarantee(story: Story): HTMLElement | undefined {
   }
   if (cause.kind === 'defect') notes.push(note('Deliberate defect', cause.summary, h('code', {}, cause.name)));
   return h('section', {class: 'card notes', 'aria-label': 'Background'}, h('dl', {}, ...notes.flat()));
+}
+
+function warningList({warnings = []}: Story): HTMLElement | undefined {
+  if (warnings.length === 0) return undefined;
+  const notes = warnings.flatMap(({rule, message}) => note(WARNING_TITLE, message, h('code', {}, rule)));
+  return h('section', {class: 'card notes', 'aria-label': 'Warnings'}, h('dl', {}, ...notes));
 }
 
 function note(title: string, text: string, source?: Node): [HTMLElement, HTMLElement] {

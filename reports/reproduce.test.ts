@@ -1,0 +1,26 @@
+// Printed commands work on another computer, and never repeat the seed of another version.
+import {expect, test} from 'vitest';
+import {CODE_VERSION} from '../base/code-version.ts';
+import {buildOverride} from '../history/overrides.ts';
+import {ANYWHERE, repeatLine, reproduceLine} from './reproduce.ts';
+
+test.each([
+  [`${CODE_VERSION} (abc1234)`, 'etcdsim run swarm --seed 37'],
+  ['0.3.0 (8f5e6ef)', 'etcdsim replay run.json'],
+])('a run of etcdsim %s', (codeVersion, line) => {
+  expect(repeatLine({scenario: 'swarm', seed: 37, plan: {}, codeVersion}, ANYWHERE)).toBe(line);
+});
+
+test.each([
+  [{file: '/cache/v3.3.25/etcd', source: '3.3.25'}, '3.3.25'],
+  [{file: `${process.cwd()}/bin/etcd`}, './bin/etcd'],
+  [{file: '/usr/bin/etcd'}, '/usr/bin/etcd'],
+])('the binary %j', (build, word) => {
+  const overrides = [buildOverride('3.3.25', build)];
+  expect(reproduceLine({scenario: 'swarm', seed: 1, overrides})).toBe(`etcdsim run swarm --seed 1 --binary ${word}`);
+});
+
+test('a shipped case is named without the place of the package', () => {
+  const scenario = '../../usr/lib/node_modules/etcdsim/scenarios/cases/a.case.ts';
+  expect(reproduceLine({scenario, seed: 1})).toBe('etcdsim run scenarios/cases/a.case.ts --seed 1');
+});

@@ -1,0 +1,78 @@
+// runs/results/outcome.ts: judges a campaign, a shard, a merge or the seeds of `run`. Guarantee: it passes only if it has come to its
+// end, with enough runs and all its shards, and every failed run is accepted or of a cause that --fail-on lets pass.
+
+import {conclude, type Evidence} from '../../history/conclusion.ts';
+import type {CostSummary} from '../../reports/baseline/cost-summary.ts';
+import {isOpenWarning} from '../../reports/baseline/cost-words.ts';
+import type {CampaignReport, ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {isFailing, isUndecided} from '../../reports/campaign/failing.ts';
+import {counted} from '../../reports/format.ts';
+import type {Entry} from '../causes/entries.ts';
+import {UNTESTED_CHANGE} from '../causes/names.ts';
+import {isFinished} from '../output/manifest.ts';
+import {hasOnlyCost} from '../spec.ts';
+import type {ReportInput} from './report-input.ts';
+
+type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
+
+const undecided = (reason: string): Judged => ({outcome: 'undecided', reason});
+
+/** A violation decides before missing shards or runs do, because more runs could not take it back. */
+export function outcomeOf(
+  input: ReportInput,
+  entries: readonly Entry[],
+  causes: readonly ReportedCause[],
+  cost: CostSummary | undefined,
+): Judged {
+  const {file, tally, interruption, doubts: [doubt] = []} = input;
+  const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
+  const {isFound, failure} = file.selfCheck ?? {};
+  if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
+  if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
+  const changes = tally.change.summary(input.accepted).differences.filter(({isAccepted}) => !isAccepted);
+  if (file.spec.limits.sameBehaviour === true && changes.length > 0) return {outcome: 'failed'};
+  if (cost?.failsJob === true && cost.differences.some(isOpenWarning)) return {outcome: 'failed'};
+  if (tally.total('errorCount') > 0) return {outcome: 'etcdsim-failed'};
+  if ((file.merged?.missing.length ?? 0) > 0) return {outcome: 'not-enough'};
+  if (!isFinished(file)) return {outcome: 'interrupted', reason: interruption};
+  if (failure !== undefined) return undecided(`the build fails in the self-check: ${failure}`);
+  if (doubt !== undefined) return undecided(doubt);
+  if (cost?.failure !== undefined) return undecided(`only the build fails while costs are counted: ${cost.failure}`);
+  if (input.passesUndecided !== true && causes.some(isUndecided))
+    return undecided('a guarantee was broken, and it is not shown whether by this change');
+  if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
+  if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
+  if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
+  const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);
+  if (inDoubt > 0) {
+    const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
+    return undecided(`${runs} like a known cause, but no experiment has confirmed that`);
+  }
+  const ofRuns = {count: tally.total('runCount'), lack: 'no run has ended', advice: 'raise --time'};
+  // A shard has only a part of the evidence, and its merge has all.
+  const ofWhole = file.spec.shard.count === 1 ? [...costEvidence(input, cost), ...changeEvidence(input)] : [];
+  const {untested} = conclude('ok', ofRuns, ...ofWhole);
+  return untested === undefined ? {outcome: 'passed'} : undecided(untested);
+}
+
+function costEvidence({file, failsOnCost}: ReportInput, cost: CostSummary | undefined): Evidence[] {
+  const isAsked = (failsOnCost === true && cost?.actionCount !== 0) || hasOnlyCost(file.spec);
+  return isAsked ? [{count: cost?.comparedCount ?? 0, lack: 'no cost was compared', advice: 'raise --time'}] : [];
+}
+
+function changeEvidence({file: {spec}, tally, accepted}: ReportInput): Evidence[] {
+  const {baseline, limits} = spec;
+  if (baseline === undefined || limits.change === undefined || hasOnlyCost(spec)) return [];
+  if (accepted.hasCause(UNTESTED_CHANGE)) return [];
+  const {executedCount, timingCount, differences} = tally.change.summary(accepted);
+  const lines = tally.experiments.summary(0)?.lines ?? [];
+  const reachedCount = lines.filter(({actionCount}) => actionCount > 0).length + differences.length;
+  const lack = 'your change was not tested';
+  // Without a changed function, every passing run counts as one that has executed the change.
+  if (baseline.changed.length > 0 || baseline.isTooDifferent === true || limits.change === 'in-build') {
+    const advice = `raise --time, or accept that with the line 'Etcdsim-Accept: ${UNTESTED_CHANGE}'`;
+    return [{count: executedCount + reachedCount, lack: `${lack}, because no run has executed it`, advice}];
+  }
+  const advice = 'check that --binary has the change and --baseline lacks it, or use --build';
+  return [{count: timingCount + reachedCount, lack: `${lack}, because no function and no run differs`, advice}];
+}
