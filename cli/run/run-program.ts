@@ -53,7 +53,7 @@ function addSeeds(run: Command): void {
       'end after this time, explanations included, as in 20m; without --seeds: run all seeds from 1',
     )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
-    .addOption(jobsOption('all cores, or 1 with --real-time'))
+    .addOption(jobsOption('all cores, half of them for a few runs, or 1 with --real-time'))
     .option('--guided', 'coverage-guided search: mutate the plans of runs that reached new coverage points')
     .addOption(hiddenOption('--twice', 'run each seed twice and compare digests'));
 }
