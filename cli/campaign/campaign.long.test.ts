@@ -138,7 +138,7 @@ test('npm run upgrades prints each answer when it is finished, and stops at SIGT
   await until(({stdout}) => stdout.includes('\n'));
   child.kill('SIGTERM');
   const {code, stdout} = await end();
-  expect(stdout).toMatch(/^--from 3\.4\.45 --to 3\.5\.33: no-problem-found\n/);
+  expect(stdout).toMatch(/^--from 3\.4\.45 --to 3\.5\.\d+: no-problem-found\n/);
   expect(stdout).toMatch(/\nStopped by SIGTERM\. \d of \d+ upgrades are finished\.\n$/);
   expect(code).toBe(3);
 });

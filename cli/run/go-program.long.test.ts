@@ -107,7 +107,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
     const given = ['--env', 'VALUE_FILE=value.txt', '--file', 'value.txt', '--', './needs', 'works'];
     const {status, stdout} = etcdsim('run', ...QUIET, '--out', 'works', ...given);
     expect([status, stdout]).toEqual([1, expect.stringContaining('exit code 7, after the mark "stored"')]);
-    expect(stdout).toContain(`--env VALUE_FILE=value.txt --file value.txt -- ${cwd}/needs works`);
+    expect(stdout).toContain('--env VALUE_FILE=value.txt --file value.txt -- ./needs works');
     const {operations, program} = recordAt('works/quiet-1/run.json');
     expect(operations.filter(({client}) => client === 10_000)).toMatchObject([
       {request: {kind: 'put', key: 'a', value: 'from a file'}, outcome: {kind: 'ok'}},

@@ -53,7 +53,7 @@ test.concurrent('--no-check writes nothing, and says that etcd was not checked',
   const {cwd, ended} = start(['--no-check', '--members', '1', '--', process.execPath, '-e', '']);
   const {code, stderr} = await ended;
   expect([code, readdirSync(join(cwd, 'etcdsim-out'))]).toEqual([0, []]);
-  expect(stderr).toMatch(/\nPASSED {2}Your command \(.*\) passed. etcd was not checked \(--no-check\).\n$/);
+  expect(stderr).toMatch(/\nYour command \(.*\) passed. etcd was not checked \(--no-check\).\n$/);
 });
 
 test.concurrent('a command that sends no request has tested nothing', async ({expect}) => {

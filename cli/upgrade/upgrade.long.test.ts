@@ -69,7 +69,7 @@ test('the minor before is tried unless --was gives the history, and the verdict 
 test('--rehearse expects nothing to pass if a problem remains on every route', async () => {
   const upgrade = {route: [{release: '3.6.18'}, {release: '3.5.37'}], by: 'replacing', flags: {}} as const;
   const answer = {upgrade, problems: [], allowed: {}, recommended: undefined} as unknown as UpgradeAnswer;
-  expect(await checkLines(answer, {})).toEqual({lines: ['Real servers:'], isAsSimulated: true});
+  expect(await checkLines(answer, {})).toEqual({lines: ['Real servers:'], isAsSimulated: true, decidedCount: 0});
 });
 
 const REAL = findRealBinaries().get('3.5.16');
