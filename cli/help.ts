@@ -11,19 +11,19 @@ interface ShortHelp {
 
 export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
   run: {
-    options: 'seed seeds time release binary members for set accept out junit json',
+    options: 'seed seeds time release binary members for set fail-on accept out junit json',
     example: 'run my.case.ts --binary 3.6.18',
   },
   campaign: {
-    options: 'time release binary baseline members shard state fail-on accept jobs out json',
+    options: 'time seeds release binary baseline members shard state fail-on accept jobs out json',
     example: 'campaign --time 1h --binary bin/etcd --state state',
   },
   'pull-request': {
-    options: 'build built base binary baseline time fail-on accept jobs out json',
+    options: 'build built base binary baseline time state fail-on accept jobs out json',
     example: 'pull-request --binary new/etcd --baseline old/etcd',
   },
   upgrade: {
-    options: 'from to via config data-dir snapshot endpoints members steps binary out json',
+    options: 'from to via config data-dir snapshot endpoints members cluster-history steps binary out json',
     example: 'upgrade --to 3.6.18 --config etcd.yaml --snapshot backup.db --steps',
   },
   serve: {
@@ -41,7 +41,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefin
     'pull-request': 'test a change of etcd against the build before it',
     bisect: 'find the releases in which a case fails',
     scenarios: 'list the scenarios',
-    'known-bugs': undefined,
+    'known-bugs': 'list and show the known bugs of etcd',
     worker: undefined,
   },
   'Operate a cluster:': {
@@ -54,8 +54,8 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefin
   'Understand a run:': {
     explain: 'find the root cause of a failed run, and shrink it',
     replay: 'repeat a recorded run exactly',
-    'bug-report': undefined,
-    logs: undefined,
+    'bug-report': 'write a failure as a report for etcd',
+    logs: 'print the logs of the members',
     report: undefined,
     check: undefined,
   },

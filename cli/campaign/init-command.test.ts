@@ -31,7 +31,7 @@ test('the workflow installs the commit that the project has installed, and a sec
   expect(parse(read('.github/workflows/etcdsim-nightly.yml')).env.ETCDSIM_PACKAGE).toBe(resolved);
   expect(read('first.case.ts')).toContain('defineCase(');
   expect(init('--ci', 'github').match(/^kept /gm)).toHaveLength(3);
-  expect(read('.gitignore')).toBe('bin\n/.etcdsim\netcdsim-out/\netcdsim-campaign/\n');
+  expect(read('.gitignore')).toBe('bin\n/.etcdsim\netcdsim-out/\netcdsim-campaign/\netcdsim-pull-request/\n');
 });
 
 test("the user's case and pipeline stay as they are", () => {

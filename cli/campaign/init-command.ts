@@ -18,7 +18,7 @@ export interface InitArguments {
 }
 
 /** The default folders of `run`, of `campaign`, and of the state that campaigns keep. */
-const IGNORED = ['etcdsim-out/', 'etcdsim-campaign/', '.etcdsim/'];
+const IGNORED = ['etcdsim-out/', 'etcdsim-campaign/', 'etcdsim-pull-request/', '.etcdsim/'];
 const PACKAGE_PLACEHOLDER = 'git+https://HOST/PATH/etcdsim.git#COMMIT';
 const GITLAB_FILE = '.gitlab-ci.yml';
 

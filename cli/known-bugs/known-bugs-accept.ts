@@ -1,8 +1,11 @@
 // cli/known-bugs/known-bugs-accept.ts: `etcdsim known-bugs accept run.json`: prints the line with which --accept accepts the failure.
 
+import {existsSync} from 'node:fs';
+import {basename, dirname, join} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
@@ -18,6 +21,16 @@ import {EXIT_OK} from '../exit-code.ts';
 
 /** Runs the command. */
 export async function knownBugsAcceptCommand(path: string, {hash = false}: {readonly hash?: boolean}): Promise<number> {
+  // A run can have several bugs. The cause is that of its minimal reproduction, which later campaigns replay too.
+  const small = join(dirname(path), SMALL_FILE);
+  const paths = !hash && basename(path) === RECORD_FILE && existsSync(small) ? [small, path] : [path];
+  const lines = new Map<string | undefined, string>();
+  for (const one of paths) for (const line of await linesFor(one, hash)) lines.set(line.split(' ', 1)[0], line);
+  for (const line of lines.values()) console.log(line);
+  return EXIT_OK;
+}
+
+async function linesFor(path: string, hash: boolean): Promise<string[]> {
   const record = decodeRunRecord(readText(path), path);
   const finding = mainFinding(record);
   if (record.verdict !== 'violation' || finding === undefined) throw new InputError(`${path}: this run did not fail`);
@@ -27,14 +40,10 @@ export async function knownBugsAcceptCommand(path: string, {hash = false}: {read
   // The findings of older formats lack a part of what a name consists of.
   const hasName = !hash && record.formatVersion > 2 && finding.rule !== 'unrecognized';
   const name = (diagnosis && nameOfCure(diagnosis)) ?? (hasName ? nameOfFinding(finding, record.scenario) : undefined);
-  if (name === undefined) {
-    for (const line of acceptedLines(record)) console.log(line);
-    return EXIT_OK;
-  }
+  if (name === undefined) return acceptedLines(record);
   const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
   const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
-  console.log(`${name}  # ${printable(comment)}`);
-  return EXIT_OK;
+  return [`${name}  # ${printable(comment)}`];
 }
 
 /** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */

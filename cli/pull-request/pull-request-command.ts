@@ -72,6 +72,8 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   const carried = carriedAccepts(change?.commits ?? [], ci.text);
   for (const {name, place} of carried) say(`accepts ${name}, as ${place} says`);
 
+  if (existsSync(given.state)) say(`uses the failures and plans of the campaigns in ${given.state} (--state)`);
+
   const job = {given, out, say};
   let builds: Builds | NoCampaign;
   try {

@@ -8,9 +8,13 @@ import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import {bugReportOf} from '../../explain/bug-report/bug-report.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, explainRecord, obstacleToExplain} from '../../explain/save-explanation.ts';
+import {engineOf} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {REPORT_PRIVATELY} from '../../reports/story/cause-text.ts';
+import {attribute} from '../../runs/causes/attribute.ts';
+import {fixesOf} from '../../runs/causes/names.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK, exitCodeOf} from '../exit-code.ts';
 import {explainOutput} from './explain.ts';
 import {OF_BUG_REPORT, recordIn} from './record-in.ts';
@@ -37,15 +41,27 @@ export async function bugReportCommand(
   }
   const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL_FILE);
   const files = {report: join(folder, REPORT), test: test && join(folder, test.file), record: smallPath};
-  writeText(files.report, markdown);
+  const known = await knownBugsIn(small, smallPath);
+  writeText(files.report, known.length === 0 ? markdown : `${markdown}\n## Known bug\n\n${known.join('\n')}\n`);
   if (test !== undefined) writeText(join(folder, test.file), test.text);
   if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle}));
   else {
     const ofTest = test === undefined ? [] : [`  Go test  ${files.test}`];
-    const notes = [obstacle ?? [], small.plant === undefined ? REPORT_PRIVATELY : []].flat();
+    const notes = [obstacle ?? [], small.plant === undefined && known.length === 0 ? REPORT_PRIVATELY : known].flat();
     console.log([`${title}.`, `  report   ${files.report}`, ...ofTest, `  record   ${smallPath}`, ...notes].join('\n'));
   }
   return EXIT_OK;
+}
+
+/** A sentence for each bug whose fix makes the run pass, so that nobody reports it again. Only the model can have single fixes. */
+async function knownBugsIn(record: RunRecord, path: string): Promise<string[]> {
+  if (engineOf(record).view !== 'inside' || record.plant !== undefined) return [];
+  const {diagnosis} = await attribute(record, path, {changes: [], accepted: []});
+  const word = diagnosis.certainty === 'proven' ? 'This is' : 'This is possibly';
+  return fixesOf(diagnosis).flatMap((id) => {
+    const bug = KNOWN_BUGS.get(id);
+    return bug === undefined ? [] : [`${word} the known bug ${id} of etcd ${bug.releases}: ${bug.title}.`];
+  });
 }
 
 /** The minimal reproduction of a run, if it was saved next to it. */

@@ -48,6 +48,7 @@ test('a run that was not shrunk becomes a report with the requests that matter',
     'post m1 watch',
   ]);
   expect(read(written.test).match(/\)\.Put\(/g)).toHaveLength(1);
+  expect(read(written.report)).toContain('the known bug 18089 of etcd');
   expect(read('o/mine-1/index.html')).toContain('KV/DeleteRange');
   expect(etcdsim('bug-report', 'o/mine-1', '--out', 'issue').status).toBe(0);
   expect(read('issue/small.json')).toBe(read('o/mine-1/small.json'));

@@ -59,6 +59,15 @@ test('explain keeps the files of another run, and its command repeats the run th
   expect((await etcdsim('replay', join(folder, 'small.json'))).stdout).toContain(', as recorded');
 });
 
+test('accept prints the cause of the minimal reproduction next to a run, and then that of the run', async () => {
+  const at = unpackStored();
+  await etcdsim('run', '19557', '--release', '3.5.16', '--no-explain', '--out', at('out'));
+  const folder = at('out/kubeadm-learners-19557-1');
+  writeFileSync(join(folder, 'small.json'), readFileSync(at('0.4.0/small.json')));
+  const {stdout} = await etcdsim('known-bugs', 'accept', folder);
+  expect(stdout.match(/^\S+/gm)).toEqual(['14370', '19557']);
+});
+
 test('a failure that no seed has is unknown, also in the record of that result', async () => {
   const at = unpackStored();
   const stored = jsonIn(at('format-2/small.json'));

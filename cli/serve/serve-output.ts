@@ -89,16 +89,17 @@ export function exitCodeOfEnding(ending: Ending): number {
 const isTest = ({command, chaos, failOnWarning}: Ending): boolean =>
   command !== undefined || chaos !== undefined || failOnWarning === true;
 
+const NO_REQUEST = {
+  lack: 'Nothing was tested: no client sent a request to etcd',
+  advice: 'let your program connect to $ETCDCTL_ENDPOINTS',
+};
+
 /** The verdict about etcd. */
 function concluded(ending: Ending): Conclusion {
   const {run, chaos} = ending;
   // A case sends its own requests, and a failure shows that something was tested.
   const hasResult = ending.case !== undefined || failedIn(ending).length > 0;
-  const ofRequests: Evidence = {
-    count: hasResult ? 1 : run.requestCount,
-    lack: 'Nothing was tested: no client sent a request to etcd',
-    advice: 'let your program connect to $ETCDCTL_ENDPOINTS',
-  };
+  const ofRequests: Evidence = {count: hasResult ? 1 : run.requestCount, ...NO_REQUEST};
   const ofFaults: Evidence = {
     count: hasResult || chaos === undefined || chaos.steps !== 'none' ? 1 : chaos.faultCount,
     lack: 'Nothing was tested under faults, because none had acted yet',
@@ -218,7 +219,13 @@ function lastLineOf(ending: Ending): string {
   if (ending.undone !== undefined) sentences.push(`A command did not succeed: ${ending.undone}.`);
   const isUnchecked = ending.isChecked === false && run.verdict !== 'error';
   const {untested} = concluded(ending);
-  const ofEtcd = untested === undefined ? OF_ETCD[run.verdict] : `${untested}.`;
+  // A command with wrong endpoints fails like any other.
+  const isUnused = run.verdict === 'ok' && one === undefined && run.requestCount === 0;
+  const ofEtcd = isUnused
+    ? `${NO_REQUEST.lack}; ${NO_REQUEST.advice}.`
+    : untested === undefined
+      ? OF_ETCD[run.verdict]
+      : `${untested}.`;
   sentences.push(isUnchecked ? 'etcd was not checked (--no-check).' : ofEtcd);
   const code = exitCodeOfEnding(ending);
   if (code === EXIT_OK && (isUnchecked || untested !== undefined)) return sentences.join(' ');

@@ -61,6 +61,11 @@ test.concurrent('a command that sends no request has tested nothing', async ({ex
   expect([code, stderr]).toEqual([3, expect.stringMatching(/passed. Nothing was tested: no client sent a request/)]);
 });
 
+test.concurrent('a command that fails without a request is told where to connect', async ({expect}) => {
+  const {code, stderr} = await start(['--members', '1', '--', 'false']).ended;
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/exit code 1. Nothing was tested.*ETCDCTL_ENDPOINTS/)]);
+});
+
 test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({
   expect,
 }) => {

@@ -5,8 +5,11 @@ import type {Failed} from './runs.ts';
 export function eventOf({setting, failure}: Failed, route: readonly Stage[]): string {
   const {exit, done, stage, message} = failure;
   const to = route[stage]?.release;
+  // A name in quotes or in a URL is a value that the message shows.
   if (exit === undefined)
-    return message.replace(/\bm\d+\b(?: \([\d.]+\))?/, `a member on ${to}`).replace(/\bm\d+\b/g, 'another one');
+    return message
+      .replace(/(?<!["/])\bm\d+\b(?: \([\d.]+\))?/, `a member on ${to}`)
+      .replace(/(?<!["/])\bm\d+\b/g, 'another one');
   const {release, message: last} = exit;
   const which = setting.trouble === 'join' ? 'a new' : done === 0 ? 'the first' : 'a';
   const who = release === to ? `${which} member on ${to} exits` : `members on ${release} exit`;

@@ -54,9 +54,11 @@ function nextStep(report: CampaignReport): string[] {
   if (outcome === 'undecided' && reason === undefined) return ['repeat one with its command to see why'];
   if (outcome !== 'not-enough') return [];
   if (trust.shards?.missing.length) return ['give the folder of every shard'];
-  return [
-    untested.length > 0 ? 'correct the set-up, or name other scenarios' : 'raise --time, or name fewer scenarios',
-  ];
+  const isOfSetUp = untested.length > 0 && totalOf(report, 'runCount') >= Math.max(1, trust.runsMin ?? 0);
+  const canRun = (name: string): boolean => !untested.some(({scenario}) => scenario === name);
+  return isOfSetUp && !idleScenarios(report).some(canRun)
+    ? ['correct the set-up, or name other scenarios']
+    : ['raise --time, or name fewer scenarios'];
 }
 
 /** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */

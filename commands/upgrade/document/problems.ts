@@ -153,7 +153,7 @@ function resultOf(setting: Setting, property: Property, ways: readonly Occurrenc
 }
 
 /** A cause can have several ways, and the headline names the first. */
-function otherConditions({cause: {ways}, condition: first, cameFrom}: Problem, upgrade: Upgrade): string[] {
+export function otherConditions({cause: {ways}, condition: first, cameFrom}: Problem, upgrade: Upgrade): string[] {
   if (first === undefined || cameFrom !== undefined) return [];
   const texts = ways.slice(1).flatMap((way) => conditionOf(way, upgrade) ?? []);
   return [...new Set(texts)].filter((text) => !first.split(' or ').includes(text) && text !== first);

@@ -17,7 +17,7 @@ import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {downtimeOf, minimumItems, notesOfTargets, regressionsOf} from './notes.ts';
-import {hasManyFlags, pathText, routeText} from './problems.ts';
+import {hasManyFlags, otherConditions, pathText, routeText} from './problems.ts';
 import {stateText} from './read.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
@@ -55,6 +55,10 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
     ...(need === undefined
       ? []
       : [`Without that, members of the older release do not start.${hasPlan ? '' : ' Add --steps for the steps.'}`]),
+    // Someone whom the headline's condition does not concern may read no further.
+    ...answer.problems
+      .filter(({condition}) => condition === first?.condition)
+      .flatMap((problem) => otherConditions(problem, upgrade).map((text) => `The same holds if ${text}.`)),
     ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
     // In the headline, the need of a downgrade has the place of the advice.
     ...(need === undefined || first === undefined ? alsoItems(others, first) : alsoItems([first, ...others])),
