@@ -16,14 +16,15 @@ import type {Build} from '../../history/overrides.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
-import {readAccepted} from '../../runs/results/accepted-failures.ts';
+import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
+import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
 import {readState} from '../../runs/state/state.ts';
 import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
 import {limitsOf} from '../campaign/campaign-spec.ts';
 import {EXIT_OK, EXIT_UNKNOWN} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
-import {type NoCampaign, PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
+import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
 
 /** The options as commander returns them. */
 interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
@@ -47,6 +48,11 @@ interface Builds {
   readonly isOfChange: boolean;
 }
 
+/** Why there is nothing to run. */
+interface NoCampaign {
+  readonly reason: string;
+}
+
 /** A run takes a few seconds on one core, so even a slow laptop makes this many. A job that runs almost nothing does not. */
 const MS_PER_RUN = 30_000;
 
@@ -59,7 +65,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   // A mistake in these should not wait for two builds.
   const minRuns = given.minRuns ?? (names.join() === COST ? undefined : minRunsOf(given));
   parseJobs(given.jobs);
-  readAccepted(given.accept);
+  const {names: listed} = readAccepted(given.accept);
   readState(given.state);
   // One that exists may be a pipe, which can be read only once.
   if (given.diff !== undefined && given.diff !== '-' && !existsSync(given.diff)) readText(given.diff);
@@ -72,6 +78,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   const carried = carriedAccepts(change?.commits ?? [], ci.text);
   for (const {name, place} of carried) say(`accepts ${name}, as ${place} says`);
 
+  const accepted = new AcceptedFailures([...listed, ...carried.map(({name}) => name)]);
   if (existsSync(given.state)) say(`uses the failures and plans of the campaigns in ${given.state} (--state)`);
 
   const job = {given, out, say};
@@ -86,7 +93,16 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
     console.error(`INTERRUPTED  ${error.message}`);
     return EXIT_UNKNOWN;
   }
-  if ('reason' in builds) return reportNothingToTest(builds, ci, given.json === true);
+  if ('reason' in builds) {
+    // A build command that ignores the checkout must not be green for every pull request.
+    const isExpected =
+      (change !== undefined && change.files.length > 0 && !hasCode(change)) || accepted.hasCause(UNTESTED_CHANGE);
+    const advice =
+      given.build === undefined
+        ? 'check that --binary has the change and --baseline lacks it'
+        : 'check that --build compiles the folder in which it runs';
+    return reportNothingToTest({...builds, isExpected, advice}, ci, given.json === true);
+  }
 
   makeFolder(out);
   const diff = given.gitRange === undefined ? (given.diff ?? savedDiff(change, out)) : undefined;
@@ -141,7 +157,7 @@ async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds
     throw new InputError(
       `${change.source}: nothing has changed since then; name the commit before your change with --base`,
     );
-  if (!hasCode(change)) return {reason: 'the change touches no code of the binary', isOfChange: true};
+  if (!hasCode(change)) return {reason: 'the change touches no code of the binary'};
   const worktree = new Worktree(change);
   try {
     say('building the change');
@@ -171,7 +187,7 @@ async function finishedBuilds({given, out}: Job, change: Change | undefined): Pr
 
 function kept({binary, baseline, isOfChange}: Builds, out: string): Builds | NoCampaign {
   if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline)))
-    return {reason: 'both builds are the same file', isOfChange};
+    return {reason: 'both builds are the same file'};
   return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out), isOfChange};
 }
 

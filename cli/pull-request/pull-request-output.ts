@@ -8,23 +8,29 @@ import type {CiJob} from '../../commands/pull-request/ci-job.ts';
 import {conclude} from '../../history/conclusion.ts';
 import {skippedJunitXml} from '../../reports/campaign/junit.ts';
 import {OUTCOME_WORDS} from '../../reports/campaign/words.ts';
+import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {exitCodeOf} from '../exit-code.ts';
 
 /** Prow shows the files junit*.xml in ARTIFACTS. */
 export const PROW_JUNIT = 'junit_etcdsim.xml';
 
-export interface NoCampaign {
+interface Unchanged {
   readonly reason: string;
-  /** The change itself shows that etcd stays as it is. Otherwise the job may have got the wrong files. */
-  readonly isOfChange: boolean;
+  /** The change has no code, or its author has accepted this. Otherwise the job may have got the wrong files. */
+  readonly isExpected: boolean;
+  readonly advice: string;
 }
 
 /** Returns the exit code. */
-export function reportNothingToTest({reason, isOfChange}: NoCampaign, {artifacts}: CiJob, isJson: boolean): number {
+export function reportNothingToTest(
+  {reason, isExpected, advice}: Unchanged,
+  {artifacts}: CiJob,
+  isJson: boolean,
+): number {
   const conclusion = conclude('ok', {
-    count: Number(isOfChange),
+    count: Number(isExpected),
     lack: `Your change was not tested, because ${reason}`,
-    advice: 'check that --binary has the change and --baseline lacks it',
+    advice: `${advice}, or accept that with the line 'Etcdsim-Accept: ${UNTESTED_CHANGE}'`,
   });
   const {untested} = conclusion;
   const [outcome, word] = untested === undefined ? ['passed', 'SKIPPED'] : ['undecided', OUTCOME_WORDS.undecided];

@@ -53,9 +53,16 @@ test('builds the files as they are and the merge base, and leaves the checkout a
   const {code, stdout, stderr} = await start(['--build', 'cat *.go; mkdir bin; echo same > bin/etcd']).end();
   expect(stderr).toBe('edited\nnew\ngone\nbase\n');
   expect(stdout).toContain('3 files in 1 commit and uncommitted changes');
-  expect(stdout).toContain('SKIPPED  There is nothing to test, because both builds are the same file.');
-  expect([code, git('status', '--porcelain')]).toEqual([0, before]);
+  expect(stdout).toMatch(/UNDECIDED .* the same file; check that --build compiles/);
+  expect([code, git('status', '--porcelain')]).toEqual([3, before]);
   expectNoWorktree();
+});
+
+test('a change that leaves the binary as it is can be accepted', async () => {
+  const {commit, start} = repository();
+  commit({'main.go': 'changed\n'}, 'change\n\nEtcdsim-Accept: untested-change');
+  const {code, stdout} = await start(['--build', 'mkdir bin; echo same > bin/etcd']).end();
+  expect([code, stdout]).toEqual([0, expect.stringContaining('SKIPPED  There is nothing to test')]);
 });
 
 test('in Prow, a change of documents and tests is not built', async () => {

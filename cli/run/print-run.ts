@@ -68,7 +68,8 @@ export function announceProgram(
 export function failureNote(result: JobResult): string {
   const finding = must(mainFinding(result), 'a violation has a finding');
   const {title} = finding.check === 'expectation' ? {title: 'The case failed'} : guaranteeOf(finding);
-  return printable(`FOUND  ${result.scenario} seed ${result.seed}: ${title}: ${cut(finding.message, LINE_LENGTH_MAX)}`);
+  const lines = [`FOUND  ${result.scenario} seed ${result.seed}: ${title}.`, cut(finding.message, LINE_LENGTH_MAX)];
+  return lines.map(printable).join('\n       ');
 }
 
 /** One run. */

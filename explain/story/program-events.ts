@@ -50,12 +50,14 @@ export function programEvents(record: RunRecord, untilUs: number): ProgramEvent[
 
 const seconds = (us: number): string => `${(us / SECOND_US).toFixed(1)} s`;
 
+const ENDS = {kill: 'is killed', 'power-off': 'loses power', panic: 'crashes', stop: 'is stopped'} as const;
+
 function ofTimeline(record: RunRecord, endUs: number): ProgramEvent[] {
   return withPauses(record).flatMap((event): ProgramEvent[] => {
     const base = {kind: 'fault', atUs: event.atUs, isBad: false} as const;
     if (isNoteAbout(event, 'mark') && event.atUs < endUs)
       return [{...base, kind: 'mark', lane: PROGRAM, text: ['your program marks ', code(printable(event.about.text))]}];
-    if (event.kind === 'stop') return [{...base, lane: event.member, text: [`${event.member} is down`]}];
+    if (event.kind === 'stop') return [{...base, lane: event.member, text: [`${event.member} ${ENDS[event.how]}`]}];
     // The end of the process is an event already.
     if (event.kind !== 'fault') return [];
     const isOfMembers = event.members.some((name) => record.members.includes(name));

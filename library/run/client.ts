@@ -82,6 +82,8 @@ const RANGE_OPTIONS = ['prefix', 'fromKey', 'rangeEnd'];
 const GET_OPTIONS = [...RANGE_OPTIONS, ...Object.keys(rangeRequest('')).filter((name) => name !== 'key')];
 const DELETE_OPTIONS = [...RANGE_OPTIONS, 'prevKv'];
 const WATCH_OPTIONS = [...DELETE_OPTIONS, 'startRevision', 'progressNotify', 'filters', 'fragment'];
+const OPERATIONS = ['put', 'get', 'delete', 'txn'];
+const OPERANDS = ['value', 'version', 'create', 'mod', 'lease'];
 
 function putOf(key: Bytes, value: Bytes, {lease, ...options}: PutOptions): pb.PutRequest {
   checkNames(options, PUT_OPTIONS, 'put');
@@ -105,11 +107,13 @@ function pick(range: {readonly [Key in keyof KeyRange]: KeyRange[Key] | undefine
   return Object.fromEntries(Object.entries(range).filter(([, value]) => value !== undefined));
 }
 
-function txnOf({if: conditions = [], then = [], else: otherwise = []}: TxnOptions): pb.TxnRequest {
+function txnOf({if: conditions = [], then = [], else: otherwise = [], ...rest}: TxnOptions): pb.TxnRequest {
+  checkNames(rest, ['if', 'then', 'else'], 'txn');
   return {compare: conditions.map(compareOf), success: then.map(opOf), failure: otherwise.map(opOf)};
 }
 
 function opOf(op: TxnOp): pb.RequestOp {
+  requireOneOf(op, OPERATIONS, [], 'txn: an operation');
   if ('put' in op) {
     const {key, value = '', ...options} = op.put;
     return {kind: 'put', request: putOf(key, value, options)};
@@ -125,7 +129,15 @@ function opOf(op: TxnOp): pb.RequestOp {
   return {kind: 'txn', request: txnOf(op.txn)};
 }
 
+/** Otherwise a misspelled condition would hold, and a test that expects success would compare nothing. Throws InputError. */
+function requireOneOf(given: object, names: readonly string[], others: readonly string[], place: string): void {
+  checkNames(given, [...names, ...others], place);
+  if (names.filter((name) => name in given).length !== 1)
+    throw new InputError(`${place} needs exactly one of ${names.join(', ')}`);
+}
+
 function compareOf(given: TxnCompare): pb.Compare {
+  requireOneOf(given, OPERANDS, ['key', 'is', ...RANGE_OPTIONS], 'txn: a condition');
   const key = toByteString(given.key);
   return compare(key, given.is ?? 'equal', operandOf(given), rangeEndOf(key, given));
 }

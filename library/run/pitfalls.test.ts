@@ -128,6 +128,10 @@ test.each<[string, (context: Context) => Promise<void>]>([
       void cluster.eventually(() => false);
     },
   ],
+  ["txn: a condition: there is no option 'modRevision'", ({client}) => client.txn({if: [{key: 'a', modRevision: 9}]})],
+  ['txn: a condition needs exactly one of value,', ({client}) => client.txn({if: [{key: 'a'}]})],
+  ["txn: there is no option 'compare'", ({client}) => client.txn({compare: []})],
+  ["txn: an operation: there is no option 'range'", ({client}) => client.txn({else: [{range: {key: 'a'}}]})],
   [
     "get: there is no option 'prefx'; the nearest is prefix",
     async ({client}) => {

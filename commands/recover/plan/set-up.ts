@@ -5,6 +5,7 @@ import {credentialLines} from '../../../deployment/plan/client.ts';
 import {prose, shell, word, wordOr} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
+import {UNKNOWN_SITE} from '../../../deployment/plan/site.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {listed} from '../../../reports/format.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
@@ -122,6 +123,9 @@ export interface SetUp {
   readonly todoOf: (machine: Machine) => readonly number[];
 }
 
+const GUESSED_UNIT =
+  'Your files do not show what starts etcd, so the commands assume a systemd unit named etcd. If you have none, replace each systemctl by your own way to stop or start that member.';
+
 function introduction({outage: {release, isReleaseAssumed, machines}, site, text}: SetUp): PlanLine[] {
   const tools = [...new Set(['etcdctl', ...['etcd', fileTool(release)].filter((tool) => text.includes(` ${tool} `))])];
   const own = isReleaseAssumed ? `the release that your members run, or a later patch of it` : `etcd ${release}`;
@@ -136,7 +140,9 @@ function introduction({outage: {release, isReleaseAssumed, machines}, site, text
             'The commands are for a systemd unit named etcd. For another form, and to fill in the paths, ask again with --config.',
           ),
         ]
-      : []),
+      : site.manager === UNKNOWN_SITE.manager
+        ? [prose(GUESSED_UNIT)]
+        : []),
     ...(kind === 'compose' || kind === 'container'
       ? [prose('The shell must reach the URLs below, and dir is the folder of the volume on the host.')]
       : []),
