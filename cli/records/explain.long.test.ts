@@ -40,7 +40,7 @@ test('two failed runs with one cause are one group in all outputs', () => {
   const {status, stdout} = etcdsim(...DEFECT, '--seeds', '12..13', '--junit', 'j.xml', '--out', 'many');
   expect(status).toBe(1);
   expect(stdout).toContain('FAILED  1 cause in 2 of 2 runs\n');
-  expect(stdout).toMatch(/other seeds {2}1[23]\n/);
+  expect(stdout).toMatch(/also fails with seed 1[23]\n/);
   const xml = readFileSync(join(cwd, 'j.xml'), 'utf8');
   expect(xml.match(/<failure /g)).toHaveLength(1);
   expect(xml).toMatch(/name="reads and writes are consistent"[\s\S]*FAILED {2}[\s\S]*--seed 12 [\s\S]*--seed 13 /);

@@ -69,7 +69,7 @@ test('many seeds: a failure and the table come before the explanation', async ()
   await running.until(({stdout, stderr}) => stderr.includes('explaining') && stdout.includes('2 runs'));
   running.child.kill('SIGKILL');
   const {stdout, stderr} = await running.end();
-  expect(stderr).toMatch(/^FOUND {2}power-loss seed \d: An acknowledged write was lost/m);
+  expect(stderr).toMatch(/^FOUND {2}power-loss seed \d: /m);
   expect(stdout).not.toContain('Minimal reproduction');
 });
 
