@@ -11,6 +11,7 @@ import {threadId} from 'node:worker_threads';
 import {crc32} from 'node:zlib';
 
 const CHECKSUM_SIZE = 4;
+const EXIT_INPUT = 2;
 /** Later, V8 may have dropped the code that is needed only at the start. */
 const KEEP_AFTER_MS = 2_000;
 
@@ -23,13 +24,24 @@ const KEEP_AFTER_MS = 2_000;
 export function loadBundle(path, program) {
   const require = createRequire(path);
   if (require.cache[path] === undefined) {
-    const script = compile(path, `${path}.${program}-${process.arch}-${cachedDataVersionTag()}.cache`);
+    const script = compile(path, `${path}.${nameOfUse(program)}-${process.arch}-${cachedDataVersionTag()}.cache`);
     // Where require() finds it, so that a case gets the library of the code that runs it.
     const module = Object.assign(new Module(path), {filename: path, loaded: true});
     require.cache[path] = module;
     script.runInThisContext()(module.exports, require, path, dirname(path), (name) => import(name));
   }
   return require(path)[program]();
+}
+
+/**
+ * A cache has only the code that its first start has executed, so each command has its own, and the help has another.
+ * @param {string} program
+ */
+function nameOfUse(program) {
+  if (program !== 'main') return program;
+  const words = process.argv.slice(2);
+  const isHelp = words.some((word) => /^(-h|--help|--help-all)$/.test(word));
+  return !isHelp && /^[a-z][a-z-]{0,20}$/.test(words[0] ?? '') ? `main-${words[0]}` : program;
 }
 
 /**
@@ -50,7 +62,8 @@ function compile(path, cache) {
   if (cachedData === undefined || script.cachedDataRejected) {
     let isKept = false;
     const keepOnce = () => {
-      if (!isKept) attempt(() => keep(script, cache, ofSource));
+      // After a mistake in the input, little code has run.
+      if (!isKept && process.exitCode !== EXIT_INPUT) attempt(() => keep(script, cache, ofSource));
       isKept = true;
     };
     process.on('exit', keepOnce);

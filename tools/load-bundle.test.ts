@@ -2,7 +2,7 @@
 import {execFileSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
 
 const LOADER = new URL('../bin/load-bundle.js', import.meta.url);
@@ -14,7 +14,8 @@ function started() {
   const write = (word: string) =>
     writeFileSync(path, `exports.main = async () => (await lentImport('node:path')).basename('/${word}');`);
   const code = `import {loadBundle} from '${LOADER}'; process.stdout.write(await loadBundle(process.argv[1], 'main'));`;
-  const start = () => execFileSync(process.execPath, ['--input-type=module', '-e', code, path], {encoding: 'utf8'});
+  const start = (...words) =>
+    execFileSync(process.execPath, ['--input-type=module', '-e', code, path, ...words], {encoding: 'utf8'});
   write('old');
   expect(start()).toBe('old');
   return {write, start, cache: join(folder, readdirSync(folder).find((name) => name.endsWith('.cache')) ?? 'missing')};
@@ -24,6 +25,16 @@ test('the second start uses the cache of the first', () => {
   const {start, cache} = started();
   const {ino} = statSync(cache);
   expect([start(), statSync(cache).ino]).toEqual(['old', ino]);
+});
+
+test('each command has its own cache, and its help does not make it', () => {
+  const {start, cache} = started();
+  const count = () => readdirSync(dirname(cache)).length;
+  const before = count();
+  start('run', '--help');
+  expect(count()).toBe(before);
+  start('run');
+  expect(count()).toBe(before + 1);
 });
 
 test('other code of the same length is not taken from the cache', () => {
