@@ -36,17 +36,18 @@ interface Given {
   /** What changed the store, in order. */
   readonly applied: readonly KvStep[];
   readonly leases?: readonly LeaseLog[];
+  readonly earlierLeases?: readonly LeaseLog[];
 }
 
 /** The checks of all findings, with the log and without. */
-function judge({lines, applied, leases = [grant]}: Given): readonly (readonly string[])[] {
+function judge({lines, applied, leases = [grant], earlierLeases}: Given): readonly (readonly string[])[] {
   const operations = lines.map(([second, request, revision, response], id): Operation => {
     const callUs = second * SECOND_US;
     const outcome = {kind: 'ok', response: {...response, revision, member: 'm1'}} as const;
     return {id, client: 0, request, callUs, returnUs: callUs + 1000, outcome};
   });
   const checksOf = (log: readonly KvStep[] | undefined) =>
-    checkRun({operations, leases, applied: log}).map(({check}) => check);
+    checkRun({operations, leases, earlierLeases, applied: log}).map(({check}) => check);
   return [checksOf(applied), checksOf(undefined)];
 }
 
@@ -132,4 +133,14 @@ describe('revocation', () => {
     const lines: Line[] = [revoked(2, 1), [3, put('c', '1', LEASE), 2, done]];
     expect(judge({lines, applied: [put('c', '1', LEASE)], leases: [granted]})).toEqual(FINE);
   });
+});
+
+test('a lease of a backup that gets its first key after the restore can end before its id is granted again', () => {
+  const lines = [
+    [1, put('a', '1', LEASE), 2, done],
+    [9, all, 3, saw()],
+  ];
+  const given = {lines, applied: [put('a', '1', LEASE), revoke], leases: [{...grant, calledUs: 20 * SECOND_US}]};
+  expect(judge({...given, earlierLeases: [grant]})).toEqual([[], []]);
+  expect(judge(given).map(({length}) => length > 0)).toEqual([true, true]);
 });

@@ -21,6 +21,8 @@ export interface LeaseEvidence {
   readonly operations: readonly Operation[];
   /** Undefined: not recorded. Then keys may disappear at any time. */
   readonly leases?: readonly LeaseLog[] | undefined;
+  /** Of earlier generations of the cluster. */
+  readonly earlierLeases?: readonly LeaseLog[] | undefined;
   readonly initial?: {readonly revision?: number; readonly kvs: readonly KeyValue[]} | undefined;
   readonly earlierParts?: EarlierParts | undefined;
   readonly applied?: readonly KvStep[] | undefined;
@@ -49,13 +51,20 @@ export function withLeaseEnds(evidence: LeaseEvidence): readonly Operation[] {
     const granted = times.logsOf(lease);
     const ends = granted.map((log) => times.earliestEndUs(log));
     // Nothing is known about when it was granted.
-    if (granted.length === 0 || inherited.has(lease)) ends.push(0);
+    if (granted[0] === undefined || inherited.has(lease) || isUsedAfterRestore(granted[0], evidence)) ends.push(0);
     for (const callUs of ends) {
       const request: KvStep = {kind: 'lease-revoke', lease, keys: attached};
       kept.push({id: ++id, client: NOBODY, request, callUs, returnUs: undefined, outcome: {kind: 'open'}});
     }
   }
   return kept;
+}
+
+/** A backup can have a lease without keys. If it gets one before its id is granted again, that id ends once more. */
+function isUsedAfterRestore({lease, calledUs}: LeaseLog, {operations, earlierLeases = []}: LeaseEvidence): boolean {
+  if (!earlierLeases.some((earlier) => earlier.lease === lease)) return false;
+  const before = operations.filter(({callUs, outcome}) => callUs < calledUs && outcome.kind !== 'error');
+  return keysByLease(before, []).has(lease);
 }
 
 /** The keys that were ever attached to each lease, in order. */
