@@ -46,7 +46,7 @@ test.concurrent('a command gets endpoints, the API and its own arguments, and it
   const words = ['--release', '3.5.16', '--max-txn-ops', '5', '--', process.execPath, 'uses.mjs', url, '--help'];
   const {code, stdout, stderr} = await start(words, {files: {'uses.mjs': USES_API}}).ended;
   expect([code, stdout]).toEqual([1, `3.5.16 down undefined ${url}\n`]);
-  expect(stderr).toMatch(/\nFAILED {2}Your command \(.*\) failed with exit code 7. etcd kept its guarantees.\n$/);
+  expect(stderr).toMatch(/\nFAILED {2}Your command \(.*\) failed with exit code 7. Nothing .*ETCDCTL_ENDPOINTS.\n$/);
 });
 
 test.concurrent('--no-check writes nothing, and says that etcd was not checked', async ({expect}) => {
@@ -59,11 +59,6 @@ test.concurrent('--no-check writes nothing, and says that etcd was not checked',
 test.concurrent('a command that sends no request has tested nothing', async ({expect}) => {
   const {code, stderr} = await start(['--members', '1', '--', 'true']).ended;
   expect([code, stderr]).toEqual([3, expect.stringMatching(/passed. Nothing was tested: no client sent a request/)]);
-});
-
-test.concurrent('a command that fails without a request is told where to connect', async ({expect}) => {
-  const {code, stderr} = await start(['--members', '1', '--', 'false']).ended;
-  expect([code, stderr]).toEqual([1, expect.stringMatching(/exit code 1. Nothing was tested.*ETCDCTL_ENDPOINTS/)]);
 });
 
 test.concurrent('piped commands run in order, the end of the input ends nothing, and Ctrl-C gives the result', async ({
