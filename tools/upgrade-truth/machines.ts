@@ -79,6 +79,7 @@ export class RealMachines {
   private readonly made: RealMachine[] = [];
   private readonly agent: Agent | undefined;
   private startCount = 0;
+  private readonly stopping = new Set<RealMachine>();
 
   constructor(past: RealPast, site: Site) {
     this.past = past;
@@ -233,8 +234,15 @@ export class RealMachines {
     child.kill(signal);
     // As systemd does after TimeoutStopSec.
     const timer = setTimeout(() => child.kill('SIGKILL'), 90_000);
+    this.stopping.add(machine);
     await ended;
+    this.stopping.delete(machine);
     clearTimeout(timer);
+  }
+
+  /** A member that is shutting down still has its ports, and its manager still lists it. */
+  hasProcess(machine: RealMachine): boolean {
+    return machine.running !== undefined || this.stopping.has(machine);
   }
 
   async killAll(): Promise<void> {

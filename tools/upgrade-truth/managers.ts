@@ -13,7 +13,7 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
   const stop = (): Promise<void> => cluster.stop(machine);
   const start = (): void => cluster.start(machine);
   const restart = (): Promise<void> => stop().then(start);
-  const list = (): string => (machine.running === undefined ? '' : machine.name);
+  const list = (): string => (cluster.hasProcess(machine) ? machine.name : '');
   const accept = (): string => '';
   switch (cluster.past.form) {
     case 'static-pod':
