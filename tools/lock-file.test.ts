@@ -64,7 +64,7 @@ test.each([
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
   for (const path of ['package-lock.json', ...locals.map((local) => join(local, 'package.json'))])
     cpSync(join(ROOT, path), join(folder, path));
-  const line = `npm ci --dry-run --offline --ignore-scripts --os ${os} --cpu ${cpu}`;
+  const line = `npm ci --loglevel=notice --dry-run --offline --ignore-scripts --os ${os} --cpu ${cpu}`;
   const {status, stdout, stderr} = spawnSync(line, {shell: true, cwd: folder, encoding: 'utf8'});
   expect([status, stderr]).toEqual([0, '']);
   expect(stdout).toContain(`add ${runtime} `);
