@@ -17,7 +17,7 @@ export interface InitArguments {
   readonly yaml?: boolean;
 }
 
-/** The default folders of `run`, of `campaign`, and of the state that campaigns keep. */
+/** The default folders of `run`, `campaign` and `pull-request`, and of the state that campaigns keep. */
 const IGNORED = ['etcdsim-out/', 'etcdsim-campaign/', 'etcdsim-pull-request/', '.etcdsim/'];
 const PACKAGE_PLACEHOLDER = 'git+https://HOST/PATH/etcdsim.git#COMMIT';
 const GITLAB_FILE = '.gitlab-ci.yml';

@@ -103,7 +103,7 @@ async function binariesOf({etcd, older, binary = []}: CompareGiven): Promise<Pic
     );
   if (etcd !== undefined && binary.length > 0)
     throw new InputError(
-      '--binary runs members on the virtual clock, and --real-time in real time; give only one of them',
+      '--binary runs members on the virtual clock, and --real-time as ordinary processes; give only one of them',
     );
   if (etcd !== undefined)
     return {

@@ -52,7 +52,7 @@ const FILE = 'FILE';
 const ACCEPT = {
   file: {
     form: FILE,
-    meaning: 'the causes in this file, whose lines `etcdsim known-bugs accept` prints',
+    meaning: 'the causes in one file, whose lines `etcdsim known-bugs accept` prints',
     field: 'accept',
   },
   warning: {

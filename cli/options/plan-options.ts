@@ -53,7 +53,7 @@ export function viewOverride(given: Pick<PlanGiven, 'blackBox' | 'etcd' | 'build
   const {blackBox, etcd = [], builds = []} = given;
   if (builds.length > 0 && etcd.length > 0)
     throw new InputError(
-      '--binary runs members on the virtual clock, and --real-time in real time; give only one of them',
+      '--binary runs members on the virtual clock, and --real-time as ordinary processes; give only one of them',
     );
   if (blackBox === true && etcd.length + builds.length > 0)
     throw new InputError('--black-box is for the model; real members are always seen from outside, so remove it');

@@ -9,11 +9,10 @@ import {explainRecord, obstacleToExplain} from '../../explain/save-explanation.t
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
 import {EXIT_VIOLATION, exitCodeOf} from '../exit-code.ts';
 import {showsProgress} from '../output/busy.ts';
 import {programName} from '../program-name.ts';
-import {announceProgram} from '../run/print-run.ts';
+import {announceProgram, failureTitle} from '../run/print-run.ts';
 import {progressLine, repeatAndTell} from './repeat.ts';
 
 export const explainOutput = (): UserOutput => ({
@@ -28,7 +27,7 @@ export function announceFailure({scenario, seed, findings, program, plan}: RunRe
   if (first?.check === 'program' && !isCasePlan(plan))
     announceProgram({scenario, seed, finding: first}, program?.output);
   if (first === undefined || first.check === 'program' || !showsProgress()) return;
-  const title = first.check === 'expectation' ? 'The case failed' : guaranteeOf(first).title;
+  const title = failureTitle(first);
   // A record can come from anybody, and its texts must not control the terminal.
   console.error(`${scenario} seed ${seed}: ${title}. Looking for the root cause…`.replaceAll(/\p{Cc}/gu, ' '));
 }

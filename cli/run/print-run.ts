@@ -6,6 +6,7 @@ import {printable} from '../../base/printable.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
 import {isRepeatable} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
@@ -64,10 +65,13 @@ export function announceProgram(
   console.error([head, ...outputLines(output), 'Looking for the faults that it needs…'].join('\n'));
 }
 
+export const failureTitle = (finding: Finding): string =>
+  finding.check === 'expectation' ? 'The case failed' : guaranteeOf(finding).title;
+
 /** Says at once what has failed, because the other runs and the explanation can take minutes. */
 export function failureNote(result: JobResult): string {
   const finding = must(mainFinding(result), 'a violation has a finding');
-  const {title} = finding.check === 'expectation' ? {title: 'The case failed'} : guaranteeOf(finding);
+  const title = failureTitle(finding);
   const lines = [`FOUND  ${result.scenario} seed ${result.seed}: ${title}.`, cut(finding.message, LINE_LENGTH_MAX)];
   return lines.map(printable).join('\n       ');
 }
