@@ -41,27 +41,28 @@ export async function bugReportCommand(
   }
   const {title, markdown, test, obstacle} = bugReportOf(small, finding, SMALL_FILE);
   const files = {report: join(folder, REPORT), test: test && join(folder, test.file), record: smallPath};
-  const known = await knownBugsIn(small, smallPath);
+  const {known, isProven} = await knownBugsIn(small, smallPath);
   writeText(files.report, known.length === 0 ? markdown : `${markdown}\n## Known bug\n\n${known.join('\n')}\n`);
   if (test !== undefined) writeText(join(folder, test.file), test.text);
   if (json) console.log(JSON.stringify({title, ...files, testCommand: test?.command, obstacle}));
   else {
     const ofTest = test === undefined ? [] : [`  Go test  ${files.test}`];
-    const notes = [obstacle ?? [], small.plant === undefined && known.length === 0 ? REPORT_PRIVATELY : known].flat();
+    const notes = [obstacle ?? [], known, small.plant === undefined && !isProven ? REPORT_PRIVATELY : []].flat();
     console.log([`${title}.`, `  report   ${files.report}`, ...ofTest, `  record   ${smallPath}`, ...notes].join('\n'));
   }
   return EXIT_OK;
 }
 
 /** A sentence for each bug whose fix makes the run pass, so that nobody reports it again. Only the model can have single fixes. */
-async function knownBugsIn(record: RunRecord, path: string): Promise<string[]> {
-  if (engineOf(record).view !== 'inside' || record.plant !== undefined) return [];
+async function knownBugsIn(record: RunRecord, path: string): Promise<{known: string[]; isProven: boolean}> {
+  if (engineOf(record).view !== 'inside' || record.plant !== undefined) return {known: [], isProven: false};
   const {diagnosis} = await attribute(record, path, {changes: [], accepted: []});
   const word = diagnosis.certainty === 'proven' ? 'This is' : 'This is possibly';
-  return fixesOf(diagnosis).flatMap((id) => {
+  const known = fixesOf(diagnosis).flatMap((id) => {
     const bug = KNOWN_BUGS.get(id);
     return bug === undefined ? [] : [`${word} the known bug ${id} of etcd ${bug.releases}: ${bug.title}.`];
   });
+  return {known, isProven: known.length > 0 && diagnosis.certainty === 'proven'};
 }
 
 /** The minimal reproduction of a run, if it was saved next to it. */

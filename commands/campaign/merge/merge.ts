@@ -99,7 +99,9 @@ function withReplay(
   {out, program, spec}: Pick<ResultsOptions, 'out' | 'program' | 'spec'>,
 ): ResultLine {
   if (line.reproduce === undefined) return line;
-  if (line.folder === undefined) return {...line, reproduce: `# only with etcdsim ${spec.code}: ${line.reproduce}`};
+  // The command of a difference from the model gets an option that only `run` has.
+  if (line.folder === undefined || (line.differences ?? []).length > 0)
+    return {...line, reproduce: `# only with etcdsim ${spec.code}: ${line.reproduce}`};
   return {...line, reproduce: replayLine({program, record: join(out, line.folder, RECORD_FILE)})};
 }
 
