@@ -2,6 +2,7 @@
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
+import {cut} from '../../explain/story/causality/phrases.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
@@ -34,9 +35,6 @@ const DIFFERENCE_LENGTH_MAX = 600;
 const RELEASES_SHOWN = 4;
 
 export const inOrder = (releases: Iterable<string>): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
-
-const shortened = (text: string, lengthMax: number): string =>
-  text.length > lengthMax ? `${text.slice(0, lengthMax)}…` : text;
 
 const likesOf = (entry: Entry): KeptRun[] => groupsOf(entry).flatMap(({counts}) => counts.map(({like}) => like));
 
@@ -101,7 +99,7 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
   const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
   return [
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
-    said && `Message: ${shortened(said, lengthMax)}`,
+    said && `Message: ${cut(said, lengthMax)}`,
     cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
     cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
     status === 'new' &&
@@ -203,8 +201,7 @@ export function withDifferences(causes: readonly ReportedCause[]): ReportedCause
     const {name, title, detail, runs} = cause;
     if (!causes.some((other) => other !== cause && other.title === title)) return cause;
     const message = runs?.[0]?.message;
-    const own =
-      message === undefined || detail?.includes('Message: ') ? '' : `: ${shortened(message, ERROR_LENGTH_MAX)}`;
+    const own = message === undefined || detail?.includes('Message: ') ? '' : `: ${cut(message, ERROR_LENGTH_MAX)}`;
     return {...cause, detail: [`This one is ${name}${own}`, detail].filter(Boolean).join('. ')};
   });
 }
