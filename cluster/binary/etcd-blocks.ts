@@ -1,8 +1,8 @@
 // cluster/binary/etcd-blocks.ts: the basic blocks of etcd, raft and bbolt, and the set of those that a search has reached.
 // A run gets breakpoints only at the others, so measuring costs less the more is known.
 import {hashText} from '../../base/digest.ts';
+import {blocksOf} from '../../sim/linux/go-blocks.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
-import {blocksOf} from '../../sim/linux/x86-64/go-blocks.ts';
 
 interface Block {
   /** `mvcc.(*store).Compact@3` is the third block of that function. A change to another function does not rename it. */

@@ -6,6 +6,7 @@ import {Promised} from '../../base/env/sync.ts';
 import type {InputError} from '../../base/input-error.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
+import {SIG} from '../../sim/linux/abi.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
 import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 import {framesOf} from '../../sim/linux/go-table.ts';
@@ -13,7 +14,6 @@ import {type LinuxProcess, startLinuxProcess} from '../../sim/linux/linux-proces
 import {CannotSupervise} from '../../sim/linux/native.ts';
 import {ANOTHER_PROCESS, type ExitStatus, type LinuxSpec, PROGRAMS_FOLDER} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
-import {SIG} from '../../sim/linux/x86-64/abi.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {ProcessOutput} from './process-output.ts';

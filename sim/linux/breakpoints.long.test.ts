@@ -7,9 +7,9 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
 import {World} from '../world.ts';
 import {Coverage} from './coverage.ts';
+import {changedFunctions} from './go-diff.ts';
 import {tableOf} from './go-table.ts';
 import {startLinuxProcess} from './linux-process.ts';
-import {changedFunctions} from './x86-64/go-diff.ts';
 
 const go = findGo();
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-go-'));

@@ -4,15 +4,16 @@
 import type {Fiber} from '../../base/env/fiber.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {type FunctionTrap, LOG_MOMENT, type TrapAction} from '../function-traps.ts';
+import {getWord, PAGE_BYTES, setWord} from './abi.ts';
 import type {CoveredCode} from './coverage.ts';
 import {framesOf, type GoFunction, type GoTable} from './go-table.ts';
 import {InnerStalls} from './inner-stalls.ts';
+import type {StallPoint} from './processor.ts';
+import {HOST} from './processors.ts';
+import {breakpointAddress, callFunction, REG} from './registers.ts';
 import type {FunctionSpec, Supervision, ThreadTraps} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {act} from './trap-action.ts';
-import {BREAKPOINT_CODE, getWord, PAGE_BYTES, setWord} from './x86-64/abi.ts';
-import {type StallPoint, stallPointOf} from './x86-64/goroutine-stall.ts';
-import {breakpointAddress, callFunction, REG} from './x86-64/registers.ts';
 
 interface Site {
   /** A logger can also be one of the program's own functions, so two sites can have the same address. */
@@ -116,7 +117,11 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   private begin(thread: Thread, site: Site, action: TrapAction): 'passed' | Fiber<void> {
     this.followTraps();
     const {name} = site.function;
-    const point = action.stallUs === 0 ? undefined : stallPointOf(this.table, site.function);
+    const {stallPointOf} = HOST.runtime;
+    if (action.stallUs === 0) return act(thread, name, action);
+    if (stallPointOf === undefined)
+      return this.inner.stallAtEntry(thread, site.function, (stalled) => act(stalled, name, action));
+    const point = stallPointOf(this.table, site.function);
     if (point === undefined) return act(thread, name, action);
     this.enter(thread, {name, point, action});
     return 'passed';
@@ -143,7 +148,7 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
 
   private stepOver(thread: Thread, address: number): void {
     if (!this.isWanted(address)) return;
-    this.write(address, this.table.file.read(address, BREAKPOINT_CODE.length));
+    this.write(address, this.table.file.read(address, HOST.code.breakpoint.length));
     // An instruction that faults, as with a nil pointer, must fault again for Go to see it, so it loses its breakpoint.
     if (this.process.tracee.step(thread.tid)) this.update(address);
   }
@@ -169,6 +174,6 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   }
 
   private codeAt(address: number): Uint8Array {
-    return this.isWanted(address) ? BREAKPOINT_CODE : this.table.file.read(address, BREAKPOINT_CODE.length);
+    return this.isWanted(address) ? HOST.code.breakpoint : this.table.file.read(address, HOST.code.breakpoint.length);
   }
 }

@@ -2,10 +2,11 @@
 // leave the process.
 import {DiskFault, type DiskFaultCode} from '../../base/env/disk.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
+import {E} from './abi.ts';
+import type {CallName} from './call-names.ts';
 import type {Descriptor, ReadResult} from './descriptor.ts';
 import type {Arguments, Handler, Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
-import {type CallName, E} from './x86-64/abi.ts';
 
 export type Handlers = Partial<Record<CallName, Handler>>;
 

@@ -1,25 +1,26 @@
 // sim/linux/calls-descriptors.ts: system calls on descriptors in general, and on open files.
 
 import type {Fiber} from '../../base/env/fiber.ts';
+import {E, getWord} from './abi.ts';
 import {give, type Handlers, on, onDisk, take, unknownOption, unsupported} from './call-support.ts';
 import {LOCK_COMMANDS, lockRange} from './calls-locks.ts';
 import {Descriptor, Output, type ReadResult} from './descriptor.ts';
-import {GivenFile, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {GivenFile, O, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {requireRoomToMap} from './host-limits.ts';
 import {setMode} from './inodes.ts';
 import {MAPPING_SLOT_BYTES, SHARED_FD} from './layout.ts';
+import {freeAddress} from './page-size.ts';
 import {type Arguments, NATIVE, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
-import {E, getWord} from './x86-64/abi.ts';
 
 const FCNTL = {GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4} as const;
 /** O_APPEND, O_NONBLOCK, and hints. F_SETFL ignores the other flags. */
-const CHANGEABLE_FLAGS = 0x400 | 0x800 | 0x2000 | 0x4000 | 0x40000;
+const CHANGEABLE_FLAGS = 0x400 | 0x800 | 0x2000 | O.DIRECT | 0x40000;
 /** TCGETS and TIOCGWINSZ, with which programs ask whether they write to a terminal. */
 const TERMINAL_REQUESTS: readonly number[] = [0x5401, 0x5413];
 const SEEK_FOR_HOLES: readonly number[] = [3, 4];
 const PROT_WRITE = 2;
-const MAP = {SHARED: 1, FIXED: 0x10, POPULATE: 0x8000} as const;
+const MAP = {SHARED: 1, FIXED: 0x10, ANONYMOUS: 0x20, POPULATE: 0x8000} as const;
 const FALLOC = {KEEP_SIZE: 1, PUNCH_HOLE: 2} as const;
 
 /** Runs a fiber of the disk, and has the result 0. */
@@ -124,6 +125,12 @@ function mapFile(thread: Thread, [, length, protection, flags, fd, offset]: Read
   return NATIVE;
 }
 
+/** Such a call stops only if page-size.ts must choose the address. */
+function mapAnonymous(thread: Thread, [, length, ...rest]: Readonly<Arguments>): number {
+  thread.setArguments([freeAddress(thread.process.tracee, length), length, ...rest]);
+  return NATIVE;
+}
+
 export const DESCRIPTOR_CALLS: Handlers = {
   read: on(Descriptor, (from, thread, [, into, wanted]) => read(from, thread, into, wanted)),
   write: on(Descriptor, (to, thread, [, from, length]) => write(to, thread, bytesFor(to, thread, from, length))),
@@ -160,7 +167,7 @@ export const DESCRIPTOR_CALLS: Handlers = {
   fallocate: allocate,
   fsync: sync,
   fdatasync: sync,
-  mmap: mapFile,
+  mmap: (thread, args) => ((args[3] & MAP.ANONYMOUS) === 0 ? mapFile : mapAnonymous)(thread, args),
   munmap: ({process}, [address]) => {
     process.memory.unmap(address);
     return NATIVE;

@@ -1,12 +1,12 @@
 // sim/linux/calls-locks.ts: flock, and the commands of fcntl that lock files.
 import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
+import {E, get64, set64} from './abi.ts';
 import {answer, type Handlers, on, onDisk} from './call-support.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {FileLock} from './file-locks.ts';
 import {OnDisk, OpenFile} from './files.ts';
 import {VIRTUAL_PID} from './supervision.ts';
 import type {Thread} from './thread.ts';
-import {E, get64, set64} from './x86-64/abi.ts';
 
 export const LOCK_COMMANDS = {GETLK: 5, SETLK: 6, SETLKW: 7, OFD_GETLK: 36, OFD_SETLK: 37, OFD_SETLKW: 38} as const;
 const TYPE = {READ: 0, WRITE: 1, UNLOCK: 2} as const;

@@ -1,36 +1,28 @@
 // sim/linux/calls-paths.ts: system calls that name a file or a directory. Every path is virtual: real files would leak
 // inode numbers, times and the order of names into a run.
+
 import {readFileSync} from 'node:fs';
 import {posix} from 'node:path';
 import {hashText} from '../../base/digest.ts';
 import {DiskFault, type FileStat} from '../../base/env/disk.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import type {DiskNode} from '../disk-names.ts';
+import {E, get64, PAGE_BYTES, set64, words} from './abi.ts';
 import {answer, give, type Handlers, on, onDisk, unknownOption, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';
 import {GivenFile, O, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {inodeOf, modeOf, setMode} from './inodes.ts';
 import {RESOLVER_FILES} from './name-server.ts';
+import {HOST} from './processors.ts';
 import {PROGRAMS_FOLDER, USER_ID} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {timeZoneFile} from './time-zones.ts';
-import {E, get64, PAGE_BYTES, set64, words} from './x86-64/abi.ts';
 
 const AT_FDCWD = -100;
 const AT_REMOVEDIR = 0x200;
 const KIND = {pipe: 0o10000, file: 0o100000, directory: 0o40000, socket: 0o140000} as const;
 const OWNER = {READS: 0o400, WRITES: 0o200} as const;
-const STAT = {
-  bytes: 144,
-  inode: 8,
-  links: 16,
-  mode: 24,
-  owner: 28,
-  group: 32,
-  size: 48,
-  blockSize: 56,
-  times: [72, 88, 104],
-} as const;
+const STAT = {inode: 8, size: 48, blockSize: 56, times: [72, 88, 104], ...HOST.abi.stat} as const;
 const DIRENT = {length: 16, name: 19} as const;
 /** struct statfs of an ext4 with 64 GiB, half of which are free. */
 const FILE_SYSTEM = Buffer.concat(
@@ -91,7 +83,7 @@ function writeStat(thread: Thread, into: number, path: string, found: FileStat |
   const {number = numberOf(path), modifiedUs = 0} = node === undefined ? {} : inodeOf(machine, node);
   const kind = node !== undefined && unixSockets.has(node) ? 'socket' : (found?.kind ?? 'pipe');
   set64(bytes, STAT.inode, number);
-  set64(bytes, STAT.links, node === undefined || machine.disk.pathOf(node) !== undefined ? 1 : 0);
+  bytes.writeUInt32LE(node === undefined || machine.disk.pathOf(node) !== undefined ? 1 : 0, STAT.links);
   bytes.writeUInt32LE(KIND[kind] | (node === undefined ? 0o600 : modeOf(machine, node)), STAT.mode);
   for (const at of [STAT.owner, STAT.group]) bytes.writeUInt32LE(USER_ID, at);
   set64(bytes, STAT.size, found?.sizeBytes ?? 0);

@@ -2,11 +2,12 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {removeItem} from '../../base/remove-item.ts';
+import {E, getWord, SIG, words} from './abi.ts';
 import {answer, give, type Handlers, unknownOption, unsupported} from './call-support.ts';
+import {HOST} from './processors.ts';
 import {ANOTHER_PROCESS, type OtherThread, type Supervision, USER_ID, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
-import {E, getWord, SIG, words} from './x86-64/abi.ts';
 
 const FUTEX = {WAIT: 0, WAKE: 1, WAIT_BITSET: 9, WAKE_BITSET: 10, COMMAND: 0x7f, REALTIME: 256} as const;
 const RLIMIT = {STACK: 3, NOFILE: 7} as const;
@@ -124,7 +125,7 @@ export const PROCESS_CALLS: Handlers = {
   prctl: (thread, [option]) =>
     (option | 0) === PR_SET_VMA ? E.INVAL : unknownOption(thread, `prctl option ${option | 0}`, E.INVAL),
   uname: (thread, [into]) => {
-    const fields = ['Linux', thread.process.machine.name, '6.1.0', '#1', 'x86_64', ''];
+    const fields = ['Linux', thread.process.machine.name, '6.1.0', '#1', HOST.abi.machine, ''];
     return answer(thread, into, Buffer.from(fields.map((field) => field.padEnd(UTS_FIELD_BYTES, '\0')).join('')));
   },
 };

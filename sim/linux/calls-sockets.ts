@@ -3,6 +3,7 @@
 import {hashText} from '../../base/digest.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {isOwnAddress} from '../host-names.ts';
+import {AF, E, int32s} from './abi.ts';
 import {answer, give, type Handlers, on, take, unknownOption, unsupported} from './call-support.ts';
 import {bindUnix, connectUnix, writeName} from './calls-unix.ts';
 import {Descriptor, EventFd, PipeEnd} from './descriptor.ts';
@@ -13,7 +14,6 @@ import {Socket, type SocketAddress} from './socket.ts';
 import {VIRTUAL_PID} from './supervision.ts';
 import type {Arguments, Handler, Thread} from './thread.ts';
 import {UnixSocket} from './unix-socket.ts';
-import {AF, E, int32s} from './x86-64/abi.ts';
 
 const SOCK = {STREAM: 1, DGRAM: 2, TYPE: 0xf} as const;
 const IPPROTO_TCP = 6;

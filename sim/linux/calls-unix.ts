@@ -1,11 +1,11 @@
 // sim/linux/calls-unix.ts: the addresses of Unix sockets. One with a path has a file there, as long as nobody removes it.
 import {posix} from 'node:path';
 import type {Fiber} from '../../base/env/fiber.ts';
+import {AF, E, int32s} from './abi.ts';
 import {answer, onDisk, unsupported} from './call-support.ts';
 import {SYSTEM_PATH} from './calls-paths.ts';
 import type {Thread} from './thread.ts';
 import type {UnixSocket} from './unix-socket.ts';
-import {AF, E, int32s} from './x86-64/abi.ts';
 
 const FAMILY_BYTES = 2;
 const NAME_BYTES_MAX = 108;

@@ -3,7 +3,7 @@
 // time, so a run is the same with and without it.
 
 import type {GoFunction, GoTable} from './go-table.ts';
-import {BREAKPOINT_CODE} from './x86-64/abi.ts';
+import {HOST} from './processors.ts';
 
 /** Breakpoints that are at most this far apart are written together. */
 const GAP_BYTES_MAX = 16_384;
@@ -71,6 +71,7 @@ export class Coverage implements CodeObserver {
   /** The process must have no other breakpoints yet. */
   attach(code: CoveredCode): void {
     this.processes.add(code);
+    const {breakpoint} = HOST.code;
     const groups: number[][] = [];
     for (const address of this.missing) {
       const group = groups.at(-1);
@@ -79,8 +80,8 @@ export class Coverage implements CodeObserver {
     }
     for (const group of groups) {
       const start = group[0] as number;
-      const bytes = Buffer.from(this.table.file.read(start, (group.at(-1) as number) - start + 1));
-      for (const address of group) bytes.set(BREAKPOINT_CODE, address - start);
+      const bytes = Buffer.from(this.table.file.read(start, (group.at(-1) as number) - start + breakpoint.length));
+      for (const address of group) bytes.set(breakpoint, address - start);
       code.write(start, bytes);
     }
   }

@@ -2,7 +2,7 @@
 
 import type {Fiber} from '../../base/env/fiber.ts';
 import {Fifo} from '../../base/fifo.ts';
-import {E} from './x86-64/abi.ts';
+import {E} from './abi.ts';
 
 export const POLL = {IN: 1, OUT: 4, ERR: 8, HUP: 0x10, RDHUP: 0x2000, ONESHOT: 1 << 30, EDGE: 1 << 31} as const;
 const O_RDWR = 2;

@@ -1,30 +1,29 @@
 // sim/linux/elf-file.ts: the sections and segments of an executable, at the addresses that it has under the supervisor.
 
+import {get64, words} from './abi.ts';
 import {EXECUTABLE_BASE} from './layout.ts';
-import {get64, words} from './x86-64/abi.ts';
+import type {Processor} from './processor.ts';
+import {PROCESSORS} from './processors.ts';
+import type {Part, ProgramFile} from './program.ts';
 
 export const SECTION_HEADER_BYTES = 64;
 export const SEGMENT_HEADER_BYTES = 56;
 const TYPE_POSITION_INDEPENDENT = 3;
 const SEGMENT_LOAD = 1;
-const RELOCATION_RELATIVE = 8;
 
-interface Part {
-  readonly address: number;
-  /** In the file. */
-  readonly offset: number;
-  readonly size: number;
-}
-
-/** Its methods throw RangeError if the file is damaged. */
-export class ElfFile {
+/** Its methods throw RangeError if the file is damaged, or for an unknown processor. */
+export class ElfFile implements ProgramFile {
   readonly bytes: Buffer;
+  readonly processor: Processor;
   /** What is added to the addresses in the file. */
   readonly base: number;
   private readonly segments: readonly Part[];
 
   constructor(bytes: Buffer) {
+    const processor = PROCESSORS.find(({elf}) => elf.machine === bytes.readUInt16LE(18));
+    if (processor === undefined) throw new RangeError('an unknown processor');
     this.bytes = bytes;
+    this.processor = processor;
     this.base = bytes.readUInt16LE(16) === TYPE_POSITION_INDEPENDENT ? EXECUTABLE_BASE : 0;
     this.segments = Array.from({length: bytes.readUInt16LE(56)}, (_, i) => get64(bytes, 32) + i * SEGMENT_HEADER_BYTES)
       .filter((at) => bytes.readUInt32LE(at) === SEGMENT_LOAD)
@@ -72,9 +71,10 @@ export class ElfFile {
       return (index) => get64(bytes, start + index * 8);
     }
     // In a position-independent file, each pointer is a relocation: a place, a type, and a value.
-    const start = get64(bytes, this.find(words(RELOCATION_RELATIVE, first - base)) - 8);
+    const type = this.processor.elf.relativeRelocation;
+    const start = get64(bytes, this.find(words(type, first - base)) - 8);
     return (index) => {
-      const at = bytes.indexOf(words(start + index * 8, RELOCATION_RELATIVE));
+      const at = bytes.indexOf(words(start + index * 8, type));
       return at < 0 ? 0 : base + get64(bytes, at + 16);
     };
   }

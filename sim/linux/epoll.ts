@@ -2,14 +2,17 @@
 
 import {removeItem} from '../../base/remove-item.ts';
 import {Descriptor, POLL, type Poller} from './descriptor.ts';
+import {HOST} from './processors.ts';
 
-/** struct epoll_event is packed: the events, and 8 bytes of the program's own. */
-export const EVENT_BYTES = 12;
+/** struct epoll_event: the events, and 8 bytes of the program's own. */
+export const EVENT_BYTES = HOST.abi.epollEventBytes;
+const PADDING: readonly number[] = Array(EVENT_BYTES / 4 - 3).fill(0);
 
 interface Interest extends Poller {
   readonly target: Descriptor;
   events: number;
-  readonly data: readonly [low: number, high: number];
+  /** The words that follow the events. */
+  readonly data: readonly number[];
 }
 
 interface Waiter {
@@ -40,11 +43,11 @@ export class Epoll extends Descriptor {
     return this.interests.has(target);
   }
 
-  add(target: Descriptor, [events = 0, low = 0, high = 0]: Int32Array): void {
+  add(target: Descriptor, event: Int32Array): void {
     const interest: Interest = {
       target,
-      events,
-      data: [low, high],
+      events: event[0] ?? 0,
+      data: [...PADDING, ...event.subarray(1 + PADDING.length, EVENT_BYTES / 4)],
       changed: (isEvent) => this.signal(interest, isEvent),
       closed: () => this.remove(target),
     };
@@ -78,7 +81,7 @@ export class Epoll extends Descriptor {
       if (events !== 0 && (interest.events & POLL.ONESHOT) !== 0) interest.events = DISABLED;
       if (events === 0 || (interest.events & POLL.EDGE) !== 0) removeItem(signalled, interest);
       else index++;
-      if (events !== 0) found.push(events, interest.data[0], interest.data[1]);
+      if (events !== 0) found.push(events, ...interest.data);
     }
     return found;
   }

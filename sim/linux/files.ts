@@ -1,15 +1,17 @@
 // sim/linux/files.ts: open files and directories of the virtual disk, and the read-only files that a process is given.
+
 import type {DiskFile} from '../../base/env/disk.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
+import {E} from './abi.ts';
 import {Descriptor, type ReadResult} from './descriptor.ts';
 import type {FileLocks} from './file-locks.ts';
 import {type Inode, inodeOf} from './inodes.ts';
-import {E} from './x86-64/abi.ts';
+import {HOST} from './processors.ts';
 
 // biome-ignore format: a table
-export const O = {ACCESS: 3, RDONLY: 0, WRONLY: 1, CREAT: 0x40, EXCL: 0x80, TRUNC: 0x200, APPEND: 0x400, DSYNC: 0x1000, DIRECTORY: 0x10000, PATH: 0x200000, TMPFILE: 0x400000} as const;
+export const O = {ACCESS: 3, RDONLY: 0, WRONLY: 1, CREAT: 0x40, EXCL: 0x80, TRUNC: 0x200, APPEND: 0x400, DSYNC: 0x1000, PATH: 0x200000, TMPFILE: 0x400000, ...HOST.abi.openFlags} as const;
 
 /** Something with a path and a position. */
 export abstract class Seekable extends Descriptor {

@@ -4,9 +4,13 @@ import {readFileSync, statSync} from 'node:fs';
 /** An error of Go's entropy source for FIPS mode. Older releases of Go use getrandom, and their runs must not change. */
 const JITTER_SOURCE = 'entropy: repetition count health test failed';
 
+/** The name of a function that only runtime/cgo has. Old releases of Go record no settings. */
+const CGO_FUNCTION = '\0crosscall2\0';
+
 interface BuildFacts {
   readonly hasRaceDetector: boolean;
   readonly hasJitterSource: boolean;
+  readonly hasCgo: boolean;
   /** From `//go:debug`, go.mod or GOFIPS140. */
   readonly defaultDebug: string;
 }
@@ -31,6 +35,7 @@ function factsOf(path: string): BuildFacts | undefined {
     known.set(key, {
       hasRaceDetector: buildSetting(file, '-race') === 'true',
       hasJitterSource: file.includes(JITTER_SOURCE),
+      hasCgo: file.includes(CGO_FUNCTION),
       defaultDebug,
     });
   }
@@ -39,6 +44,8 @@ function factsOf(path: string): BuildFacts | undefined {
 
 /** The race detector has a runtime of its own, which makes calls that are not emulated. */
 export const hasRaceDetector = (path: string): boolean => factsOf(path)?.hasRaceDetector === true;
+
+export const hasCgo = (path: string): boolean => factsOf(path)?.hasCgo === true;
 
 /**
  * Since Go 1.26, FIPS mode takes its entropy from the jitter of the clock, and panics if all readings are equally far

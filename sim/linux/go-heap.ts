@@ -1,12 +1,13 @@
 // sim/linux/go-heap.ts: reads Go's profile of the heap from the memory of a stopped process. Asking the process for it would
 // allocate, and so change the counts. go: bucket, memRecord and mbuckets in runtime/mprof.go.
+
 import {MissingProgram} from '../../base/input-error.ts';
 import type {GoFrame} from '../function-traps.ts';
 import type {Heap, HeapReading, HeapSite} from '../meter.ts';
+import {get64, PAGE_BYTES, words} from './abi.ts';
 import type {GoTable} from './go-table.ts';
+import {HOST} from './processors.ts';
 import {TRANSFER_BYTES_MAX, type Tracee} from './tracee.ts';
-import {get64, PAGE_BYTES, words} from './x86-64/abi.ts';
-import {globalsReadBy, redirection} from './x86-64/go-links.ts';
 
 const WORD = 8;
 /** Offsets in a bucket. Its stack follows, and then its counts. */
@@ -22,8 +23,15 @@ const WALKERS = ['runtime.mProf_FlushLocked', 'runtime.MemProfile', 'runtime.mem
 const SAMPLERS = ['runtime.profilealloc', 'runtime.nextSample'];
 const DEFAULT_RATE = 512 * 1_024;
 
+/** Releases have no symbols, so variables are found through the functions that read them. */
 const globalsIn = (table: GoTable, names: readonly string[]): number[] =>
-  names.flatMap((name) => table.named(name) ?? []).flatMap((one) => globalsReadBy(table, one));
+  names
+    .flatMap((name) => table.named(name) ?? [])
+    .flatMap((one) =>
+      (table.instructionsOf(one) ?? []).flatMap(({readsGlobal, target = 0}) =>
+        readsGlobal ? [one.address + target] : [],
+      ),
+    );
 
 /** Memory in which buckets lie close together, so that one call reads them. */
 interface Span {
@@ -69,7 +77,7 @@ export class GoHeap implements Heap {
     this.table = table;
     const [handler, collect] = ['net/http/pprof.Cmdline', 'runtime.GC'].map((name) => table.named(name));
     if (handler !== undefined && collect !== undefined)
-      tracee.writeCode(handler.address, redirection(handler, collect));
+      tracee.writeCode(handler.address, HOST.code.jump(handler.address, collect.address));
   }
 
   /** go: MemProfileRate. */

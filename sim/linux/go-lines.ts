@@ -1,6 +1,7 @@
 // sim/linux/go-lines.ts: the lines of source files that have code in a Go program, and where that code is.
+
+import {blocksOf} from './go-blocks.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
-import {blocksOf} from './x86-64/go-blocks.ts';
 
 export interface LineCode {
   /** The function whose source has the line. */

@@ -1,21 +1,14 @@
 // sim/linux/go-table.ts: the functions of a Go program, with their addresses, files and lines. Go's runtime needs this
 // table for stack traces, so stripped binaries have it too. The layouts are those of debug/gosym and runtime/symtab.go.
+
 import {readFileSync, statSync} from 'node:fs';
 import type {GoFrame} from '../function-traps.ts';
+import {get64} from './abi.ts';
 import {ElfFile} from './elf-file.ts';
-import {get64} from './x86-64/abi.ts';
+import type {Instruction} from './processor.ts';
+import type {Code, FunctionTable, GoFunction} from './program.ts';
 
-export interface GoFunction {
-  /** As in Go's stack traces, with the path of its package. */
-  readonly fullName: string;
-  /** With only the name of its package: etcdserver.(*EtcdServer).Put. */
-  readonly name: string;
-  readonly address: number;
-  /** With the padding up to the next function. */
-  readonly size: number;
-  /** The offset in the file of its entry in the table, after the address. */
-  readonly entry: number;
-}
+export type {GoFunction};
 
 /** The first word of the table, by the first release of Go that has its layout. */
 const LAYOUT = {go2: 0xfffffffb, go16: 0xfffffffa, go18: 0xfffffff0, go20: 0xfffffff1} as const;
@@ -45,11 +38,13 @@ interface Parts {
   readonly list: number;
 }
 
-export class GoTable {
+export class GoTable implements FunctionTable {
   readonly file: ElfFile;
   /** In the order of their addresses. */
   readonly functions: readonly GoFunction[];
   private readonly layout: number;
+  /** The bytes in which its tables count addresses. */
+  private readonly pcUnit: number;
   private readonly parts: Parts;
   private readonly module: ((index: number) => number) | undefined;
   private inlineTrees: number | undefined;
@@ -65,6 +60,7 @@ export class GoTable {
       throw new RangeError('no table of functions');
     this.layout = layout as number;
     const {offset: start, address} = section;
+    this.pcUnit = bytes.readUInt8(start + 6);
     const field = (index: number): number => get64(bytes, start + 8 + index * 8);
     const count = field(0);
     const hasShortAddresses = layout === LAYOUT.go18 || layout === LAYOUT.go20;
@@ -107,8 +103,13 @@ export class GoTable {
     return found !== undefined && address < found.address + found.size ? found : undefined;
   }
 
-  codeOf({address, size}: GoFunction): Buffer {
-    return this.file.read(address, size);
+  codeOf({address, size}: GoFunction): Code {
+    return {address, bytes: this.file.read(address, size)};
+  }
+
+  /** Undefined: the function cannot be decoded. */
+  instructionsOf(one: GoFunction): Instruction[] | undefined {
+    return this.file.processor.code.decode(this.codeOf(one));
   }
 
   /** The source of an instruction, innermost first. Before Go 1.20, an inlined function has the name of its caller. */
@@ -235,7 +236,7 @@ export class GoTable {
     };
   }
 
-  /** A table is a list of pairs of varints: a change of the value, and the number of bytes for which it holds. */
+  /** A table is a list of pairs of varints: a change of the value, and the length of the code for which it holds. */
   private *values(table: number): Generator<{readonly value: number; readonly untilPc: number}> {
     if (table === 0) return;
     let at = this.parts.values + table;
@@ -251,7 +252,7 @@ export class GoTable {
       const change = varint();
       if (change === 0 && untilPc > 0) return;
       value += (change >>> 1) ^ -(change & 1);
-      untilPc += varint();
+      untilPc += varint() * this.pcUnit;
       yield {value, untilPc};
     }
   }

@@ -1,7 +1,8 @@
 // sim/linux/go-variables.ts: the global integers of a Go program that can be set before its first instruction.
+
+import {get64, words} from './abi.ts';
 import {type GoTable, shortName, tableOf} from './go-table.ts';
 import type {Tracee} from './tracee.ts';
-import {get64, words} from './x86-64/abi.ts';
 
 /** Offsets in a symbol of an ELF file. */
 const SYMBOL = {name: 0, address: 8, size: 16, bytes: 24} as const;

@@ -1,16 +1,18 @@
 // sim/linux/goroutine-dump.ts: the stacks of all goroutines of a stopped process, as Go prints them on SIGQUIT. That
 // ends the process, so the run cannot continue afterwards.
 
+import {E, SIG} from './abi.ts';
 import {sys} from './native.ts';
+import {NR} from './processors.ts';
+import {REG} from './registers.ts';
 import type {Thread} from './thread.ts';
-import {E, NR, SIG} from './x86-64/abi.ts';
 
 const STANDARD_ERROR = 2;
 /** Go prints each word with a call of its own. */
 const CALLS_MAX = 2_000_000;
 const FIRST_GOROUTINE = /^goroutine [1-9]/m;
 /** After a signal, Go adds them to each goroutine, to each frame, and at the end. */
-const REGISTERS = / gp=\S+ m=\S+(?: mp=\S+)?| fp=\S+ sp=\S+ pc=\S+|\nrax .*/gs;
+const REGISTERS = new RegExp(String.raw` gp=\S+ m=\S+(?: mp=\S+)?| fp=\S+ sp=\S+ pc=\S+|\n${REG.firstName} .*`, 'gs');
 
 /** `thread`: one that is stopped in a system call. Outside of virtual time, every call of it succeeds at once. */
 export function dumpGoroutines(thread: Thread): string {

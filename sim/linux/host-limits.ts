@@ -2,8 +2,9 @@
 // the virtual world, so a process either stays below them, or its run ends with HostLimit and without a verdict.
 import {readFileSync} from 'node:fs';
 import {HostLimit} from '../../base/input-error.ts';
+import {words} from './abi.ts';
 import {scratch, sys} from './native.ts';
-import {NR, words} from './x86-64/abi.ts';
+import {NR} from './processors.ts';
 
 /** The kernel's number of each limit, and how `ulimit` names and counts it. */
 const RESOURCES = {

@@ -1,15 +1,15 @@
 // sim/linux/inner-stalls.ts: the stalls inside the functions of one process: which places are armed or rest, and the way
-// of a goroutine from a place into its stall and back (x86-64/preemption.ts).
+// of a goroutine from a place into its stall and back (preemption.ts).
 import {countWhile} from '../../base/count-while.ts';
 import {Deadline, type Fiber, type Waitable} from '../../base/env/fiber.ts';
 import type {StallTrap} from '../function-traps.ts';
-import {framesOf} from './go-table.ts';
+import {getWord, setWord} from './abi.ts';
+import {framesOf, type GoFunction} from './go-table.ts';
+import {growthOf, hasRoomToPreempt, type Preemption, preemptionOf} from './preemption.ts';
+import {callFunction, REG} from './registers.ts';
 import {type StallPlace, stallPlacesOf} from './stall-places.ts';
 import type {FunctionSpec, Supervision} from './supervision.ts';
 import type {Thread} from './thread.ts';
-import {getWord} from './x86-64/abi.ts';
-import {hasRoomToPreempt, type Preemption, preemptionOf} from './x86-64/preemption.ts';
-import {callFunction, REG} from './x86-64/registers.ts';
 
 interface Site extends StallPlace {
   readonly trap: StallTrap;
@@ -17,10 +17,11 @@ interface Site extends StallPlace {
   fromUs: number;
 }
 
+/** What the thread that runs the goroutine by then does. */
+type Stall = (thread: Thread) => Fiber<void>;
+
 interface Preempted {
-  readonly name: string;
-  /** Microseconds, or what ends the stall. */
-  readonly length: number | Waitable<unknown>;
+  readonly stall: Stall;
   isInSyscall: boolean;
 }
 
@@ -36,6 +37,8 @@ export class InnerStalls {
   private resting: Site[] = [];
   /** By the addresses of the goroutines. */
   private readonly preempted = new Map<number, Preempted>();
+  /** The same for those whose stack grows first, after which their function begins again. */
+  private readonly growing = new Map<number, {readonly function: GoFunction; readonly stall: Stall}>();
   private traps: readonly StallTrap[] = [];
   private preemption: Preemption | undefined;
 
@@ -55,6 +58,8 @@ export class InnerStalls {
   }
 
   awaits(address: number): boolean {
+    if (this.growing.size > 0 && [...this.growing.values()].some((one) => one.function.address === address))
+      return true;
     return this.armed.has(address) || (this.preempted.size > 0 && this.preemption?.resumes.includes(address) === true);
   }
 
@@ -63,6 +68,8 @@ export class InnerStalls {
     const {preemption} = this;
     if (preemption === undefined || !this.awaits(address)) return undefined;
     const {tracee} = this.process;
+    const grown = this.growing.size === 0 ? undefined : this.afterGrowth(thread, address);
+    if (grown !== undefined) return grown;
     const site = this.armed.get(address)?.find((one) => !this.passes(one, address));
     if (site === undefined && this.preempted.size === 0) return undefined;
     const regs = tracee.getRegs(thread.tid);
@@ -73,11 +80,37 @@ export class InnerStalls {
     if (preempted.isInSyscall) {
       this.preempted.delete(goroutine);
       if (this.preempted.size === 0) preemption.resumes.forEach(this.refresh);
-      return this.stall(preempted, () => callFunction(tracee, thread.tid, preemption.exitSyscall, address));
+      return this.inSystemCall(thread, preempted.stall, preemption, address);
     }
     preempted.isInSyscall = true;
     callFunction(tracee, thread.tid, preemption.enterSyscall, address);
     return 'passed';
+  }
+
+  /** For a thread at the entry of a function. Where Go cannot preempt the goroutine, the whole thread stalls. */
+  stallAtEntry(thread: Thread, one: GoFunction, stall: Stall): 'passed' | Fiber<void> {
+    const {tracee} = this.process;
+    const {table} = this.functions;
+    this.preemption ??= preemptionOf(table);
+    if (this.preemption === undefined || !table.isSafePoint(one, one.address)) return stall(thread);
+    const regs = tracee.getRegs(thread.tid);
+    if (hasRoomToPreempt(tracee, regs)) return this.begin(thread, regs, stall, this.preemption);
+    const growth = growthOf(table, one);
+    if (growth === undefined) return stall(thread);
+    this.growing.set(getWord(regs, REG.goroutine), {function: one, stall});
+    this.refresh(one.address);
+    setWord(regs, REG.programCounter, growth);
+    tracee.setRegs(thread.tid, regs);
+    return 'passed';
+  }
+
+  private afterGrowth(thread: Thread, address: number): 'passed' | Fiber<void> | undefined {
+    const goroutine = getWord(this.process.tracee.getRegs(thread.tid), REG.goroutine);
+    const grown = this.growing.get(goroutine);
+    if (grown?.function.address !== address) return undefined;
+    this.growing.delete(goroutine);
+    this.refresh(address);
+    return this.stallAtEntry(thread, grown.function, grown.stall);
   }
 
   private passes(site: Site, address: number): boolean {
@@ -101,18 +134,29 @@ export class InnerStalls {
     }
     const length = trap.reached(name, () => framesOf(spec.path, thread.stack()));
     this.rest(site, trap.restsUntilUs(name));
-    this.preempted.set(getWord(regs, REG.goroutine), {name, length, isInSyscall: false});
-    if (this.preempted.size === 1) preemption.resumes.forEach(this.refresh);
-    callFunction(tracee, thread.tid, preemption.preempt, getWord(regs, REG.programCounter));
+    return this.begin(thread, regs, () => this.hold(name, length), preemption);
+  }
+
+  private begin({tid}: Thread, regs: Int32Array, stall: Stall, {preempt, resumes}: Preemption): 'passed' {
+    const {tracee} = this.process;
+    this.preempted.set(getWord(regs, REG.goroutine), {stall, isInSyscall: false});
+    if (this.preempted.size === 1) resumes.forEach(this.refresh);
+    REG.pushPreemption(tracee, regs, preempt);
+    tracee.setRegs(tid, regs);
     return 'passed';
   }
 
-  private *stall({name, length}: Preempted, leave: () => void): Fiber<void> {
+  private *inSystemCall(thread: Thread, stall: Stall, {exitSyscall}: Preemption, address: number): Fiber<void> {
+    yield* stall(thread);
+    callFunction(this.process.tracee, thread.tid, exitSyscall, address);
+  }
+
+  /** `length`: microseconds, or what ends the stall. */
+  private *hold(name: string, length: number | Waitable<unknown>): Fiber<void> {
     const {clock, digest, env} = this.process;
     digest.text(name);
     const end = typeof length === 'number' ? new Deadline(env.clock, clock.nowUs + length) : length;
     while (!end.ready()) yield end;
-    leave();
   }
 
   private change(traps: readonly StallTrap[]): void {

@@ -1,15 +1,19 @@
 // sim/linux/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
 // filter that the supervisor has made.
 
+import {get64, getWord, PAGE_BYTES, SIG, setWord, words} from './abi.ts';
 import {SEGMENT_HEADER_BYTES} from './elf-file.ts';
-import {CLOCK_PAGE, EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES, VDSO} from './layout.ts';
+import {EXECUTABLE_BASE, SHARED_FD, STACK, STACK_BYTES} from './layout.ts';
 import {requireLoaderCall} from './loader-calls.ts';
 import {CannotSupervise, HostCallError, scratch, spawnProcess, sys} from './native.ts';
+import {toldPageBytes} from './page-size.ts';
+import type {Changes} from './processor.ts';
+import {HOST, NR} from './processors.ts';
+import type {Code} from './program.ts';
+import {REG} from './registers.ts';
 import {seccompFilter} from './seccomp.ts';
 import {EVENT, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
-import {BREAKPOINT_CODE, get64, getWord, NR, PAGE_BYTES, SIG, SYSTEM_CALL_CODE, setWord, words} from './x86-64/abi.ts';
-import {ARGUMENT_REGS, REG} from './x86-64/registers.ts';
-import {vdsoImage} from './x86-64/vdso.ts';
+import {vdsoImage} from './vdso.ts';
 
 export interface LaunchSpec {
   readonly path: string;
@@ -27,7 +31,7 @@ export interface LaunchSpec {
 const AUX = {PHDR: 3, PHENT: 4, PHNUM: 5, PAGESZ: 6, BASE: 7, ENTRY: 9, CLKTCK: 17, RANDOM: 25, SYSINFO_EHDR: 33};
 const PROT = {READ_WRITE: 3, READ_EXECUTE: 5} as const;
 const MAP = {SHARED: 1, PRIVATE_ANONYMOUS: 0x22, NORESERVE: 0x4000, FIXED_NOREPLACE: 0x100000} as const;
-const PRCTL = {SET_TSC: 26, TSC_SIGSEGV: 2, SET_NO_NEW_PRIVS: 38} as const;
+const PR_SET_NO_NEW_PRIVS = 38;
 const SECCOMP = {SET_MODE_FILTER: 1, SPEC_ALLOW: 4} as const;
 const MREMAP_TO_FIXED = 3;
 const PT_PHDR = 6;
@@ -88,26 +92,29 @@ function seize(tracee: Tracee): void {
 function prepare(tracee: Tracee, spec: LaunchSpec): void {
   const {pid} = tracee;
   const anonymous = MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS;
-  inject(tracee, NR.mmap, STACK, CLOCK_PAGE - STACK, PROT.READ_WRITE, anonymous, -1, 0);
-  mapMemory(tracee, CLOCK_PAGE, PAGE_BYTES, 'clock page');
-  tracee.poke(VDSO, vdsoImage(CLOCK_PAGE));
-  inject(tracee, NR.mprotect, VDSO, PAGE_BYTES, PROT.READ_EXECUTE);
+  const {clockPage, vdso} = HOST.layout;
+  inject(tracee, NR.mmap, STACK, vdso - STACK, PROT.READ_WRITE, anonymous, -1, 0);
+  mapMemory(tracee, clockPage, PAGE_BYTES, 'clock page');
+  mapCode(tracee, {address: vdso, bytes: vdsoImage(HOST)});
+  for (const [call, ...args] of HOST.runtime.firstCalls) resultOf(tracee, call, args);
   const regs = tracee.getRegs(pid);
   const auxiliary = readAuxiliary(tracee, getWord(regs, REG.stackPointer));
   moveExecutable(tracee, auxiliary);
+  const pageBytes = toldPageBytes(spec.path, (auxiliary.get(AUX.BASE) ?? 0) !== 0);
+  if (pageBytes !== undefined) auxiliary.set(AUX.PAGESZ, pageBytes);
   const {top, variablesAt} = writeStack(tracee, spec, auxiliary);
   setWord(regs, REG.stackPointer, top);
   tracee.setRegs(pid, regs);
 
-  const filter = seccompFilter(spec.isFullMachine === true);
+  const filter = seccompFilter(spec.isFullMachine === true, pageBytes !== undefined);
   tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
   // With this, a filter needs no privileges.
-  inject(tracee, NR.prctl, PRCTL.SET_NO_NEW_PRIVS, 1);
+  inject(tracee, NR.prctl, PR_SET_NO_NEW_PRIVS, 1);
   inject(tracee, NR.seccomp, SECCOMP.SET_MODE_FILTER, SECCOMP.SPEC_ALLOW, STACK);
 
   const entry = auxiliary.get(AUX.ENTRY) ?? 0;
   if (getWord(regs, REG.programCounter) !== entry) {
-    const code = tracee.patchCode(entry, BREAKPOINT_CODE);
+    const code = tracee.patchCode(entry, HOST.code.breakpoint);
     // The loader and the C library obey variables such as LD_PRELOAD, so until the entry point each has another name.
     for (const address of variablesAt) tracee.poke(address, Buffer.from('_'));
     runToTrap(tracee, EVENT.NONE, requireLoaderCall);
@@ -119,40 +126,44 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   }
 }
 
-/** For a process that has not begun. Old releases of Go seed their random numbers with rdtsc. The loader needs the real one. */
-export function trapCounter(tracee: Tracee): void {
-  inject(tracee, NR.prctl, PRCTL.SET_TSC, PRCTL.TSC_SIGSEGV);
+/** For a process that has not begun. */
+export function change(tracee: Tracee, {calls = [], memory = [], page, patches = []}: Changes): void {
+  for (const call of calls) inject(tracee, ...call);
+  for (const {address, length, content} of memory) mapMemory(tracee, address, length, content);
+  if (page !== undefined) mapCode(tracee, page);
+  for (const {address, bytes} of patches) tracee.writeCode(address, bytes);
 }
 
-/** Adds a page of code to a process that has not begun. */
-export function mapCode(tracee: Tracee, address: number, code: Uint8Array): void {
-  const flags = MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS;
-  inject(tracee, NR.mmap, address, PAGE_BYTES, PROT.READ_WRITE, flags, -1, 0);
-  tracee.poke(address, code);
-  inject(tracee, NR.mprotect, address, PAGE_BYTES, PROT.READ_EXECUTE);
+function mapCode(tracee: Tracee, {address, bytes}: Code): void {
+  inject(tracee, NR.mmap, address, PAGE_BYTES, PROT.READ_EXECUTE, MAP.FIXED_NOREPLACE | MAP.PRIVATE_ANONYMOUS, -1, 0);
+  tracee.writeCode(address, bytes);
 }
 
-/** Adds writable memory to a process that has not begun. */
-export function mapMemory(tracee: Tracee, address: number, length: number, content: 'zeros' | 'clock page'): void {
+function mapMemory(tracee: Tracee, address: number, length: number, content: 'zeros' | 'clock page'): void {
   const [kind, fd] = content === 'zeros' ? [MAP.PRIVATE_ANONYMOUS | MAP.NORESERVE, -1] : [MAP.SHARED, SHARED_FD];
   inject(tracee, NR.mmap, address, length, PROT.READ_WRITE, MAP.FIXED_NOREPLACE | kind, fd, 0);
 }
 
-/** Makes the stopped process execute one system call. */
 function inject(tracee: Tracee, call: number, ...args: readonly number[]): void {
+  const result = resultOf(tracee, call, args);
+  if (result < 0) throw new CannotSupervise(`this kernel refuses system call ${call} with errno ${-result}`);
+}
+
+/** Makes the stopped process execute one system call. */
+function resultOf(tracee: Tracee, call: number, args: readonly number[]): number {
   const {pid} = tracee;
   const saved = tracee.getRegs(pid);
   const regs = saved.slice();
   const place = getWord(saved, REG.programCounter);
-  const code = tracee.patchCode(place, Uint8Array.of(...SYSTEM_CALL_CODE, ...BREAKPOINT_CODE));
+  const code = tracee.patchCode(place, Uint8Array.of(...HOST.code.systemCall, ...HOST.code.breakpoint));
   setWord(regs, REG.nextCall, call);
-  for (const [index, register] of ARGUMENT_REGS.entries()) setWord(regs, register, args[index] ?? 0);
+  for (const [index, register] of REG.arguments.entries()) setWord(regs, register, args[index] ?? 0);
   tracee.setRegs(pid, regs);
   runToTrap(tracee);
   const result = getWord(tracee.getRegs(pid), REG.result);
-  if (result < 0) throw new CannotSupervise(`this kernel refuses system call ${call} with errno ${-result}`);
   tracee.patchCode(place, code);
   tracee.setRegs(pid, saved);
+  return result;
 }
 
 function runToTrap(tracee: Tracee, event: number = EVENT.NONE, atCall?: (tracee: Tracee) => void): void {
@@ -217,7 +228,8 @@ function writeStack(tracee: Tracee, {argv, variables, random}: LaunchSpec, ofKer
   const kept = [AUX.PHDR, AUX.PHENT, AUX.PHNUM, AUX.PAGESZ, AUX.BASE, AUX.ENTRY];
   const auxiliary = [
     ...kept.flatMap((key) => [key, ofKernel.get(key) ?? 0]),
-    ...[AUX.CLKTCK, 100, AUX.RANDOM, push(random), AUX.SYSINFO_EHDR, VDSO, 0, 0],
+    ...HOST.runtime.features,
+    ...[AUX.CLKTCK, 100, AUX.RANDOM, push(random), AUX.SYSINFO_EHDR, HOST.layout.vdso, 0, 0],
   ];
   const [argumentsAt, variablesAt] = [pushAll(argv), pushAll(variables)];
   return {

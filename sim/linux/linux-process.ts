@@ -3,6 +3,7 @@
 // Guarantee: the run is a pure function of the program's file, its arguments and the seed. The world's digest covers
 // every emulated call with its result, and every byte that the program writes.
 
+import {readFileSync} from 'node:fs';
 import type {Digest} from '../../base/digest.ts';
 import type {Disk} from '../../base/env/disk.ts';
 import type {Env} from '../../base/env/env.ts';
@@ -12,7 +13,9 @@ import type {HostLimit} from '../../base/input-error.ts';
 import type {HostNames} from '../host-names.ts';
 import type {Machine} from '../machine.ts';
 import type {Process} from '../process.ts';
+import {E, SIG} from './abi.ts';
 import {Breakpoints} from './breakpoints.ts';
+import type {CallName} from './call-names.ts';
 import {unsupported} from './call-support.ts';
 import {DESCRIPTOR_CALLS} from './calls-descriptors.ts';
 import {LOCK_CALLS} from './calls-locks.ts';
@@ -20,14 +23,16 @@ import {PATH_CALLS} from './calls-paths.ts';
 import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
+import {ElfFile} from './elf-file.ts';
 import {FileLocks} from './file-locks.ts';
 import {hasRaceDetector, needsClockJitter} from './go-build.ts';
 import {GoMonitor} from './go-monitor.ts';
+import {tableOf} from './go-table.ts';
 import {setIntegers} from './go-variables.ts';
 import {failpointIn, withReportedFailpoints} from './gofail.ts';
 import {dumpGoroutines} from './goroutine-dump.ts';
 import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './host-limits.ts';
-import {launch, trapCounter} from './launch.ts';
+import {change, launch} from './launch.ts';
 import {Mailbox} from './mailbox.ts';
 import {attachMeter, meterCall, meteredEnvironment} from './metering.ts';
 import {sys} from './native.ts';
@@ -35,8 +40,12 @@ import {shareCore} from './one-core.ts';
 import {isOutput} from './outputs.ts';
 import {PreparedCalls} from './prepared-calls.ts';
 import {ProcessClock} from './process-clock.ts';
+import type {StartingProgram} from './processor.ts';
+import {HOST, NR, nameOfCall, numbersOf} from './processors.ts';
+import {guardSelects} from './select-guard.ts';
 import {SharedMemory} from './shared-memory.ts';
 import {OPTION_CALLS} from './socket-options.ts';
+import {steadyRuntime} from './steady-runtime.ts';
 import {
   type ExitStatus,
   type LinuxSpec,
@@ -48,15 +57,11 @@ import {
 import {ENDED, type Handler, NATIVE, Thread} from './thread.ts';
 import type {Tracee} from './tracee.ts';
 import {trapsAtCall} from './trap-action.ts';
-import {type CallName, E, NR, nameOfCall, SIG} from './x86-64/abi.ts';
-import {addCallDetours} from './x86-64/call-detours.ts';
-import {replaceCounter} from './x86-64/counter.ts';
-import {guardSelects} from './x86-64/select-guard.ts';
-import {steadyRuntime} from './x86-64/steady-runtime.ts';
 
 const HANDLERS: (Handler | undefined)[] = Array.from({length: 512});
 for (const calls of [PROCESS_CALLS, DESCRIPTOR_CALLS, LOCK_CALLS, PATH_CALLS, SOCKET_CALLS, OPTION_CALLS])
-  for (const [name, handler] of Object.entries(calls)) HANDLERS[NR[name as CallName]] = handler;
+  for (const [name, handler] of Object.entries(calls))
+    for (const call of numbersOf(name as CallName)) HANDLERS[call] = handler;
 
 /** How far a process may be ahead of its machine when it makes a call. */
 const AHEAD_US_MAX = 50;
@@ -122,6 +127,14 @@ function goEnvironment({variables = {}, failpoints = [], isMetered}: LinuxSpec, 
   const all = {...others, ...metered?.variables, GOMAXPROCS: '1', GODEBUG: debug};
   return Object.entries(all).map(([name, text]) => `${name}=${text}`);
 }
+
+const starting = ({path, isBrief = false, isFullMachine = false}: LinuxSpec, isSteady: boolean): StartingProgram => ({
+  file: () => tableOf(path)?.file ?? new ElfFile(readFileSync(path)),
+  table: () => tableOf(path),
+  isSteady,
+  isBrief,
+  isFullMachine,
+});
 
 class SupervisedProcess implements Supervision {
   readonly spec: LinuxSpec;
@@ -192,17 +205,21 @@ class SupervisedProcess implements Supervision {
     }
     signalEachCpuSecond(this.tracee.pid);
     const isPatched = isSteady && spec.isBrief !== true;
-    if (!(isPatched && replaceCounter(this.tracee, spec.path))) trapCounter(this.tracee);
-    if (isPatched) steadyRuntime(this.tracee, spec.path, spec.isOneOfMany === true);
+    const table = isPatched ? tableOf(spec.path) : undefined;
+    if (table !== undefined) change(this.tracee, steadyRuntime(table, spec.isOneOfMany === true));
     // The guard of `select` counts anew after each call, so it needs their stops.
-    const mayDetour = isPatched && spec.guardsSelects !== true && this.memory.hasRoomForCalls;
-    if (mayDetour && addCallDetours(this.tracee, spec.path)) {
+    const mayDetour = table !== undefined && spec.guardsSelects !== true && this.memory.hasRoomForCalls;
+    const detours = mayDetour ? HOST.runtime.callDetours?.(table) : undefined;
+    if (detours !== undefined) {
+      change(this.tracee, detours);
       this.prepared = new PreparedCalls(this);
       this.mailbox = new Mailbox(this.memory.clockPage);
       this.tracee.copies = this.mailbox;
     }
     if (spec.integers !== undefined) setIntegers(this.tracee, spec.path, spec.integers);
     if (spec.coverage !== undefined) this.loadBreakpoints();
+    // After the breakpoints of coverage, which are written together with the code between them.
+    change(this.tracee, HOST.runtime.hideHost(starting(spec, isPatched)));
     if (spec.isMetered === true) attachMeter(this);
     this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
     this.addThread(this.tracee.pid);

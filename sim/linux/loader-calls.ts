@@ -1,22 +1,23 @@
 // sim/linux/loader-calls.ts: what a dynamically linked program may do before its entry point. The loader needs the
 // host's libraries, so these calls are real. It also runs initialisers of the program, which must not change the host.
 
+import {getWord} from './abi.ts';
 import {CannotSupervise} from './native.ts';
+import {NR, nameOfCall, numbersOf} from './processors.ts';
+import {REG} from './registers.ts';
 import type {Tracee} from './tracee.ts';
-import {getWord, NR, nameOfCall} from './x86-64/abi.ts';
-import {ARGUMENT_REGS, REG} from './x86-64/registers.ts';
 
 /** O_WRONLY, O_RDWR, O_CREAT and O_TRUNC. */
 const WRITING = 0o1103;
 const OUTPUTS = [1, 2];
 
 // biome-ignore format: a table
-const ONLY_READ: ReadonlySet<number> = new Set([
-  NR.read, NR.pread64, NR.lseek, NR.close, NR.mmap, NR.munmap, NR.stat, NR.fstat, NR.lstat, NR.newfstatat, NR.statx,
-  NR.statfs, NR.access, NR.faccessat, NR.faccessat2, NR.readlink, NR.readlinkat, NR.getcwd, NR.uname, NR.sysinfo,
-  NR.getrlimit, NR.getrandom, NR.getpid, NR.gettid, NR.getuid, NR.geteuid, NR.getgid, NR.getegid, NR.futex,
-  NR.sched_getaffinity, NR.clock_gettime, NR.gettimeofday, NR.set_tid_address, NR.exit_group,
-]);
+const ONLY_READ: ReadonlySet<number> = new Set(numbersOf(
+  'read', 'pread64', 'lseek', 'close', 'mmap', 'munmap', 'stat', 'fstat', 'lstat', 'newfstatat', 'statx', 'statfs',
+  'access', 'faccessat', 'faccessat2', 'readlink', 'readlinkat', 'getcwd', 'uname', 'sysinfo', 'getrlimit', 'getrandom',
+  'getpid', 'gettid', 'getuid', 'geteuid', 'getgid', 'getegid', 'futex', 'sched_getaffinity', 'clock_gettime',
+  'gettimeofday', 'set_tid_address', 'exit_group',
+));
 
 function isHarmless(call: number, [first = 0, second = 0, third = 0]: readonly number[]): boolean {
   if (call === NR.open) return (second & WRITING) === 0;
@@ -31,7 +32,7 @@ function isHarmless(call: number, [first = 0, second = 0, third = 0]: readonly n
 export function requireLoaderCall(tracee: Tracee): void {
   const regs = tracee.getRegs(tracee.pid);
   const call = getWord(regs, REG.call);
-  const args = ARGUMENT_REGS.map((register) => getWord(regs, register));
+  const args = REG.arguments.map((register) => getWord(regs, register));
   if (!isHarmless(call, args))
     throw new CannotSupervise(
       `while it is loaded, it would act on this computer with the system call ${nameOfCall(call)}`,

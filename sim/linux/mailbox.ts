@@ -1,11 +1,12 @@
 // sim/linux/mailbox.ts: frequent system calls reach the supervisor through shared memory, with the bytes that they point
-// to, and their results return the same way (x86-64/mailbox-code.ts). A stop then takes two system calls of the
+// to, and their results return the same way (`callDetours` in processor.ts). A stop then takes two system calls of the
 // supervisor in place of five. All threads share one mailbox, because only one of them runs at a time.
+
+import {getWord, setWord} from './abi.ts';
+import {type Attachment, DATA, MAILBOX, MAILBOX_STATE, TIMEOUT} from './call-memory.ts';
 import type {NativeMemory} from './native.ts';
+import {REG} from './registers.ts';
 import type {MemoryCopies, Tracee} from './tracee.ts';
-import {getWord, setWord} from './x86-64/abi.ts';
-import {type Attachment, DATA, MAILBOX, MAILBOX_STATE, TIMEOUT} from './x86-64/call-memory.ts';
-import {REG} from './x86-64/registers.ts';
 
 /** What a call writes into the process, as 32-bit words. */
 export interface Reply {

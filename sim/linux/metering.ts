@@ -3,8 +3,8 @@ import type {Meter} from '../meter.ts';
 import {OnDisk} from './files.ts';
 import {GoHeap} from './go-heap.ts';
 import {tableOf} from './go-table.ts';
+import {NR} from './processors.ts';
 import type {Supervision} from './supervision.ts';
-import {NR} from './x86-64/abi.ts';
 
 /** A collection empties pools and caches, so it happens only on request. */
 export const meteredEnvironment = ({

@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
 import {World} from '../world.ts';
+import {E} from './abi.ts';
 import {UdpSocket} from './name-server.ts';
-import {E} from './x86-64/abi.ts';
 
 const NO_SUCH_NAME = 3;
 

@@ -1,9 +1,9 @@
 // sim/linux/name-server.ts: DNS for real programs. It is the only thing that a UDP socket can reach, and it answers at
 // once, from the names of the virtual network. It has only A records. RFC 1035.
 import {type HostNames, NAME_SERVER} from '../host-names.ts';
+import {E} from './abi.ts';
 import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
 import type {SocketAddress} from './socket.ts';
-import {E} from './x86-64/abi.ts';
 
 /** What Go's resolver reads. */
 export const RESOLVER_FILES: Readonly<Record<string, string>> = {

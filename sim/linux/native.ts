@@ -1,7 +1,10 @@
 // sim/linux/native.ts: the only file that uses the FFI. It makes the supervisor's own system calls, starts processes, and
 // maps memory at a fixed address. The FFI is an optional dependency, so it is loaded when it is first needed.
+import {readFileSync} from 'node:fs';
 import {createRequire} from 'node:module';
-import {ARCHITECTURE, E, NR, nameOfCall} from './x86-64/abi.ts';
+import {E} from './abi.ts';
+import {STACK} from './layout.ts';
+import {HOST, NR, nameOfCall, PROCESSORS} from './processors.ts';
 
 /** This computer cannot supervise a program, or the program cannot be supervised. The message says why. */
 export class CannotSupervise extends Error {
@@ -42,12 +45,28 @@ type Libc = Readonly<Record<keyof typeof FUNCTIONS, Foreign>> & {readonly koffi:
 
 let loaded: Libc | undefined;
 
+/**
+ * `maps`: of any process, whose stack is at the end of its addresses. Some kernels for small computers have only 39 or 42
+ * bits (linux: CONFIG_ARM64_VA_BITS). Throws CannotSupervise.
+ */
+export function requireAddressBits(maps: string): void {
+  const top = Number.parseInt(/-(\w+) .*\[stack\]$/m.exec(maps)?.[1] ?? '', 16);
+  const bitsFor = (address: number): number => Math.ceil(Math.log2(address));
+  if (bitsFor(top) < bitsFor(STACK))
+    throw new CannotSupervise(
+      `the supervisor needs a kernel with addresses of ${bitsFor(STACK)} bits or more, and this one has ${bitsFor(top)}`,
+    );
+}
+
 /** Throws CannotSupervise. */
 export function loadLibc(): Libc {
   const {platform, arch} = process;
-  if (platform !== 'linux' || arch !== ARCHITECTURE.ofNode)
-    throw new CannotSupervise(`the supervisor needs Linux on ${ARCHITECTURE.name}, and this is ${platform} on ${arch}`);
+  if (platform !== 'linux' || arch !== HOST.ofNode) {
+    const known = PROCESSORS.map(({name}) => name).join(' or ');
+    throw new CannotSupervise(`the supervisor needs Linux on ${known}, and this is ${platform} on ${arch}`);
+  }
   if (loaded !== undefined) return loaded;
+  requireAddressBits(readFileSync('/proc/self/maps', 'latin1'));
   try {
     const koffi = createRequire(import.meta.url)('koffi') as Koffi;
     const library = koffi.load('libc.so.6');

@@ -1,7 +1,8 @@
 // sim/linux/netlink.ts: the lists of interfaces and of their addresses, which programs ask the kernel for. A machine has
 // `lo` and `eth0`, and no route to anywhere else. rtnetlink(7).
+
+import {AF, E, int32s} from './abi.ts';
 import {Descriptor, POLL} from './descriptor.ts';
-import {AF, E, int32s} from './x86-64/abi.ts';
 
 const MESSAGE = {DONE: 3, NEW_LINK: 16, GET_LINK: 18, NEW_ADDRESS: 20, GET_ADDRESS: 22, GET_ROUTE: 26} as const;
 const HEADER_BYTES = 16;

@@ -2,7 +2,7 @@
 // another core for each stop takes longer than the stop itself.
 
 import {HostCallError, scratch, sys} from './native.ts';
-import {NR} from './x86-64/abi.ts';
+import {NR} from './processors.ts';
 
 const MASK_BYTES = 128;
 

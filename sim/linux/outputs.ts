@@ -2,8 +2,8 @@
 // two builds are in step for as long as they make the same ones at the same times.
 
 import {type Descriptor, EventFd, Output, PipeEnd} from './descriptor.ts';
+import {NR} from './processors.ts';
 import {Socket} from './socket.ts';
-import {NR} from './x86-64/abi.ts';
 
 const ON_PATHS: ReadonlySet<number> = new Set([NR.renameat, NR.unlinkat, NR.mkdirat]);
 // biome-ignore format: a table

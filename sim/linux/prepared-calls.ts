@@ -1,16 +1,17 @@
 // sim/linux/prepared-calls.ts: a third of all system calls take no virtual time and have a result that is known before the
 // thread runs: reads of sockets, questions for the position of a file, and wake-ups of other threads. The process answers
-// them from shared memory (x86-64/answer-code.ts) and logs them. At its next stop, the supervisor executes the log.
+// them from shared memory and logs them. At its next stop, the supervisor executes the log.
 // Guarantee: nothing else happens in the world in between, so a run has the same digest as if each call had stopped.
 import {InvariantError} from '../../base/assert.ts';
+import {E, getWord, setWord} from './abi.ts';
+import {ANSWER, ANSWER_COUNT, LOG_ENTRIES, LOGGED, PREPARED, READ_BYTES} from './call-memory.ts';
 import {wakeFutex} from './calls-process.ts';
 import type {Descriptor} from './descriptor.ts';
 import {OpenFile} from './files.ts';
 import type {NativeMemory} from './native.ts';
+import {NR, nameOfCall} from './processors.ts';
 import {Socket} from './socket.ts';
 import type {CallLog, OtherThread, Supervision} from './supervision.ts';
-import {E, getWord, NR, nameOfCall, setWord} from './x86-64/abi.ts';
-import {ANSWER, ANSWER_COUNT, LOG_ENTRIES, LOGGED, PREPARED, READ_BYTES} from './x86-64/call-memory.ts';
 
 const NO_CALL = -1;
 

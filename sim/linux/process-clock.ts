@@ -1,27 +1,25 @@
-// sim/linux/process-clock.ts: the clocks of a machine as one real process sees them, through the page of sim/linux/x86-64/vdso.ts.
+// sim/linux/process-clock.ts: the clocks of a machine as one real process sees them, through clock-page.ts.
 // Each call that sends or stores something takes a microsecond, so the process can be a little ahead of its machine. All
 // else takes no time, unless it goes on for very long. In schedule 1, each call and each reading takes a microsecond.
 
 import type {Clock} from '../../base/env/env.ts';
 import type {Random} from '../../base/random.ts';
+import {getWord, setWord, words} from './abi.ts';
+import {CALL_NS, CLOCK, STEP_NS} from './clock-page.ts';
 import type {NativeMemory} from './native.ts';
-import {getWord, setWord, words} from './x86-64/abi.ts';
-import {CLOCK} from './x86-64/vdso.ts';
+import type {Counter} from './processor.ts';
 
 /** Go treats a monotonic time of zero as a broken clock. */
 const UPTIME_US = 1_000_000;
 /** How often a thread may read the clock before it is preempted. Each of these readings has then taken a microsecond. */
 const QUANTUM_READINGS = {ticking: 1_000, steady: 10_000} as const;
-const STEP_NS = 1_000;
-/** A system call that takes no time counts as ten readings. */
-export const CALL_NS = 10 * STEP_NS;
 /** How many `select` statements it may execute without a system call. */
 const QUANTUM_SELECTS = 10_000;
 
 /** The 32-bit words from CLOCK.ofMoment on. */
 const MOMENT_INTS = 8;
 
-export class ProcessClock {
+export class ProcessClock implements Counter {
   private readonly machine: Clock;
   private readonly page: NativeMemory;
   private wallOffsetUs = 0;
@@ -105,6 +103,11 @@ export class ProcessClock {
   /** The time stamp counter of a running thread. */
   ticks(): number {
     return getWord(this.page.ints, CLOCK.now);
+  }
+
+  nextTicks(): number {
+    setWord(this.page.ints, CLOCK.now, this.ticks() + STEP_NS);
+    return this.ticks();
   }
 
   /** What clock_gettime gives, in microseconds. */

@@ -1,8 +1,9 @@
 // sim/linux/seccomp.ts: the filter that decides which system calls stop a thread. Every call that is not named here
 // does, so nothing reaches the host by accident.
 
+import {E, int32s} from './abi.ts';
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
-import {ARCHITECTURE, E, int32s, NR} from './x86-64/abi.ts';
+import {HOST, NR, numbersOf} from './processors.ts';
 
 /** Code, instructions to skip if true and if false, and operand. */
 type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
@@ -14,10 +15,10 @@ const CLONE_THREAD = 0x10000;
 
 /** These change only the process itself. */
 // biome-ignore format: a table
-const HARMLESS = [
-  NR.rt_sigprocmask, NR.rt_sigaction, NR.rt_sigreturn, NR.sigaltstack, NR.madvise, NR.mprotect, NR.mremap, NR.brk,
-  NR.arch_prctl, NR.set_robust_list,
-];
+const HARMLESS = numbersOf(
+  'rt_sigprocmask', 'rt_sigaction', 'rt_sigreturn', 'sigaltstack', 'madvise', 'mprotect', 'mremap', 'brk', 'arch_prctl',
+  'set_robust_list',
+);
 
 const load = (offset: number): Instruction => [OP.LOAD, 0, 0, offset];
 const end = (action: number): Instruction => [OP.RETURN, 0, 0, action];
@@ -44,6 +45,14 @@ const STOP_AT_MAPPED_FILES: readonly Instruction[] = [
   end(ACTION.ALLOW),
 ];
 
+const STOP_WITHOUT_ADDRESS: readonly Instruction[] = [
+  load(argument(0)),
+  [OP.IF_EQUAL, 0, 3, 0],
+  load(argument(0) + 4),
+  [OP.IF_EQUAL, 0, 1, 0],
+  end(ACTION.STOP),
+];
+
 /** What etcd can do without, at no cost. */
 const SHORTCUTS: readonly Instruction[] = [
   // A poll without a timeout finds nothing. Go polls with one as soon as it has no other work.
@@ -51,14 +60,15 @@ const SHORTCUTS: readonly Instruction[] = [
   ...on(NR.setsockopt, end(ACTION.RETURN_ZERO)),
 ];
 
-export function seccompFilter(isFullMachine: boolean): Buffer {
+/** `placesMappings`: see page-size.ts. */
+export function seccompFilter(isFullMachine: boolean, placesMappings: boolean): Buffer {
   const program: readonly Instruction[] = [
     load(4),
-    [OP.IF_EQUAL, 1, 0, ARCHITECTURE.audit],
+    [OP.IF_EQUAL, 1, 0, HOST.abi.audit],
     end(ACTION.KILL),
     load(0),
     ...(isFullMachine ? [] : SHORTCUTS),
-    ...on(NR.mmap, ...when(3, OP.IF_SET, MAP_ANONYMOUS, ACTION.ALLOW)),
+    ...on(NR.mmap, ...(placesMappings ? STOP_WITHOUT_ADDRESS : []), ...when(3, OP.IF_SET, MAP_ANONYMOUS, ACTION.ALLOW)),
     ...on(NR.munmap, ...STOP_AT_MAPPED_FILES),
     // ptrace reports the new thread. A signal can restart the call, so a stop before it would not be repeatable.
     ...on(NR.clone, ...when(0, OP.IF_SET, CLONE_THREAD, ACTION.ALLOW)),

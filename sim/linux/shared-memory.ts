@@ -1,13 +1,14 @@
 // sim/linux/shared-memory.ts: one sparse file in memory that a process shares with the supervisor. It begins with the
-// clock page and the rest of x86-64/call-memory.ts. After that comes a slot for each mapping of a virtual file, with a copy
+// clock page and the rest of call-memory.ts. After that comes a slot for each mapping of a virtual file, with a copy
 // that follows the file. The process's call of mmap is redirected to that slot.
+
 import {writeSync} from 'node:fs';
 import type {FileMirror} from '../disk-content.ts';
+import {CALL_MEMORY_BYTES} from './call-memory.ts';
 import {exceeded, limitOf} from './host-limits.ts';
 import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
 import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
-import {NR, PAGE_BYTES} from './x86-64/abi.ts';
-import {CALL_MEMORY_BYTES} from './x86-64/call-memory.ts';
+import {HOST, NR} from './processors.ts';
 
 const MFD_CLOEXEC = 1;
 const PUNCH_HOLE_KEEP_SIZE = 3;
@@ -33,9 +34,10 @@ export class SharedMemory {
   private readonly slotBytes: number;
 
   constructor() {
-    const pages = Math.floor(limitOf('fileSize') / (MAPPING_SLOTS + 1) / PAGE_BYTES);
-    this.slotBytes = Math.min(MAPPING_SLOT_BYTES, pages * PAGE_BYTES);
-    this.requireRoom(PAGE_BYTES);
+    const {pageBytes} = HOST.layout;
+    const pages = Math.floor(limitOf('fileSize') / (MAPPING_SLOTS + 1) / pageBytes);
+    this.slotBytes = Math.min(MAPPING_SLOT_BYTES, pages * pageBytes);
+    this.requireRoom(pageBytes);
     this.fd = sys(NR.memfd_create, scratch('etcdsim').address, MFD_CLOEXEC);
     sys(NR.ftruncate, this.fd, this.fileOffsetOf(MAPPING_SLOTS));
     this.clockPage = mapNative(CALL_MEMORY_BYTES, this.fd);

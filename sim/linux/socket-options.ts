@@ -1,10 +1,11 @@
 // sim/linux/socket-options.ts: setsockopt and getsockopt. An option is emulated, or is a hint that changes nothing here,
 // or is reported like an unknown call. socket(7), tcp(7).
+
+import {int32s} from './abi.ts';
 import {answer, type Handlers, on, unsupported} from './call-support.ts';
 import {Descriptor} from './descriptor.ts';
 import {Socket} from './socket.ts';
 import {UnixSocket} from './unix-socket.ts';
-import {int32s} from './x86-64/abi.ts';
 
 const [IP, SOCKET, TCP] = [0, 1, 6];
 const option = (level: number, name: number): number => level * 256 + name;

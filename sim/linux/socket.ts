@@ -5,8 +5,8 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber, Task} from '../../base/env/fiber.ts';
 import {type Connection, type Frame, type Listener, NetworkError} from '../../base/env/network.ts';
 import {type HostNames, isOwnAddress} from '../host-names.ts';
+import {E} from './abi.ts';
 import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
-import {E} from './x86-64/abi.ts';
 
 export interface SocketAddress {
   readonly ip: string;

@@ -1,10 +1,10 @@
 // sim/linux/stall-places.ts: the places inside the functions of a Go program at which a goroutine can stall. Their names
 // contain no address, so they mean the same in another build.
 import type {StallTrap} from '../function-traps.ts';
+import {blocksOf} from './go-blocks.ts';
 import {GoLines} from './go-lines.ts';
+import {synchronizationsIn} from './preemption.ts';
 import type {FunctionSpec} from './supervision.ts';
-import {blocksOf} from './x86-64/go-blocks.ts';
-import {synchronizationsIn} from './x86-64/preemption.ts';
 
 export interface StallPlace {
   /** `mvcc.(*store).Compact#2` for the second operation on a lock or a channel, or `kvstore.go:210` for a line. */

@@ -1,12 +1,12 @@
 // sim/linux/thread.ts: one thread of a real process. It is stopped, except while its fiber runs: that continues it up to
 // its next system call, emulates the call, and waits on the virtual clock where the call does.
 import type {Fiber, Task, Wait} from '../../base/env/fiber.ts';
+import {E, getWord, SIG, setWord} from './abi.ts';
+import {DATA} from './call-memory.ts';
 import type {Reply} from './mailbox.ts';
+import {REG, stackOf} from './registers.ts';
 import type {Supervision, ThreadTraps} from './supervision.ts';
 import {EVENT, stopEvent, stopSignal} from './tracee.ts';
-import {E, getWord, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
-import {DATA} from './x86-64/call-memory.ts';
-import {ARGUMENT_REGS, emulateCounter, REG, stackOf} from './x86-64/registers.ts';
 
 /** In place of a result: the kernel executes the call. */
 export const NATIVE = Number.MIN_SAFE_INTEGER;
@@ -39,7 +39,7 @@ export class Thread implements Wait {
   readonly args: Arguments = [0, 0, 0, 0, 0, 0];
   /** False: it has not begun, or is stopped at a breakpoint. */
   isInCall = false;
-  private readonly regs = new Int32Array(REGS_INTS);
+  private readonly regs = new Int32Array(REG.ints);
   /** If it has posted its call to the mailbox: the address at which it continues after that call. */
   private site: number | undefined;
   private reply: Reply | undefined;
@@ -79,7 +79,7 @@ export class Thread implements Wait {
 
   /** Changes an argument of a call that the kernel is about to execute. */
   setArguments(args: Readonly<Arguments>): void {
-    for (const [index, register] of ARGUMENT_REGS.entries()) setWord(this.regs, register, args[index] ?? 0);
+    for (const [index, register] of REG.arguments.entries()) setWord(this.regs, register, args[index] ?? 0);
     this.process.tracee.setRegs(this.tid, this.regs);
   }
 
@@ -101,10 +101,8 @@ export class Thread implements Wait {
     if (this.site !== undefined) {
       mailbox?.answer(result, this.reply);
     } else if (result !== NATIVE) {
-      // The kernel skips a call with this number.
-      setWord(regs, REG.call, -1);
       setWord(regs, REG.result, result);
-      process.tracee.setRegs(tid, regs);
+      REG.skipCall(process.tracee, tid, regs);
     }
     const stop = this.runToCall();
     this.isInCall = stop === 'call';
@@ -114,7 +112,7 @@ export class Thread implements Wait {
       return mailbox.takeCall(args);
     }
     process.tracee.getRegs(tid, regs);
-    for (let index = 0; index < 6; index++) args[index] = getWord(regs, ARGUMENT_REGS[index] as number);
+    for (let index = 0; index < 6; index++) args[index] = getWord(regs, REG.arguments[index] as number);
     return getWord(regs, REG.call);
   }
 
@@ -143,7 +141,7 @@ export class Thread implements Wait {
         ticks = process.clock.ticks();
         if (++cpuSeconds > SPIN_SECONDS_MAX) throw new ThreadSpins(this.stack());
         signal = 0;
-      } else if (signal === SIG.SEGV && emulateCounter(tracee, tid, process.clock.ticks())) {
+      } else if (REG.emulateCounter(tracee, tid, signal, process.clock)) {
         signal = 0;
       } else if (signal !== 0 && !tracee.handles(signal)) {
         process.end({signal});

@@ -1,16 +1,21 @@
 // sim/linux/tracee.ts: a real process under ptrace: stopping and continuing its threads, their registers, and its
 // memory. Everything is synchronous, and must happen on the thread of Node that started the process.
+
 import {readFileSync} from 'node:fs';
+import {get64, PAGE_BYTES, SIG, setWord} from './abi.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
-import {get64, NR, PAGE_BYTES, REGS_INTS, SIG, setWord} from './x86-64/abi.ts';
+import {HOST, NR} from './processors.ts';
 
 // biome-ignore format: a table
-const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, SINGLESTEP: 9, GETREGS: 12, SETREGS: 13, SYSCALL: 24, GETEVENTMSG: 0x4201, SEIZE: 0x4206};
+const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, SINGLESTEP: 9, SYSCALL: 24, GETEVENTMSG: 0x4201, GETREGSET: 0x4204, SETREGSET: 0x4205, SEIZE: 0x4206};
 /** TRACECLONE, TRACEEXEC, TRACESECCOMP and EXITKILL. With the last one, the kernel ends the process if the supervisor dies. */
 const OPTIONS = 0x8 | 0x10 | 0x80 | 0x100000;
 /** __WALL and __WNOTHREAD: threads too, but nothing that another thread of Node has started. */
 const WAIT_FLAGS = 0x40000000 | 0x20000000;
+const NT_PRSTATUS = 1;
+const REGS_INTS = HOST.registers.ints;
 const ECHILD = 10;
+const AT_FDCWD = -100;
 const O_RDWR_CLOEXEC = 0x80002;
 
 export const EVENT = {NONE: 0, CLONE: 3, EXEC: 4, SECCOMP: 7} as const;
@@ -18,7 +23,7 @@ export const EVENT = {NONE: 0, CLONE: 3, EXEC: 4, SECCOMP: 7} as const;
 export const TRANSFER_BYTES_MAX = 4 << 20;
 
 /** Offsets in the page that holds the arguments of our own calls. */
-const AT = {status: 0, word: 8, localVector: 16, remoteVector: 32, regs: 256} as const;
+const AT = {status: 0, word: 8, localVector: 16, remoteVector: 32, regsVector: 48, regs: 256} as const;
 
 export const stopSignal = (status: number): number => (status >> 8) & 0xff;
 export const stopEvent = (status: number): number => status >> 16;
@@ -158,16 +163,21 @@ export class Tracee {
   }
 
   getRegs(tid: number, into: Int32Array = new Int32Array(REGS_INTS)): Int32Array {
-    const {control, regs} = this.buffers;
-    sys(NR.ptrace, REQUEST.GETREGS, tid, 0, control.address + AT.regs);
-    into.set(regs);
+    this.moveRegs(REQUEST.GETREGSET, tid, NT_PRSTATUS, REGS_INTS);
+    into.set(this.buffers.regs);
     return into;
   }
 
-  setRegs(tid: number, values: Int32Array): void {
-    const {control, regs} = this.buffers;
-    regs.set(values);
-    sys(NR.ptrace, REQUEST.SETREGS, tid, 0, control.address + AT.regs);
+  setRegs(tid: number, values: Int32Array, set: number = NT_PRSTATUS): void {
+    this.buffers.regs.set(values);
+    this.moveRegs(REQUEST.SETREGSET, tid, set, values.length);
+  }
+
+  private moveRegs(request: number, tid: number, set: number, count: number): void {
+    const {address, ints} = this.buffers.control;
+    setWord(ints, AT.regsVector, address + AT.regs);
+    setWord(ints, AT.regsVector + 8, count * 4);
+    sys(NR.ptrace, request, tid, set, address + AT.regsVector);
   }
 
   /** The result is valid until the next access to the memory of any process. */
@@ -224,7 +234,10 @@ export class Tracee {
     return before;
   }
 
-  /** Writes to read-only code. */
+  /**
+   * Code must be written with this or patchCode(), and be executable already. Only then does the kernel update a
+   * processor's cache of instructions (linux: copy_to_user_page), which poke() does not do.
+   */
   writeCode(address: number, code: Uint8Array): void {
     const {transfer} = this.buffers;
     for (let at = 0; at < code.length; at += TRANSFER_BYTES_MAX) {
@@ -236,7 +249,7 @@ export class Tracee {
 
   /** The file belongs to one address space, so it must not be opened before the exec. */
   private openMemory(): number {
-    this.memoryFile ??= sys(NR.open, scratch(`/proc/${this.pid}/mem`).address, O_RDWR_CLOEXEC);
+    this.memoryFile ??= sys(NR.openat, AT_FDCWD, scratch(`/proc/${this.pid}/mem`).address, O_RDWR_CLOEXEC);
     return this.memoryFile;
   }
 

@@ -3,8 +3,8 @@ import {Deadline, type Fiber, NEVER} from '../../base/env/fiber.ts';
 import {DISK_MOMENTS, type FunctionTrap, MOMENTS, type TrapAction} from '../function-traps.ts';
 import {OpenFile} from './files.ts';
 import {framesOf} from './go-table.ts';
+import {NR, nameOfCall, numbersOf} from './processors.ts';
 import type {Thread} from './thread.ts';
-import {NR, nameOfCall} from './x86-64/abi.ts';
 
 /** Unless the goroutine is in a system call, the whole process stalls with it, and Go switches goroutines afterwards. */
 export function* act({process}: Thread, name: string, {stallUs, crash}: TrapAction): Fiber<void> {
@@ -47,6 +47,6 @@ export function* trapsAtCall(thread: Thread, call: number, when: 'before' | 'aft
 }
 
 /** A thread that makes these has no goroutine to stall. */
-const IDLE_CALLS: readonly number[] = [NR.futex, NR.nanosleep, NR.epoll_wait, NR.epoll_pwait];
+const IDLE_CALLS: readonly number[] = numbersOf('futex', 'nanosleep', 'epoll_wait', 'epoll_pwait');
 
 const isForMoment = (trap: FunctionTrap): boolean => MOMENTS.some((moment) => trap.matches(moment));

@@ -1,7 +1,7 @@
 // sim/linux/unix-socket.ts: a socket of the family AF_UNIX. A machine has one process, so both ends are in it. unix(7).
 import {Fifo} from '../../base/fifo.ts';
+import {E} from './abi.ts';
 import {Descriptor, POLL, type ReadResult} from './descriptor.ts';
-import {E} from './x86-64/abi.ts';
 
 /** net.core.wmem_default */
 const BUFFER_BYTES = 212_992;

@@ -4,7 +4,6 @@ import type {GoFrame} from '../../../sim/function-traps.ts';
 import type {GoFunction} from '../../../sim/linux/go-table.ts';
 import {ownLinesOf} from '../../../sim/linux/stall-places.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
-import {decode} from '../../../sim/linux/x86-64/instructions.ts';
 
 interface SourceLine extends GoFrame {
   /** What the line calls, and whether it branches. Registers and offsets change with every edit nearby. */
@@ -15,7 +14,7 @@ interface SourceLine extends GoFrame {
 function linesIn({table}: FunctionSpec, one: GoFunction, name: string): SourceLine[] {
   const framesAt = table.sourceOf(one);
   const lines = new Map<number, {readonly frame: GoFrame; readonly parts: Set<string>}>();
-  for (const {at, kind, target = 0} of decode(table.codeOf(one)) ?? []) {
+  for (const {at, kind, target = 0} of table.instructionsOf(one) ?? []) {
     const frames = framesAt(one.address + at);
     const depth = frames.findIndex((frame) => frame.name === name);
     const frame = frames[depth];

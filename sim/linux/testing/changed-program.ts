@@ -1,7 +1,6 @@
 // sim/linux/testing/changed-program.ts: a defect in a Go program, without a compiler.
 import {readFileSync} from 'node:fs';
 import {GoTable} from '../go-table.ts';
-import {decode} from '../x86-64/instructions.ts';
 
 /** The file of a program in which a function begins with this machine code. */
 export function withCodeAt(path: string, name: string, code: readonly number[]): Buffer {
@@ -23,7 +22,7 @@ export function withoutCalls(path: string, name: string, callee: RegExp): Buffer
   const table = new GoTable(file);
   const found = table.functions.find((one) => one.name === name);
   if (found === undefined) throw new Error(`${path} has no function ${name}`);
-  const calls = (decode(table.codeOf(found)) ?? []).filter(
+  const calls = (table.instructionsOf(found) ?? []).filter(
     ({kind, target = 0}) => kind === 'call' && callee.test(table.at(found.address + target)?.name ?? ''),
   );
   if (calls.length === 0) throw new Error(`${path}: ${name} has no such call`);

@@ -1,10 +1,11 @@
 // sim/linux/x86-64/answer-code.ts: the code with which a process answers the calls of prepared-calls.ts by itself. It
 // continues at the label `done` with the result, or at `stop` with the call as it was. call-detours.ts has the registers.
-import {CALL_NS} from '../process-clock.ts';
-import {E, int32s, NR} from './abi.ts';
-import {JUMP, type Line} from './assemble.ts';
-import {ANSWER, ANSWER_COUNT, LOGGED, PREPARED, READ_BYTES} from './call-memory.ts';
-import {CLOCK} from './vdso.ts';
+import {E, int32s} from '../abi.ts';
+import type {Line} from '../assemble.ts';
+import {ANSWER, ANSWER_COUNT, LOGGED, PREPARED, READ_BYTES} from '../call-memory.ts';
+import {CALL_NS, CLOCK} from '../clock-page.ts';
+import {NR} from './abi.ts';
+import {JUMP} from './jumps.ts';
 
 const SEEK_CUR = 1;
 const FUTEX_WAKE_PRIVATE = 129;

@@ -4,18 +4,16 @@
 // That code finds the registers of a system call, and the address of call-memory.ts in r11. The kernel would overwrite
 // rcx and r11, so they are free. The others may change once the call is certain not to be made as usual, except for rdx:
 // these functions are in assembly, so their callers keep nothing in registers.
-import {type GoTable, tableOf} from '../go-table.ts';
-import {mapCode, mapMemory} from '../launch.ts';
-import {belowProgram, CALL_MEMORY} from '../layout.ts';
-import type {Tracee} from '../tracee.ts';
-import {int32s, NR, PAGE_BYTES, SYSTEM_CALL_CODE} from './abi.ts';
+import {int32s} from '../abi.ts';
+import {assemble, type Line} from '../assemble.ts';
+import {CALL_MEMORY_BYTES} from '../call-memory.ts';
+import type {Changes} from '../processor.ts';
+import type {Code, FunctionTable} from '../program.ts';
+import {NR, SYSTEM_CALL_CODE} from './abi.ts';
 import {ANSWER_CODE} from './answer-code.ts';
-import {assemble, JUMP, type Line} from './assemble.ts';
-import {CALL_MEMORY_BYTES} from './call-memory.ts';
+import {JUMP, jump} from './jumps.ts';
+import {LAYOUT} from './layout.ts';
 import {ADDRESS_CALL_MEMORY, POST_CODE} from './mailbox-code.ts';
-
-/** Pages below the program. The nearer ones belong to other changes of its code. */
-const CODE_PAGE = 16;
 
 interface Site {
   /** Of the function, in the releases of Go from 1.19 on. */
@@ -43,24 +41,17 @@ const SITES: readonly Site[] = [
   {names: ['runtime.usleep'], before: setCall(NR.nanosleep), answer: ANSWER_CODE.sleep, post: POST_CODE.sleep},
 ];
 
-interface Detours {
-  readonly page: number;
-  readonly code: Buffer;
-  /** By their addresses. */
-  readonly jumps: ReadonlyMap<number, Buffer>;
-}
+const known = new WeakMap<FunctionTable, Changes | undefined>();
 
-const known = new WeakMap<GoTable, Detours>();
-
-function addressOf(table: GoTable, {names, before}: Site): number | undefined {
+function addressOf(table: FunctionTable, {names, before}: Site): number | undefined {
   const found = names.map((name) => table.named(name)).find((one) => one !== undefined);
-  const at = found && table.codeOf(found).indexOf(Uint8Array.of(...before, ...SYSTEM_CALL_CODE));
+  const at = found && table.codeOf(found).bytes.indexOf(Uint8Array.of(...before, ...SYSTEM_CALL_CODE));
   return found === undefined || at === undefined || at < 0 ? undefined : found.address + at;
 }
 
-function detoursOf(table: GoTable): Detours {
-  const page = belowProgram(table.functions[0]?.address ?? 0) - CODE_PAGE * PAGE_BYTES;
-  const jumps = new Map<number, Buffer>();
+function detoursOf(table: FunctionTable): Changes | undefined {
+  const page = LAYOUT.near(table.functions[0]?.address ?? 0, 'callDetours');
+  const jumps: Code[] = [];
   let code: Buffer = Buffer.alloc(0);
   for (const site of SITES) {
     const address = addressOf(table, site);
@@ -75,20 +66,18 @@ function detoursOf(table: GoTable): Detours {
       ...['done', {jump: JUMP.always, to: afterCall}],
     ];
     code = Buffer.concat([code, assemble(detour, lines)]);
-    jumps.set(address, assemble(address, [{jump: JUMP.always, to: detour}]));
+    jumps.push({address, bytes: jump(address, detour)});
   }
-  return {page, code, jumps};
+  if (jumps.length === 0) return undefined;
+  return {
+    memory: [{address: LAYOUT.callMemory, length: CALL_MEMORY_BYTES, content: 'clock page'}],
+    page: {address: page, bytes: code},
+    patches: jumps,
+  };
 }
 
-/** For a process that has not begun. False: its code is not recognised, so it makes all calls as usual. */
-export function addCallDetours(tracee: Tracee, path: string): boolean {
-  const table = tableOf(path);
-  if (table === undefined) return false;
-  const detours = known.get(table) ?? detoursOf(table);
-  known.set(table, detours);
-  if (detours.jumps.size === 0) return false;
-  mapMemory(tracee, CALL_MEMORY, CALL_MEMORY_BYTES, 'clock page');
-  mapCode(tracee, detours.page, detours.code);
-  for (const [address, jump] of detours.jumps) tracee.writeCode(address, jump);
-  return true;
+/** Undefined: its code is not recognised. */
+export function callDetours(table: FunctionTable): Changes | undefined {
+  if (!known.has(table)) known.set(table, detoursOf(table));
+  return known.get(table);
 }

@@ -1,12 +1,15 @@
 // sim/linux/x86-64/counter.ts: lets Go's runtime read the clock page in place of the time stamp counter. Otherwise the
 // kernel must forbid `rdtsc`, for which it writes a control register at each switch between a member and its supervisor.
 // In a virtual machine, that is a fifth of the cost of a stop.
+import {words} from '../abi.ts';
+import {CLOCK} from '../clock-page.ts';
 import {buildSetting} from '../go-build.ts';
-import {type GoFunction, type GoTable, tableOf} from '../go-table.ts';
-import {CLOCK_PAGE} from '../layout.ts';
-import type {Tracee} from '../tracee.ts';
-import {words} from './abi.ts';
-import {CLOCK} from './vdso.ts';
+import type {Changes, StartingProgram} from '../processor.ts';
+import type {FunctionTable, GoFunction} from '../program.ts';
+import {NR} from './abi.ts';
+import {LAYOUT} from './layout.ts';
+
+const PRCTL = {SET_TSC: 26, TSC_SIGSEGV: 2} as const;
 
 /** rdtsc and rdtscp. */
 const READINGS = [Buffer.of(0x0f, 0x31), Buffer.of(0x0f, 0x01, 0xf9)];
@@ -18,14 +21,14 @@ const RETURN = [
 ];
 // biome-ignore format: one instruction per line
 const CPU_TICKS = Buffer.from([
-  0x48, 0xa1, ...words(CLOCK_PAGE + CLOCK.now), // mov  rax, [now]
+  0x48, 0xa1, ...words(LAYOUT.clockPage + CLOCK.now), // mov  rax, [now]
   ...RETURN,
 ]);
 
-const onlyReaders = new WeakMap<GoTable, GoFunction | undefined>();
+const onlyReaders = new WeakMap<FunctionTable, GoFunction | undefined>();
 
 /** Go's compiler never emits these instructions, so in its code such bytes are parts of others. */
-function mayReadElsewhere(table: GoTable, known: GoFunction): boolean {
+function mayReadElsewhere(table: FunctionTable, known: GoFunction): boolean {
   const text = table.file.section('.text');
   if (text === undefined || buildSetting(table.file.bytes, 'CGO_ENABLED') !== '0') return true;
   const code = table.file.read(text.address, text.size);
@@ -39,18 +42,20 @@ function mayReadElsewhere(table: GoTable, known: GoFunction): boolean {
   return false;
 }
 
-function onlyReaderIn(table: GoTable): GoFunction | undefined {
+function onlyReaderIn(table: FunctionTable): GoFunction | undefined {
   const reader = table.named('runtime.cputicks');
   if (reader === undefined || reader.size < CPU_TICKS.length) return undefined;
-  return table.codeOf(reader).includes(Buffer.from(RETURN)) && !mayReadElsewhere(table, reader) ? reader : undefined;
+  return table.codeOf(reader).bytes.includes(Buffer.from(RETURN)) && !mayReadElsewhere(table, reader)
+    ? reader
+    : undefined;
 }
 
-/** For a process that has not begun. False: it may have other code that reads the counter, which must be trapped. */
-export function replaceCounter(tracee: Tracee, path: string): boolean {
-  const table = tableOf(path);
-  if (table === undefined) return false;
-  if (!onlyReaders.has(table)) onlyReaders.set(table, onlyReaderIn(table));
-  const reader = onlyReaders.get(table);
-  if (reader !== undefined) tracee.writeCode(reader.address, CPU_TICKS);
-  return reader !== undefined;
+/** Old releases of Go seed their random numbers with the counter. If other code may read it too, it is trapped. */
+export function hideCounter(program: StartingProgram): Changes {
+  const table = program.isSteady ? program.table() : undefined;
+  if (table !== undefined && !onlyReaders.has(table)) onlyReaders.set(table, onlyReaderIn(table));
+  const reader = table && onlyReaders.get(table);
+  return reader === undefined
+    ? {calls: [[NR.prctl, PRCTL.SET_TSC, PRCTL.TSC_SIGSEGV]]}
+    : {patches: [{address: reader.address, bytes: CPU_TICKS}]};
 }

@@ -2,17 +2,9 @@
 // Most functions begin with a check of the stack. If that fails, they save their arguments, call the runtime, and begin
 // again. At that call the runtime knows every pointer of the goroutine. So the supervisor takes that branch, and calls
 // entersyscallblock and exitsyscall in place of morestack: to Go, the goroutine is in a slow system call.
-import type {GoFunction, GoTable} from '../go-table.ts';
 
-export interface StallPoint {
-  /** Where the function saves its arguments. */
-  readonly branch: number;
-  /** The call of morestack after that, and the instruction that follows it. */
-  readonly call: number;
-  readonly afterCall: number;
-  readonly enterSyscall: number;
-  readonly exitSyscall: number;
-}
+import type {StallPoint} from '../processor.ts';
+import type {FunctionTable, GoFunction} from '../program.ts';
 
 /** `CMP reg, 16(g)` and a short or a near JBE, in hex with a space after each byte. */
 const STACK_CHECK = /3b (?:41|61|66) 10 (?:(76) .. |0f 86 (?:.. ){4})/;
@@ -21,10 +13,10 @@ const CALL = 0xe8;
 const CALL_BYTES = 5;
 
 /** Undefined: the function has no such check, or is a closure, whose context the runtime would not keep. */
-export function stallPointOf(table: GoTable, one: GoFunction): StallPoint | undefined {
+export function stallPointOf(table: FunctionTable, one: GoFunction): StallPoint | undefined {
   const enterSyscall = table.named('runtime.entersyscallblock')?.address;
   const exitSyscall = table.named('runtime.exitsyscall')?.address;
-  const code = table.codeOf(one);
+  const code = table.codeOf(one).bytes;
   const check = STACK_CHECK.exec(code.toString('hex', 0, PROLOGUE_BYTES_MAX).replace(/../g, '$& '));
   if (enterSyscall === undefined || exitSyscall === undefined || check === null) return undefined;
   const end = (check.index + check[0].length) / 3;

@@ -1,12 +1,10 @@
 // sim/linux/x86-64/instructions.ts: the length, the kind and the parts of the instructions that Go's compiler emits.
 // Functions in assembly may use others.
+import type {Instruction} from '../processor.ts';
+import type {Code} from '../program.ts';
 
-export interface Instruction {
-  /** Offsets in the code. */
-  readonly at: number;
-  readonly end: number;
-  /** `leave`: a return or an indirect jump. `repeat`: it has the prefix REP. `filler`: a NOP or padding. */
-  readonly kind: 'branch' | 'jump' | 'call' | 'leave' | 'repeat' | 'filler' | 'other';
+/** The kind `repeat` is the prefix REP. */
+export interface Decoded extends Instruction {
   /** With its escape byte, as in 0x0f10. */
   readonly opcode: number;
   /** The register field of the ModRM byte, which some opcodes use to select an operation. */
@@ -16,8 +14,6 @@ export interface Instruction {
   /** What the ModRM byte names. `global`: memory, relative to the instruction pointer. */
   readonly operand?: 'register' | 'memory' | 'global' | undefined;
   readonly immediate?: number | undefined;
-  /** The offset of what a direct branch, jump or call, or a global operand, refers to. It can be outside the code. */
-  readonly target?: number | undefined;
 }
 
 // What follows each opcode. m: a ModRM operand. b, w: 1 or 2 bytes. z: 2 or 4 bytes. v: 2, 4 or 8 bytes. B, Z: an
@@ -32,7 +28,12 @@ const ESCAPED_WITHOUT_OPERAND = [0x05, 0x0b, 0x31, 0x77, 0xa2];
 const ESCAPED_WITH_BYTE = [0x3a, 0x70, 0x71, 0x72, 0x73, 0xa4, 0xac, 0xba, 0xc2, 0xc4, 0xc5, 0xc6];
 /** The prefixes of AVX and BMI, which builds with GOAMD64=v3 use. */
 const VEX = {short: 0xc5, long: 0xc4} as const;
-const FILLERS = [0x90, 0xcc, 0x0f1f];
+const FILLERS = [0x90, 0x0f1f];
+const PADDING = 0xcc;
+const LOAD = 0x8b;
+const LOCK_PREFIX = 0xf0;
+/** With an operand in memory, XCHG is atomic without the prefix. Go uses it for atomic stores. */
+const EXCHANGES = [0x86, 0x87];
 
 function formOf(opcode: number): string {
   if (opcode <= 0xff) return ONE_BYTE[opcode] ?? '?';
@@ -46,9 +47,10 @@ function kindOf(opcode: number, extension: number, hasRepeat: boolean): Instruct
   if (opcode >> 4 === 7 || opcode >> 4 === 0xf8) return 'branch';
   if (opcode === 0xe9 || opcode === 0xeb) return 'jump';
   if (opcode === 0xe8) return 'call';
+  if (opcode === 0xff && extension === 2) return 'indirect call';
   if (opcode === 0xc3 || (opcode === 0xff && extension === 4)) return 'leave';
   if (hasRepeat && opcode >> 4 === 0xa) return 'repeat';
-  return FILLERS.includes(opcode) ? 'filler' : 'other';
+  return opcode === PADDING ? 'padding' : FILLERS.includes(opcode) ? 'filler' : 'other';
 }
 
 /** For opcodes of the maps 0F38 and 0F3A, `opcode` only names the map, which decides their length. */
@@ -61,7 +63,7 @@ function opcodeAt(code: Buffer, at: number): {readonly opcode: number; readonly 
   return {opcode: first, end: at + 1};
 }
 
-function operandAt(code: Buffer, at: number): Pick<Instruction, 'operand' | 'register' | 'end'> {
+function operandAt(code: Buffer, at: number): Pick<Decoded, 'operand' | 'register' | 'end'> {
   const [mode, register] = [(code[at] ?? 0) >> 6, (code[at] ?? 0) & 7];
   if (mode === 3) return {operand: 'register', register, end: at + 1};
   if (mode === 0 && register === 5) return {operand: 'global', end: at + 5};
@@ -76,7 +78,7 @@ function immediateBytes(form: string, size: number): number {
   return form === 'v' ? size : form === 'w' ? 2 : 0;
 }
 
-function instructionAt(code: Buffer, at: number): Instruction | undefined {
+function instructionAt(code: Buffer, at: number): Decoded | undefined {
   let [start, size, hasRepeat, highRegister] = [at, 4, false, 0];
   for (; ONE_BYTE[code[start] ?? 0] === 'p'; start++) {
     const prefix = code[start] as number;
@@ -100,12 +102,15 @@ function instructionAt(code: Buffer, at: number): Instruction | undefined {
   const {operand} = parts;
   const register = parts.register === undefined ? undefined : parts.register + highRegister;
   const target = operand === 'global' ? end + code.readInt32LE(parts.end - 4) : undefined;
-  return {at, end, kind, opcode, extension, operand, register, immediate: bytes === 0 ? undefined : value, target};
+  const immediate = bytes === 0 ? undefined : value;
+  const readsGlobal = opcode === LOAD && operand === 'global';
+  const isAtomic = code[at] === LOCK_PREFIX || (EXCHANGES.includes(opcode) && operand !== 'register');
+  return {at, end, kind, opcode, extension, operand, register, immediate, target, readsGlobal, isAtomic};
 }
 
 /** Undefined: an instruction is not known, or a branch does not lead to the start of one. */
-export function decode(code: Buffer): Instruction[] | undefined {
-  const all: Instruction[] = [];
+export function decode({bytes: code}: Code): Decoded[] | undefined {
+  const all: Decoded[] = [];
   for (let at = 0; at < code.length; ) {
     const instruction = instructionAt(code, at);
     if (instruction === undefined) return undefined;

@@ -1,9 +1,11 @@
 // sim/linux/x86-64/mailbox-code.ts: the process's side of mailbox.ts. The code continues at the label `done` with the
 // result, or at `usual` with the call as it was. call-detours.ts has the registers.
-import {CALL_MEMORY} from '../layout.ts';
-import {int32s, NR, SYSTEM_CALL_CODE, words} from './abi.ts';
-import {JUMP, type Line} from './assemble.ts';
-import {type Attachment, DATA, MAILBOX, MAILBOX_STATE, TIMEOUT} from './call-memory.ts';
+import {int32s, words} from '../abi.ts';
+import type {Line} from '../assemble.ts';
+import {type Attachment, DATA, MAILBOX, MAILBOX_STATE, TIMEOUT} from '../call-memory.ts';
+import {NR, SYSTEM_CALL_CODE} from './abi.ts';
+import {JUMP} from './jumps.ts';
+import {LAYOUT} from './layout.ts';
 
 const R = {rax: 0, rcx: 1, rdx: 2, rsi: 6, rdi: 7, r8: 8, r9: 9, r10: 10, r11: 11} as const;
 const ARGUMENTS = [R.rdi, R.rsi, R.rdx, R.r10, R.r8, R.r9];
@@ -34,7 +36,7 @@ const ifCall = (call: number, to: string): Line[] => [[0x48, 0x3d, ...int32s(cal
 /** rep movsb */
 const COPY: Line = [0xf3, 0xa4];
 
-export const ADDRESS_CALL_MEMORY: Line = set(R.r11, CALL_MEMORY);
+export const ADDRESS_CALL_MEMORY: Line = set(R.r11, LAYOUT.callMemory);
 
 const storeCall: readonly Line[] = [
   store(R.rax, MAILBOX.call),

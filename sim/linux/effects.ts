@@ -1,7 +1,5 @@
-// sim/linux/x86-64/effects.ts: the instructions of a Go function whose moment another goroutine can notice, unless it has a data race.
-import type {GoFunction, GoTable} from '../go-table.ts';
-import {decode} from './instructions.ts';
-import {isAtomic} from './preemption.ts';
+// sim/linux/effects.ts: the instructions of a Go function whose moment another goroutine can notice, unless it has a data race.
+import type {GoFunction, GoTable} from './go-table.ts';
 
 export interface Effect {
   readonly address: number;
@@ -16,20 +14,16 @@ const SYNCHRONIZING =
 /** They allocate, compute, log or count. `go` and `defer` start more. */
 const PURE =
   /^(?:runtime\.(?!newproc|deferreturn)|(?:internal\/(?:runtime|bytealg)|bytes|strings|strconv|slices|sort|maps|math|errors|fmt|encoding|unicode|reflect|context|time|go\.uber\.org\/zap|github\.com\/prometheus|google\.golang\.org\/protobuf)\b(?!\.Sleep))|\/traceutil\./;
-const INDIRECT = {opcode: 0xff, call: 2} as const;
 
 const known = new WeakMap<GoFunction, readonly Effect[]>();
 
 export function effectsIn(table: GoTable, one: GoFunction): readonly Effect[] {
-  const code = table.codeOf(one);
   const effects =
     known.get(one) ??
-    (decode(code) ?? []).flatMap((instruction): Effect[] => {
-      const {at, kind, target = 0, opcode, extension} = instruction;
+    (table.instructionsOf(one) ?? []).flatMap(({at, kind, target = 0, isAtomic}): Effect[] => {
       const address = one.address + at;
-      if (isAtomic(code, instruction)) return [{address, synchronizes: true, callee: undefined}];
-      if (opcode === INDIRECT.opcode && extension === INDIRECT.call)
-        return [{address, synchronizes: false, callee: undefined}];
+      if (isAtomic === true) return [{address, synchronizes: true, callee: undefined}];
+      if (kind === 'indirect call') return [{address, synchronizes: false, callee: undefined}];
       const callee = kind === 'call' ? table.at(one.address + target) : undefined;
       const synchronizes = SYNCHRONIZING.test(callee?.fullName ?? '');
       return callee !== undefined && (synchronizes || !PURE.test(callee.fullName))

@@ -1,17 +1,9 @@
-// sim/linux/x86-64/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
-// Any change moves other functions and data, and so changes the displacements that refer to them. Those are recognised
-// without decoding instructions: each differing byte must be a part of one, and both must point to the same thing.
+// sim/linux/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
+// Any change moves other functions and data, and so changes the instructions that refer to them. Those must point to the
+// same thing in both builds.
+import type {GoFunction, GoTable} from './go-table.ts';
 
-import type {GoFunction, GoTable} from '../go-table.ts';
-import {BREAKPOINT} from './abi.ts';
-import {stepsOf} from './moved-offsets.ts';
-
-const DISPLACEMENT_BYTES = 4;
-const CALL = 0xe8;
-const JUMP = 0xe9;
-
-/** Is this the ModRM byte of an operand that is relative to the instruction pointer? */
-const isRelativeOperand = (byte: number): boolean => (byte & 0xc7) === 0x05;
+const COPY_ROUTINE = /^runtime\.duff(?:copy|zero)$/;
 
 /** One use of a variable, a constant or a type, at its address in each build. */
 interface DataUse {
@@ -21,8 +13,7 @@ interface DataUse {
 
 interface Side {
   readonly table: GoTable;
-  readonly address: number;
-  readonly code: Buffer;
+  readonly one: GoFunction;
 }
 
 /** Functions of the later build, in the order of their addresses. */
@@ -36,10 +27,9 @@ export interface ChangedFunctions {
 export function changedFunctions(before: GoTable, after: GoTable): ChangedFunctions {
   const earlier = new Map<string, GoFunction[]>();
   for (const one of before.functions) earlier.set(one.fullName, [...(earlier.get(one.fullName) ?? []), one]);
-  const sideOf = (table: GoTable, one: GoFunction): Side => ({table, address: one.address, code: table.codeOf(one)});
   const compared = after.functions.map((one) => {
     const old = earlier.get(one.fullName)?.shift();
-    return {one, old, uses: old && movedData(sideOf(before, old), sideOf(after, one))};
+    return {one, old, uses: old && movedData({table: before, one: old}, {table: after, one})};
   });
   const isUsualMove = usualMoves(compared.flatMap(({uses}) => uses ?? []));
   const changed: ChangedFunctions = {edited: [], moved: []};
@@ -54,30 +44,42 @@ export function changedFunctions(before: GoTable, after: GoTable): ChangedFuncti
 const hasSameSteps = (before: string | undefined, after: string | undefined): boolean =>
   before !== undefined && before === after;
 
-/** Undefined: the code differs in more than displacements. */
-function movedData(before: Side, after: Side): DataUse[] | undefined {
-  const length = Math.min(before.code.length, after.code.length);
-  if ([before, after].some(({code}) => code.subarray(length).some((byte) => byte !== BREAKPOINT))) return undefined;
-  const uses: DataUse[] = [];
-  for (let at = 0, firstUnexplained = 1; at < length; at++) {
-    if (before.code[at] === after.code[at]) continue;
-    let start = Math.max(firstUnexplained, at - DISPLACEMENT_BYTES + 1);
-    const last = Math.min(at, length - DISPLACEMENT_BYTES);
-    while (start <= last && !isSameReference(before, after, start, uses)) start++;
-    if (start > last) return undefined;
-    at = start + DISPLACEMENT_BYTES - 1;
-    firstUnexplained = at + 2;
-  }
-  return uses;
+/**
+ * What a function does on each of its lines. A field more or less changes the offsets in each user of the struct, the
+ * size of its frames, and the instructions that copy it. It does not change what the function computes, compares and
+ * calls, or the lines on which it does that. Undefined: it cannot be decoded.
+ */
+function stepsOf(table: GoTable, one: GoFunction): string | undefined {
+  const framesAt = table.sourceOf(one);
+  const lineAt = (offset: number): number => framesAt(one.address + offset).at(-1)?.line ?? 0;
+  return table.file.processor.code
+    .stepsOf(table.codeOf(one), (offset) => table.at(one.address + offset)?.fullName)
+    ?.flatMap(({at, text}) => (COPY_ROUTINE.test(text) ? [] : [`${lineAt(at) - lineAt(0)} ${text}`]))
+    .sort()
+    .join('\n');
 }
 
-/** Does a displacement begin here, to the same function in both builds or to data? A use of data is added to `uses`. */
-function isSameReference(before: Side, after: Side, at: number, uses: DataUse[]): boolean {
-  const opcode = after.code[at - 1] as number;
-  const isBranch = opcode === CALL || opcode === JUMP;
-  if (!isBranch && !isRelativeOperand(opcode)) return false;
-  const targetOf = ({address, code}: Side): number => address + at + DISPLACEMENT_BYTES + code.readInt32LE(at);
-  const use = {before: targetOf(before), after: targetOf(after)};
+/** Undefined: the code differs in more than references. */
+function movedData(before: Side, after: Side): DataUse[] | undefined {
+  const {differsOnlyInReferences, padding} = after.table.file.processor.code;
+  const size = Math.min(before.one.size, after.one.size);
+  const goesOn = ({table, one}: Side): boolean =>
+    table
+      .codeOf(one)
+      .bytes.subarray(size)
+      .some((byte) => byte !== padding);
+  if (goesOn(before) || goesOn(after)) return undefined;
+  const uses: DataUse[] = [];
+  const isSame = differsOnlyInReferences(
+    before.table.codeOf({...before.one, size}),
+    after.table.codeOf({...after.one, size}),
+    (was, is) => isSameTarget(before, after, {before: was, after: is}, uses),
+  );
+  return isSame ? uses : undefined;
+}
+
+/** Is it the same function in both builds, or data? A use of data is added to `uses`. */
+function isSameTarget(before: Side, after: Side, use: DataUse, uses: DataUse[]): boolean {
   if (before.table.file.offsetOf(use.before) === undefined || after.table.file.offsetOf(use.after) === undefined)
     return false;
   const [old, now] = [before.table.at(use.before), after.table.at(use.after)];

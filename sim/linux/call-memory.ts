@@ -1,4 +1,4 @@
-// sim/linux/x86-64/call-memory.ts: the layout of the memory through which a process and the supervisor exchange system
+// sim/linux/call-memory.ts: the layout of the memory through which a process and the supervisor exchange system
 // calls. It begins with the clock page, and all offsets count from there.
 import {PAGE_BYTES} from './abi.ts';
 

@@ -1,6 +1,7 @@
-// sim/linux/x86-64/go-blocks.ts: the basic blocks of a Go function, and the places in them where a breakpoint may be.
-import type {GoFunction, GoTable} from '../go-table.ts';
-import {decode, type Instruction} from './instructions.ts';
+// sim/linux/go-blocks.ts: the basic blocks of a Go function, and the places in them where a breakpoint may be.
+import type {GoFunction, GoTable} from './go-table.ts';
+import {calleeOf} from './preemption.ts';
+import type {Instruction} from './processor.ts';
 
 /**
  * The compiler adds blocks that call these. Whether they run shows the state of the runtime, and not what the source
@@ -12,7 +13,7 @@ const AFTER_RECOVERY = 'runtime.deferreturn';
 
 /** The addresses of the instructions of each block. Undefined: the function cannot be decoded. */
 export function blocksOf(table: GoTable, one: GoFunction): number[][] | undefined {
-  const instructions = decode(table.codeOf(one));
+  const instructions = table.instructionsOf(one);
   if (instructions === undefined) return undefined;
   const starts = new Set([0]);
   for (const {kind, end, target} of instructions)
@@ -20,13 +21,12 @@ export function blocksOf(table: GoTable, one: GoFunction): number[][] | undefine
   const blocks: Instruction[][] = [];
   for (const instruction of instructions) {
     if (starts.has(instruction.at)) blocks.push([]);
-    // One step over a repeated instruction makes only one of its rounds. Padding is a breakpoint itself.
-    if (instruction.kind !== 'repeat' && instruction.opcode !== 0xcc) blocks.at(-1)?.push(instruction);
+    if (instruction.kind !== 'repeat' && instruction.kind !== 'padding') blocks.at(-1)?.push(instruction);
   }
-  const calleeOf = ({kind, target = 0}: Instruction): string =>
-    kind === 'call' ? (table.at(one.address + target)?.fullName ?? '') : '';
   const isAdded = (block: readonly Instruction[]): boolean =>
-    block.map(calleeOf).some((callee, index) => ADDED_CALL.test(callee) || (index === 0 && callee === AFTER_RECOVERY));
+    block
+      .map((instruction) => calleeOf(table, one, instruction))
+      .some((callee, index) => ADDED_CALL.test(callee) || (index === 0 && callee === AFTER_RECOVERY));
   return blocks
     .filter((block, index) => index === 0 || !isAdded(block))
     .map((block) => block.map(({at}) => one.address + at));

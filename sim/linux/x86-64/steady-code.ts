@@ -1,0 +1,93 @@
+// sim/linux/x86-64/steady-code.ts: the machine code of steady-runtime.ts.
+import {int32s, words} from '../abi.ts';
+import {POINTER_NUMBERS} from '../layout.ts';
+import type {SteadyCode, SteadyPlaces} from '../processor.ts';
+import type {Code} from '../program.ts';
+import {jump} from './jumps.ts';
+
+/** What Go's generator wyrand adds to its state, and what it mixes in. */
+const INCREMENT = Buffer.from('2f64bd78641d76a0', 'hex');
+const MIXER = Buffer.from('db28b4a0d17e03e7', 'hex');
+/** `mov REGISTER, [REGISTER + offset]`, and the same as a store. */
+const MOVE_BYTES = 7;
+
+// biome-ignore format: one instruction per line
+const mix = [
+  0x48, 0xb9, ...MIXER,     // mov  rcx, mixer
+  0x48, 0x31, 0xc1,         // xor  rcx, rax
+  0x48, 0xf7, 0xe1,         // mul  rcx
+  0x48, 0x31, 0xd0,         // xor  rax, rdx
+  0xc3,                     // ret
+];
+
+// biome-ignore format: one instruction per line
+const randOfMaps = ({map}: SteadyPlaces): Buffer => Buffer.from([
+  0x48, 0xa1, ...words(map), // mov  rax, [map]
+  0xc3,                      // ret
+]);
+
+// biome-ignore format: one instruction per line
+const rand = (places: SteadyPlaces): Buffer => Buffer.from([
+  0x48, 0xb9, ...words(places.rand), // mov  rcx, rand
+  0x48, 0xb8, ...INCREMENT,          // mov  rax, increment
+  0x48, 0x03, 0x01,                  // add  rax, [rcx]
+  0x48, 0x89, 0x01,                  // mov  [rcx], rax
+  ...mix,
+]);
+
+// biome-ignore format: one instruction per line
+const hash64 = ({pointer}: SteadyPlaces): Buffer => Buffer.from([
+  0x48, 0x8b, 0x00,                      //        mov  rax, [rax]       the key; rbx is the seed
+  0x48, 0x89, 0xc1,                      //        mov  rcx, rax
+  0x48, 0xc1, 0xe9, 32,                  //        shr  rcx, 32
+  0x74, 67,                              //        jz   mix              below the heap
+  0x48, 0xc1, 0xe9, 15,                  //        shr  rcx, 15
+  0x75, 61,                              //        jnz  mix              above it
+  0x89, 0xc1,                            //        mov  ecx, eax
+  0x81, 0xe1, ...int32s(0x3fff_fff8),    //        and  ecx, 3ffffff8h
+  0x48, 0x31, 0xc8,                      //        xor  rax, rcx         the number replaces these bits
+  0xc1, 0xe9, 1,                         //        shr  ecx, 1
+  0x48, 0xba, ...words(POINTER_NUMBERS), //        mov  rdx, table
+  0x48, 0x01, 0xca,                      //        add  rdx, rcx
+  0x8b, 0x0a,                            //        mov  ecx, [rdx]
+  0x85, 0xc9,                            //        test ecx, ecx
+  0x75, 21,                              //        jnz  known
+  0x48, 0xb9, ...words(pointer),         //        mov  rcx, pointer
+  0x48, 0x83, 0x01, 2,                   //        add  qword [rcx], 2
+  0x8b, 0x09,                            //        mov  ecx, [rcx]
+  0x83, 0xc9, 1,                         //        or   ecx, 1
+  0x89, 0x0a,                            //        mov  [rdx], ecx
+  0x48, 0xc1, 0xe1, 4,                   // known: shl  rcx, 4
+  0x48, 0x31, 0xc8,                      //        xor  rax, rcx
+  0x48, 0x31, 0xd8,                      // mix:   xor  rax, rbx
+  0x48, 0xb9, ...INCREMENT,              //        mov  rcx, increment
+  0x48, 0xf7, 0xe1,                      //        mul  rcx
+  0x48, 0x31, 0xd0,                      //        xor  rax, rdx
+  ...mix,
+]);
+
+/** Only the stub in assembly, with its seed in a register (`movq xmm0, rbx`), is the one way to the hash of such a key. */
+const hashPatches = ({address, bytes}: Code, {code}: SteadyPlaces): Code[] =>
+  bytes.includes(Buffer.from('66480f6ec3', 'hex')) ? [{address, bytes: jump(address, code)}] : [];
+
+function selectPatches({address: start, bytes: code}: Code, {select}: SteadyPlaces): Code[] {
+  const load = code.indexOf(INCREMENT) - 2 - MOVE_BYTES;
+  if (load < 0) return [];
+  const store = code.indexOf(code.subarray(load + 3, load + MOVE_BYTES), load + MOVE_BYTES) - 3;
+  const isMove = (at: number, opcode: number): boolean =>
+    at > 0 && (code.readUInt8(at) & 0xfa) === 0x48 && code[at + 1] === opcode && code.readUInt8(at + 2) >> 6 === 2;
+  if (!isMove(load, 0x8b) || !isMove(store, 0x89)) return [];
+  return [load, store].map((at) => {
+    const address = start + at;
+    const fromRip = Buffer.of(code.readUInt8(at) & 0xfc, code.readUInt8(at + 1), (code.readUInt8(at + 2) & 0x38) | 5);
+    return {address, bytes: Buffer.concat([fromRip, int32s(select - address - MOVE_BYTES)])};
+  });
+}
+
+function heapPatches({address, bytes}: Code, usualShift: number, shift: number): Code[] {
+  const hex = bytes.toString('hex').replace(/../g, '$& ');
+  const at = hex.search(new RegExp(`4[89] c1 e[0-7] ${usualShift.toString(16)} `));
+  return at < 0 ? [] : [{address: address + at / 3 + 3, bytes: Buffer.of(shift)}];
+}
+
+export const STEADY_CODE: SteadyCode = {rand, randOfMaps, hash64, hashPatches, selectPatches, heapPatches};
