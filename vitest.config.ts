@@ -1,10 +1,12 @@
 // vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs *.long.test.ts: tests that take
-// many seconds, replace modules with vi.mock(), or need something from outside (base/testing/outside.ts).
+// many seconds, replace modules with vi.mock(), or need something from outside (base/testing/outside.ts). `npm run test:arm64`
+// runs *.arm64.test.ts, which start an emulated machine.
 import {existsSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 
 const LONG = '**/*.long.test.ts';
+const ARM64 = '**/*.arm64.test.ts';
 /** The copy of a mutant has no tools/. */
 const BUNDLER = fileURLToPath(new URL('tools/bundle-checkout.ts', import.meta.url));
 
@@ -24,7 +26,7 @@ export default defineConfig({
         test: {
           name: 'quick',
           include: ['**/*.test.ts'],
-          exclude: [LONG],
+          exclude: [LONG, ARM64],
           isolate: false,
           env: {ETCDSIM_TESTS: 'quick'},
         },
@@ -40,6 +42,8 @@ export default defineConfig({
           hookTimeout: 600_000,
         },
       },
+      // An emulated processor is about 30 times slower.
+      {extends: true, test: {name: 'arm64', include: [ARM64], testTimeout: 7_200_000, hookTimeout: 7_200_000}},
     ],
     maxWorkers: 2,
     setupFiles: ['base/testing/setup.ts'],

@@ -48,6 +48,9 @@ export class MissingProgram extends InputError {}
  */
 export class HostLimit extends InputError {}
 
+/** Binaries run on the virtual clock only on Linux. On a Mac, the command line adds how to get that. */
+export class NeedsLinux extends InputError {}
+
 /** A record needs a program or a case that is not here, or that this user has not named. The message has the option. */
 export class FileNotNamed extends InputError {}
 

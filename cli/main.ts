@@ -1,12 +1,17 @@
 // cli/main.ts: starts the command line (program.ts). Exit codes are in exit-code.ts. A user's mistake gets one line and exit code 2, a
 // mistake of etcdsim one line, a file with the stack trace, and exit code 4.
+
+import {resolve} from 'node:path';
+import {fileURLToPath} from 'node:url';
 import {type Command, CommanderError} from 'commander';
-import {InputError} from '../base/input-error.ts';
+import {ROOT} from '../base/host/package-root.ts';
+import {InputError, NeedsLinux} from '../base/input-error.ts';
 import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
+import {containerAdvice} from './container-command.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
 import {failureLines} from './failure.ts';
 import {asTyped} from './options/old-names.ts';
-import {withoutUserCommand} from './options/user-words.ts';
+import {userCommand, withoutUserCommand} from './options/user-words.ts';
 import {showBusy} from './output/busy.ts';
 import {makeProgram} from './program.ts';
 import {withProgramName} from './program-name.ts';
@@ -15,12 +20,19 @@ process.argv = withoutPasswords(withoutUserCommand(process.argv));
 
 let running: Command | undefined;
 
+function adviceForMac(): string {
+  const command = userCommand();
+  const args = [...process.argv.slice(2), ...(command === undefined ? [] : ['--', ...command])];
+  return containerAdvice({args, folder: process.cwd(), env: process.env, root: resolve(fileURLToPath(ROOT))});
+}
+
 /** Reports what ended the command, and sets the exit code. */
 function fail(error: unknown): void {
   if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT_INPUT;
   else if (error instanceof InputError) {
     const message = running === undefined ? error.message : asTyped(error.message, running, process.argv);
     console.error(`etcdsim: ${withProgramName(message)}`);
+    if (error instanceof NeedsLinux && process.platform === 'darwin') console.error(adviceForMac());
     process.exitCode = EXIT_INPUT;
   } else {
     for (const line of failureLines(error, process.argv.slice(1))) console.error(line);

@@ -16,6 +16,8 @@ export interface Build {
   readonly sha256: string;
   /** If `file` is in the cache: the release, archive or image that it came from, which other computers can use too. */
   readonly source?: string;
+  /** Such as x86-64 or arm64. Absent in the records of etcdsim 0.4.0 and earlier, which are all of x86-64. */
+  readonly processor?: string;
   /** What it says of itself, such as 3.8.0-alpha.0. */
   readonly version: string;
   /** Absent if its build has not recorded one. */
@@ -94,13 +96,14 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 
 /** A record is the user's input, so the value may have any form. */
 function buildIn(value: unknown): Build {
-  const {file, sha256, source, version, commit, goMinor, flags, gates, hasFailpoints} = Object(value) as Readonly<
-    Record<string, unknown>
-  >;
+  const {file, sha256, source, processor, version, commit, goMinor, flags, gates, hasFailpoints} = Object(
+    value,
+  ) as Readonly<Record<string, unknown>>;
   return {
     file: String(file),
     sha256: String(sha256),
     ...(typeof source === 'string' && {source}),
+    ...(typeof processor === 'string' && {processor}),
     version: String(version),
     ...(typeof commit === 'string' && {commit}),
     ...(typeof goMinor === 'number' && {goMinor}),

@@ -68,6 +68,10 @@ export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): stri
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
 
+/** Without it, the plan of a record that has failed by a difference from the model passes on every build. */
+export const differenceOption = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
+  optionsFor({overrides: overrides.filter((one) => choiceOf(one).kind === 'difference')});
+
 function programOptions({file, args, variables, files, replicas, keys = {}, localPorts, tls}: GoProgram): string {
   const words = [
     ...(replicas === undefined ? [] : ['--replicas', String(replicas)]),

@@ -134,6 +134,14 @@ export function findKubernetes(environment: Environment = process.env): string |
   return path && dirname(path);
 }
 
+/** The folder with the parts of the emulated arm64 machine. With 'all', it also has RELEASE/etcd for 3.4.23 and 3.7.5. */
+export function findArm64Machine(parts?: 'all', environment: Environment = process.env): string | undefined {
+  const folder = environment['ETCDSIM_ARM64_MACHINE'] ?? join(homedir(), '.cache/etcdsim-arm64');
+  const [last, option] = parts === 'all' ? ['3.7.5', ' --all'] : ['system.cpio', ''];
+  const remedy = `run .ci/install-arm64-machine${option}`;
+  return found({what: 'the emulated arm64 machine', paths: [join(folder, last)], remedy}, environment) && folder;
+}
+
 /** Can this user make network namespaces? They are never required: containers often forbid them, and no file can be added for them. */
 export function hasNamespaces(environment: Environment = process.env): boolean {
   const env = {PATH: `${environment['PATH']}:/usr/sbin:/sbin`};

@@ -14,16 +14,11 @@ import {
 } from '../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
-import {
-  type Build,
-  buildOverride,
-  buildsIn,
-  choiceOf,
-  nameOfBuild,
-  type PlanOverride,
-} from '../../history/overrides.ts';
+import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
+import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import {optionsFor, shellWord} from '../../reports/reproduce.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {differenceOption, shellWord} from '../../reports/reproduce.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
@@ -78,6 +73,8 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
 export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
   // The command itself says what is wrong with its argument.
   const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
+  const record = recordIn(text ?? '');
+  if (record !== undefined) requireSameProcessor(record, path);
   const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
   const exact = paths.filter((one) => isRecorded(sha256Of(one)));
   const files = exact.map((one) => requireGoProgram(resolve(one), `--binary ${one}`));
@@ -86,20 +83,18 @@ export async function useBinariesFor(path: string, paths: readonly string[]): Pr
   const others = Object.values(buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {});
   const other = others.find(({sha256}) => text !== undefined && !isRecorded(sha256));
   if (other === undefined) return;
-  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(text ?? '')];
+  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(record ?? {})];
   throw new InputError(
     `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
       `To try its plan on this one: run ${options.join(' ')} --seeds 1..20`,
   );
 }
 
-/** Without it, the plan of a record that has failed by a difference from the model passes on every build. */
-function differenceOption(text: string): string[] {
+function recordIn(text: string): RunRecord | undefined {
   try {
-    const {overrides = []} = decodeRunRecord(text, '');
-    return optionsFor({overrides: overrides.filter((one) => choiceOf(one).kind === 'difference')});
+    return decodeRunRecord(text, '');
   } catch (error) {
-    if (error instanceof InputError) return [];
+    if (error instanceof InputError) return undefined;
     throw error;
   }
 }

@@ -6,6 +6,7 @@ import {must} from '../../base/assert.ts';
 import {readText, requireFolder, writeText} from '../../base/host/files.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
+import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
@@ -158,6 +159,7 @@ async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds
       `${change.source}: nothing has changed since then; name the commit before your change with --base`,
     );
   if (!hasCode(change)) return {reason: 'the change touches no code of the binary'};
+  requireSupervisor('--build');
   const worktree = new Worktree(change);
   try {
     say('building the change');

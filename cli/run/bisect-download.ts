@@ -1,9 +1,11 @@
 // cli/run/bisect-download.ts: `etcdsim bisect --download`: gets the binary of each release that the cases run on or start.
+
 import {InputError} from '../../base/input-error.ts';
 import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
+import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {isCached} from '../../deployment/binaries/cache-entry.ts';
 import {MissingRelease} from '../../deployment/binaries/download-release.ts';
-import {isSupervisable, requireSupervisor} from '../../deployment/binaries/get-release.ts';
+import {isSupervisable} from '../../deployment/binaries/get-release.ts';
 import {describeReleases} from '../../library/file/release-range.ts';
 import {counted} from '../../reports/format.ts';
 import {casesToBisect, type ReleaseChoice} from '../../runs/bisect/bisect-cases.ts';

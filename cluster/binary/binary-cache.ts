@@ -1,13 +1,18 @@
 // cluster/binary/binary-cache.ts: where downloaded and unpacked binaries are kept, and which names mean a release.
 // They stay in the user's cache, so that records can be replayed later.
+
 import {existsSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releasesOf} from '../../server-core/release/released.ts';
+import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
+
+/** Computers with different processors can share a home folder, or a cache of CI. */
+const BINARIES = HOST === UNNAMED_PROCESSOR ? 'binaries' : `binaries-${HOST.name}`;
 
 export const cacheFolder = (name: string): string =>
-  resolve(join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', 'binaries', name));
+  resolve(join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'etcdsim', BINARIES, name));
 
 /** If it exists, it is complete. */
 export const releaseFolder = (release: string): string => cacheFolder(`v${release}`);

@@ -1,10 +1,13 @@
 // cluster/binary/binary-flags.ts: a command line under the names that one binary has. Plans and cases are written for
 // the tables of the model, and a binary can have renamed or dropped a flag since.
+
 import {SetupProblem} from '../../base/input-error.ts';
 import {nearestNames} from '../../base/nearest.ts';
 import type {Build} from '../../history/overrides.ts';
 import {EXPERIMENTAL, featureGatesOf, gateNamed, gateOfOldFlag} from '../../server-core/release/feature-gates.ts';
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import {HOST} from '../../sim/linux/processors.ts';
 
 type Flags = Readonly<Record<string, string>>;
 
@@ -53,4 +56,15 @@ function lackedFlag(name: string, text: string, {version, flags = [], gates = []
   return new SetupProblem(
     `etcd ${version} has no flag --${name}; ${nearest === undefined ? 'leave it out' : `the nearest is --${nearest}`}`,
   );
+}
+
+/** The first release that starts on a platform without being told to. etcdmain.checkSupportArch. */
+const SUPPORTED_SINCE: Readonly<Record<string, string>> = {arm64: '3.5.0'};
+
+/** The variables with which etcd starts on this computer. Without `release`, those for any release. */
+export function unsupportedPlatform(release?: string): Record<string, string> {
+  const since = SUPPORTED_SINCE[HOST.ofGo];
+  return since === undefined || (release !== undefined && isSince(release, since))
+    ? {}
+    : {ETCD_UNSUPPORTED_ARCH: HOST.ofGo};
 }

@@ -28,7 +28,7 @@ import type {Launch} from '../setup/deployment.ts';
 import {splitEnvironment} from '../setup/environment.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
-import {flagsOfBinary} from './binary-flags.ts';
+import {flagsOfBinary, unsupportedPlatform} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
@@ -119,7 +119,7 @@ export class BinaryProgram implements MemberProgram {
     const spec: LinuxSpec = {
       path,
       argv: ['etcd', ...args],
-      variables,
+      variables: {...unsupportedPlatform(release), ...variables},
       integers: options.goVariables,
       files,
       failpoints: build.hasFailpoints === true ? (options.failpoints ?? FAILPOINT_NAMES) : [],

@@ -5,7 +5,7 @@ import {accessSync, constants, readFileSync, statSync} from 'node:fs';
 import {delimiter} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
-import {FileNotNamed, InputError} from '../../base/input-error.ts';
+import {FileNotNamed, InputError, NeedsLinux} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
@@ -13,11 +13,13 @@ import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
 import {isBuiltWithGofail} from '../../sim/linux/gofail.ts';
 import {requireAddressSpace} from '../../sim/linux/host-limits.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
-import {CannotSupervise} from '../../sim/linux/native.ts';
+import {CannotSupervise, loadLibc} from '../../sim/linux/native.ts';
+import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
 import {ThreadSpins} from '../../sim/linux/thread.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {describeBinary} from './ask-binary.ts';
+import {unsupportedPlatform} from './binary-flags.ts';
 
 /** Further places of binaries, for records from another computer. Threads and child processes inherit it. */
 export const BINARIES_VARIABLE = 'ETCDSIM_BINARIES';
@@ -61,10 +63,22 @@ export function whyNotUsed(file: string, sha256: string): string {
   return found === sha256 ? 'is named only by the record, so etcdsim does not execute it' : 'is another file now';
 }
 
+/** Throws InputError if no binary can run on this computer, so that nothing is downloaded, unpacked or built in vain. */
+export function requireSupervisor(place: string, explain: typeof cannotRun = cannotRun): void {
+  try {
+    loadLibc();
+  } catch (error) {
+    if (!(error instanceof CannotSupervise)) throw error;
+    const refusal = explain(place, error.message);
+    throw process.platform === 'linux' ? refusal : new NeedsLinux(refusal.message);
+  }
+}
+
 const goPrograms = new Set<string | undefined>();
 
 /** Returns the path. Throws InputError: GitHub's artifacts, for example, lose the permission to execute. */
 export function requireGoProgram(file: string, place: string = file): string {
+  requireSupervisor(place);
   const bytes = goPrograms.has(sha256OfReadable(file, place)) ? undefined : readFileSync(file);
   const problem = bytes && whyNotGoProgram(bytes);
   if (!mayAccess(file, constants.X_OK))
@@ -92,8 +106,18 @@ export function rememberProgram(file: string): string {
   return sha256;
 }
 
+/** Undefined: it is for this computer's processor. */
+export const whyOtherProcessor = ({processor = UNNAMED_PROCESSOR.name, version}: Build): string | undefined =>
+  processor === HOST.name
+    ? undefined
+    : `this run was made with etcd ${version} for ${processor}, and this computer has ${HOST.name}. ` +
+      `A binary for another processor has other code and gives another run, so replay it on ${processor}`;
+
 /** The path of the file with this hash. Throws InputError: another file would give another run. */
-export function locateBuild({file, sha256, version}: Build): string {
+export function locateBuild(build: Build): string {
+  const {file, sha256, version} = build;
+  const why = whyOtherProcessor(build);
+  if (why !== undefined) throw new FileNotNamed(printable(why));
   const found = namedFileWith(sha256, file);
   if (found !== undefined) return requireGoProgram(found);
   const others = otherPlaces();
@@ -121,7 +145,7 @@ export function supervisedOutput(path: string, argv: readonly string[], variable
   const program = startLinuxProcess(world.addMachine('localhost'), 'version', {
     path,
     argv,
-    variables,
+    variables: {...unsupportedPlatform(), ...variables},
     isBrief: true,
     output: collect,
   });
@@ -149,7 +173,7 @@ export function inspectBuild(file: string, place: string, baseline?: Build): Bui
     requireAddressSpace(ADDRESS_BYTES_OF_MEMBER);
     const ask = (args: readonly string[]): string => supervisedOutput(file, ['etcd', ...args]);
     const output = ask(['--version']);
-    const own = {file, sha256, ...(isBuiltWithGofail(bytes) && {hasFailpoints: true as const})};
+    const own = {file, sha256, processor: HOST.name, ...(isBuiltWithGofail(bytes) && {hasFailpoints: true as const})};
     const said = describeBinary(output, bytes, ask);
     if (said !== undefined) {
       inspected.set(sha256, {...own, ...said});

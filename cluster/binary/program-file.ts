@@ -9,7 +9,7 @@ import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
 import type {GoProgram} from '../../history/go-program.ts';
 import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
-import {namedFileWith, rememberProgram, requireGoProgram, whyNotUsed} from './build-file.ts';
+import {namedFileWith, rememberProgram, requireGoProgram, requireSupervisor, whyNotUsed} from './build-file.ts';
 
 export interface GivenProgram {
   /** The program and its arguments. */
@@ -42,6 +42,7 @@ const isFile = (path: string): boolean => statSync(path, {throwIfNoEntry: false}
 /** Throws InputError. */
 export function inspectProgram({command, variables, files, directory}: GivenProgram): GoProgram {
   const [name = '', ...args] = command;
+  requireSupervisor(name, cannotRunProgram);
   const file = fileOf(name, directory);
   const problem = whyNotGoProgram(explained(name, 'read', () => readFileSync(file)));
   if (problem !== undefined) throw cannotRunProgram(name, problem);

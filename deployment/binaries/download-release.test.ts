@@ -75,7 +75,7 @@ const half =
 
 test.each<[string, () => unknown, RegExp]>([
   ['offline', () => vi.stubEnv('ETCDSIM_MIRROR', CLOSED), /cannot reach .*ECONNREFUSED.*name a mirror/],
-  ['no such release', () => mirror.files.clear(), /etcd 3.9.4 was not found at http.*amd64.tar.gz/],
+  ['no such release', () => mirror.files.clear(), /etcd 3.9.4 was not found at http.*linux-a\w+64.tar.gz/],
   ['no checksums', () => mirror.files.delete(SUMS), /SHA256SUMS is missing or does not list/],
   ['other checksums', () => mirror.files.set(SUMS, '<html>'), /SHA256SUMS is missing or does not list/],
   ['wrong checksum', () => mirror.files.set(ARCHIVE, 'x'), /has the SHA-256 2d71.*was published; it was discarded/],
@@ -172,12 +172,12 @@ test('403 means that a file is missing, and a release without its checksum count
 
 test('nothing is downloaded that could not run', async () => {
   const arch = Object.getOwnPropertyDescriptor(process, 'arch') ?? {};
-  if (process.platform === 'linux' && process.arch === 'x64')
+  if (process.platform === 'linux')
     await expect(getRelease('3.2.32', 'HERE', output)).rejects.toThrow('older than 3.3');
-  Object.defineProperty(process, 'arch', {value: 'arm64'});
+  Object.defineProperty(process, 'arch', {value: 's390x'});
   try {
     await expect(getRelease('3.9.4', 'HERE', output)).rejects.toThrow(
-      /needs Linux on x86-64, and this is \w+ on arm64/,
+      /needs Linux on x86-64 or arm64, and this is \w+ on s390x/,
     );
   } finally {
     Object.defineProperty(process, 'arch', arch);

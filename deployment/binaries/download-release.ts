@@ -1,5 +1,6 @@
 // deployment/binaries/download-release.ts: puts a release of etcd into the cache, from its official archive.
 // The names of the files are those of etcd's scripts/build-binary.sh and scripts/release.sh.
+
 import {createHash} from 'node:crypto';
 import {appendFileSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
@@ -8,6 +9,7 @@ import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
 import {isSince} from '../../server-core/release/release.ts';
+import {HOST} from '../../sim/linux/processors.ts';
 import {unpack} from '../files/archive.ts';
 import {formatOf} from '../files/file-format.ts';
 import {temporaryFolder} from '../files/temporary-folder.ts';
@@ -42,7 +44,7 @@ export const downloadRelease = (
 async function downloadOnce(release: string, place: string, output: DownloadOutput, silenceMs: number): Promise<void> {
   // Loading undici takes time that commands without a download should not spend.
   const server = new (await import('./release-server.ts')).ReleaseServer(place, silenceMs);
-  const name = `etcd-v${release}-linux-amd64`;
+  const name = `etcd-v${release}-linux-${HOST.ofGo}`;
   const path = `v${release}/${name}.tar.gz`;
   const url = server.urlOf(path);
   const archive = join(temporaryFolder(), `${name}.tar.gz`);

@@ -4,28 +4,15 @@ import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
+import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {OLDEST_RELEASE} from '../../cluster/binary/find-builds.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {isIncomplete} from '../../sim/linux/go-program.ts';
-import {CannotSupervise, loadLibc} from '../../sim/linux/native.ts';
 import {isCached} from './cache-entry.ts';
 import {type DownloadOutput, downloadRelease, numbersOf} from './download-release.ts';
 
 /** Can `--binary` run this release? */
 export const isSupervisable = (release: string): boolean => isSince(numbersOf(release), OLDEST_RELEASE);
-
-/** Throws InputError if no binary can run on this computer, so that nothing is downloaded or unpacked in vain. */
-export function requireSupervisor(place: string): void {
-  try {
-    loadLibc();
-  } catch (error) {
-    if (!(error instanceof CannotSupervise)) throw error;
-    throw new InputError(
-      `${place}: cannot run on the virtual clock: ${error.message}. ` +
-        'An etcd that runs on this computer can be tested in real time with --real-time RELEASE=PATH',
-    );
-  }
-}
 
 /** A full disk or a copied cache can leave a part of the file. Returns the folder. */
 function requireWhole(folder: string, place: string): string {

@@ -4,9 +4,10 @@ import {accessSync, constants, existsSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releaseNamed} from '../../cluster/binary/binary-cache.ts';
+import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {formatOf, isArchive} from '../files/file-format.ts';
 import type {DownloadOutput} from './download-release.ts';
-import {getRelease, requireSupervisor} from './get-release.ts';
+import {getRelease} from './get-release.ts';
 import {howToSave} from './image-name.ts';
 
 /** An existing path wins over a release of that name. `place` begins each message. Throws InputError. */

@@ -1,10 +1,12 @@
-// deployment/binaries/image-manifest.ts: finds the configuration and the layers of the image for linux/amd64, in an OCI
+// deployment/binaries/image-manifest.ts: finds the configuration and the layers of the image for this computer, in an OCI
 // layout or in the files that `docker save` writes.
+
 import {buffer} from 'node:stream/consumers';
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
+import {HOST} from '../../sim/linux/processors.ts';
 import type {ImageSettings} from './image-facts.ts';
 
 /** The files of a layout, in a folder or in a tar file. Undefined: there is no such file. */
@@ -55,12 +57,14 @@ interface Candidate {
   readonly layers: readonly string[];
 }
 
+const OURS = `linux/${HOST.ofGo}`;
+
 const blobOf = ({digest}: {readonly digest: string}): string => `blobs/${digest.replace(':', '/')}`;
-const isOurs = ({os, architecture}: z.infer<typeof PLATFORM>): boolean => os === 'linux' && architecture === 'amd64';
+const isOurs = ({os, architecture}: z.infer<typeof PLATFORM>): boolean => os === 'linux' && architecture === HOST.ofGo;
 const isOci = (layout: Layout): boolean => layout('oci-layout') !== undefined && layout('index.json') !== undefined;
 
 export const missingError = (place: string, name: string): InputError =>
-  new InputError(`${place}: the image lacks its file ${printable(name)}; pull it for linux/amd64, and save it again`);
+  new InputError(`${place}: the image lacks its file ${printable(name)}; pull it for ${OURS}, and save it again`);
 
 /** Other things have a manifest.json too, so its content decides. */
 export async function isImage(layout: Layout): Promise<boolean> {
@@ -100,7 +104,7 @@ async function ociCandidates(layout: Layout, others: Set<string>, place: string)
     for (const {platform} of all) if (platform) others.add(`${platform.os}/${platform.architecture}`);
     const fitting = all.filter(({platform}) => !platform || isOurs(platform));
     // Variants such as v3 need newer processors.
-    const plain = fitting.filter(({platform}) => (platform?.variant ?? 'v1') === 'v1');
+    const plain = fitting.filter(({platform}) => (platform?.variant ?? HOST.baseVariant) === HOST.baseVariant);
     for (const one of plain.length > 0 ? plain : fitting) {
       const {'io.containerd.image.name': full, 'org.opencontainers.image.ref.name': short} = one.annotations ?? {};
       if (!documents.has(blobOf(one))) documents.set(blobOf(one), tag ?? full ?? short);
@@ -114,7 +118,7 @@ async function dockerCandidates(layout: Layout, place: string): Promise<Candidat
   return all.map(({Config, RepoTags, Layers}) => ({tag: RepoTags?.[0], config: Config, layers: Layers ?? []}));
 }
 
-/** Throws InputError unless there is exactly one image for linux/amd64. */
+/** Throws InputError unless there is exactly one image for this computer. */
 export async function chooseImage(layout: Layout, place: string): Promise<Image> {
   const others = new Set<string>();
   const candidates = isOci(layout) ? await ociCandidates(layout, others, place) : await dockerCandidates(layout, place);
@@ -140,7 +144,7 @@ export async function chooseImage(layout: Layout, place: string): Promise<Image>
   others.delete('unknown/unknown');
   const only = others.size === 0 ? '' : `, only for ${printable([...others].join(', '))}`;
   throw new InputError(
-    `${place}: it contains no image for linux/amd64${only}; pull the image with --platform linux/amd64, and save it again`,
+    `${place}: it contains no image for ${OURS}${only}; pull the image with --platform ${OURS}, and save it again`,
   );
 }
 

@@ -1,6 +1,8 @@
 // deployment/binaries/image-name.ts: the name of an image, and the commands that save it. etcdsim asks no registry
 // itself, because the user's tools already have the credentials and mirrors for that.
+
 import {shellWord} from '../../reports/reproduce.ts';
+import {HOST} from '../../sim/linux/processors.ts';
 
 const NAME = /^(?:[\w.-]+:\d+\/)?[a-z\d][\w.-]*(?:\/[a-z\d][\w.-]*)*(:\w[\w.-]*)?(@sha\d+:[\da-f]+)?$/;
 /** Without a tag, only the host of a registry tells a name from a path. */
@@ -13,13 +15,13 @@ export function howToSave(text: string): string | undefined {
   if (match === null || (name === text && !match[1] && !match[2] && !REGISTRY.test(name))) return undefined;
   const word = shellWord(name);
   const save = (tool: string): string =>
-    `${tool} pull --platform linux/amd64 ${word} && ${tool} save -o etcd-image.tar ${word}`;
+    `${tool} pull --platform linux/${HOST.ofGo} ${word} && ${tool} save -o etcd-image.tar ${word}`;
   // skopeo refuses a tag together with a digest.
   const source = shellWord(`docker://${match[1] && match[2] ? name.replace(`${match[1]}@`, '@') : name}`);
   return [
     'there is no such file. If this is an image, save it with one of these commands, and give etcd-image.tar instead:',
     save('docker'),
     save('podman'),
-    `skopeo copy --override-os linux --override-arch amd64 ${source} docker-archive:etcd-image.tar`,
+    `skopeo copy --override-os linux --override-arch ${HOST.ofGo} ${source} docker-archive:etcd-image.tar`,
   ].join('\n  ');
 }

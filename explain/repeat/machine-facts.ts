@@ -42,7 +42,7 @@ export function machineFactsFor(run: Pick<RunRecord, 'overrides'>): MachineFacts
 
 function features(): string {
   const text = existsSync('/proc/cpuinfo') ? readFileSync('/proc/cpuinfo', 'latin1') : '';
-  return (/^flags\s*: (.*)/m.exec(text)?.[1] ?? '').split(' ').sort().join(' ');
+  return (/^(?:flags|Features)\s*: (.*)/m.exec(text)?.[1] ?? '').split(' ').sort().join(' ');
 }
 
 /** Undefined: the program is linked statically. Distributions patch a version, so the hash is added. */

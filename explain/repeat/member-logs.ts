@@ -1,9 +1,11 @@
 // explain/repeat/member-logs.ts: the logs of real members, as files next to the record of a failed run. A record has no
 // logs, so the run is replayed for them.
+
 import {writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {engineOf} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {UNSAVED_RECORD} from './other-processor.ts';
 import {type Observers, playRecord} from './repeat-record.ts';
 
 export type MemberLogs = Map<string, string[]>;
@@ -27,7 +29,7 @@ export function writeMemberLogs(record: RunRecord, folder: string, known?: Membe
 /** The lines of each member of a run of binaries. */
 export function memberLogsOf(record: RunRecord): MemberLogs {
   const logs: MemberLogs = new Map();
-  playRecord(record, 'the record', {log: loggingTo(logs)});
+  playRecord(record, UNSAVED_RECORD, {log: loggingTo(logs)});
   return logs;
 }
 

@@ -21,6 +21,7 @@ import {findingLike} from '../cause/failure.ts';
 import {runInputsAgain} from '../shrink/small-case.ts';
 import {codeName, isChanged, isOfThisCode, withCommit} from './code-commit.ts';
 import {machineDifferences} from './machine-facts.ts';
+import {requireSameProcessor} from './other-processor.ts';
 
 /** Limits of the search. They count work and not time, so that each machine gives the same answer. */
 const SEEDS_MAX = 200;
@@ -59,6 +60,7 @@ export interface RepeatOptions {
 export function playRecord(record: RunRecord, place: string, observers: Observers = {}): Played {
   const {seed, plant} = record;
   if (plant !== undefined) findPlant(plant);
+  requireSameProcessor(record, place);
   if (!isCasePlan(record.plan)) {
     const overrides = withoutBinaries(repeatingOverrides(record));
     const outcome = runPlan(parseRecordedPlan(record.plan, place), {...observers, seed, plant, overrides});

@@ -1,11 +1,13 @@
 // explain/repeat/run-steps.ts: what members of a recorded run sent to each other, and how their logs grew: for the page of the run. The record has
 // neither, so the run is replayed, which takes as long as the run did.
+
 import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {LogState, MemberMessage, RecordedSteps} from '../../reports/run/page-steps.ts';
 import {messageText} from '../story/words.ts';
+import {UNSAVED_RECORD} from './other-processor.ts';
 import {type Observers, playRecord} from './repeat-record.ts';
 
 /** Longer runs are not replayed for a page: this takes about a minute. */
@@ -58,7 +60,7 @@ export function recordedSteps(
 
 function replayedDigest(record: RunRecord, observers: Observers): string | FileNotNamed | undefined {
   try {
-    return playRecord(record, 'the record', observers).digest;
+    return playRecord(record, UNSAVED_RECORD, observers).digest;
   } catch (error) {
     if (error instanceof FileNotNamed) return error;
     // A record of another version can have a plan that this one does not run. Its page is then made from the record alone.

@@ -6,7 +6,7 @@ import {X86_64} from './x86-64/processor.ts';
 
 export const PROCESSORS: readonly Processor[] = [X86_64, ARM64];
 
-/** Up to 0.5.0, etcdsim knew only this one, so records and the cache did not name it. */
+/** Up to 0.4.0, etcdsim knew only this one, so records and the cache did not name it. */
 export const UNNAMED_PROCESSOR: Processor = X86_64;
 
 /** On any other computer, no program is started (native.ts). */

@@ -1,8 +1,10 @@
 // deployment/binaries/testing/images.ts: small tar files and images, written by hand.
+
 import {createHash} from 'node:crypto';
 import {buffer} from 'node:stream/consumers';
 import {gzipSync} from 'node:zlib';
 import {pack} from 'tar-stream';
+import {HOST} from '../../../sim/linux/processors.ts';
 
 /** By name: the content of a file, or a link. A name that ends with `/` is a folder. */
 export type Files = Readonly<Record<string, Buffer | string | {readonly symlink: string} | {readonly link: string}>>;
@@ -30,7 +32,7 @@ export interface TestImage {
   readonly compress?: (layer: Buffer) => Buffer;
 }
 
-const configOf = ({layers, config = {}, architecture = 'amd64'}: TestImage): string =>
+const configOf = ({layers, config = {}, architecture = HOST.ofGo}: TestImage): string =>
   JSON.stringify({os: 'linux', architecture, config, rootfs: {diff_ids: layers.map((one) => `sha256:${sha256(one)}`)}});
 
 /** What `docker save` wrote before Docker 25. A layer that occurs again is a link. */
@@ -57,7 +59,7 @@ export function ociFiles(...images: TestImage[]): Record<string, Buffer | string
     return {digest: `sha256:${sha256(content)}`};
   };
   const manifests = images.map((image) => {
-    const {layers, architecture = 'amd64', compress = gzipSync} = image;
+    const {layers, architecture = HOST.ofGo, compress = gzipSync} = image;
     const manifest = {config: blob(configOf(image)), layers: layers.map((layer) => blob(compress(layer)))};
     return {...blob(JSON.stringify(manifest)), platform: {os: 'linux', architecture}};
   });

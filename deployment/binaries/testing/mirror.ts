@@ -1,8 +1,10 @@
 // deployment/binaries/testing/mirror.ts: a server on loopback that has files as etcd's release scripts publish them.
+
 import {once} from 'node:events';
 import {createServer, type IncomingMessage, type ServerResponse} from 'node:http';
 import type {AddressInfo} from 'node:net';
 import {gzipSync} from 'node:zlib';
+import {HOST} from '../../../sim/linux/processors.ts';
 import {sha256, tarOf} from './images.ts';
 
 export type Served = Buffer | string | ((response: ServerResponse, request: IncomingMessage) => void);
@@ -17,7 +19,7 @@ export interface Mirror {
   close(): void;
 }
 
-export const archivePath = (release: string): string => `/v${release}/etcd-v${release}-linux-amd64.tar.gz`;
+export const archivePath = (release: string): string => `/v${release}/etcd-v${release}-linux-${HOST.ofGo}.tar.gz`;
 
 export async function startMirror(): Promise<Mirror> {
   const files = new Map<string, Served>();
@@ -31,7 +33,7 @@ export async function startMirror(): Promise<Mirror> {
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const publish: Mirror['publish'] = async (release, programs) => {
-    const name = `etcd-v${release}-linux-amd64`;
+    const name = `etcd-v${release}-linux-${HOST.ofGo}`;
     const all = {...programs, 'README.md': 'etcd', 'Documentation/etcd': 'not the program'};
     const entries = Object.entries(all).map(([file, content]) => [`${name}/${file}`, content]);
     const archive = gzipSync(await tarOf(Object.fromEntries(entries)), {level: 1});

@@ -1,0 +1,53 @@
+// cli/container-command.ts: the command that runs the same arguments in a Linux container, for a Mac.
+import {existsSync, statSync} from 'node:fs';
+import {dirname, join, parse, resolve, sep} from 'node:path';
+import {CODE_VERSION} from '../base/code-version.ts';
+import {shellWord} from '../reports/reproduce.ts';
+
+/** What the command depends on. */
+export interface Invocation {
+  /** The words after `etcdsim`. */
+  readonly args: readonly string[];
+  readonly folder: string;
+  readonly env: Readonly<Record<string, string | undefined>>;
+  /** Of the package, which has the Containerfile. */
+  readonly root: string;
+}
+
+const IMAGE = `etcdsim:${CODE_VERSION}`;
+/** It keeps downloaded releases, the files that the user has named, and Go's caches. */
+const HOME = 'etcdsim-home:/root';
+/** They are passed by name, so that no password is printed. */
+const VARIABLES = /^(?:ETCDSIM_(?:MIRROR|CORES|PROGRESS)|(?:HTTPS?|NO)_PROXY|PGPASSWORD|GOPROXY)$/i;
+/** A Mac's folders of these names would hide the container's. */
+const SYSTEM_FOLDER = /^\/(?:(?:bin|dev|etc|lib|proc|sbin|sys|usr)(?:\/|$)|(?:opt|root|var)?$)/;
+
+const isInside = (path: string, folder: string): boolean => `${path}${sep}`.startsWith(`${folder}${sep}`);
+
+/** The folder in which a word of the command names something, or would create it. */
+function folderOf(word: string, from: string): string[] {
+  const text = word.replace(/^[\w.-]+=/, '');
+  if (!/^(?:\/|\.\.(?:\/|$))/.test(text)) return [];
+  const path = resolve(from, text);
+  const folder = existsSync(path) && statSync(path).isDirectory() ? path : dirname(path);
+  return existsSync(folder) && folder !== parse(folder).root && !SYSTEM_FOLDER.test(folder) ? [folder] : [];
+}
+
+/** Folders keep their paths in the container, so the arguments and the paths in records stay right. */
+export function containerCommand({args, folder, env, root}: Invocation): string {
+  const named = [...new Set([folder, ...args.flatMap((word) => folderOf(word, folder))])];
+  const folders = named.filter((one) => !named.some((other) => other !== one && isInside(one, other)));
+  const build = ['docker', 'build', '-q', '-t', IMAGE, '-f', join(root, 'Containerfile'), root];
+  const run = [
+    ...['docker', 'run', '--rm', '-i', '--init', '-v', HOME],
+    ...folders.flatMap((one) => ['-v', `${one}:${one}`]),
+    ...Object.keys(env).flatMap((name) => (VARIABLES.test(name) ? ['-e', name] : [])),
+    ...['-w', folder, IMAGE, ...args],
+  ];
+  return [build, run].map((words) => words.map((word) => shellWord(word)).join(' ')).join(' && ');
+}
+
+/** What follows the refusal to run a binary. */
+export const containerAdvice = (invocation: Invocation): string =>
+  'This runs the same in a Linux container; podman takes the same arguments. Your own binaries must be built with GOOS=linux.\n' +
+  `  ${containerCommand(invocation)}`;
