@@ -46,6 +46,9 @@ test.runIf(current.size > 0)(
     const record = join('race-out', cause.small.path);
     expect((await etcdsim('replay', record)).code).toBe(1);
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
+    const again = ['healthy', '--for', '1s', '--seeds', '1..1', '--binary', 'race/etcd', '--state', 'race-state'];
+    const later = await etcdsim('campaign', ...again, '--out', 'later-out');
+    expect(later.stdout).toContain('1 earlier failure replayed: 0 pass, 1 still fails');
     const moved = readFileSync(join(cwd, record), 'utf8').replace(
       /("line": ?")[^"]+/g,
       '$1mvcc/kvstore_compaction.go:40',

@@ -109,7 +109,8 @@ function trialsOf(task: ReplayTask): Trial[] {
     const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
     const overrides = [planFileOverride(join(folder, RECORD_FILE), changed), ...job.overrides];
     return {
-      job: {...job, overrides, plan: parseRecordedPlan(changed, 'its plan')},
+      // For the scenario of the experiments, the job would make new ones and ignore the plan.
+      job: {...job, experiments: undefined, overrides, plan: parseRecordedPlan(changed, 'its plan')},
       release: [...replaced.values()].at(-1),
     };
   });
