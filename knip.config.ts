@@ -17,6 +17,7 @@ const config: KnipConfig = {
     'docs/examples/**/*.case.ts!',
     'tools/**/*.{ts,js}!',
     '**/*.test.ts',
+    'tools/arm64/testing/{guest,count-stops}.ts',
     ...WITHOUT_TESTS,
   ],
   project: ['**/*.ts!', '!*.config.ts!', ...WITHOUT_TESTS],

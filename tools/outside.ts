@@ -2,6 +2,7 @@
 // With `binaries`, only real etcd counts. It fails if something is required and missing.
 import {
   CURRENT_RELEASES,
+  findArm64Machine,
   findChromium,
   findCurrentBinaries,
   findGo,
@@ -30,6 +31,7 @@ await runTool('outside', async () => {
       ? []
       : [
           findShared('data'),
+          findArm64Machine(),
           findChromium(),
           findGo(),
           findImageTools(),

@@ -1,4 +1,5 @@
 // Archives, images and roots that are written by hand. The content of each program says which one was chosen.
+
 import {
   existsSync,
   mkdirSync,
@@ -17,6 +18,7 @@ import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
+import {HOST, PROCESSORS} from '../../sim/linux/processors.ts';
 import {pathOfBinary} from './given-binary.ts';
 import {readImageFacts} from './image-facts.ts';
 import {howToSave} from './image-name.ts';
@@ -61,6 +63,7 @@ async function programsOf(path: string): Promise<Record<string, string>> {
   return Object.fromEntries(names.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
 }
 
+const OTHER = PROCESSORS.find((one) => one !== HOST).ofGo;
 const ETCD = 'usr/local/bin/etcd';
 const BOTH = {[ETCD]: 'server', [`${ETCD}ctl`]: 'client'};
 const zstd = (zlib as unknown as {zstdCompressSync: (layer: Buffer) => Buffer}).zstdCompressSync;
@@ -70,7 +73,7 @@ const chunked = (layer: Buffer) =>
 const withBoth = () => imageOf([{[ETCD]: 'old'}, {}, BOTH]);
 
 // Elsewhere nothing is unpacked, because no binary could run.
-describe.runIf(process.platform === 'linux' && process.arch === 'x64')('on Linux', () => {
+describe.runIf(process.platform === 'linux')('on Linux', () => {
   test.each<[string, () => Promise<string>]>([
     ['docker save', async () => tarFile(dockerFiles(await withBoth()))],
     ['docker save, with gzip', async () => fileOf(gzipSync(await tarOf(dockerFiles(await withBoth()))))],
@@ -89,7 +92,7 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('on Linux
     ['zstd', async () => tarFile(ociFiles({...(await withBoth()), compress: zstd}))],
     [
       'several platforms',
-      async () => tarFile(ociFiles({...(await imageOf([{[ETCD]: 'arm'}])), architecture: 'arm64'}, await withBoth())),
+      async () => tarFile(ociFiles({...(await imageOf([{[ETCD]: 'arm'}])), architecture: OTHER}, await withBoth())),
     ],
     ['docker export', () => tarFile({...BOTH, 'etc/default/etcd': 'flags', 'manifest.json': '{}'})],
     ['a root', async () => folderOf(BOTH)],
@@ -200,8 +203,8 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('on Linux
 
   test.each<[string, () => Promise<string>]>([
     [
-      'no image for linux/amd64, only for linux/arm64;',
-      async () => tarFile(ociFiles({...(await withBoth()), architecture: 'arm64'})),
+      `no image for linux/${HOST.ofGo}, only for linux/${OTHER};`,
+      async () => tarFile(ociFiles({...(await withBoth()), architecture: OTHER})),
     ],
     ['only for linux/s390x;', async () => tarFile(dockerFiles({...(await withBoth()), architecture: 's390x'}))],
     ['contains 2 images (etcd:0, etcd:1)', async () => tarFile(dockerFiles(await withBoth(), await imageOf([BOTH])))],
@@ -234,7 +237,7 @@ describe.runIf(process.platform === 'linux' && process.arch === 'x64')('on Linux
 
 test('the name of an image gets the commands that save it; a wrong path does not', async () => {
   await expect(get('quay.io/coreos/etcd:v3.5.16')).rejects.toThrow(
-    '\n  podman pull --platform linux/amd64 quay.io/coreos/etcd:v3.5.16 && podman save -o etcd-image.tar quay.io/coreos/etcd:v3.5.16\n',
+    `\n  podman pull --platform linux/${HOST.ofGo} quay.io/coreos/etcd:v3.5.16 && podman save -o etcd-image.tar quay.io/coreos/etcd:v3.5.16\n`,
   );
   expect(howToSave('host:5000/etcd:3@sha256:ab')).toContain(' docker://host:5000/etcd@sha256:ab docker-archive:');
   const names = ['bitnami/etcd:3.5', 'etcd:3', 'registry.k8s.io/etcd', 'localhost:5000/etcd', 'docker://bitnami/etcd'];

@@ -5,11 +5,9 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
-import {World} from '../world.ts';
-import {Coverage} from './coverage.ts';
 import {changedFunctions} from './go-diff.ts';
 import {tableOf} from './go-table.ts';
-import {startLinuxProcess} from './linux-process.ts';
+import {runProgram} from './testing/run-program.ts';
 
 const go = findGo();
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-go-'));
@@ -39,31 +37,7 @@ const changedBetween = (before: string, after: string) =>
     .edited.map(({name}) => name)
     .filter((name) => !name.startsWith('main.init'));
 
-function run(path: string, {coverage, at, action, hasTable = true} = {}) {
-  const world = new World({seed: 1});
-  const machine = world.addMachine('host');
-  const seen = {output: '', stack: undefined, name: undefined, how: undefined};
-  world.onProcessEnd((_machine, _process, end) => {
-    seen.how = end.how;
-  });
-  const reached = (name, stack) => {
-    Object.assign(seen, {name, stack: stack()});
-    return action;
-  };
-  if (at !== undefined) machine.traps.arm({matches: (name) => name === at, reached});
-  const program = startLinuxProcess(machine, 'counter', {
-    path,
-    argv: ['counter'],
-    coverage,
-    functions: () => (hasTable ? {table: tableOf(path), own: ownOf(path)} : undefined),
-    output: (text) => {
-      seen.output += text;
-    },
-  });
-  world.runUntil(5_000_000, () => seen.how === undefined);
-  program.release();
-  return {...seen, digest: world.digest()};
-}
+const run = (path: string, {at, action, ...options} = {}) => runProgram({path, ...options, trap: at && {at, action}});
 
 describe.runIf(go !== undefined)('a small Go program', () => {
   let base: string;
@@ -84,25 +58,20 @@ describe.runIf(go !== undefined)('a small Go program', () => {
   });
 
   test('coverage says which changed function never ran, and does not change the run', () => {
-    const coverage = new Coverage(tableOf(changed), ownOf(changed));
-    expect(run(changed, {coverage}).digest).toBe(run(changed).digest);
-    const ran = [...coverage.ran].map(({name}) => name);
+    const {digest, ran} = run(changed, {counted: []});
+    expect(digest).toBe(run(changed).digest);
     expect(changedBetween(base, changed).filter((name) => !ran.includes(name))).toEqual(['main.release']);
   });
 
   test('the calls of chosen functions are counted, and that does not change the run either', () => {
     const thrice = build('thrice', ['if err != nil {', 'admit(nil, 0)\nadmit(nil, 0)\nif err != nil {']);
-    const counted = ['main.admit', 'main.release'].map((name) => ({
-      name,
-      addresses: [tableOf(thrice).named(name).address],
-    }));
-    const coverage = new Coverage(tableOf(thrice), ownOf(thrice), counted);
-    expect(run(thrice, {coverage}).digest).toBe(run(thrice).digest);
-    expect([...coverage.calls]).toEqual([['main.admit', 3]]);
+    const {digest, calls} = run(thrice, {counted: ['main.admit', 'main.release']});
+    expect(digest).toBe(run(thrice).digest);
+    expect(Object.entries(calls).filter(([block]) => block.endsWith('@1'))).toEqual([['main.admit@1', 3]]);
   });
 
   test('a trap that does not act does not change the run', () => {
-    expect(run(changed, {at: 'main.admit'})).toMatchObject({name: 'main.admit', digest: run(changed).digest});
+    expect(run(changed, {at: 'main.admit'})).toMatchObject({place: 'main.admit', digest: run(changed).digest});
   });
 
   test('a goroutine stalls alone, and its arguments survive a collection', () => {
@@ -122,7 +91,7 @@ describe.runIf(go !== undefined)('a small Go program', () => {
   });
 
   test('without a table, a trap acts at a system call or a reading of the clock', () => {
-    const {name, how} = run(changed, {at: 'main.admit', action: {stallUs: 0, crash: 'kill'}, hasTable: false});
-    expect([name, how]).toEqual([expect.stringMatching(/^syscall\./), 'kill']);
+    const {place, how} = run(changed, {at: 'main.admit', action: {stallUs: 0, crash: 'kill'}, hasTable: false});
+    expect([place, how]).toEqual([expect.stringMatching(/^syscall\./), 'kill']);
   });
 });

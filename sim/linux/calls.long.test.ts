@@ -6,38 +6,16 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {NEVER} from '../../base/env/fiber.ts';
 import {findGo} from '../../base/testing/outside.ts';
-import {World} from '../world.ts';
-import {startLinuxProcess} from './linux-process.ts';
+import type {SimDisk} from '../disk.ts';
+import {COMPARED_CALLS, callsRun, upToDifference} from './testing/compared-calls.ts';
+import {runProgram} from './testing/run-program.ts';
 
 const go = findGo();
 const root = mkdtempSync(join(tmpdir(), 'etcdsim-calls-'));
 const path = join(root, 'calls');
 afterAll(() => rmSync(root, {recursive: true, force: true}));
 
-function simulated(words: readonly string[], prepare = (_world: World): void => undefined) {
-  const world = new World({seed: 1});
-  const machine = world.addMachine('host');
-  machine.disk.setPermissions('/tmp', 0o777);
-  const unsupported: string[] = [];
-  let [output, hasEnded] = ['', false];
-  prepare(world);
-  const program = startLinuxProcess(machine, 'calls', {
-    path,
-    argv: ['calls', ...words],
-    isFullMachine: true,
-    guardsSelects: true,
-    unsupported: (what) => unsupported.push(what),
-    exited: () => {
-      hasEnded = true;
-    },
-    output: (text) => {
-      output += text;
-    },
-  });
-  world.runUntil(600_000_000, () => !hasEnded);
-  program.release();
-  return {lines: output.split('\n'), unsupported, machine};
-}
+const linesOf = ({output}) => output.split('\n');
 
 describe.runIf(go !== undefined)('a Go program that makes seeded calls', () => {
   beforeAll(() => {
@@ -47,27 +25,21 @@ describe.runIf(go !== undefined)('a Go program that makes seeded calls', () => {
     expect(spawnSync(go, ['build'], {cwd: root, env, encoding: 'utf8'}).stderr).toBe('');
   });
 
-  test.each(['files', 'locks', 'sockets', 'epoll', 'timers', 'machine'])(
-    'on %s prints the same as on Linux',
-    (part) => {
-      const words = [part, '1', '20'];
-      const native = spawnSync(path, words, {encoding: 'utf8', env: {...process.env, TMPDIR: root}});
-      expect([native.status, native.stderr]).toEqual([0, '']);
-      const wanted = native.stdout.split('\n');
-      const {lines, unsupported} = simulated(words);
-      // Later lines follow from the first difference.
-      const differs = wanted.findIndex((line, at) => line !== lines[at]);
-      const around = (all) => (differs < 0 ? all : all.slice(Math.max(0, differs - 25), differs + 1));
-      expect(around(lines)).toEqual(around(wanted));
-      expect(wanted.length).toBeGreaterThan(100);
-      expect(unsupported).toEqual([]);
-    },
-  );
+  test.each(COMPARED_CALLS)('on %s prints the same as on Linux', (part) => {
+    const run = callsRun(path, part);
+    const native = spawnSync(path, run.argv.slice(1), {encoding: 'utf8', env: {...process.env, TMPDIR: root}});
+    expect([native.status, native.stderr]).toEqual([0, '']);
+    const {output, unsupported} = runProgram(run);
+    const [emulated, wanted] = upToDifference(output, native.stdout);
+    expect(emulated).toEqual(wanted);
+    expect(native.stdout.split('\n').length).toBeGreaterThan(100);
+    expect(unsupported).toEqual([]);
+  });
 
   test('is told about each option that is neither emulated nor a hint', () => {
-    const {lines, unsupported} = simulated(['unknown', '1', '1']);
-    expect(lines.slice(1, -1)).toEqual(['<nil>', ...Array(5).fill('function not implemented')]);
-    expect(unsupported).toEqual([
+    const result = runProgram(callsRun(path, 'unknown', 1));
+    expect(linesOf(result).slice(1, -1)).toEqual(['<nil>', ...Array(5).fill('function not implemented')]);
+    expect(result.unsupported).toEqual([
       'the socket option 18 of level 1',
       'listening for UDP',
       'listening on an address of another machine',
@@ -77,13 +49,16 @@ describe.runIf(go !== undefined)('a Go program that makes seeded calls', () => {
   });
 
   test('has durable writes with O_SYNC and O_DSYNC', () => {
-    const {disk} = simulated(['sync', '1', '1']).machine;
+    let disk: SimDisk;
+    runProgram(callsRun(path, 'sync', 1), (_world, machine) => {
+      disk = machine.disk;
+    });
     const durable = (name) => Buffer.from(disk.durable(name, 0, 4)).toString();
     expect(['/sync', '/dsync', '/plain'].map((name) => durable(name) === 'data')).toEqual([true, true, false]);
   });
 
   test.each(['partition', 'power cut'])('ends a connection after TCP_USER_TIMEOUT in a %s', (fault) => {
-    const {lines} = simulated(['timeout', '1', '1'], (world) => {
+    const result = runProgram(callsRun(path, 'timeout', 1), (world) => {
       const peer = world.addMachine('peer');
       peer.start('peer', function* (env) {
         env.network.listen(80);
@@ -92,6 +67,6 @@ describe.runIf(go !== undefined)('a Go program that makes seeded calls', () => {
       const fire = () => (fault === 'partition' ? world.network.cut([['host', 'peer']]) : peer.powerOff());
       world.kernel.at(1_000_000, {traceId: world.kernel.nextTraceId(), fire}, 0);
     });
-    expect(lines[1]).toBe('true 3s');
+    expect(linesOf(result)[1]).toBe('true 3s');
   });
 });

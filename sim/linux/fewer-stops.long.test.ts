@@ -5,8 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
-import {World} from '../world.ts';
-import {startLinuxProcess} from './linux-process.ts';
+import {runProgram} from './testing/run-program.ts';
 
 const go = findGo();
 const root = mkdtempSync(join(tmpdir(), 'etcdsim-stops-'));
@@ -22,26 +21,8 @@ function build(files: Readonly<Record<string, string>>): string {
 }
 
 /** With `guardsSelects`, every call stops, and is read from the registers. */
-function run(path: string, seed: number, guardsSelects = false, savesWakeUps = false) {
-  const world = new World({seed});
-  let [output, hasEnded, stopCount] = ['', false, 0];
-  world.onProcessEnd(() => {
-    hasEnded = true;
-  });
-  const program = startLinuxProcess(world.addMachine('host'), 'program', {
-    path,
-    argv: ['program'],
-    guardsSelects,
-    savesWakeUps,
-    beforeRun: () => stopCount++,
-    output: (text) => {
-      output += text;
-    },
-  });
-  world.runUntil(60_000_000, () => !hasEnded);
-  program.release();
-  return {output, digest: world.kernel.digest.hex(), stopCount};
-}
+const run = (path: string, seed: number, guardsSelects = false, savesWakeUps = false) =>
+  runProgram({path, seed, guardsSelects, savesWakeUps});
 
 describe.runIf(go !== undefined)('a small Go program', () => {
   test('the calls that it answers by itself or posts to the mailbox give the same run', () => {

@@ -51,8 +51,8 @@ let loaded: Libc | undefined;
  */
 export function requireAddressBits(maps: string): void {
   const top = Number.parseInt(/-(\w+) .*\[stack\]$/m.exec(maps)?.[1] ?? '', 16);
-  const bitsFor = (address: number): number => Math.ceil(Math.log2(address));
-  if (bitsFor(top) < bitsFor(STACK))
+  const bitsFor = (address: number): number => (address - 1).toString(2).length;
+  if (top > 0 && bitsFor(top) < bitsFor(STACK))
     throw new CannotSupervise(
       `the supervisor needs a kernel with addresses of ${bitsFor(STACK)} bits or more, and this one has ${bitsFor(top)}`,
     );

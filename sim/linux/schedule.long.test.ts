@@ -5,8 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
-import {World} from '../world.ts';
-import {startLinuxProcess} from './linux-process.ts';
+import {runProgram} from './testing/run-program.ts';
 
 const go = findGo();
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-schedule-'));
@@ -21,22 +20,8 @@ function build(name: string, added: string): string {
   return join(folder, name);
 }
 
-function choicesOf(path: string, options, prepare = (_world: World) => undefined): string[] {
-  const world = new World(options);
-  let [output, hasEnded] = ['', false];
-  world.onProcessEnd(() => {
-    hasEnded = true;
-  });
-  prepare(world);
-  const program = startLinuxProcess(world.addMachine('host'), 'choices', {
-    path,
-    argv: ['choices'],
-    output: (text) => {
-      output += text;
-    },
-  });
-  world.runUntil(5_000_000, () => !hasEnded);
-  program.release();
+function choicesOf(path: string, options, prepare = undefined): string[] {
+  const {output} = runProgram({path, ...options}, prepare);
   const lines = output.split('\n').filter((line) => line.startsWith('chose'));
   expect(lines, output).toHaveLength(10);
   return lines;

@@ -5,9 +5,8 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {findGo} from '../../base/testing/outside.ts';
-import {World} from '../world.ts';
 import {MAPPINGS_BASE} from './layout.ts';
-import {startLinuxProcess} from './linux-process.ts';
+import {runProgram} from './testing/run-program.ts';
 
 const go = findGo();
 const SOURCE = `package main
@@ -32,19 +31,6 @@ test.runIf(go !== undefined)('a file is mapped elsewhere if the program has memo
   writeFileSync(join(folder, 'main.go'), SOURCE);
   const env = {...process.env, CGO_ENABLED: '0', GOFLAGS: ''};
   expect(spawnSync(go, ['build', '-o', 'maps', 'main.go'], {cwd: folder, env, encoding: 'utf8'}).stderr).toBe('');
-  const world = new World({seed: 1});
-  let [output, hasEnded] = ['', false];
-  world.onProcessEnd(() => {
-    hasEnded = true;
-  });
-  const program = startLinuxProcess(world.addMachine('host'), 'maps', {
-    path: join(folder, 'maps'),
-    argv: ['maps'],
-    output: (text) => {
-      output += text;
-    },
-  });
-  world.runUntil(5_000_000, () => !hasEnded);
-  program.release();
+  const {output} = runProgram({path: join(folder, 'maps')});
   expect(output).toBe(`${MAPPINGS_BASE + 2 ** 20} 7 file <nil>\n`);
 });

@@ -15,6 +15,7 @@ import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {addRun, cpuSeconds, noRuns, type Total} from './against-real.ts';
 import type {Figure} from './figure.ts';
 import {faultyPlan, idlePlan} from './plans.ts';
+import {stopsOf} from './stops.ts';
 
 const MEMBERS = ['m1', 'm2', 'm3'];
 const IDLE_SECONDS = 120;
@@ -133,6 +134,7 @@ export async function binaryBenches(path: string, quick: boolean): Promise<Figur
   return [
     ...ratios,
     await costOfObservers(engine, on(faultyPlan(), release), quick ? 2 : 8),
+    {name: 'stops of a run', value: stopsOf(path), unit: '', better: 'lower'},
     {name: 'start of 3 members', value: start, unit: 'CPU s', goal: 0.6, better: 'lower'},
     {name: 'idle, 3 members', value: idle, unit: '× real time', goal: 60, better: 'higher'},
     ...resources(engine, release, quick ? 20 : 1_000),

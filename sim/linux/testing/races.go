@@ -49,7 +49,9 @@ func main() {
 		close(done)
 	}()
 	name := fmt.Sprint("n", 1)
-	fmt.Println("descended", descend(100, &name))
+	depth := make(chan int)
+	go func() { depth <- descend(100, &name) }()
+	fmt.Println("descended", <-depth)
 	count([]string{fmt.Sprint("a", 1), fmt.Sprint("b", 2), name})
 	await(done)
 }

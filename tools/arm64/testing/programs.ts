@@ -21,6 +21,12 @@ export function buildProgram(go: string, folder: string, name: string, source: s
   });
 }
 
+/** Bundles a program of this folder into one file, which Node loads much sooner. */
+export async function writeGuest(name: string, path: string): Promise<void> {
+  const {code} = await bundle({guest: join(import.meta.dirname, name)});
+  writeFileSync(path, `${code}\nexports.guest();\n`);
+}
+
 export interface Programs {
   /** Their paths begin with `programs/`. */
   readonly runs: Readonly<Record<string, ProgramRun>>;
@@ -37,8 +43,7 @@ export async function runPrograms(
 ): Promise<{readonly out: string; readonly results: Record<string, ProgramResult>}> {
   const out = join(folder, machine.kernel);
   const [guest, list] = [`${out}.cjs`, `${out}.json`];
-  const {code} = await bundle({guest: join(import.meta.dirname, 'guest.ts')});
-  writeFileSync(guest, `${code}\nexports.guest();\n`);
+  await writeGuest('guest.ts', guest);
   writeFileSync(list, JSON.stringify(runs));
   const files = {'guest.cjs': guest, 'runs.json': list, programs: join(folder, 'programs')};
   await runInMachine(parts, machine, {files, script: `${script}\nnode guest.cjs`, out});
