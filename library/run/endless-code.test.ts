@@ -51,9 +51,6 @@ test('a long event of the simulation is not stopped', () => {
   expect(run(event, 'main')).toEqual({status: 0, stderr: ''});
 });
 
-test.runIf(process.platform === 'linux' && process.arch === 'x64')(
-  'the process also ends with the supervisor loaded',
-  () => {
-    expect(run(`(await import('${NATIVE}')).scratch(); while (true) {}`, 'main').status).toBe(2);
-  },
-);
+test.runIf(process.platform === 'linux')('the process also ends with the supervisor loaded', () => {
+  expect(run(`(await import('${NATIVE}')).scratch(); while (true) {}`, 'main').status).toBe(2);
+});

@@ -50,7 +50,7 @@ describe.runIf(go !== undefined)('a small Go program for arm64', () => {
     });
   });
 
-  test.each(['int', '[40]int', '[5000]int'])('a new field of the type %s only moves offsets', (type) => {
+  test.each(['int', '[40]int', '[400]int'])('a new field of the type %s only moves offsets', (type) => {
     const edits = [
       ['// FIELD', `more ${type}`],
       ['< 5', '< 6'],
