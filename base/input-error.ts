@@ -48,10 +48,10 @@ export class MissingProgram extends InputError {}
  */
 export class HostLimit extends InputError {}
 
-/** Binaries run on the virtual clock only on Linux. On a Mac, the command line adds how to get that. */
-export class NeedsLinux extends InputError {}
+/** How the refusal on another system begins. A class would not survive the way from a case or a thread to the command line. */
+export const NEEDS_LINUX = 'the supervisor needs Linux on';
 
-/** A record needs a program or a case that is not here, or that this user has not named. The message has the option. */
+/** A record needs a program or a case that is not here, cannot run here, or that this user has not named. The message has the solution. */
 export class FileNotNamed extends InputError {}
 
 /** The binaries are there, but a tool next to them is missing, or they reject a flag. */

@@ -1,6 +1,6 @@
 // On a Mac, whatever needs a binary prints one command for a container. No container engine is tried.
 import {execFileSync, spawnSync} from 'node:child_process';
-import {existsSync, mkdirSync, rmSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdirSync, rmSync, symlinkSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {containerCommand} from './container-command.ts';
@@ -41,14 +41,40 @@ test('each folder that the arguments name is mounted once at its own path, and w
   expect(command).not.toContain('secret');
 });
 
+const mountsOf = (folder: string, ...args: string[]) =>
+  valuesOf(callsOf(containerCommand({args, folder, env: {}, root}))[1], '-v')
+    .slice(1)
+    .map((mount) => mount.split(':')[0]);
+
+test('so are those of a list, of a link, and of an output whose parents are missing', () => {
+  symlinkSync(join(builds, 'etcd'), join(work, 'link'));
+  for (const word of ['inner,../builds', 'link', '../builds/new/deep/report.xml'])
+    expect(mountsOf(work, 'run', word)).toEqual([work, builds]);
+});
+
+test('a pull request gets its whole repository', () => {
+  execFileSync('git', ['init', '-q'], {cwd: work});
+  expect(mountsOf(join(work, 'inner'), 'pull-request', '--build', 'make')).toEqual([work]);
+});
+
+writeFileSync(
+  join(work, 'own.case.ts'),
+  "import {defineCase} from 'etcdsim';\nexport default defineCase('own', {binary: '3.7.5'}, ({client}) => client.put('a', 'b'));\n",
+);
+
 function onPlatform(platform: string, args: string[]) {
   const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', {value: '${platform}'})`;
   const program = join(import.meta.dirname, '../bin/etcdsim.js');
-  return spawnSync(process.execPath, ['--import', pretend, program, ...args], {cwd: work, encoding: 'utf8'});
+  return spawnSync(process.execPath, ['--import', pretend, program, ...args], {
+    cwd: work,
+    encoding: 'utf8',
+    env: {...process.env, XDG_CACHE_HOME: root},
+  });
 }
 
 test.each([
   [['run', 'healthy', '--binary', '3.7.5']],
+  [['run', 'own.case.ts']],
   [['run', 'healthy', '--binary', '../builds/etcd', '--', './program', '--help']],
 ])('on macOS, %j is refused with that command', (args) => {
   const {status, stderr} = onPlatform('darwin', args);

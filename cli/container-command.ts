@@ -1,6 +1,7 @@
 // cli/container-command.ts: the command that runs the same arguments in a Linux container, for a Mac.
-import {existsSync, statSync} from 'node:fs';
-import {dirname, join, parse, resolve, sep} from 'node:path';
+import {spawnSync} from 'node:child_process';
+import {existsSync, realpathSync, statSync} from 'node:fs';
+import {dirname, join, resolve, sep} from 'node:path';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {shellWord} from '../reports/reproduce.ts';
 
@@ -24,18 +25,37 @@ const SYSTEM_FOLDER = /^\/(?:(?:bin|dev|etc|lib|proc|sbin|sys|usr)(?:\/|$)|(?:op
 
 const isInside = (path: string, folder: string): boolean => `${path}${sep}`.startsWith(`${folder}${sep}`);
 
-/** The folder in which a word of the command names something, or would create it. */
-function folderOf(word: string, from: string): string[] {
+/** The nearest folder that exists, because an output may be created with its parents. */
+const folderOf = (path: string): string =>
+  existsSync(path) && statSync(path).isDirectory() ? path : folderOf(dirname(path));
+
+/** What a word may name: as a value, in a list with commas, and through a link. */
+function pathsIn(word: string, from: string): string[] {
   const text = word.replace(/^[\w.-]+=/, '');
-  if (!/^(?:\/|\.\.(?:\/|$))/.test(text)) return [];
-  const path = resolve(from, text);
-  const folder = existsSync(path) && statSync(path).isDirectory() ? path : dirname(path);
-  return existsSync(folder) && folder !== parse(folder).root && !SYSTEM_FOLDER.test(folder) ? [folder] : [];
+  const paths = [text, ...text.split(',')].map((part) => resolve(from, part));
+  return paths.flatMap((path) => (existsSync(path) ? [path, realpathSync(path)] : [path]));
+}
+
+/** A command can run in a subfolder or a worktree, and git needs the whole repository. */
+function repositoryOf({args, folder}: Invocation): string[] {
+  if (args[0] !== 'pull-request' && !args.some((word) => word.startsWith('--git-range'))) return [];
+  const {status, stdout} = spawnSync('git', ['rev-parse', '--show-toplevel', '--git-common-dir'], {
+    cwd: folder,
+    encoding: 'utf8',
+  });
+  return status === 0
+    ? stdout
+        .trim()
+        .split('\n')
+        .map((path) => resolve(folder, path))
+    : [];
 }
 
 /** Folders keep their paths in the container, so the arguments and the paths in records stay right. */
-export function containerCommand({args, folder, env, root}: Invocation): string {
-  const named = [...new Set([folder, ...args.flatMap((word) => folderOf(word, folder))])];
+export function containerCommand(invocation: Invocation): string {
+  const {args, folder, env, root} = invocation;
+  const paths = [...args.flatMap((word) => pathsIn(word, folder)), ...repositoryOf(invocation)];
+  const named = [...new Set([folder, ...paths.map(folderOf).filter((one) => !SYSTEM_FOLDER.test(one))])];
   const folders = named.filter((one) => !named.some((other) => other !== one && isInside(one, other)));
   const build = ['docker', 'build', '-q', '-t', IMAGE, '-f', join(root, 'Containerfile'), root];
   const run = [

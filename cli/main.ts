@@ -5,7 +5,7 @@ import {resolve} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {type Command, CommanderError} from 'commander';
 import {ROOT} from '../base/host/package-root.ts';
-import {InputError, NeedsLinux} from '../base/input-error.ts';
+import {InputError, NEEDS_LINUX} from '../base/input-error.ts';
 import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
 import {containerAdvice} from './container-command.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
@@ -32,7 +32,7 @@ function fail(error: unknown): void {
   else if (error instanceof InputError) {
     const message = running === undefined ? error.message : asTyped(error.message, running, process.argv);
     console.error(`etcdsim: ${withProgramName(message)}`);
-    if (error instanceof NeedsLinux && process.platform === 'darwin') console.error(adviceForMac());
+    if (process.platform === 'darwin' && message.includes(NEEDS_LINUX)) console.error(adviceForMac());
     process.exitCode = EXIT_INPUT;
   } else {
     for (const line of failureLines(error, process.argv.slice(1))) console.error(line);

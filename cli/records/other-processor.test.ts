@@ -1,6 +1,6 @@
 // The record of a binary for another processor opens, says why it cannot replay, and offers what can be tried.
 import {writeFileSync} from 'node:fs';
-import {expect, test} from 'vitest';
+import {expect, onTestFinished, test} from 'vitest';
 import {HOST, PROCESSORS, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
 import {etcdsim, jsonIn, unpackStored} from '../testing/stored.ts';
 
@@ -35,6 +35,23 @@ test.each([
   const {path, page} = fromThere(name);
   expect(await etcdsim('replay', path)).toMatchObject({status: 2, stderr: expect.stringMatching(offer)});
   expect(await etcdsim('report', path, '--out', page)).toMatchObject({status: 0, stderr: expect.stringContaining(WHY)});
+});
+
+test('its program is not taken for one of this computer', async () => {
+  const {path} = fromThere('program-run');
+  const {status, stderr} = await etcdsim('run', path, '--seeds', '1..2');
+  expect([status, stderr]).toEqual([2, expect.stringContaining('-- PROGRAM')]);
+});
+
+test('on a system without the supervisor, a record of this processor still has a page', async () => {
+  const {path, page} = fromThere('binary-failing-run', {processor: HOST.name});
+  const platform = Object.getOwnPropertyDescriptor(process, 'platform');
+  Object.defineProperty(process, 'platform', {value: 'darwin'});
+  onTestFinished(() => void Object.defineProperty(process, 'platform', platform));
+  expect(await etcdsim('report', path, '--out', page)).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('needs Linux'),
+  });
 });
 
 test('its history is still checked', async () => {

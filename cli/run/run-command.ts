@@ -7,6 +7,7 @@ import {requireFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {requireEmpty} from '../../deployment/files/data-dir-files.ts';
+import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
 import {engineOf, MODEL, repeatingOverrides} from '../../history/engine.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {
@@ -192,6 +193,8 @@ async function runRecord(recorded: RunRecord, file: string, typed: RunArguments)
   const hasMembers = viewOverride(typed).length + (typed.etcd?.length ?? 0) > 0 || typed.release !== undefined;
   const overrides = repeatingOverrides(recorded);
   const ofRecord = programIn(overrides);
+  if (!hasMembers || (ofRecord !== undefined && (typed.program ?? []).length === 0))
+    requireSameProcessor(recorded, file);
   // The same holds for its program.
   const program = ofRecord === undefined ? {} : {program: [inPlaceOf(ofRecord, typed.program)]};
   const given = {...typed, ...program, ...(hasMembers ? {} : {builds: buildOverridesIn(overrides)})};

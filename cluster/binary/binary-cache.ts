@@ -7,6 +7,7 @@ import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releasesOf} from '../../server-core/release/released.ts';
 import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
+import {requireSupervisor} from './build-file.ts';
 
 /** Computers with different processors can share a home folder, or a cache of CI. */
 const BINARIES = HOST === UNNAMED_PROCESSOR ? 'binaries' : `binaries-${HOST.name}`;
@@ -43,6 +44,7 @@ export function pathOrCached(given: string, directory: string, place: string): s
   const release = existsSync(path) ? undefined : releaseNamed(given, place);
   if (release === undefined) return path;
   if (existsSync(releaseFolder(release))) return releaseFolder(release);
+  requireSupervisor(place);
   throw new InputError(
     `${place}: etcd ${release} is not in the cache, and only commands download; ` +
       `get it once with: npx etcdsim run healthy --binary ${release}`,

@@ -5,7 +5,7 @@ import {accessSync, constants, readFileSync, statSync} from 'node:fs';
 import {delimiter} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
-import {FileNotNamed, InputError, NeedsLinux} from '../../base/input-error.ts';
+import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
@@ -69,8 +69,8 @@ export function requireSupervisor(place: string, explain: typeof cannotRun = can
     loadLibc();
   } catch (error) {
     if (!(error instanceof CannotSupervise)) throw error;
-    const refusal = explain(place, error.message);
-    throw process.platform === 'linux' ? refusal : new NeedsLinux(refusal.message);
+    // The page of a record is still made then.
+    throw new FileNotNamed(explain(place, error.message).message);
   }
 }
 
@@ -118,6 +118,7 @@ export function locateBuild(build: Build): string {
   const {file, sha256, version} = build;
   const why = whyOtherProcessor(build);
   if (why !== undefined) throw new FileNotNamed(printable(why));
+  requireSupervisor(printable(`etcd ${version}`));
   const found = namedFileWith(sha256, file);
   if (found !== undefined) return requireGoProgram(found);
   const others = otherPlaces();

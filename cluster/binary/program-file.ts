@@ -8,7 +8,7 @@ import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
 import type {GoProgram} from '../../history/go-program.ts';
-import {whyNotGoProgram} from '../../sim/linux/go-program.ts';
+import {whyNotForThisComputer, whyNotGoProgram} from '../../sim/linux/go-program.ts';
 import {namedFileWith, rememberProgram, requireGoProgram, requireSupervisor, whyNotUsed} from './build-file.ts';
 
 export interface GivenProgram {
@@ -44,7 +44,10 @@ export function inspectProgram({command, variables, files, directory}: GivenProg
   const [name = '', ...args] = command;
   requireSupervisor(name, cannotRunProgram);
   const file = fileOf(name, directory);
-  const problem = whyNotGoProgram(explained(name, 'read', () => readFileSync(file)));
+  const bytes = explained(name, 'read', () => readFileSync(file));
+  const foreign = whyNotForThisComputer(bytes);
+  if (foreign !== undefined) throw new InputError(`${name} cannot run on this computer: ${foreign}`);
+  const problem = whyNotGoProgram(bytes);
   if (problem !== undefined) throw cannotRunProgram(name, problem);
   if (basename(file) === 'go')
     throw cannotRunProgram(name, 'it starts other processes; build your program with `go test -c` or `go build`');

@@ -17,8 +17,9 @@ const matching = ({source, version}: Build): string => (source === version ? she
 function adviceFor(record: RunRecord, place: string, builds: readonly Build[]): string {
   const {plan, scenario, overrides = []} = record;
   const binaries = builds.map((build) => `--binary ${matching(build)}`);
-  const same = `the same etcd for ${HOST.name}`;
-  if (isServedPlan(plan)) return `Or serve ${same} to your clients: etcdsim serve ${binaries.join(' ')}`;
+  const ofPath = builds.some((build) => matching(build) === 'PATH') ? ', or on a release that you name' : '';
+  const same = `the same etcd for ${HOST.name}${ofPath}`;
+  if (isServedPlan(plan)) return `Or run your clients on ${same}: etcdsim serve ${binaries.join(' ')}`;
   const options = [...binaries, ...differenceOption(record)];
   const command = (file: string): string => `etcdsim run ${file} ${options.join(' ')} --seeds 1..20`;
   if (isCasePlan(plan)) return `Or try its case on ${same}: ${command(shellWord(scenario))}`;

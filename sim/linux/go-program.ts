@@ -7,24 +7,39 @@ import {HOST, PROCESSORS} from './processors.ts';
 
 const MACHINES: Readonly<Record<number, string>> = {3: 'x86', 21: 'ppc64', 22: 's390x', 40: 'arm'};
 
-/** Why this file cannot be supervised; undefined: it is a Go program for Linux on this architecture. */
-export function whyNotGoProgram(file: Buffer): string | undefined {
+const isElf = (file: Buffer): boolean =>
+  file.length >= SECTION_HEADER_BYTES && file.toString('latin1', 0, 4) === '\x7fELF';
+
+/** The system or the processor that a program is for. Undefined: it is for this computer, or is no program. */
+function otherPlatformOf(file: Buffer): string | undefined {
   const start = file.toString('latin1', 0, 4);
-  if (start.startsWith('#!')) return 'it is a script; give the program that it starts';
-  if (start.startsWith('MZ')) return 'it is a program for Windows, not for Linux';
-  if (start === '\xcf\xfa\xed\xfe' || start === '\xca\xfe\xba\xbe') return 'it is a program for macOS, not for Linux';
-  if (start !== '\x7fELF' || file.length < SECTION_HEADER_BYTES) return 'it is not a program';
+  if (start.startsWith('MZ')) return 'Windows, not for Linux';
+  if (start === '\xcf\xfa\xed\xfe' || start === '\xca\xfe\xba\xbe') return 'macOS, not for Linux';
+  if (!isElf(file)) return undefined;
   const machine = file[5] === 1 ? file.readUInt16LE(18) : file.readUInt16BE(18);
   const name = PROCESSORS.find(({elf}) => elf.machine === machine)?.name ?? MACHINES[machine];
-  if (machine !== HOST.elf.machine)
-    return `it is a program for ${name ?? 'another architecture'}, not for ${HOST.name}`;
-  if (isIncomplete(file)) return 'the file is incomplete';
-  if (!file.includes('runtime.goexit')) return 'it is not a Go program';
+  return machine === HOST.elf.machine ? undefined : `${name ?? 'another architecture'}, not for ${HOST.name}`;
+}
+
+/** Why this computer cannot execute a program at all, with the solution. */
+export function whyNotForThisComputer(file: Buffer): string | undefined {
+  const other = otherPlatformOf(file);
+  if (other !== undefined) return `it is a program for ${other}; build it with GOOS=linux GOARCH=${HOST.ofGo}`;
   return HOST.runtime.whyNotExecutable?.(file, readFileSync('/proc/cpuinfo', 'latin1'));
+}
+
+/** Why this file cannot be supervised; undefined: it is a Go program for this computer. */
+export function whyNotGoProgram(file: Buffer): string | undefined {
+  if (file.toString('latin1', 0, 2) === '#!') return 'it is a script; give the program that it starts';
+  const why = whyNotForThisComputer(file);
+  if (why !== undefined) return why;
+  if (!isElf(file)) return 'it is not a program';
+  if (isIncomplete(file)) return 'the file is incomplete';
+  return file.includes('runtime.goexit') ? undefined : 'it is not a Go program';
 }
 
 /** Is it a program for Linux without its end, where its table of sections is? */
 export const isIncomplete = (file: Buffer): boolean =>
   file.length < SECTION_HEADER_BYTES
     ? '\x7fELF'.startsWith(file.toString('latin1', 0, 4))
-    : file.toString('latin1', 0, 4) === '\x7fELF' && get64(file, 40) > file.length;
+    : isElf(file) && get64(file, 40) > file.length;

@@ -1,7 +1,9 @@
 // sim/linux/native.ts: the only file that uses the FFI. It makes the supervisor's own system calls, starts processes, and
 // maps memory at a fixed address. The FFI is an optional dependency, so it is loaded when it is first needed.
+
 import {readFileSync} from 'node:fs';
 import {createRequire} from 'node:module';
+import {NEEDS_LINUX} from '../../base/input-error.ts';
 import {E} from './abi.ts';
 import {STACK} from './layout.ts';
 import {HOST, NR, nameOfCall, PROCESSORS} from './processors.ts';
@@ -63,7 +65,7 @@ export function loadLibc(): Libc {
   const {platform, arch} = process;
   if (platform !== 'linux' || arch !== HOST.ofNode) {
     const known = PROCESSORS.map(({name}) => name).join(' or ');
-    throw new CannotSupervise(`the supervisor needs Linux on ${known}, and this is ${platform} on ${arch}`);
+    throw new CannotSupervise(`${NEEDS_LINUX} ${known}, and this is ${platform} on ${arch}`);
   }
   if (loaded !== undefined) return loaded;
   requireAddressBits(readFileSync('/proc/self/maps', 'latin1'));
