@@ -22,6 +22,19 @@ const here = (...args: string[]) => spawnSync(join(ROOT, 'bin/etcdsim'), args, {
 
 const SWARM = 'etcdsim run swarm --seeds 1..5 --twice --binary etcd --out out/swarm';
 const HEALTHY = 'healthy --for 1s --members 1';
+const DURING = {atUs: 200_000, durationUs: 800_000, target: {who: 'all'}, oneIn: 1, pick: 1};
+const IN_FUNCTIONS = JSON.stringify([
+  {
+    kind: 'function',
+    name: 'mvcc.(*storeTxnWrite).Put',
+    how: 'kill',
+    delayUs: 50_000,
+    afterHits: 1,
+    ...DURING,
+    atUs: 600_000,
+  },
+  {kind: 'stalls', at: 'locks', delayUs: 5_000, ...DURING, oneIn: 4},
+]);
 const OF_OLD = {
   swarm: SWARM,
   download: `ETCDSIM_MIRROR=http://127.0.0.1:8080 etcdsim run ${HEALTHY} --binary 3.7.5 --seed 1 --out out/download`,
@@ -36,6 +49,7 @@ const OF_NEW = {
   swarm: SWARM,
   campaign: `etcdsim campaign ${HEALTHY} --seeds 1..1 --binary racy --baseline etcd --fail-on changed-behaviour`,
   program: `etcdsim run ${HEALTHY} --binary etcd --seed 1 --twice -- etcd/etcdctl put a b`,
+  faults: `etcdsim run ${HEALTHY} --binary etcd --seed 1 --twice --set 'faults=${IN_FUNCTIONS}' --out out/faults`,
   linked: `etcdsim run ${HEALTHY} --binary linked --seed 1 --twice`,
 };
 
@@ -128,8 +142,16 @@ describe.runIf(parts !== undefined && ours !== undefined)('on arm64', () => {
     expect(resultOf(NEW_MACHINE, 'campaign')).toEqual(ended(0, lines));
   });
 
-  test.each(['program', 'linked'])('%s repeats', (name) => {
+  test.each(['program', 'faults', 'linked'])('%s repeats', (name) => {
     expect(resultOf(NEW_MACHINE, name)).toEqual(ended(0, /healthy seed 1: ok/));
+  });
+
+  test('goroutines of etcd stall at locks, and it is killed at a function', () => {
+    const notes = JSON.parse(read(NEW_MACHINE, 'faults/healthy-1/run.json')).timeline.flatMap(({about}) => about ?? []);
+    expect(notes.find(({kind}) => kind === 'stalls').stalls.length).toBeGreaterThan(10);
+    expect(notes).toContainEqual(
+      expect.objectContaining({kind: 'function-hit', name: expect.stringMatching(/^txn\./)}),
+    );
   });
 
   test('the plan of the benchmarks needs at most twice as many stops as here', () => {

@@ -20,6 +20,7 @@ const runs = {
   ofUser: {path: 'programs/host', isFullMachine: true},
   races,
   counted: {...races, counted: ['main.count']},
+  metered: {...races, isMetered: true},
   looked: {...races, trap: {at: 'main.descend'}},
   atEntry: {...races, trap: {at: 'main.count', action: STALL}},
   killed: {...races, trap: {at: 'main.count', action: {...STALL, crash: 'kill'}}},
@@ -90,6 +91,8 @@ describe.runIf(parts !== undefined && go !== undefined)('on arm64', () => {
   test.each(DEPTHS)('that also holds close to the end of its stack, after %i calls', (count) => {
     expect(current.results[count].output).toBe('collected\ndescended 102\ncounted [a1 b2 n1] 3\n');
   });
+
+  test('its allocations are counted', () => expect(current.results.metered.allocators).toContain('main.count'));
 
   test('a crash comes at the end of the stall', () => {
     expect(current.results.killed).toMatchObject({how: 'kill', output: 'descended 102\ncollected\n'});

@@ -1,5 +1,6 @@
 // sim/linux/testing/changed-program.ts: a defect in a Go program, without a compiler.
 import {readFileSync} from 'node:fs';
+import {must} from '../../../base/assert.ts';
 import {GoTable} from '../go-table.ts';
 
 /** The file of a program in which a function begins with this machine code. */
@@ -13,8 +14,11 @@ export function withCodeAt(path: string, name: string, code: readonly number[]):
   return file;
 }
 
-/** As long as a call. */
-const NO_OPERATION = [0x0f, 0x1f, 0x44, 0, 0];
+/** As long as a call, by processor. */
+const NO_OPERATION: Readonly<Record<string, readonly number[]>> = {
+  'x86-64': [0x0f, 0x1f, 0x44, 0, 0],
+  arm64: [0x1f, 0x20, 0x03, 0xd5],
+};
 
 /** The file of a program in which a function lacks its calls of some others, such as those that lock and unlock. */
 export function withoutCalls(path: string, name: string, callee: RegExp): Buffer {
@@ -26,6 +30,7 @@ export function withoutCalls(path: string, name: string, callee: RegExp): Buffer
     ({kind, target = 0}) => kind === 'call' && callee.test(table.at(found.address + target)?.name ?? ''),
   );
   if (calls.length === 0) throw new Error(`${path}: ${name} has no such call`);
-  for (const {at} of calls) file.set(NO_OPERATION, table.file.offsetOf(found.address + at));
+  const nothing = must(NO_OPERATION[table.file.processor.name], 'each processor has such an instruction');
+  for (const {at} of calls) file.set(nothing, table.file.offsetOf(found.address + at));
   return file;
 }

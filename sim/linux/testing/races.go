@@ -54,4 +54,8 @@ func main() {
 	fmt.Println("descended", <-depth)
 	count([]string{fmt.Sprint("a", 1), fmt.Sprint("b", 2), name})
 	await(done)
+	// Without a caller of this, the linker turns the profile of the heap off.
+	if name == "" {
+		runtime.MemProfile(nil, false)
+	}
 }

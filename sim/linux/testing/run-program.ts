@@ -10,7 +10,8 @@ import {tableOf} from '../go-table.ts';
 import {startLinuxProcess} from '../linux-process.ts';
 import type {FunctionSpec, LinuxSpec} from '../supervision.ts';
 
-export interface ProgramRun extends Pick<LinuxSpec, 'path' | 'isFullMachine' | 'guardsSelects' | 'savesWakeUps'> {
+export interface ProgramRun
+  extends Pick<LinuxSpec, 'path' | 'isFullMachine' | 'guardsSelects' | 'savesWakeUps' | 'isMetered'> {
   readonly argv?: readonly string[];
   readonly seed?: number;
   readonly schedule?: ScheduleVersion;
@@ -35,6 +36,8 @@ export interface ProgramResult {
   place?: string;
   stack?: GoFrame[];
   ran?: string[];
+  /** With `isMetered`: the functions on the stacks of its allocations. */
+  allocators?: string[];
   /** By `function@block`, from 1. */
   calls?: Record<string, number>;
 }
@@ -79,6 +82,11 @@ function armFaults({traps}: Machine, {trap, stall}: ProgramRun, result: ProgramR
     });
 }
 
+function allocatorsOf({meter}: Machine): string[] {
+  meter.record(false);
+  return [...new Set(meter.heap?.read().sites.flatMap((site) => site.stack().map(({name}) => name)))];
+}
+
 /** `prepare`: for what is no plain data. */
 export function runProgram(run: ProgramRun, prepare?: (world: World, machine: Machine) => void): ProgramResult {
   const {seed = 1, schedule, argv = ['program'], path} = run;
@@ -93,12 +101,14 @@ export function runProgram(run: ProgramRun, prepare?: (world: World, machine: Ma
   const functions = run.hasTable === false ? undefined : functionsOf(path);
   const coverage = functions && run.counted && coverageOf(functions, run.counted);
   armFaults(machine, run, result);
+  machine.meter.record(run.isMetered === true);
   prepare?.(world, machine);
   const program = startLinuxProcess(machine, 'program', {
     ...run,
     argv,
     coverage,
     functions: () => functions,
+    exited: () => void Object.assign(result, run.isMetered && {allocators: allocatorsOf(machine)}),
     beforeRun: () => result.stopCount++,
     unsupported: (what) => result.unsupported.push(what),
     output: (text) => {
