@@ -27,6 +27,9 @@ export async function writeGuest(name: string, path: string): Promise<void> {
   writeFileSync(path, `${code}\nexports.guest();\n`);
 }
 
+/** The supervisor loads it when a program asks for a time zone. */
+const ZONES = 'node_modules/moment-timezone';
+
 export interface Programs {
   /** Their paths begin with `programs/`. */
   readonly runs: Readonly<Record<string, ProgramRun>>;
@@ -45,7 +48,7 @@ export async function runPrograms(
   const [guest, list] = [`${out}.cjs`, `${out}.json`];
   await writeGuest('guest.ts', guest);
   writeFileSync(list, JSON.stringify(runs));
-  const files = {'guest.cjs': guest, 'runs.json': list, programs: join(folder, 'programs')};
+  const files = {'guest.cjs': guest, 'runs.json': list, programs: join(folder, 'programs'), [ZONES]: join(ROOT, ZONES)};
   await runInMachine(parts, machine, {files, script: `${script}\nnode guest.cjs`, out});
   return {out, results: JSON.parse(readFileSync(join(out, 'results.json'), 'utf8'))};
 }
