@@ -42,7 +42,7 @@ export default defineConfig({
           hookTimeout: 600_000,
         },
       },
-      // An emulated processor is about 30 times slower.
+      // An emulated processor is 30 to 50 times slower.
       {extends: true, test: {name: 'arm64', include: [ARM64], testTimeout: 7_200_000, hookTimeout: 7_200_000}},
     ],
     maxWorkers: 2,
