@@ -26,7 +26,7 @@ const DURING = {atUs: 200_000, durationUs: 800_000, target: {who: 'all'}, oneIn:
 const IN_FUNCTIONS = JSON.stringify([
   {
     kind: 'function',
-    name: 'mvcc.(*storeTxnWrite).Put',
+    name: 'txn.*',
     how: 'kill',
     delayUs: 50_000,
     afterHits: 1,

@@ -4,8 +4,16 @@ import {mkdirSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {ROOT} from '../../source-files.ts';
 
-/** Begins a script of the machine that has that node_modules. The variable turns the output of progress off. */
-export const WITH_ETCDSIM = 'export PATH="/work/node_modules/.bin:$PATH" NO_COLOR=1 ETCDSIM_PROGRESS=0';
+/** etcdsim takes an event for endless after 20 CPU seconds, and emulation makes each 50 times as long. */
+const SLOWER_CPU_CLOCK = `const {cpuUsage} = process;
+process.cpuUsage = (since = {user: 0, system: 0}) => {
+  const {user, system} = cpuUsage();
+  return {user: user / 50 - since.user, system: system / 50 - since.system};
+};`;
+
+/** Begins a script of the machine that has that node_modules. */
+export const WITH_ETCDSIM = `echo '${SLOWER_CPU_CLOCK}' >/work/slower.cjs
+export PATH="/work/node_modules/.bin:$PATH" NO_COLOR=1 ETCDSIM_PROGRESS=0 NODE_OPTIONS=--require=/work/slower.cjs`;
 
 /** Returns the path of its node_modules. */
 export function installForArm64(folder: string): string {
