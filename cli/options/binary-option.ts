@@ -73,7 +73,7 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
 export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
   // The command itself says what is wrong with its argument.
   const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
-  const record = recordIn(text ?? '');
+  const record = decodedRecord(text ?? '');
   if (record !== undefined) requireSameProcessor(record, path);
   const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
   const exact = paths.filter((one) => isRecorded(sha256Of(one)));
@@ -90,7 +90,8 @@ export async function useBinariesFor(path: string, paths: readonly string[]): Pr
   );
 }
 
-function recordIn(text: string): RunRecord | undefined {
+/** Undefined: the text is no record, which the command itself reports. */
+function decodedRecord(text: string): RunRecord | undefined {
   try {
     return decodeRunRecord(text, '');
   } catch (error) {

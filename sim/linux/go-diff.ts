@@ -52,9 +52,10 @@ const hasSameSteps = (before: string | undefined, after: string | undefined): bo
 function stepsOf(table: GoTable, one: GoFunction): string | undefined {
   const framesAt = table.sourceOf(one);
   const lineAt = (offset: number): number => framesAt(one.address + offset).at(-1)?.line ?? 0;
+  const firstLine = lineAt(0);
   return table.file.processor.code
     .stepsOf(table.codeOf(one), (offset) => table.at(one.address + offset)?.fullName)
-    ?.flatMap(({at, text}) => (COPY_ROUTINE.test(text) ? [] : [`${lineAt(at) - lineAt(0)} ${text}`]))
+    ?.flatMap(({at, text}) => (COPY_ROUTINE.test(text) ? [] : [`${lineAt(at) - firstLine} ${text}`]))
     .sort()
     .join('\n');
 }
