@@ -47,3 +47,19 @@ export const withoutPart = <T>(list: readonly T[], {start, end}: Part): T[] => [
   ...list.slice(0, start),
   ...list.slice(end),
 ];
+
+/** A part of the list with which `holds` is still true. Each item is tried once, in at most `trialsMax` calls. */
+export function narrowed<T>(
+  list: readonly T[],
+  holds: (smaller: readonly T[]) => boolean,
+  trialsMax: number,
+): readonly T[] {
+  let best = list;
+  let count = 0;
+  for (const part of partsByHalves(() => best.length, {isOnePass: true, isOver: () => count >= trialsMax})) {
+    const smaller = withoutPart(best, part);
+    count++;
+    if (holds(smaller)) best = smaller;
+  }
+  return best;
+}

@@ -54,6 +54,8 @@ export class FunctionTraps {
   armed: readonly FunctionTrap[] = [];
   /** The same holds for these. */
   stalls: readonly StallTrap[] = [];
+  /** Sees each system call on a file. True: the call fails. */
+  onFileCall: ((call: string, stack: readonly GoFrame[]) => boolean) | undefined;
   /** For an observer: a stalled goroutine is about to continue. */
   onStallEnd: (() => void) | undefined;
 

@@ -47,8 +47,8 @@ export class Coverage implements CodeObserver {
   private readonly functions: ReadonlyMap<number, GoFunction>;
   private readonly blocks: ReadonlyMap<number, string>;
   private readonly counted = new Map<number, string[]>();
+  private readonly newBlocks: number[] = [];
   private readonly callsMax: number;
-  /** In ascending order. */
   private readonly missing: Set<number>;
   private readonly processes = new Set<CoveredCode>();
 
@@ -65,7 +65,7 @@ export class Coverage implements CodeObserver {
     for (const {name, addresses} of counted)
       for (const address of addresses) this.counted.set(address, [...(this.counted.get(address) ?? []), name]);
     this.callsMax = Math.min(CALLS_MAX, ALL_CALLS_MAX / counted.length);
-    this.missing = new Set([...this.functions.keys(), ...this.counted.keys(), ...blocks.keys()].sort((a, b) => a - b));
+    this.missing = new Set([...this.functions.keys(), ...this.counted.keys(), ...blocks.keys()]);
   }
 
   /** The process must have no other breakpoints yet. */
@@ -73,7 +73,7 @@ export class Coverage implements CodeObserver {
     this.processes.add(code);
     const {breakpoint} = HOST.code;
     const groups: number[][] = [];
-    for (const address of this.missing) {
+    for (const address of [...this.missing].sort((a, b) => a - b)) {
       const group = groups.at(-1);
       if (group !== undefined && address - (group.at(-1) as number) <= GAP_BYTES_MAX) group.push(address);
       else groups.push([address]);
@@ -90,6 +90,16 @@ export class Coverage implements CodeObserver {
     this.processes.delete(code);
   }
 
+  /** The addresses of the blocks that have run since the last call. They are awaited again. */
+  takeBlocks(): number[] {
+    const addresses = this.newBlocks.splice(0);
+    for (const address of addresses) {
+      this.missing.add(address);
+      for (const code of this.processes) code.refresh(address);
+    }
+    return addresses;
+  }
+
   awaits(address: number): boolean {
     return this.missing.has(address);
   }
@@ -99,7 +109,10 @@ export class Coverage implements CodeObserver {
     const one = this.functions.get(address);
     if (one !== undefined) this.ran.add(one);
     const block = this.blocks.get(address);
-    if (block !== undefined) this.ranBlocks.add(block);
+    if (block !== undefined) {
+      this.ranBlocks.add(block);
+      this.newBlocks.push(address);
+    }
     const names = this.counted.get(address) ?? [];
     for (const name of names) this.calls.set(name, (this.calls.get(name) ?? 0) + 1);
     if (names.some((name) => (this.calls.get(name) ?? 0) < this.callsMax)) return;

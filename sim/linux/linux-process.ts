@@ -24,6 +24,7 @@ import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
 import {Descriptor, Output} from './descriptor.ts';
 import {ElfFile} from './elf-file.ts';
+import {isFailedCall} from './file-errors.ts';
 import {FileLocks} from './file-locks.ts';
 import {hasRaceDetector, needsClockJitter} from './go-build.ts';
 import {GoMonitor} from './go-monitor.ts';
@@ -270,7 +271,9 @@ class SupervisedProcess implements Supervision {
       const fd = thread.args[0] | 0;
       const isVisible = clock.isSteady && isOutput(call, this.descriptors[fd]);
       if (isVisible) spec.onOutput?.(this.machine.kernel.nowUs, call);
-      const outcome = HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call));
+      const outcome = isFailedCall(thread, call)
+        ? E.IO
+        : (HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call)));
       // A call that waits can change its descriptor both before and after other threads run.
       if (typeof outcome !== 'number') prepared?.outdate(fd);
       result = typeof outcome === 'number' ? outcome : yield* outcome;
