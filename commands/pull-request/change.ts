@@ -1,12 +1,14 @@
 // commands/pull-request/change.ts: the change in the user's checkout: its base, its files and its commit messages.
 // Guarantee: the files, the index and the branches of the checkout are only read.
-import {cpSync, mkdtempSync, rmSync} from 'node:fs';
+import {cpSync, existsSync, mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join, resolve} from 'node:path';
+import {readText} from '../../base/host/files.ts';
 import {askGit, git, gitBytes} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {GIT_DIFF_FORMAT} from '../../runs/baseline/change/source-diff.ts';
 import type {CiJob} from './ci-job.ts';
+import {differsOnlyInComments, isNoCode} from './code-files.ts';
 
 export interface Change {
   /** The top of the checkout, and the way from there to the current folder. */
@@ -46,10 +48,15 @@ const NEW_SOURCES = [
   ':(exclude,glob)**/node_modules/**',
 ];
 
-/** Any other file can be an input of the build. etcd's `tests` is a module that the server does not import. */
-const NO_CODE = /(\.md|_test\.go)$|^(\.github|tests)\/|(^|\/)(OWNERS(_ALIASES)?|LICENSE|DCO|\.gitignore)$/;
-
-export const hasCode = ({files}: Pick<Change, 'files'>): boolean => files.some((file) => !NO_CODE.test(file));
+/** Can it change the programs that are tested? `command`: the user's build command. */
+export function hasCode({root, base, files}: Pick<Change, 'root' | 'base' | 'files'>, command?: string): boolean {
+  const isOfComments = (file: string): boolean => {
+    const path = join(root, file);
+    const before = file.endsWith('.go') && existsSync(path) ? askGit(root, ['show', `${base}:${file}`]) : undefined;
+    return before !== undefined && differsOnlyInComments(before, readText(path));
+  };
+  return files.some((file) => !isNoCode(file, command) && !isOfComments(file));
+}
 
 const commitOf = (root: string, ref: string): string | undefined =>
   askGit(root, ['rev-parse', '--verify', '--quiet', '--end-of-options', `${ref}^{commit}`]);
