@@ -144,6 +144,32 @@ export interface VirtualMachines {
   setAddresses(member: string, addresses: MemberAddresses): void;
 }
 
+/** A program from the folder of a binary, on a machine that is no member's. */
+export interface GuestCommand {
+  readonly host: string;
+  readonly release: string;
+  readonly program: 'etcd' | 'etcdctl' | 'etcdutl';
+  readonly args: readonly string[];
+  readonly variables?: Readonly<Record<string, string>> | undefined;
+  printed(line: string): void;
+}
+
+export interface GuestProcess {
+  /** It takes connections on the client port. */
+  readonly serves: Promised<void>;
+  /** With its exit code or signal, in words. */
+  readonly ended: Promised<string>;
+  /** SIGTERM. */
+  terminate(): void;
+}
+
+export interface Guests {
+  /** It is added when it is first named. */
+  machine(host: string): Machine;
+  /** Kills what runs on that machine. Throws InputError if the program is missing. */
+  start(command: GuestCommand): GuestProcess;
+}
+
 /** What only the model offers, however it is observed. */
 export interface ModelControls {
   /** The member got a request for something that real etcd serves and the model does not. The run has no result. */
@@ -199,6 +225,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly network: NetworkFaults;
   /** Undefined on the real clock. */
   readonly machines: VirtualMachines | undefined;
+  /** Only for binaries on the virtual clock. */
+  readonly guests?: Guests | undefined;
   /** Undefined if the members are binaries. */
   readonly model: ModelControls | undefined;
   /** Undefined if the members are seen only from outside. */

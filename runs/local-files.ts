@@ -9,7 +9,8 @@ import {InputError} from '../base/input-error.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {type Build, binaryOverride, buildOverridesIn, buildsIn} from '../history/overrides.ts';
 import {isCasePath} from '../library/file/run-file.ts';
-import type {ExperimentsTask, Subject} from './baseline/experiments/task.ts';
+import {minorsBetween} from '../server-core/release/released.ts';
+import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
 import type {Job} from './jobs/job.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
@@ -23,6 +24,8 @@ export interface LocalFiles {
   readonly binaries?: Readonly<Record<string, string>>;
   /** A worker of a queue can lack it. */
   readonly baseline?: Build | undefined;
+  /** See ExperimentsTask. */
+  readonly sharedFolder?: string | undefined;
 }
 
 /** SHA-256, in hex. Throws InputError. */
@@ -64,10 +67,15 @@ export function subjectOf(
 ): Subject {
   const builds = buildsIn(overrides) ?? {};
   const release = change?.replaces ?? named ?? must(Object.keys(builds).at(-1), 'experiments have a binary');
+  const sideAt = (distance: number): Side | undefined =>
+    Object.entries(builds)
+      .map(([name, build]) => ({release: name, build}))
+      .findLast((one) => minorsBetween(release, one.release) === distance);
   return {
     build: {release, build: must(builds[release], 'the release has a binary')},
     baseline: change && local.baseline && {release: change.release, build: local.baseline},
     change,
+    others: {'previous minor': sideAt(-1), 'next minor': sideAt(1)},
     plant,
     hasExemptions: !overrides.some(({path, value}) => path === 'exemptions' && value === false),
   };
@@ -77,6 +85,7 @@ function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Expe
   const {limits, seeds, plant} = spec;
   return {
     ...subjectOf(spec, local, run.release),
+    sharedFolder: local.sharedFolder,
     index: (limits.firstPart ?? 0) + run.seed - seeds.first,
     accepted: plant === undefined ? (limits.accepted ?? []) : [],
   };

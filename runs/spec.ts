@@ -10,6 +10,7 @@ import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
 import {engineOf, offers} from '../history/engine.ts';
 import {buildsIn, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
 import {CHANGE_FIELDS} from './baseline/change/change.ts';
 
 const whole = z.number().int().min(0);
@@ -45,6 +46,8 @@ export const SPEC_SCHEMA = z.object({
       /** Its release, and the release of the binary in whose place it runs. */
       release: z.string(),
       replaces: z.string(),
+      /** etcd is the same file, but etcdctl or etcdutl is not. */
+      hasOtherTools: z.literal(true).optional(),
       ...CHANGE_FIELDS,
     })
     .optional(),
@@ -92,15 +95,20 @@ export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true ||
 
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
-  baseline !== undefined && buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
+  baseline !== undefined &&
+  baseline.hasOtherTools !== true &&
+  buildsIn(overrides)?.[baseline.replaces]?.sha256 === baseline.build.sha256;
 
 /** Its SHA-256; empty: there is none. */
 export const lastBuildOf = ({overrides}: CampaignSpec): string =>
   Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
 
-/** Is it a part of the experiments, or of the comparison of costs? A plan of the user can have that name too. */
+/** They take the place of a scenario, and each seed is one of their parts. */
+export const PARTS: readonly string[] = [DIFFERENTIAL, COST, EXPERIMENTS];
+
+/** Is it one of those? A plan of the user can have that name too. */
 export const isPart = ({overrides}: Pick<CampaignSpec, 'overrides'>, scenario: string): boolean =>
-  (scenario === EXPERIMENTS || scenario === COST) && planFileIn(overrides) === undefined;
+  PARTS.includes(scenario) && planFileIn(overrides) === undefined;
 
 /** The scenarios and cases, each once. */
 export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [
@@ -110,6 +118,10 @@ export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] 
 /** Such a campaign ends when it has compared all actions, and says nothing about failures. */
 export const hasOnlyCost = (spec: Pick<CampaignSpec, 'targets' | 'overrides'>): boolean =>
   scenariosOf(spec).join() === COST && isPart(spec, COST);
+
+/** A campaign of only these has a fixed number of runs. */
+export const endsByItself = (names: readonly string[]): boolean =>
+  names.length > 0 && names.flatMap((name) => name.split(',')).every((name) => name === DIFFERENTIAL || name === COST);
 
 /** The cases that take turns (see RunOrder). A shard or a short campaign need not run all of them. */
 export const inTurnsOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] =>

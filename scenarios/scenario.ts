@@ -74,6 +74,8 @@ export function findScenario(scenarios: readonly Scenario[], name: string): Scen
     throw new InputError(
       'experiments are no single run: use etcdsim campaign experiments --binary PATH, or replay a record',
     );
+  if (name === 'differential' || name === 'cost')
+    throw new InputError(`${name} is no single run: use etcdsim campaign ${name} --binary PATH --baseline PATH`);
   const names = scenarios.map((candidate) => candidate.name);
   const near = similarNames(name, names, 3);
   const hint = name.toLowerCase().endsWith('.json')

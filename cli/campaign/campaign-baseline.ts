@@ -1,6 +1,7 @@
 // cli/campaign/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
 
 import {must} from '../../base/assert.ts';
+import {hashOfBuild} from '../../commands/pull-request/kept-builds.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
 import type {Change} from '../../runs/baseline/change/change.ts';
@@ -31,11 +32,18 @@ export function baselineOf(
   const tested = must(builds[replaces], 'it is one of the builds');
   const compared = compareBuilds(tested, build);
   const change = changeOf({build: tested, baseline: build}, compared, diff);
+  const hasOtherTools = compared.kind === 'same-file' && hashOfBuild(tested.file) !== hashOfBuild(build.file);
   const {sha256, version, commit} = build;
-  const inSpec = {build: {sha256, version, ...(commit !== undefined && {commit})}, release, replaces, ...change};
+  const inSpec = {
+    build: {sha256, version, ...(commit !== undefined && {commit})},
+    release,
+    replaces,
+    ...change,
+    ...(hasOtherTools && {hasOtherTools}),
+  };
   const lacked = missingRestoreTool(replaces, tested) === undefined ? missingRestoreTool(release, build) : undefined;
   const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
-  const difference = `${named(tested)}; ${differenceText(compared, build, change)}`;
+  const difference = `${named(tested)}; ${hasOtherTools ? 'only its tools differ from the baseline' : differenceText(compared, build, change)}`;
   return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool]};
 }
 

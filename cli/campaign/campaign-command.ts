@@ -47,7 +47,7 @@ export interface CampaignArguments extends SpecArguments, FailOnGiven {
   readonly json?: boolean;
 }
 
-/** Someone who presses Ctrl-C can press it again, so even a run on real members may finish. */
+/** Someone who presses Ctrl-C can press it again, so a run in real time may finish: its seed would not repeat it. */
 const GRACE_AFTER_INTERRUPT_MS = 120_000;
 /** The time limit is that of the command. */
 const GRACE_AFTER_LIMIT_MS = 3_000;
@@ -60,13 +60,15 @@ interface Prepared {
   readonly startedMs?: number;
   /** Further entries for --accept. */
   readonly accepted?: readonly string[];
+  /** Standard output gets only a short review. */
+  readonly isReview?: boolean;
 }
 
 /** Returns the exit code. */
 export async function campaignCommand(
   names: readonly string[],
   given: CampaignArguments,
-  {startedMs = 0, accepted}: Prepared = {},
+  {startedMs = 0, accepted, isReview = false}: Prepared = {},
 ): Promise<number> {
   const {out} = given;
   // Real members that wait for a core or a disk miss their timeouts.
@@ -88,7 +90,7 @@ export async function campaignCommand(
     const claimed = await writing(out, () =>
       claimCampaignFolder(out, (id) => withEarlier(wanted.specFor(id), earlier)),
     );
-    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs}, given, queue);
+    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs, isReview}, given, queue);
   } finally {
     release?.();
     await queue?.close();
@@ -121,18 +123,20 @@ async function runIn(
     stored,
     threadCount,
     startedMs,
+    isReview,
   }: WantedCampaign & {
     readonly earlier: Pick<ResultsOptions, 'state' | 'accepted' | 'failOn' | 'passesUndecided' | 'failsOnCost'>;
     readonly stored: readonly StoredPlan[];
     readonly threadCount: number;
     readonly startedMs: number;
+    readonly isReview: boolean;
   },
   given: CampaignArguments,
   queue: CampaignQueue | undefined,
 ): Promise<number> {
   const {out, json = false} = given;
   const {spec, seconds: secondsBefore} = claimed.file;
-  const print = json ? console.error : console.log;
+  const print = json || isReview ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
   const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
   const guided = isGuided(spec) && queue === undefined ? new GuidedQueue({spec, local, out, stored}) : undefined;
@@ -166,7 +170,7 @@ async function runIn(
   const {timeMs} = spec.limits;
   const stopper = new Stopper({
     timeMs: timeMs === undefined ? undefined : timeMs - seconds() * 1000,
-    graceAfterInterruptMs: GRACE_AFTER_INTERRUPT_MS,
+    ...(spec.binaries.length > 0 && {graceAfterInterruptMs: GRACE_AFTER_INTERRUPT_MS}),
     graceAfterLimitMs: GRACE_AFTER_LIMIT_MS,
     onSignal: log.stopped,
   });
@@ -175,7 +179,7 @@ async function runIn(
     const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');
-    printReport(out, report, json ? {print: () => {}} : {});
+    printReport(out, report, json ? {print: () => {}} : {isReview});
     return exitCodeOfOutcome(report.outcome);
   } finally {
     stopper.close();

@@ -7,12 +7,11 @@ import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
 import {binaryOverride, type PlanOverride} from '../../history/overrides.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
-import {COST} from '../../reports/baseline/cost-summary.ts';
 import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
-import {type CampaignSpec, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
+import {type CampaignSpec, endsByItself, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
 import {overridesOf, type PlanGiven, viewOverride} from '../options/plan-options.ts';
 import {type ProgramGiven, programOverrides} from '../options/program-option.ts';
@@ -101,8 +100,10 @@ export async function wantedCampaign(
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
   if (missing !== undefined)
     throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
-  if (typed.join() === COST && given.queue !== undefined && seeds === undefined)
-    throw new InputError('cost alone ends by itself within minutes, which a queue cannot do: leave out --queue');
+  if (endsByItself(typed) && given.queue !== undefined && seeds === undefined)
+    throw new InputError(
+      `${typed.join(' with ')} alone ends by itself within minutes, which a queue cannot do: leave out --queue`,
+    );
   const program = programOverrides(given);
   if (program.length > 0 && (typed.some(isCasePath) || given.queue !== undefined))
     throw new InputError('a program after -- is for scenarios on this machine: give no case, plan or --queue with it');

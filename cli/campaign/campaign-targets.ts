@@ -9,10 +9,11 @@ import {type PlanOverride, planFileIn, settingsIn} from '../../history/overrides
 import {releasesIn} from '../../library/file/release-range.ts';
 import {caseNames, isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {counted} from '../../reports/format.ts';
 import {allInOrder, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../runs/all.ts';
 import {hashOfFile} from '../../runs/local-files.ts';
-import {type CampaignSpec, isPart} from '../../runs/spec.ts';
+import {type CampaignSpec, isPart, PARTS} from '../../runs/spec.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
 import {findScenario} from '../../scenarios/scenario.ts';
@@ -54,9 +55,12 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   const given = names.flatMap((name) => (isCasePath(name) ? [] : name.split(',')));
   const isOwnPlan = planFileIn(choice.overrides) !== undefined;
   const shipped = given.includes('all') ? await shippedFits(choice) : {fits: [], notes: []};
+  // The experiments take their actions from it.
+  const first = choice.baseline === 'differs' ? [DIFFERENTIAL] : [];
   const named = given.flatMap((name) => {
     if (name === 'all')
       return [
+        ...first,
         ...(offers(engineOf(choice), 'functions') ? [EXPERIMENTS] : []),
         ...(choice.baseline === 'differs' ? [COST] : []),
         ...allInOrder(
@@ -64,7 +68,8 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
           engineOf(choice),
         ),
       ];
-    return isOwnPlan || name === EXPERIMENTS || name === COST ? [name] : [findScenario(ALL_SCENARIOS, name).name];
+    if (name === EXPERIMENTS && !isOwnPlan) return [...first, name];
+    return isOwnPlan || PARTS.includes(name) ? [name] : [findScenario(ALL_SCENARIOS, name).name];
   });
   const own = [...new Set(names.filter(isCasePath).map(fromHere))];
   const cases = (await Promise.all(own.map((path) => caseNames(path, console.error)))).flat();
@@ -130,8 +135,8 @@ function requireExperiments(overrides: readonly PlanOverride[]): void {
 
 function fitOfScenario(scenario: string, {releases, overrides, baseline}: TargetChoice): Fit {
   if (isPart({overrides: [...overrides]}, scenario)) {
-    if (scenario === COST && baseline === undefined)
-      throw new InputError('cost compares two builds: add --binary PATH --baseline PATH');
+    if (scenario !== EXPERIMENTS && baseline === undefined)
+      throw new InputError(`${scenario} compares two builds: add --binary PATH --baseline PATH`);
     return fitOf(scenario, [releases.at(-1)], () => requireExperiments(overrides));
   }
   const etcd = releasesWithBinary(engineOf({overrides}));

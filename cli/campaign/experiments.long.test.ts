@@ -13,14 +13,14 @@ const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
 const END = 'mvcc.(*watchableStoreTxnWrite).End';
 
-async function campaign(name, change) {
+async function campaign(name, partCount, change) {
   const etcd = join(current.get('3.6.18'), 'etcd');
   mkdirSync(join(cwd, name));
   const binary = join(name, 'etcd');
   writeFileSync(join(cwd, binary), change(etcd));
   chmodSync(join(cwd, binary), 0o755);
   const folders = ['--out', `${name}-out`, '--state', `${name}-state`];
-  const words = ['experiments', '--seeds', '1..1', '--binary', binary, '--baseline', etcd, ...folders];
+  const words = ['experiments', '--seeds', `1..${partCount}`, '--binary', binary, '--baseline', etcd, ...folders];
   const {code, stdout} = await etcdsim('campaign', ...words, '--json');
   return {code, report: JSON.parse(stdout), etcd};
 }
@@ -36,7 +36,7 @@ test.each([
 test.runIf(current.size > 0)(
   'a missing lock is found by a hold, replays, and has a page and a bug report',
   async () => {
-    const {code, report, etcd} = await campaign('race', (path) =>
+    const {code, report, etcd} = await campaign('race', 3, (path) =>
       withoutCalls(path, END, /^sync\.\(\*RWMutex\)\.(Unl|L)ock$/),
     );
     const [cause] = report.causes;
@@ -62,7 +62,7 @@ test.runIf(current.size > 0)(
 );
 
 test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
-  const {code, report} = await campaign('harmless', (path) =>
+  const {code, report} = await campaign('harmless', 1, (path) =>
     withoutCalls(path, 'mvcc.(*storeTxnWrite).put', /^zap\.\(\*Logger\)\.Error$/),
   );
   const {madeCount, plannedCount, hasEnded, lines} = report.trust.experiments;
@@ -71,15 +71,3 @@ test.runIf(current.size > 0)('a harmless change passes, and the report says what
   expect(plannedCount).toBeGreaterThan(madeCount);
   expect(lines).toContainEqual(expect.objectContaining({actionCount: expect.toSatisfy((count) => count > 0)}));
 });
-
-test.runIf(current.size > 0)(
-  'a difference that needs no fault is changed behaviour, also before a restart',
-  async () => {
-    // The token of a deleted user then gets another error.
-    const {code, report} = await campaign('token', (path) =>
-      withoutCalls(path, 'auth.(*tokenSimple).invalidateUser', /mapdelete|deleteSimpleToken/),
-    );
-    expect([code, report.causes]).toEqual([0, []]);
-    expect(JSON.stringify(report)).toMatch(/alice.*? On the baseline that never happens/);
-  },
-);

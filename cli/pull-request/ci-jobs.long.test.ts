@@ -102,10 +102,10 @@ test.runIf(binary && older)(
     const ci = new CiSystem(ON_BINARY, building(binary), building(older));
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary-pull-request.yml', 'campaign');
-    expect(job).toEqual(ends(0, 'PASSED  1 run'));
+    expect(job).toEqual(ends(0, 'Tested: 1 long run'));
     expect(fileOf(job, 'step-summary.md')).toMatch(/etcd 3.5.16 .*· baseline 3.4.23/);
     const prow = await ci.prow('prow-pull-request.yml');
-    expect(prow).toEqual(ends(0, 'PASSED  1 run'));
+    expect(prow).toEqual(ends(0, 'Tested: 1 long run'));
     expect(fileOf(prow, 'artifacts/junit_etcdsim.xml')).toContain('classname="etcdsim.healthy"');
     for (const name of ['junit.xml', 'builds'])
       expect(readdirSync(join(prow.folder, 'artifacts/etcdsim'))).not.toContain(name);

@@ -14,11 +14,11 @@ import {BUILDS_FOLDER, hashOfBuild, keepBuild} from '../../commands/pull-request
 import {BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import type {Build} from '../../history/overrides.ts';
-import {COST} from '../../reports/baseline/cost-summary.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
 import {UNTESTED_CHANGE} from '../../runs/causes/names.ts';
 import {AcceptedFailures, readAccepted} from '../../runs/results/accepted-failures.ts';
+import {endsByItself} from '../../runs/spec.ts';
 import {readState} from '../../runs/state/state.ts';
 import {type CampaignArguments, campaignCommand} from '../campaign/campaign-command.ts';
 import {limitsOf} from '../campaign/campaign-spec.ts';
@@ -61,10 +61,10 @@ const MS_PER_RUN = 30_000;
 export async function pullRequestCommand(names: readonly string[], given: PullRequestArguments): Promise<number> {
   const ci = ciJobOf(process.env);
   const out = given.out ?? (ci.artifacts === undefined ? 'etcdsim-pull-request' : join(ci.artifacts, 'etcdsim'));
-  const say = (line: string): void => (given.json === true ? console.error : console.log)(logLine(line));
+  const say = (line: string): void => console.error(logLine(line));
   requireBuilds(given);
   // A mistake in these should not wait for two builds.
-  const minRuns = given.minRuns ?? (names.join() === COST ? undefined : minRunsOf(given));
+  const minRuns = given.minRuns ?? (endsByItself(names) ? undefined : minRunsOf(given));
   parseJobs(given.jobs);
   const {names: listed} = readAccepted(given.accept);
   readState(given.state);
@@ -97,7 +97,8 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   if ('reason' in builds) {
     // A build command that ignores the checkout must not be green for every pull request.
     const isExpected =
-      (change !== undefined && change.files.length > 0 && !hasCode(change)) || accepted.hasCause(UNTESTED_CHANGE);
+      (change !== undefined && change.files.length > 0 && !hasCode(change, given.build)) ||
+      accepted.hasCause(UNTESTED_CHANGE);
     const advice =
       given.build === undefined
         ? 'check that --binary has the change and --baseline lacks it'
@@ -113,6 +114,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   const code = await campaignCommand(names, options, {
     startedMs: performance.now(),
     accepted: carried.map(({name}) => name),
+    isReview: true,
   });
   prepareUpload(out, ci, code);
   return code;
@@ -158,7 +160,7 @@ async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds
     throw new InputError(
       `${change.source}: nothing has changed since then; name the commit before your change with --base`,
     );
-  if (!hasCode(change)) return {reason: 'the change touches no code of the binary'};
+  if (!hasCode(change, command)) return {reason: 'the change touches no code of the binary'};
   requireSupervisor('--build');
   const worktree = new Worktree(change);
   try {

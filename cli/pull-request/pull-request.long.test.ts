@@ -51,8 +51,8 @@ test('builds the files as they are and the merge base, and leaves the checkout a
   write({'main.go': 'edited\n', 'new.go': 'new\n'});
   const before = git('status', '--porcelain');
   const {code, stdout, stderr} = await start(['--build', 'cat *.go; mkdir bin; echo same > bin/etcd']).end();
-  expect(stderr).toBe('edited\nnew\ngone\nbase\n');
-  expect(stdout).toContain('3 files in 1 commit and uncommitted changes');
+  expect(stderr).toContain('edited\nnew\nbuilding the base\ngone\nbase\n');
+  expect(stderr).toContain('3 files in 1 commit and uncommitted changes');
   expect(stdout).toMatch(/UNDECIDED .* the same file; check that --build compiles/);
   expect([code, git('status', '--porcelain')]).toEqual([3, before]);
   expectNoWorktree();
@@ -65,10 +65,10 @@ test('a change that leaves the binary as it is can be accepted', async () => {
   expect([code, stdout]).toEqual([0, expect.stringContaining('SKIPPED  There is nothing to test')]);
 });
 
-test('in Prow, a change of documents and tests is not built', async () => {
+test('in Prow, a change of documents, tests and comments is not built', async () => {
   const {top, commit, start} = repository();
   const env = {PULL_BASE_SHA: commit({'main.go': 'merged earlier\n'}), ARTIFACTS: join(top, 'artifacts')};
-  commit({'README.md': 'text', 'main_test.go': 'test'});
+  commit({'README.md': 'text', 'main_test.go': 'test', 'main.go': '// Why.\nmerged earlier\n'});
   const {code, stdout} = await start(['--build', 'false', '--json'], env).end();
   expect([code, JSON.parse(stdout).nothingToTest]).toEqual([0, 'the change touches no code of the binary']);
   expect(readFileSync(join(env.ARTIFACTS, 'junit_etcdsim.xml'), 'utf8')).toContain('skipped="1"');
@@ -83,8 +83,8 @@ test("on GitHub, the base is the merge's first parent, and the description can a
   const body = '<!--\nEtcdsim-Accept: NAME\n-->\r\netcdsim-accept: no-leader on purpose\r\n';
   const path = join(top, 'event.json');
   writeFileSync(path, JSON.stringify({pull_request: {base: {sha: base}, head: {sha: head}, body}}));
-  const {code, stdout} = await start(['--build', 'false'], {GITHUB_EVENT_PATH: path}).end();
-  expect(stdout).toContain('accepts no-leader, as the description of the pull request says');
+  const {code, stderr} = await start(['--build', 'false'], {GITHUB_EVENT_PATH: path}).end();
+  expect(stderr).toContain('accepts no-leader, as the description of the pull request says');
   expect(code).toBe(0);
 });
 

@@ -1,5 +1,5 @@
-// cluster/binary/api-schema.ts: the RPCs and fields of requests that a binary has and our .proto files lack. No run sends
-// them, so a campaign must name them. Go's protobuf code contains the descriptor of each .proto file.
+// cluster/binary/api-schema.ts: what a binary says about its API: the routes of its gateway, and the RPCs and fields that our
+// .proto files lack. No run sends those, so a campaign must name them. Go's protobuf code contains each file's descriptor.
 import {readFileSync} from 'node:fs';
 import {inflateRawSync} from 'node:zlib';
 import {WireError, WireReader} from '../../base/wire.ts';
@@ -16,7 +16,9 @@ const FILE = {name: 1, package: 2, message: 4, service: 6, syntax: 12};
 const MESSAGE = {name: 1, field: 2};
 const FIELD = {name: 1, typeName: 6};
 const SERVICE = {name: 1, method: 2};
-const METHOD = {name: 1, input: 2};
+const METHOD = {name: 1, input: 2, options: 4};
+/** The numbers of google/api/annotations.proto and http.proto. */
+const HTTP = {option: 72_295_728, post: 4, additional: 11};
 
 type Parts = Map<number, Uint8Array[]>;
 
@@ -71,13 +73,8 @@ function descriptorsIn(binary: Buffer): Parts[] {
   });
 }
 
-/** Names such as `KV/Foo` and `RangeRequest.foo`. Undefined: the binary has no descriptors, as before 3.1. */
-export function unknownApiIn(binary: Buffer): string[] | undefined {
-  const files = descriptorsIn(binary);
-  const messages = new Map(
-    files.flatMap((file) => listIn(file, FILE.message)).map((one) => [textIn(one, MESSAGE.name), one]),
-  );
-  const methods = files
+const methodsIn = (files: readonly Parts[]): {readonly rpc: string; readonly method: Parts}[] =>
+  files
     .flatMap((file) => listIn(file, FILE.service))
     .flatMap((service) =>
       listIn(service, SERVICE.method).map((method) => ({
@@ -85,6 +82,24 @@ export function unknownApiIn(binary: Buffer): string[] | undefined {
         method,
       })),
     );
+
+/** The routes of the JSON gateway, each with its RPC. */
+export const gatewayRoutesOf = (path: string): {readonly rpc: string; readonly route: string}[] =>
+  methodsIn(descriptorsIn(readFileSync(path))).flatMap(({rpc, method}) =>
+    listIn(method, METHOD.options)
+      .flatMap((options) => listIn(options, HTTP.option))
+      .flatMap((rule) => [rule, ...listIn(rule, HTTP.additional)])
+      .map((rule) => ({rpc, route: textIn(rule, HTTP.post)}))
+      .filter(({route}) => route !== ''),
+  );
+
+/** Names such as `KV/Foo` and `RangeRequest.foo`. Undefined: the binary has no descriptors, as before 3.1. */
+export function unknownApiIn(binary: Buffer): string[] | undefined {
+  const files = descriptorsIn(binary);
+  const messages = new Map(
+    files.flatMap((file) => listIn(file, FILE.message)).map((one) => [textIn(one, MESSAGE.name), one]),
+  );
+  const methods = methodsIn(files);
   if (!methods.some(({rpc}) => rpc === 'KV/Range')) return undefined;
   const codec = sharedCodec();
   const unknown = new Set(methods.map(({rpc}) => rpc).filter((rpc) => !codec.names.includes(rpc)));

@@ -31,6 +31,7 @@ import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
 import {flagsOfBinary, unsupportedPlatform} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
+import {GuestPrograms} from './guest-programs.ts';
 import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
@@ -67,6 +68,7 @@ export class BinaryProgram implements MemberProgram {
   private readonly options: SimulatedOptions;
   private readonly files: ReadonlyMap<string, Uint8Array>;
   readonly tools: SupervisedTools;
+  readonly guests: GuestPrograms;
   private readonly running = new Map<string, RunningEtcd>();
   /** The user's programs, by machine. */
   private readonly users = new Map<string, UserProcess>();
@@ -88,6 +90,7 @@ export class BinaryProgram implements MemberProgram {
     const files = [...(options.keyFiles ?? []), ...tlsFiles(options.programTls)];
     this.files = new Map(files.map(([path, bytes]) => [posix.resolve('/', path), bytes]));
     this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), options.wallOffsetUs);
+    this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release));
   }
 
   private buildOf(release: string): Build {
@@ -275,7 +278,7 @@ export class BinaryProgram implements MemberProgram {
   otherEnded(machine: string, end: ProcessEnd): boolean {
     const user = this.users.get(machine);
     this.users.delete(machine);
-    return user?.finish(end) ?? this.tools.ended(machine, end);
+    return user?.finish(end) ?? (this.guests.ended(machine, end) || this.tools.ended(machine, end));
   }
 
   ended(member: string, end: ProcessEnd): MemberEnd | undefined {
@@ -333,5 +336,6 @@ export class BinaryProgram implements MemberProgram {
   close(): void {
     for (const {process} of [...this.running.values(), ...this.users.values()]) process.release();
     this.tools.close();
+    this.guests.close();
   }
 }

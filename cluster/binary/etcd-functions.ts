@@ -63,6 +63,17 @@ export async function withObservers<T>(given: Observers, run: () => T | Promise<
   }
 }
 
+/** The same for a run that has ended when `run` returns. */
+export function withObserversNow<T>(given: Observers, run: () => T): T {
+  const outer = observers;
+  observers = given;
+  try {
+    return run();
+  } finally {
+    observers = outer;
+  }
+}
+
 /** For a process of the binary at this path. Undefined: its table cannot be read. */
 export function functionSpecOf(path: string): FunctionSpec | undefined {
   const table = tableOf(path);

@@ -26,8 +26,31 @@ const moveSchema = z.discriminatedUnion('do', [
       calls: z.array(callSchema).min(1).max(LIMITS.planRequests.value),
       member: z.union([memberName, z.literal('all')]).optional(),
       everyUs: whole(1_000, HOUR_US).optional(),
+      waitUs: whole(1, HOUR_US).optional(),
+      server: z
+        .string()
+        .regex(/^[a-z]+:\d{1,5}$/)
+        .optional(),
+      route: z.string().startsWith('/').optional(),
     })
-    .describe('requests that are sent together; with everyUs, again and again in the background, without a result'),
+    .describe(
+      'requests that are sent together; with everyUs, again and again in the background, without a result; waitUs: the next move begins after this time at the latest; server: to this host and port of a command; route: as JSON to this route of the gateway',
+    ),
+  z
+    .strictObject({
+      do: z.literal('command'),
+      name,
+      host: z.enum(['server', 'proxy', 'tools']),
+      program: z.enum(['etcd', 'etcdctl', 'etcdutl']),
+      args: z.array(z.string()),
+      variables: z.record(z.string(), z.string()).optional(),
+      files: z.record(z.string().regex(/^(\/[\w.-]+)+$/), z.string()).optional(),
+      dataOf: memberName.optional(),
+      isServer: z.literal(true).optional(),
+    })
+    .describe(
+      'a program from the folder of the binary, on a machine beside the cluster; dataOf: /data is a copy of the data directory of this member; isServer: it runs until the experiment ends',
+    ),
   z.strictObject({do: z.literal('fault'), name, fault: faultSchema}).describe('a fault, until the next `heal`'),
   z.strictObject({do: z.literal('heal'), name}).describe('ends all faults, and waits until all voters serve reads'),
   z.strictObject({do: z.literal('step'), name, step: stepSchema}).describe('a step of the operator'),
@@ -44,6 +67,16 @@ const holdSchema = z.strictObject({
   member: memberName,
   line: sourceLine,
   /** 1: the first time that a goroutine reaches the line during that move. */
+  hit: whole(1, 1_000_000),
+});
+
+const failedCallSchema = z.strictObject({
+  /** An index into `moves`. */
+  move: whole(0, MOVES_MAX),
+  member: memberName,
+  /** A system call on a file and the function that makes it, as in `fdatasync in wal.(*WAL).sync`. It returns EIO. */
+  call: z.string().min(1).max(1_000),
+  /** 1: the first such call during that move. */
   hit: whole(1, 1_000_000),
 });
 
@@ -65,6 +98,7 @@ const experimentSchema = z.strictObject({
   /** They follow when all faults have ended. */
   looks: moves,
   hold: holdSchema.optional(),
+  failedCall: failedCallSchema.optional(),
   unexpected: unexpectedSchema.optional(),
 });
 
@@ -76,6 +110,7 @@ export const experimentsSchema = z.strictObject({
 export type Move = z.infer<typeof moveSchema>;
 export type MoveOf<Kind extends Move['do']> = Extract<Move, {do: Kind}>;
 export type Hold = z.infer<typeof holdSchema>;
+export type FailedCall = z.infer<typeof failedCallSchema>;
 export type Unexpected = z.infer<typeof unexpectedSchema>;
 export type Experiment = z.infer<typeof experimentSchema>;
 export type Experiments = z.infer<typeof experimentsSchema>;
@@ -86,6 +121,10 @@ export const stepsIn = (experiments: Experiments | undefined): Step[] =>
   [...(experiments?.opening ?? []), ...(experiments?.list ?? []).flatMap(allMovesOf)].flatMap((move) =>
     move.do === 'step' ? [move.step] : [],
   );
+
+/** The checks do not see what such a move sends to the members. */
+export const isUnseen = (move: Move): boolean =>
+  move.do === 'command' || (move.do === 'requests' && (move.server ?? move.route) !== undefined);
 
 /** After such a move, a request can get an error without a mistake of etcd. */
 export const disturbs = (move: Move): boolean =>

@@ -4,10 +4,13 @@ import {masked} from '../../history/findings/same-failure.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Nemesis} from '../faults/nemesis.ts';
 import type {Operator} from '../operator/operator.ts';
-import type {ClusterPort} from '../port.ts';
-import type {CallOf, PlannedCall} from '../requests/request-schema.ts';
+import {type CallOf, isApiCall, type PlannedCall} from '../requests/request-schema.ts';
 import {HOUR_US} from '../setup/limits.ts';
+import {Commands} from './commands.ts';
 import type {Move, MoveOf} from './experiment-schema.ts';
+import {postToGateway} from './gateway.ts';
+import {METRICS_PATH} from './metrics.ts';
+import type {Observations} from './observations.ts';
 import {INTERRUPTED, type Outcome, type Results} from './outcome.ts';
 import {awaitVoters, type Site, votersOf} from './reset.ts';
 import {Streams} from './streams.ts';
@@ -15,10 +18,14 @@ import {Streams} from './streams.ts';
 /** On a quiet cluster, a request that takes longer hangs. etcd repeats a lost ReadIndex after 500 ms. */
 export const PATIENCE_US = 700_000;
 
+/** After the name of a server's move, for its exit at the end of the experiment. */
+export const AFTER_SIGTERM = ', after SIGTERM,';
+
 export interface Hands extends Site {
-  readonly port: ClusterPort;
   readonly nemesis: Nemesis;
   readonly operator: Operator;
+  /** Present if more than the responses is compared. */
+  readonly observations?: Observations | undefined;
 }
 
 /** Equal results of several members are one. */
@@ -36,9 +43,11 @@ export class Moves {
   hasFaults = false;
   /** Voters that have not come back. */
   readonly lost = new Set<string>();
+  /** The results so far. */
+  readonly outcome: Record<string, string> = {};
   private readonly hands: Hands;
   private readonly member: string;
-  private readonly outcome: Record<string, string> = {};
+  private readonly commands: Commands;
   private readonly open = new Map<Move, FiberHandle<void>>();
   private readonly repeating: FiberHandle<void>[] = [];
 
@@ -47,6 +56,7 @@ export class Moves {
     this.member = member;
     this.results = results;
     this.streams = new Streams(hands.env);
+    this.commands = new Commands(hands, (move, line) => hands.observations?.printed(move, line));
   }
 
   begin(move: Move): FiberHandle<void> {
@@ -68,7 +78,7 @@ export class Moves {
   }
 
   /** `ofStreams`: for the whole experiment, with its faults. */
-  end(ofStreams: Results): Outcome {
+  *end(ofStreams: Results): Fiber<Outcome> {
     for (const handle of this.repeating) handle.cancel();
     this.giveUp();
     const byName = new Map<string, Record<string, unknown>>();
@@ -78,6 +88,7 @@ export class Moves {
       const results = Object.entries(byMember).map(([member, all]) => [member, single(all as unknown[])]);
       this.outcome[name] = joined(Object.fromEntries(results));
     }
+    for (const [name, end] of yield* this.commands.end()) this.outcome[`${name}${AFTER_SIGTERM}`] = JSON.stringify(end);
     return this.outcome;
   }
 
@@ -86,6 +97,10 @@ export class Moves {
     if (move.do === 'wait') return yield* sleepUs(env.clock, move.us);
     if (move.do === 'heal') return yield* this.heal();
     if (move.do === 'requests') return yield* this.request(move);
+    if (move.do === 'command') {
+      this.outcome[move.name] = JSON.stringify(yield* this.commands.run(move));
+      return;
+    }
     if (move.do === 'step') {
       const failure = yield* operator.perform(env, move.step);
       this.outcome[move.name] = JSON.stringify(failure ? {error: masked(describeStepFailure(failure))} : 'done');
@@ -110,17 +125,17 @@ export class Moves {
     const {everyUs, name, calls} = move;
     if (everyUs !== undefined) return void this.repeating.push(env.spawn(name, this.repeat(move, everyUs)));
     const byMember: Record<string, unknown[]> = {};
-    const messages = calls.filter((call) => call.op === 'send');
-    const others = calls.filter((call) => call.op !== 'send');
+    const messages = calls.filter((call) => call.op === 'send').filter(() => move.route === undefined);
+    const others = calls.filter((call) => call.op !== 'send' || move.route !== undefined);
     const sent = this.receiversOf(move).flatMap((member) => {
       const results: unknown[] = [];
       byMember[member] = results;
-      const answered = others.map((call, at) => this.keep(this.send(call, member, name), results, at));
+      const answered = others.map((call, at) => this.keep(this.send(call, member, move), results, at));
       return messages.length === 0 ? answered : [this.post(messages, member), ...answered];
     });
     if (sent.length === 1) yield* sent[0] as Fiber<void>;
     else for (const {ended} of sent.map((fiber) => env.spawn(name, fiber))) yield* until(ended);
-    if (calls.every(({op}) => op !== 'call' && op !== 'http')) return;
+    if (move.route === undefined && calls.every(({op}) => op !== 'call' && op !== 'http')) return;
     const results = Object.entries(byMember).map(([member, all]) => [member, single(all)]);
     this.outcome[name] = joined(Object.fromEntries(results));
   }
@@ -130,8 +145,9 @@ export class Moves {
   }
 
   /** A step can have removed the member of the experiment. */
-  private receiversOf({member = this.member}: MoveOf<'requests'>): string[] {
+  private receiversOf({member = this.member, server}: MoveOf<'requests'>): string[] {
     const {members} = this.hands;
+    if (server !== undefined) return [server];
     if (member === 'all') return votersOf(members);
     return members.names.includes(member) ? [member] : votersOf(members).slice(0, 1);
   }
@@ -154,9 +170,16 @@ export class Moves {
     yield* this.streams.answered(member, PATIENCE_US / 2);
   }
 
-  private *send(call: PlannedCall, member: string, name: string): Fiber<unknown> {
-    const {env, requester} = this.hands;
-    if (call.op === 'http') return this.results.ofAnswer('', {end: yield* requester.get(call.path, member)});
+  private *send(call: PlannedCall, member: string, {name, route, server}: MoveOf<'requests'>): Fiber<unknown> {
+    const {env, requester, observations} = this.hands;
+    if (route !== undefined && isApiCall(call))
+      return (yield* postToGateway(this.hands, call, {route, receiver: member})) ?? this.results.unanswered;
+    if (call.op === 'http') {
+      const end = yield* requester.get(call.path, member);
+      if (server !== undefined && call.path === METRICS_PATH && end?.kind === 'http')
+        observations?.served(name, end.body);
+      return this.results.ofAnswer('', {end});
+    }
     if (call.op !== 'call') return yield* requester.sendAll([call], member);
     // Whether the token of a user still works is part of the outcome.
     const answer = () => requester.answer({...call, detached: true}, member, call.as === undefined);

@@ -1,6 +1,7 @@
 // cluster/experiments/outcome.ts: what an experiment has shown, without anything that belongs to one cluster or one build:
 // ids, terms, sizes, hashes and absolute revisions. So outcomes compare across runs and builds.
 import {concatBytes} from '../../base/byte-string.ts';
+import type {FileData} from '../../base/env/file-image.ts';
 import {toId64} from '../../base/ids.ts';
 import {masked} from '../../history/findings/same-failure.ts';
 import {decodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
@@ -48,16 +49,25 @@ const byText = (items: readonly unknown[]): unknown[] =>
 
 const isEmpty = (value: unknown): boolean => !value || value === NO_ID || (Array.isArray(value) && value.length === 0);
 
+/** Other pages have metrics and profiles. */
+const PAGE_LENGTH_MAX = 300;
+const pageOf = (body: string): string => (body.length > PAGE_LENGTH_MAX ? 'a long page' : masked(body.trim()));
+
 export class Results {
   private readonly baseRevision: number;
   private readonly memberNames: ReadonlyMap<string, string>;
   private readonly isQuiet: boolean;
+  readonly isExact: boolean;
 
-  /** `memberIds`: decimal, in the order of the names. `isQuiet`: the experiment has no fault. */
-  constructor(baseRevision: number, memberIds: readonly string[], isQuiet: boolean) {
+  /**
+   * `memberIds`: decimal, in the order of the names. `isQuiet`: the experiment has no fault. `isExact`: results keep what
+   * depends on timing, and the errors that faults cause. That is for a comparison that repeats them with several seeds.
+   */
+  constructor(baseRevision: number, memberIds: readonly string[], isQuiet: boolean, isExact = false) {
+    this.isExact = isExact;
     this.baseRevision = baseRevision;
     this.memberNames = new Map(memberIds.map((id, at) => [toId64(BigInt(id).toString(16)), `m${at + 1}`]));
-    this.isQuiet = isQuiet;
+    this.isQuiet = isQuiet || isExact;
   }
 
   get unanswered(): string {
@@ -67,7 +77,7 @@ export class Results {
   ofAnswer(rpc: string, {end, messages = []}: Answer): unknown {
     if (end?.kind === 'reply') return this.ofMessage(rpc, end.response);
     if (end?.kind === 'failure') return this.ofError(end.error);
-    if (end?.kind === 'http') return {status: end.status};
+    if (end?.kind === 'http') return {status: end.status, ...(this.isExact && {body: pageOf(end.body)})};
     if (end?.kind !== 'complete') return this.unanswered;
     if (rpc === 'Maintenance/Snapshot') return this.ofBackup(messages as readonly SnapshotResponse[]);
     return messages.map((message) => this.ofMessage(rpc, message));
@@ -83,7 +93,7 @@ export class Results {
   ofMessage(rpc: string, message: object): unknown {
     const {header, ...rest} = message as {readonly header?: {readonly revision: number}; readonly version?: unknown};
     const revision = rpc.startsWith('KV/') ? header?.revision : undefined;
-    return this.plain({revision, ...rest, version: undefined}, rpc);
+    return this.plain({revision, ...rest, version: undefined, ...(this.isExact && {header})}, rpc);
   }
 
   plain(value: unknown, rpc: string, name = ''): unknown {
@@ -95,8 +105,11 @@ export class Results {
       return UNORDERED.has(name) ? byText(items) : items;
     }
     const fields: Record<string, unknown> = {};
-    for (const [field, item] of Object.entries(value))
-      if (!(isEmpty(item) || INCIDENTAL.has(field))) fields[field] = this.plain(item, rpc, field);
+    for (const [field, item] of Object.entries(value)) {
+      if (isEmpty(item)) continue;
+      if (!INCIDENTAL.has(field)) fields[field] = this.plain(item, rpc, field);
+      else if (this.isExact) fields[field] = 'set';
+    }
     return fields;
   }
 
@@ -119,13 +132,17 @@ export class Results {
 
   private ofBackup(parts: readonly SnapshotResponse[]): unknown {
     const bytes = concatBytes(parts.map(({blob}) => blob));
-    const state = storedState(bytes.subarray(0, bytes.length - (bytes.length % PAGE_BYTES_MIN)));
+    return this.ofDatabase(bytes.subarray(0, bytes.length - (bytes.length % PAGE_BYTES_MIN)));
+  }
+
+  ofDatabase(file: FileData): object {
+    const state = storedState(file);
     if (state === undefined) return {error: 'the backup cannot be read'};
     const {lastRevision, compactingTo, revisions} = state;
     const {leases, users, roles, alarms} = state.parts;
     const kvs = [...revisions.values()]
       .map((one) => decodeKeyValue(one))
       .filter(({modRevision}) => modRevision > compactingTo);
-    return this.plain({lastRevision, kvs, leases, users, roles, alarms}, 'Maintenance/Snapshot');
+    return this.plain({lastRevision, kvs, leases, users, roles, alarms}, 'Maintenance/Snapshot') as object;
   }
 }

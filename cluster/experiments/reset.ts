@@ -5,6 +5,7 @@ import {after, type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {reference} from '../generator/arbitraries.ts';
 import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
 import type {Members} from '../members/members.ts';
+import type {ClusterPort} from '../port.ts';
 import {listIn} from '../requests/known-values.ts';
 import type {Requester} from '../requests/requester.ts';
 
@@ -17,6 +18,7 @@ const READ_US = 300_000;
 const RETRY_US = 50_000;
 
 export interface Site {
+  readonly port: ClusterPort;
   readonly env: Env;
   readonly requester: Requester;
   readonly members: Members;

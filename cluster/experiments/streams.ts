@@ -104,13 +104,14 @@ function resultOf({rpc, events}: OpenStream, results: Results): unknown {
     : messages.map((message) => results.ofMessage(rpc, message));
 }
 
-/** The order of different watches means nothing, nor do batches. The checks judge notifications of progress. */
+/** The order of different watches means nothing, nor do batches. Notifications of progress depend on timing. */
 function byWatch(messages: readonly WatchResponse[], results: Results): unknown {
   const watches: Record<string, object[]> = {};
   for (const {watchId, header, created, canceled, compactRevision, cancelReason, events} of messages) {
     const own = [
       ...(created ? [{createdAtRevision: header?.revision}] : []),
       ...events,
+      ...(results.isExact && !created && !canceled && events.length === 0 ? [{progress: true}] : []),
       ...(canceled ? [{canceled, compactRevision, cancelReason}] : []),
     ];
     if (own.length > 0) watches[`watch ${watchId}`] = [...(watches[`watch ${watchId}`] ?? []), ...own];

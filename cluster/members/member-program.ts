@@ -8,6 +8,8 @@ import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
 /** The data directory on the disk of every simulated member. */
 export const DATA_DIR = '/etcd';
 /** Every member listens on these ports of its own machine, whatever its URLs are. */
+/** Where a server that is no member can have a second listener for gRPC. */
+export const SECOND_CLIENT_PORT = 2479;
 export const PEER_PORT = 2380;
 export const CLIENT_PORT = 2379;
 

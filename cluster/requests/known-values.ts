@@ -102,6 +102,15 @@ export class KnownValues {
     return {method, request, metadata};
   }
 
+  /** For a client that does not use gRPC. */
+  resolved({request = {}, as = 'auto'}: ApiCall): {readonly request: Plain; readonly token: string | undefined} {
+    const {bindings, shared, members} = this;
+    return {
+      request: resolve(request, bindings, {...shared, ...this.pinned}, {members}),
+      token: metadataOf(as, bindings, shared)['token'],
+    };
+  }
+
   /** Returns what decodes the response, which few callers need. */
   learn({rpc, request = {}, bind}: CallOf<'call'>, method: Method, response: object): () => Fields {
     const {bindings, shared} = this;

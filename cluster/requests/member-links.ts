@@ -14,6 +14,11 @@ const REDIAL_US = 5_000;
 /** A member takes no requests before it has found a leader. */
 const CONNECT_US = 3_000_000;
 
+/** Its start has been waited for. */
+const CONNECT_TO_OTHER_US = 20_000;
+
+const isAddress = (name: string): boolean => name.includes(':');
+
 export interface MemberLink {
   readonly endpoint: Endpoint;
   readonly changed: Signal;
@@ -45,11 +50,12 @@ export class MemberLinks {
     return this.links.get(member);
   }
 
-  /** Undefined: the member is down, or has not taken a connection in time. */
+  /** `member`: or the `host:port` of a server that is none. Undefined: it is down, or has not taken a connection in time. */
   *connected(member: string): Fiber<MemberLink | undefined> {
     const {env, port} = this;
-    const deadline = after(env.clock, CONNECT_US);
-    while (['starting', 'serving'].includes(port.stateOf(member).kind) && !deadline.ready()) {
+    const deadline = after(env.clock, isAddress(member) ? CONNECT_TO_OTHER_US : CONNECT_US);
+    const isUp = (): boolean => isAddress(member) || ['starting', 'serving'].includes(port.stateOf(member).kind);
+    while (isUp() && !deadline.ready()) {
       const link = this.usable(member);
       const {endpoint, changed} = link;
       if (endpoint.state === 'connecting')
@@ -71,13 +77,14 @@ export class MemberLinks {
     known?.endpoint.close();
     const {env, history} = this;
     const changed = new Signal();
-    const endpoint = new Endpoint(env, clientAddress(member), changed);
+    const endpoint = new Endpoint(env, isAddress(member) ? member : clientAddress(member), changed);
     const c = this.connectionCount++;
-    endpoint.tap = {
-      sent: (payload) => history.sent(c, member, payload),
-      received: (payload) => history.received(c, member, payload),
-      closed: () => history.received(c, member, {kind: 'closed', how: 'closed'}),
-    };
+    if (!isAddress(member))
+      endpoint.tap = {
+        sent: (payload) => history.sent(c, member, payload),
+        received: (payload) => history.received(c, member, payload),
+        closed: () => history.received(c, member, {kind: 'closed', how: 'closed'}),
+      };
     env.spawn(`connection to ${member}`, endpoint.run());
     const link = {endpoint, changed, streams: new Map(), isStale: false};
     this.links.set(member, link);

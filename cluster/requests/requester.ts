@@ -4,6 +4,7 @@ import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../server-core/client/endpoint.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import {type Fields, NEEDS_TOKEN} from '../generator/bindings.ts';
 import type {ClusterPort} from '../port.ts';
 import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
@@ -117,6 +118,11 @@ export class Requester {
     if (sent === undefined) return undefined;
     const outcome = yield* select(this.env, {end: sent.end, late: after(this.env.clock, this.options.timeoutUs)});
     return outcome.kind === 'end' ? outcome.value : undefined;
+  }
+
+  /** Undefined: the member has taken no connection. */
+  *openHttp(request: HttpRequest, member: string): Fiber<ClientStream | undefined> {
+    return (yield* this.links.connected(member))?.endpoint.openHttp(request);
   }
 
   private *call(call: CallOf<'call'>, member: string): Fiber<void> {

@@ -27,7 +27,14 @@ import {takeView} from '../binary/current-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
 import {RaftMessages} from '../evidence/raft-messages.ts';
-import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
+import {
+  CLIENT_PORT,
+  DATA_DIR,
+  type MemberProgram,
+  PEER_PORT,
+  type ProgramPlace,
+  SECOND_CLIENT_PORT,
+} from '../members/member-program.ts';
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
 import {OutsideView} from '../members/outside-view.ts';
 import {testerFailure} from '../members/process-failure.ts';
@@ -202,6 +209,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   private servesGrpc(address: string): boolean {
     const [member = '', port] = this.network.targetOf(address).split(':');
+    if (Number(port) === SECOND_CLIENT_PORT && !this.members.has(member)) return true;
     return Number(port) === CLIENT_PORT && !isV2Only(this.historyOf(member).recorder.releaseOf(member) ?? '');
   }
 
@@ -353,6 +361,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
 
   differences(): readonly Finding[] {
     return this.view instanceof BinaryView ? this.view.differences() : [];
+  }
+
+  get guests(): ClusterPort['guests'] {
+    return this.binaries?.guests;
   }
 
   get unsupported(): readonly string[] {

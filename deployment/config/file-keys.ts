@@ -34,7 +34,7 @@ const ONLY_FLAGS =
   /^(config-file|version|(client|peer)-crl-file|raft-(read|write)-timeout|discovery-(?!srv|proxy|fallback).*)$/;
 
 /** Flags of 0.4 that later command lines accept and ignore. */
-const IGNORED_FLAGS =
+export const IGNORED_FLAGS =
   /^(cluster-.*|config|force|max-(result-buffer|retry-attempts)|peer-(election|heartbeat)-.*|retry-interval|snapshot|vv?)$/;
 
 /** The flag that a key stands for, whether or not a release reads the key. */

@@ -102,15 +102,16 @@ function momentText({atUs, when, repeats}: RequestGroup): string {
 }
 
 function moveLines(move: Move, to: string): string[] {
+  if (move.do === 'command') return [`${move.name}: ${[move.program, ...move.args].join(' ')}`];
   if (move.do !== 'requests') return [move.name];
-  const member = move.member === 'all' ? 'each member' : (move.member ?? to);
+  const member = move.member === 'all' ? 'each member' : (move.server ?? move.member ?? to);
   const repeated = move.everyUs === undefined ? '' : `, every ${msText(move.everyUs)} in the background`;
   return [`${move.name}, to ${member}${repeated}:`, ...move.calls.map((call) => `  ${callText(call)}`)];
 }
 
 /** All that an experiment does, in its order. `isShort`: the past and the final reads only by their names. */
 export function listedMoves({opening, list}: Experiments, isShort: boolean): string[] {
-  return list.flatMap(({member, past, moves, looks, hold}) => {
+  return list.flatMap(({member, past, moves, looks, hold, failedCall}) => {
     const linesOf = (some: readonly Move[]): string[] => some.flatMap((move) => moveLines(move, member));
     const around = (title: string, some: readonly Move[]): string[] => {
       if (some.length === 0) return [];
@@ -122,6 +123,9 @@ export function listedMoves({opening, list}: Experiments, isShort: boolean): str
     };
     const own = moves.flatMap((move, at) => [
       ...linesOf([move]),
+      ...(at === failedCall?.move
+        ? [`FAIL ${failedCall.call} on ${failedCall.member}, at pass ${failedCall.hit}`]
+        : []),
       ...(at === hold?.move
         ? [
             `HOLD the goroutine of ${hold.member} that reaches ${hold.line}${hold.hit > 1 ? `, at pass ${hold.hit}` : ''}`,

@@ -54,10 +54,17 @@ function runCounts({executedCount, isUnlocated, identicalCount, timingCount, dif
 }
 
 /** Where to see one kind of difference, and how to accept it. */
-export function changeAdvice({name, runCount, example, isAccepted, isOfExperiment}: ChangedBehaviour): string {
+export function changeAdvice({
+  name,
+  runCount,
+  example,
+  isAccepted,
+  isOfExperiment,
+  others = [],
+}: ChangedBehaviour): string {
   const runs =
     isOfExperiment === true
-      ? `An experiment has shown it, with seed ${example.seed}.`
+      ? `An experiment has shown it${others.length === 0 ? '' : `, together with this: ${others.join('; ')}`}.`
       : `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
   return isAccepted
     ? `${runs} It is accepted.`

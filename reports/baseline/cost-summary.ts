@@ -46,6 +46,8 @@ export interface CostDifference extends BothBuilds<number> {
   readonly action: string;
   readonly measure: Measure;
   readonly memberCount: number;
+  /** Of several members. Absent: at a follower. */
+  readonly isAtLeader?: boolean | undefined;
   /** An index into the sizes of the curve. Absent: the amounts are not on it. */
   readonly size?: number | undefined;
   readonly curve?: CostCurve | undefined;

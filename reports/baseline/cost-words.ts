@@ -8,7 +8,7 @@ export const COST_HEADS = ['action', 'cost', 'baseline', 'build', 'change'] as c
 /** The page has all. */
 const ROWS_SHOWN = 12;
 
-const MEASURE_WORDS: Readonly<Record<Measure, string>> = {
+export const MEASURE_WORDS: Readonly<Record<Measure, string>> = {
   allocatedBytes: 'bytes allocated',
   allocatedObjects: 'objects allocated',
   remainingBytes: 'memory that remains',
@@ -32,7 +32,7 @@ export function amountText(measure: Measure, amount: number): string {
 
 export const isOpenWarning = ({isWarning, isAccepted}: ReportedCost): boolean => isWarning && !isAccepted;
 
-function changeText({baseline, build, growth, curve}: CostDifference): string {
+export function changeText({baseline, build, growth, curve}: CostDifference): string {
   const percent = Math.round((100 * Math.abs(build - baseline)) / baseline);
   const factor = build / baseline;
   const more = baseline === 0 ? 'new' : factor >= 2 ? `${factor.toFixed(factor < 10 ? 1 : 0)} times` : `+${percent} %`;
@@ -43,10 +43,12 @@ function changeText({baseline, build, growth, curve}: CostDifference): string {
   return `${amount}, ${build > baseline ? 'now' : 'no longer'} grows with ${dimension}`;
 }
 
-function whereText({measure, memberCount, size, curve}: CostDifference): string {
+export function whereText({measure, memberCount, isAtLeader, size, curve}: CostDifference): string {
   const count = size === undefined ? undefined : curve?.sizes[size];
   return [
-    ...(memberCount > 1 && !measure.startsWith('leaked') ? [`${memberCount} members`] : []),
+    ...(memberCount > 1 && !measure.startsWith('leaked')
+      ? [`${isAtLeader === true ? 'at the leader of ' : ''}${memberCount} members`]
+      : []),
     ...(count === undefined ? [] : [`with ${grouped(count)} ${curve?.dimension ?? 'keys'}`]),
   ].join(', ');
 }

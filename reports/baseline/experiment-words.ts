@@ -23,7 +23,7 @@ function totalText(summary: ExperimentsSummary): string {
 }
 
 function lineText({actions, actionCount, madeCount, plannedCount}: TriedLine): string {
-  if (actionCount === 0) return 'no action has reached it';
+  if (actionCount === 0) return 'no experiment holds it';
   const more = actionCount > actions.length ? [counted(actionCount - actions.length, 'other action')] : [];
   return `${grouped(madeCount)} of ${counted(plannedCount, 'experiment')}; reached by ${listed([...actions, ...more])}`;
 }

@@ -2,6 +2,7 @@
 // alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
 
 import type {CostSummary} from '../baseline/cost-summary.ts';
+import type {DifferentialSummary} from '../baseline/differential-summary.ts';
 
 /** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
 export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
@@ -173,7 +174,7 @@ export interface TriedLine {
 }
 
 export interface ExperimentsSummary {
-  /** Of the systematic search. Until its plan is complete, later surveys add to it. */
+  /** Of the systematic search. Its plan is complete after the first part. */
   readonly madeCount: number;
   readonly plannedCount?: number | undefined;
   readonly isPlanComplete: boolean;
@@ -182,7 +183,7 @@ export interface ExperimentsSummary {
   readonly isContinued?: boolean | undefined;
   /** Planned holds that met no goroutine. */
   readonly missedCount: number;
-  /** Further experiments, with random pasts and arguments. */
+  /** Experiments with random arguments, which only campaigns of 0.5.0 have. */
   readonly drawnCount: number;
   /** Outcomes that were odd, and for which there was no time. */
   readonly unexaminedCount: number;
@@ -244,6 +245,11 @@ export interface ChangedBehaviour {
   readonly example: ReportedRun;
   /** The example is a part of the experiments, so it is none of the runs that are counted beside it. */
   readonly isOfExperiment?: boolean | undefined;
+  /** Of the differential test: the changed line that has run last before it, and what else differs with it. */
+  readonly line?: string | undefined;
+  readonly others?: readonly string[] | undefined;
+  /** Its sentences again, each together with the other changes that have the same effect. */
+  readonly sharedTexts?: readonly string[] | undefined;
   /** The page with one of these runs on both builds. */
   readonly bothBuilds?: string | undefined;
   readonly isAccepted: boolean;
@@ -277,6 +283,8 @@ export interface CampaignReport {
     | undefined;
   /** Absent without a baseline, or if that is the same file. */
   readonly change?: ChangeSummary | undefined;
+  /** Present if the campaign begins with the differential test. Its changes are among those of `change`. */
+  readonly differential?: DifferentialSummary | undefined;
   /** Present if the campaign compares the costs of both builds. */
   readonly cost?: CostSummary | undefined;
   /** The command line; quoted for a shell. */

@@ -58,7 +58,8 @@ export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
   return ranges;
 }
 
-const placeOf = ({file, first, last}: MissedRange): string => `${file}:${first}${last === first ? '' : `-${last}`}`;
+export const placeOf = ({file, first, last}: MissedRange): string =>
+  `${file}:${first}${last === first ? '' : `-${last}`}`;
 
 export const missedText = (range: MissedRange): string =>
   `${placeOf(range)} in ${range.function}${range.isUnreachable === true ? ', which no member can reach' : ''}`;

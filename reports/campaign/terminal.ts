@@ -24,7 +24,7 @@ export const logLine = (text: string): string =>
     .replaceAll('##[', '#\\u0023[');
 
 /** In a command, `##[` is between single quotes, which may end and begin again. */
-const logCommand = (command: string): string => command.replaceAll('##[', "#''#[");
+export const logCommand = (command: string): string => command.replaceAll('##[', "#''#[");
 
 /** The lines, without line ends. `page`: the path of index.html for the reader. */
 export function finalLines(report: CampaignReport, page?: string): string[] {

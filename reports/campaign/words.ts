@@ -5,6 +5,7 @@ import {nameOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
+import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {bugLabel, counted, grouped, listed} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
@@ -35,7 +36,8 @@ export const runCountOf = ({scenarios}: ReportedCause, scenario?: string): numbe
 const withVerdict = ({causes}: CampaignReport, verdict: string): ReportedCause[] =>
   causes.filter(({comparison}) => comparison?.verdict === verdict);
 
-const hasReachedChange = ({trust}: CampaignReport): boolean =>
+export const hasReachedChange = ({trust, differential}: CampaignReport): boolean =>
+  differential?.hasExecutedChange === true ||
   trust.experiments?.lines.some(({actionCount}) => actionCount > 0) === true;
 
 function untestedChange(report: CampaignReport): string[] {
@@ -46,7 +48,7 @@ function untestedChange(report: CampaignReport): string[] {
 }
 
 /** A failure is followed by the commands that show it, and an interruption or a lack of evidence says this itself. */
-function nextStep(report: CampaignReport): string[] {
+export function nextStep(report: CampaignReport): string[] {
   const {outcome, reason, trust, untested = []} = report;
   if (outcome === 'etcdsim-failed' && reason === undefined) return ['please report this to etcdsim'];
   if (outcome === 'undecided' && withVerdict(report, 'undecided').length > 0)
@@ -94,7 +96,7 @@ function remainingCauses(report: CampaignReport): string[] {
   ].filter((part) => part !== false);
 }
 
-function outcomeText(report: CampaignReport): string {
+export function outcomeText(report: CampaignReport): string {
   if (report.reason !== undefined) return report.reason;
   const runs = counted(totalOf(report, 'runCount'), 'run');
   const causeCount = report.causes.filter(isViolation).length;
@@ -302,6 +304,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     },
     report.trust.situationCounts && situationRow(report.trust.situationCounts),
     ...(report.trust.changedLines === undefined ? [] : changedLineRows(report.trust.changedLines)),
+    ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
     ...(report.cost?.skipped ?? []).map((text): TrustRow => ({label: 'cost not compared', text, tone: 'warn'})),
     changed !== undefined && {

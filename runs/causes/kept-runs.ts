@@ -33,6 +33,7 @@ export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, 
     record: folder === undefined ? undefined : `${folder}/run.json`,
     isAccepted: accepted.has({scenario, verdict, findings, releases, plant}),
     ...(line.experiments?.comment && {experiment: line.experiments.comment}),
+    ...(line.differential?.comment && {experiment: line.differential.comment}),
     ...(twin && {twinVerdict: verdictIn(line, finding), partedUs: twin.partedUs, difference: twin.difference?.text}),
   };
 }

@@ -1,8 +1,11 @@
 // runs/comparison/change-tally.ts: what the change does to the runs that pass. The result does not depend on the
 // order in which they arrive.
 
+import {groupBy} from '../../base/group-by.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
+import {type BehaviourChange, rpcOf} from '../../reports/baseline/differential-summary.ts';
+import {sharedTexts} from '../../reports/baseline/differential-words.ts';
 import type {ChangedBehaviour, ChangeSummary} from '../../reports/campaign/campaign-report.ts';
 import {nameOfChange, nameOfFinding} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -21,10 +24,15 @@ const isShorter = (a: ResultLine, b: ResultLine): boolean =>
 export class ChangeTally {
   private readonly counts = {executedCount: 0, identicalCount: 0, timingCount: 0};
   private readonly kinds = new Map<string, Kind>();
+  private readonly ofBatches: {readonly change: BehaviourChange; readonly line: ResultLine}[] = [];
 
   add(line: ResultLine): void {
     const {verdict, twin, executesChange} = line;
     const {effect, difference} = twin ?? {};
+    if (line.differential !== undefined) {
+      for (const change of line.differential.changes) this.ofBatches.push({change, line});
+      return;
+    }
     if (line.experiments !== undefined) {
       const {changes = [], comment} = line.experiments;
       for (const {kind, text} of changes) {
@@ -58,7 +66,9 @@ export class ChangeTally {
 
   /** `shown`: the names that have a page with both builds. */
   summary(accepted: AcceptedFailures, shown: readonly string[] = []): ChangeSummary {
-    const differences = [...this.kinds].map(([name, {runCount, text, line}]): ChangedBehaviour => {
+    const first = this.firstOfBatches(accepted);
+    const others = [...this.kinds].filter(([name]) => !first.some((one) => one.name === name));
+    const differences = others.map(([name, {runCount, text, line}]): ChangedBehaviour => {
       const {scenario, seed} = keyOfLine(line);
       const example = {scenario, seed, command: line.reproduce};
       return {
@@ -73,7 +83,42 @@ export class ChangeTally {
     });
     return {
       ...this.counts,
-      differences: differences.sort((a, b) => b.runCount - a.runCount || (a.name < b.name ? -1 : 1)),
+      differences: [...first, ...differences.sort((a, b) => b.runCount - a.runCount || (a.name < b.name ? -1 : 1))],
     };
+  }
+
+  /** Several threads can find one change. The earliest batch has its plainest form. */
+  private firstOfBatches(accepted: AcceptedFailures): ChangedBehaviour[] {
+    const indexOf = ({line}: {readonly line: ResultLine}): number => line.differential?.index ?? 0;
+    const direct = new Set(
+      this.ofBatches
+        .flatMap(({change}) => rpcOf(change.kind) ?? [])
+        .flatMap(({rpc, isIndirect}) => (isIndirect ? [] : rpc)),
+    );
+    const isRepeated = ({kind}: BehaviourChange): boolean =>
+      rpcOf(kind)?.isIndirect === true && direct.has(rpcOf(kind)?.rpc ?? '');
+    const sorted = this.ofBatches.filter(({change}) => !isRepeated(change)).sort((a, b) => indexOf(a) - indexOf(b));
+    const byName = groupBy(sorted, ({change}) => nameOfChange(change.kind));
+    const kept = [...byName].map(([name, all]) => {
+      const {line} = all[0] as (typeof all)[number];
+      return {name, line, changes: all.filter((one) => one.line === line).map(({change}) => change)};
+    });
+    const shared = sharedTexts(kept.flatMap(({name, changes}) => (accepted.hasCause(name) ? [] : changes)));
+    return kept.map(({name, line, changes}): ChangedBehaviour => {
+      const first = changes[0] as BehaviourChange;
+      const text = [...new Set(sharedTexts(changes).values())].join('. ');
+      const {scenario, seed} = keyOfLine(line);
+      return {
+        name,
+        text,
+        sharedTexts: [...new Set(changes.flatMap((one) => shared.get(one) ?? []))],
+        line: first.line,
+        others: first.others,
+        isOfExperiment: true,
+        runCount: 1,
+        example: {scenario, seed},
+        isAccepted: accepted.hasCause(name),
+      };
+    });
   }
 }

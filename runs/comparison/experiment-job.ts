@@ -1,5 +1,5 @@
-// runs/comparison/experiment-job.ts: a part of the experiments as one run of a campaign. So threads, shards and workers
-// divide the parts as they do seeds, and a finding becomes a cause as any failed run does.
+// runs/comparison/experiment-job.ts: a part of the differential test, the costs or the experiments as one run of a campaign.
+// So threads, shards and workers divide the parts as they do seeds, and a finding becomes a cause as any failed run does.
 
 import {MissingProgram} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
@@ -10,17 +10,23 @@ import {signatureOf} from '../../history/findings/same-failure.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {COST} from '../../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL, type DifferentialPart} from '../../reports/baseline/differential-summary.ts';
 import {type CostPart, compareCosts} from '../baseline/cost/part.ts';
+import {runBatch} from '../baseline/differential/part.ts';
 import {makePart} from '../baseline/experiments/part.ts';
+import type {PartSearch} from '../baseline/experiments/part-search.ts';
+import {findingsOf, type PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {ExperimentsTask} from '../baseline/experiments/task.ts';
-import type {Tried} from '../baseline/experiments/tried.ts';
 import {problemsOf} from '../baseline/runs/judge-pair.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
 import {nameOfFinding} from '../causes/names.ts';
 
 /** Its fields of the result of a job. */
 export interface PartRun extends Pick<RunRecord, 'verdict' | 'findings' | 'differences' | 'releases'> {
-  readonly experiments: Tried;
+  readonly experiments?: PartSummary;
+  readonly differential?: DifferentialPart;
+  readonly cost?: CostPart;
   readonly simulatedUs: number;
   readonly eventCount: number;
   readonly operationCount: number;
@@ -34,29 +40,41 @@ function requireBaseline({change, baseline}: ExperimentsTask): void {
     throw new MissingProgram('experiments need the baseline: give each worker that build with --baseline PATH');
 }
 
-/** No check looks at its members, so it has no finding. Throws InputError. */
-export function runCost(task: ExperimentsTask, seed: number): Omit<PartRun, 'experiments'> & {readonly cost: CostPart} {
-  requireBaseline(task);
-  const totals = {simulatedUs: 0, eventCount: 0, operationCount: 0};
-  return {releases: [task.build.release], ...totals, verdict: 'ok', findings: [], cost: compareCosts(task, seed)};
-}
+const acceptsOf =
+  ({accepted}: ExperimentsTask) =>
+  (finding: Finding): boolean =>
+    accepted.includes(nameOfFinding(finding, EXPERIMENTS));
 
-/** Throws InputError. */
-export function runPart(task: ExperimentsTask, seed: number): PartRun {
-  requireBaseline(task);
-  const isAccepted = (finding: Finding): boolean => task.accepted.includes(nameOfFinding(finding, EXPERIMENTS));
-  const {tried, record, totals, hasChangedOnly} = makePart(task, seed, isAccepted);
+/** The run has the verdict and the record of the finding that the search shows. */
+function runOf(task: ExperimentsTask, {totals, shown, changed, old}: PartSearch): PartRun {
   const {simulatedUs, eventCount, operationCount} = totals;
-  const common = {releases: [task.build.release], experiments: tried, simulatedUs, eventCount, operationCount};
-  if (record === undefined) return {...common, verdict: 'ok', findings: []};
+  const common = {releases: [task.build.release], simulatedUs, eventCount, operationCount};
+  if (shown === undefined) return {...common, verdict: 'ok', findings: []};
+  const {record} = shown;
   // No seed draws this plan, so commands that repeat it must name the file.
   const overrides = [planFileOverride(RECORD_FILE, record.plan), ...(record.overrides ?? [])];
   const saved = {record: encodeRunRecord(withCommit({...record, overrides})), digest: record.digest};
-  if (hasChangedOnly) return {...common, ...saved, verdict: 'ok', findings: [], twin: {effect: 'behaviour'}};
+  if (changed.includes(shown)) return {...common, ...saved, verdict: 'ok', findings: [], twin: {effect: 'behaviour'}};
   const verdicts = problemsOf(record)
     .map(signatureOf)
-    .map((signature) => [signature, tried.old?.includes(signature) === true ? 'old' : 'new'] as const);
+    .map((signature) => [signature, old.has(signature) ? 'old' : 'new'] as const);
   const {verdict, findings, differences} = record;
   const twin = task.baseline && {verdicts: Object.fromEntries(verdicts)};
   return {...common, ...saved, verdict, findings, differences, twin};
+}
+
+/** Throws InputError. */
+export function runPart(scenario: string, task: ExperimentsTask, seed: number): PartRun {
+  requireBaseline(task);
+  if (scenario === COST) {
+    // No check looks at its members, so it has no finding.
+    const totals = {simulatedUs: 0, eventCount: 0, operationCount: 0};
+    return {releases: [task.build.release], ...totals, verdict: 'ok', findings: [], cost: compareCosts(task, seed)};
+  }
+  if (scenario === DIFFERENTIAL) {
+    const {part, search} = runBatch(task, seed, acceptsOf(task));
+    return {...runOf(task, search), differential: {...part, comment: findingsOf(search).comment}};
+  }
+  const {summary, search} = makePart(task, seed, acceptsOf(task));
+  return {...runOf(task, search), experiments: summary};
 }

@@ -30,13 +30,13 @@ function tallyOf(parts) {
   return tally;
 }
 
-test('the order of the parts does not matter, and drawn ones do not count as planned', () => {
+test('the order of the parts does not matter, and the random ones of 0.5.0 do not count as planned', () => {
   const summary = tallyOf(PARTS).summary(0);
   expect(tallyOf(PARTS.toReversed()).summary(0)).toEqual(summary);
   expect(summary).toMatchObject({madeCount: 30, plannedCount: 30, drawnCount: 7, hasEnded: true});
   expect(triedLines(summary)).toEqual([
     'kv.go:1-2: 9 of 9 experiments; reached by a put',
-    'kv.go:5: no action has reached it',
+    'kv.go:5: no experiment holds it',
   ]);
 });
 
@@ -48,7 +48,7 @@ test('the systematic experiments have not ended while a part is missing, unless 
 
 test.each([
   ['continues', 'next', false, 'other', 7],
-  ['draws further ones for the same build after their end', 'next', true, 'same', 7],
+  ['makes no further ones for the same build after their end', 'next', true, 'same', 7],
   ['begins again for another build after their end', 'next', true, 'other', 0],
   ['that runs again begins where it did', 'first', false, 'same', 0],
 ])('a night %s', (_, id, hasEnded, build, expected) => {

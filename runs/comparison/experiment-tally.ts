@@ -2,8 +2,7 @@
 // order in which they arrive.
 
 import type {ExperimentsSummary} from '../../reports/campaign/campaign-report.ts';
-import {systematicCountBefore} from '../baseline/experiments/task.ts';
-import type {Tried} from '../baseline/experiments/tried.ts';
+import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 
 const OBSTACLES_KEPT = 3;
 
@@ -14,17 +13,18 @@ export class ExperimentTally {
   private readonly obstacles = new Set<string>();
   private readonly alsoReached = new Set<string>();
   private readonly counts = {madeCount: 0, drawnCount: 0, missedCount: 0, unexaminedCount: 0};
-  private plan: Tried['plan'];
+  private plan: PartSummary['plan'];
   private partCount: number | undefined;
 
-  add(tried: Tried): void {
+  add(tried: PartSummary): void {
     const {index, number, plan, madeCount, missedCount = 0, unexaminedCount = 0} = tried;
     const {counts} = this;
     this.indexes.add(index);
     this.partCount ??= tried.partCount;
     for (const line of tried.alsoReached ?? []) this.alsoReached.add(line);
     for (const obstacle of tried.obstacles ?? []) this.obstacles.add(obstacle);
-    const sizeOf = (one: Tried['plan']): number => (one === undefined ? -1 : one.plannedCount + Number(one.isComplete));
+    const sizeOf = (one: PartSummary['plan']): number =>
+      one === undefined ? -1 : one.plannedCount + Number(one.isComplete);
     if (sizeOf(plan) > sizeOf(this.plan)) this.plan = plan;
     counts.unexaminedCount += unexaminedCount;
     if (number === undefined) {
@@ -54,14 +54,13 @@ export class ExperimentTally {
   /** `firstPart`: earlier campaigns have made those before it. Undefined: no part has ended. */
   summary(firstPart: number): ExperimentsSummary | undefined {
     if (this.indexes.size === 0) return undefined;
-    const earlierCount = systematicCountBefore(firstPart);
     const {plan, partCount} = this;
     return {
       ...this.counts,
       plannedCount: plan?.plannedCount,
       isPlanComplete: plan?.isComplete === true,
-      hasEnded: partCount !== undefined && earlierCount + this.numbers.size >= partCount,
-      ...(earlierCount > 0 && {isContinued: true}),
+      hasEnded: partCount !== undefined && firstPart + this.numbers.size >= partCount,
+      ...(firstPart > 0 && {isContinued: true}),
       lines: Object.entries(plan?.lines ?? {}).map(([name, line]) => ({
         name,
         ...line,

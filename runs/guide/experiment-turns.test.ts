@@ -2,23 +2,23 @@
 import {expect, test} from 'vitest';
 import {ExperimentTurns} from './experiment-turns.ts';
 
-function partsBeforeLongRun(cost) {
+function partsAfter(workOfRuns, cost) {
   const turns = new ExperimentTurns(true);
   let count = 0;
-  for (; turns.isDue(0); count++) {
+  for (; turns.isDue(workOfRuns); count++) {
     turns.take();
-    turns.learn({cost}, 0);
+    turns.learn({cost});
   }
   return count;
 }
 
-test('long runs begin after the same work, whether the parts are short or long', () => {
-  expect([4_000, 16_000].map(partsBeforeLongRun)).toEqual([12, 3]);
+test('experiments get twice the work of long runs, whether the parts are short or long', () => {
+  expect([4_000, 16_000].map((cost) => partsAfter(230_000, cost))).toEqual([12, 3]);
 });
 
-test('after the systematic part, experiments get a quarter', () => {
+test('after their last part, no other is due', () => {
   const turns = new ExperimentTurns(true);
   turns.take();
-  turns.learn({cost: 4_000, partCount: 1}, 1_000_000);
-  expect([1_119_999, 1_120_000].map((work) => turns.isDue(work))).toEqual([false, true]);
+  turns.learn({cost: 4_000, partCount: 1});
+  expect(turns.isDue(1_000_000)).toBe(false);
 });

@@ -29,6 +29,9 @@ export interface GuidedOptions {
   readonly stored: readonly StoredPlan[];
 }
 
+/** In the output folder; see ExperimentsTask. */
+const SHARED_FOLDER = 'reached';
+
 interface Chosen {
   readonly number: number;
   readonly run: RunKey;
@@ -139,7 +142,7 @@ export class GuidedQueue {
     const {spec, local, out} = this.options;
     const {guide} = this;
     const drawn = {
-      ...jobOf(spec, run, local),
+      ...jobOf(spec, run, {...local, sharedFolder: join(out, SHARED_FOLDER)}),
       wantLogs: true,
       counted: spec.baseline?.changed,
       diff: spec.baseline?.diff,

@@ -1,22 +1,24 @@
-// runs/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first
-// experiments, then the cheap cases that execute the change, and then experiments in turns with the scenarios.
+// runs/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first the differential test and the
+// costs, then the audits and cheap cases that execute the change, and then experiments in turns with the scenarios.
 import {must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {isWithoutRun} from '../jobs/job.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {type CampaignSpec, isOwnBaseline, isPart, type RunKey, RunOrder} from '../spec.ts';
-import {CostTurns} from './cost-turns.ts';
+import {type CampaignSpec, isOwnBaseline, isPart, PARTS, type RunKey, RunOrder} from '../spec.ts';
 import {ExperimentTurns} from './experiment-turns.ts';
 import {Lane} from './lane.ts';
+import {PartCounter} from './part-counter.ts';
 import {callersOf, type KnownCaller, measuredWorkOf, tableName} from './rare-functions.ts';
 import {Shares} from './shares.ts';
 
 /** The many shipped cases together get the share of one scenario. */
 export const CASES_LANE = '';
+const AUDIT = 'audit-';
 const CASE_WORK = 15_000;
 /** About twenty CPU seconds. A case that ends at once has still cost a start. */
 const FIRST_CASES_WORK = 150_000;
@@ -45,14 +47,20 @@ function casesForChange(spec: CampaignSpec, order: RunOrder, callers: ReadonlyMa
     });
 }
 
+/** The first runs of the audits that execute a changed function which few other runs do. */
+function auditsForChange(spec: CampaignSpec, order: RunOrder, callers: ReadonlyMap<string, KnownCaller>): RunKey[] {
+  const audits = spec.targets.filter(({scenario}) => scenario.startsWith(AUDIT) && callers.has(scenario));
+  return audits.flatMap((target) => order.after(target, undefined) ?? []);
+}
+
 export class Lanes {
   readonly shares = new Shares();
   private readonly lanes = new Map<string, Lane>();
-  private readonly firstCases: RunKey[];
+  private readonly firstRuns: RunKey[];
   private readonly needsEveryScenario: boolean;
   /** Absent: the campaign has no experiments, or no more. */
   private turns: ExperimentTurns | undefined;
-  private readonly costs: CostTurns | undefined;
+  private readonly firstStage = new Map<string, PartCounter>();
 
   constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
     const order = new RunOrder(spec);
@@ -60,15 +68,15 @@ export class Lanes {
     const anyWorkOf = (run: RunKey): number =>
       isCasePath(run.scenario) || isPart(spec, run.scenario) ? CASE_WORK : workOf(run);
     this.needsEveryScenario = spec.limits.requireAll ?? spec.limits.minRuns === undefined;
-    this.firstCases = casesForChange(spec, order, callers);
+    this.firstRuns = [...auditsForChange(spec, order, callers), ...casesForChange(spec, order, callers)];
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
     for (const [name, targets] of byLane) {
       const plain = targets.map(({takesTurns: _, ...target}) => target);
-      const lane = new Lane(order, plain, anyWorkOf, name === CASES_LANE ? this.firstCases : []);
+      const lane = new Lane(order, plain, anyWorkOf, this.firstRuns);
       this.lanes.set(name, lane);
       if (isPart(spec, name)) {
-        if (name === COST) this.costs = new CostTurns(spec);
-        else this.turns = new ExperimentTurns(spec.baseline !== undefined && !isOwnBaseline(spec));
+        if (name === EXPERIMENTS) this.turns = new ExperimentTurns(spec.baseline !== undefined && !isOwnBaseline(spec));
+        else this.firstStage.set(name, new PartCounter(spec.shard));
         continue;
       }
       const changed = [...changedBy(name), ...(callers.get(name)?.functions ?? [])];
@@ -88,29 +96,35 @@ export class Lanes {
 
   /** Undefined: the campaign has no more runs. */
   take(): RunKey | undefined {
-    const {costs, turns, shares} = this;
+    const {turns, shares} = this;
     return (
-      (costs?.isDue(shares.work + (turns?.work ?? 0)) === true ? this.takeCost() : undefined) ??
+      this.takeFirstStage() ??
+      this.firstRuns.shift() ??
       (turns?.isDue(shares.work) === true ? this.takePart() : undefined) ??
       this.takeLongRun() ??
-      this.takePart() ??
-      (costs?.hasEnded === false ? this.takeCost() : undefined)
+      (turns?.hasEnded === false ? this.takePart() : undefined)
     );
   }
 
-  /** For a queue, which needs a result for each seed, also if that has nothing to compare. */
-  takeCost(): RunKey | undefined {
-    const run = this.costs && this.named(COST).take();
-    if (run === undefined) this.costs?.learn(undefined);
-    else this.costs?.take();
-    return run;
+  /** For a queue, which needs a result for each seed, also for a part beyond the last. */
+  takeEmptyPart(): RunKey | undefined {
+    return PARTS.reduce<RunKey | undefined>((run, name) => run ?? this.lanes.get(name)?.take(), undefined);
   }
 
-  /** What a line says about the experiments or the costs. */
-  learn({experiments, cost, rule}: ResultLine, lane: string): void {
-    if (lane === COST) this.costs?.learn(cost);
-    else if (experiments !== undefined) this.turns?.learn(experiments, this.shares.work);
+  /** What a line says about the differential test, the costs or the experiments. */
+  learn({differential, experiments, cost, rule}: ResultLine, lane: string): void {
+    const partCount = differential?.titles.length ?? cost?.partCount ?? (isWithoutRun(rule) ? 0 : undefined);
+    if (partCount !== undefined) this.firstStage.get(lane)?.learn(partCount);
+    if (experiments !== undefined) this.turns?.learn(experiments);
     else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns = undefined;
+  }
+
+  private takeFirstStage(): RunKey | undefined {
+    for (const name of [DIFFERENTIAL, COST]) {
+      const run = this.firstStage.get(name)?.take() === true ? this.named(name).take() : undefined;
+      if (run !== undefined) return run;
+    }
+    return undefined;
   }
 
   private takePart(): RunKey | undefined {
@@ -121,8 +135,6 @@ export class Lanes {
   }
 
   private takeLongRun(): RunKey | undefined {
-    const first = this.firstCases.shift();
-    if (first !== undefined) return first;
     // Otherwise, experiments would keep a campaign from passing that had time for every scenario without them.
     const next = (): string | undefined => this.shares.next(this.needsEveryScenario ? this.turns?.work : 0);
     for (let name = next(); name !== undefined; name = next()) {

@@ -32,7 +32,7 @@ import {failureLines as linesOfFailure, PlacedMistake} from '../../library/file/
 import {isShippedCase} from '../../library/file/named-case.ts';
 import {isCasePath, runCaseFile} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
-import {COST} from '../../reports/baseline/cost-summary.ts';
+import type {DifferentialPart} from '../../reports/baseline/differential-summary.ts';
 import {renderRunPage} from '../../reports/bundle.ts';
 import {reproduceLine} from '../../reports/reproduce.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -40,8 +40,8 @@ import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf, runScenario} from '../../scenarios/run-scenario.ts';
 import type {Change} from '../baseline/change/change.ts';
 import type {CostPart} from '../baseline/cost/part.ts';
+import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {ExperimentsTask} from '../baseline/experiments/task.ts';
-import type {Tried} from '../baseline/experiments/tried.ts';
 import {type BaselineChoice, onBaselineToo, type SameSeedResult} from '../baseline/runs/same-seed.ts';
 import {causeToAccept} from '../causes/attribute.ts';
 import {planWithCrash} from './crash-at-difference.ts';
@@ -108,7 +108,8 @@ export interface JobResult extends Covered {
   /** If the baseline has made the same run. */
   readonly twin?: SameSeedResult | undefined;
   /** Of a part of the experiments. */
-  readonly experiments?: Tried | undefined;
+  readonly experiments?: PartSummary | undefined;
+  readonly differential?: DifferentialPart | undefined;
   readonly cost?: CostPart | undefined;
   /** With `acceptedFixes`: the name of the cause, if experiments found one and it explains all violations. */
   readonly cause?: string | undefined;
@@ -185,14 +186,14 @@ export async function runJob(job: Job): Promise<JobResult> {
   try {
     if (job.experiments !== undefined) {
       // Only here: other threads start sooner without the tables of the actions.
-      const {runCost, runPart} = await import('../comparison/experiment-job.ts');
+      const {runPart} = await import('../comparison/experiment-job.ts');
       const {scenario, seed, plant} = job;
       return {
         scenario,
         seed,
         plant,
         marks: {},
-        ...(scenario === COST ? runCost : runPart)(job.experiments, seed),
+        ...runPart(scenario, job.experiments, seed),
         seconds: seconds(),
       };
     }

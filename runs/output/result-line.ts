@@ -3,9 +3,10 @@
 import {createReadStream, existsSync} from 'node:fs';
 import {type Identity, identityOf, signatureOf} from '../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
+import type {DifferentialPart} from '../../reports/baseline/differential-summary.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {CostPart} from '../baseline/cost/part.ts';
-import type {Tried} from '../baseline/experiments/tried.ts';
+import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
 import {decidingIdentity, type JobResult} from '../jobs/job.ts';
 import type {RunKey} from '../spec.ts';
@@ -65,7 +66,9 @@ export interface ResultLine {
   /** If the baseline has made the same run. */
   readonly twin?: SameSeedResult;
   /** Of a part of the experiments. */
-  readonly experiments?: Tried;
+  readonly experiments?: PartSummary;
+  /** Of a batch of the differential test. */
+  readonly differential?: DifferentialPart;
   /** Of a part of the comparison of costs. */
   readonly cost?: CostPart;
   /** By `run --accept`. */

@@ -13,6 +13,7 @@ import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
 import {COVER_PROFILE, coverProfile} from '../../reports/campaign/cover-profile.ts';
 import {junitXml} from '../../reports/campaign/junit.ts';
 import {SUMMARY_BYTES_MAX, summaryMarkdown} from '../../reports/campaign/markdown.ts';
+import {reviewLines} from '../../reports/campaign/review.ts';
 import {finalLines, logLine} from '../../reports/campaign/terminal.ts';
 
 const PAGE = 'index.html';
@@ -84,6 +85,8 @@ export interface FinalOutput {
   readonly print?: (line: string) => void;
   /** Receives warnings and annotations. GitHub reads both streams, so stdout can remain a JSON document. */
   readonly printError?: (line: string) => void;
+  /** The short text of a pull request. */
+  readonly isReview?: boolean;
   readonly env?: Readonly<Record<string, string | undefined>>;
 }
 
@@ -93,7 +96,7 @@ export interface FinalOutput {
  */
 export function printReport(folder: string, report: CampaignReport, output: FinalOutput = {}): void {
   const {print = console.log, printError = console.error, env = process.env} = output;
-  for (const line of finalLines(report, join(folder, PAGE))) print(line);
+  for (const line of (output.isReview === true ? reviewLines : finalLines)(report, join(folder, PAGE))) print(line);
   // The merge reports for its shards: otherwise the workflow would show each cause once for every shard.
   if (report.shard !== undefined) return;
   if (env['GITHUB_ACTIONS'] === 'true') for (const line of annotationLines(report)) printError(line);

@@ -5,6 +5,7 @@ import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../history/overrides.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
+import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {skippedLines} from '../all.ts';
@@ -60,6 +61,8 @@ export function makeReport(input: ReportInput): CampaignReport {
           ...(baseline.changed.length === 0 && {isUnlocated: true}),
         },
       }),
+    differential:
+      scenariosOf(spec).includes(DIFFERENTIAL) && isPart(spec, DIFFERENTIAL) ? tally.differential.summary() : undefined,
     cost,
     command,
     codeVersion: spec.code,

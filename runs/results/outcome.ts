@@ -66,7 +66,10 @@ function changeEvidence({file: {spec}, tally, accepted}: ReportInput): Evidence[
   if (accepted.hasCause(UNTESTED_CHANGE)) return [];
   const {executedCount, timingCount, differences} = tally.change.summary(accepted);
   const lines = tally.experiments.summary(0)?.lines ?? [];
-  const reachedCount = lines.filter(({actionCount}) => actionCount > 0).length + differences.length;
+  const reachedCount =
+    lines.filter(({actionCount}) => actionCount > 0).length +
+    differences.length +
+    Number(tally.differential.summary().hasExecutedChange);
   const lack = 'your change was not tested';
   // Without a changed function, every passing run counts as one that has executed the change.
   if (baseline.changed.length > 0 || baseline.isTooDifferent === true || limits.change === 'in-build') {

@@ -10,6 +10,7 @@ import type {ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';
 import {ChangeTally} from '../comparison/change-tally.ts';
 import {CostTally} from '../comparison/cost-tally.ts';
+import {DifferentialTally} from '../comparison/differential-tally.ts';
 import {ExperimentTally} from '../comparison/experiment-tally.ts';
 import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
@@ -83,6 +84,7 @@ export class Tally {
   readonly called = new Set<string>();
   readonly change = new ChangeTally();
   readonly experiments = new ExperimentTally();
+  readonly differential = new DifferentialTally();
   readonly cost = new CostTally();
   /** The scenarios, and the shipped cases of `all`, that have turned out to need something that these members lack, with the reason. */
   readonly skipped = new Map<string, string>();
@@ -129,6 +131,8 @@ export class Tally {
     this.addCoverage(scenario, line);
     this.change.add(line);
     if (line.cost !== undefined) this.cost.add(line.cost);
+    if (line.differential !== undefined) this.differential.add(line.differential);
+    for (const name of line.differential?.executed ?? []) this.called.add(name);
     if (line.experiments !== undefined) {
       this.experiments.add(line.experiments);
       for (const name of this.experiments.executed) this.called.add(name);

@@ -7,6 +7,7 @@ import {Digest} from '../../base/digest.ts';
 import {judgeRun, lostWritesNow} from '../../cluster/end/judge.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
+import {allMovesOf, isUnseen} from '../../cluster/experiments/experiment-schema.ts';
 import type {ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import type {Transcript} from '../../cluster/members/transcript.ts';
@@ -151,11 +152,11 @@ export function planUntil(plan: Plan, options: RunOptions, atUs: number): Simula
   return port;
 }
 
-/** Makes only the experiments of a plan, on metered members that no check looks at. Returns what has ended it early. */
-export function meterPlan(plan: Plan, options: RunOptions): Finding[] {
+/** Makes only the experiments of a plan, on members that no check looks at. Returns what has ended it early. */
+export function runUnchecked(plan: Plan, options: RunOptions & Pick<SimulatedOptions, 'isMetered'>): Finding[] {
   const problem = setupProblemOf(plan, options.engine ?? virtualEngineOf(options));
   if (problem !== undefined) throw problem;
-  const port = simulatedClusterOf(plan, options, {isMetered: true, isObserved: false});
+  const port = simulatedClusterOf(plan, options, {isMetered: options.isMetered, isObserved: false});
   try {
     const {run} = begin(port, plan, options);
     playSimulated(run.phases(), port, () => !(run.hasFinding() || run.hasMadeExperiments));
@@ -240,6 +241,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
   const voters = members.all.filter(({membership}) => membership === 'voter');
   const hasRandomCallers = (plan.traffic.workloads.randomCallers ?? 0) > 0;
   const hasTls = clientOf(port.engine)?.tls !== undefined;
+  const hasUnseenMoves = plan.experiments?.list.flatMap(allMovesOf).some(isUnseen) === true;
   if (hasTls) port.recorder.leftOut.add('program-tls');
   for (const name of undrawnTraffic(plan)) port.recorder.leftOut.add(name);
   if (plan.cluster.bootstrap !== 'static' && port.model === undefined) port.recorder.leftOut.add('discovery');
@@ -251,7 +253,7 @@ export function recordOf(run: Run, plan: Plan, {seed, plant, overrides = []}: Ru
     port,
     end: run.end,
     watched: run.watched,
-    history: seen.isWhole ? (hasRandomCallers || hasTls ? 'partial' : 'whole') : 'cut',
+    history: seen.isWhole ? (hasRandomCallers || hasTls || hasUnseenMoves ? 'partial' : 'whole') : 'cut',
     first: 'watched',
     faults: plan.faults,
     lostBefore: seen.lostBefore,

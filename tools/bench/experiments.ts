@@ -3,11 +3,10 @@ import {must} from '../../base/assert.ts';
 import {functionSpecOf} from '../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import type {Action} from '../../runs/baseline/experiments/actions/action.ts';
-import {requestActions} from '../../runs/baseline/experiments/actions/requests.ts';
-import {wideActions} from '../../runs/baseline/experiments/actions/wide-requests.ts';
+import {allRequests} from '../../runs/baseline/experiments/actions/catalog.ts';
 import {type Draft, held, type Site} from '../../runs/baseline/experiments/draft.ts';
 import {Lab} from '../../runs/baseline/experiments/lab.ts';
-import {survey} from '../../runs/baseline/experiments/survey.ts';
+import {trace} from '../../runs/baseline/experiments/trace.ts';
 import {nameOfLine, ownLinesOf} from '../../sim/linux/stall-places.ts';
 import {cpuSeconds} from './against-real.ts';
 import type {Figure} from './figure.ts';
@@ -22,8 +21,7 @@ const CLUSTERS: readonly {readonly site: Site; readonly count: number; readonly 
 ];
 
 function actionNamed(name: string): Action {
-  const single = requestActions();
-  const found = [...single, ...wideActions(single)].find((action) => action.name === name);
+  const found = allRequests().find((action) => action.name === name);
   return must(found, 'no such action', {name});
 }
 
@@ -36,7 +34,7 @@ function linesOfHeldFunction(path: string): string[] {
 /** A read while a put is held in the middle of that function. */
 function draftAt(lab: Lab, site: Site, lines: readonly string[]): Draft {
   const first = actionNamed('a put');
-  const reached = survey(lab, site, [first], lines)[0]?.lines.filter(({member}) => member === site.member) ?? [];
+  const reached = trace(lab, site, [first], lines)[0]?.lines.filter(({member}) => member === site.member) ?? [];
   const {line, member} = must(reached[reached.length >> 1], `a put does not reach ${HELD.function}`);
   return held({site, first, at: 0, second: actionNamed('a read')}, {line, member, hit: 1});
 }

@@ -37,7 +37,7 @@ export class PlannedOrder {
   take(): number {
     const number = this.takenCount++;
     if (this.lanes === undefined) return number;
-    const run = must(this.lanes.take() ?? this.lanes.takeCost(), 'the lanes have every run');
+    const run = must(this.lanes.take() ?? this.lanes.takeEmptyPart(), 'the lanes have every run');
     return must(this.order.numberOf(run), 'it is a run of this shard');
   }
 

@@ -93,7 +93,9 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(result.executesChange === true ? {executesChange: true} : {}),
     ...(result.twin === undefined ? {} : {twin: result.twin}),
     ...(result.cost && {cost: result.cost}),
-    ...(result.experiments && {experiments: result.experiments, ...(record !== undefined && {isVaried: true})}),
+    ...(result.experiments && {experiments: result.experiments}),
+    ...(result.differential && {differential: result.differential}),
+    ...((result.experiments ?? result.differential) !== undefined && record !== undefined && {isVaried: true}),
   };
   const {differences = [], eventCount} = result;
   const differing =

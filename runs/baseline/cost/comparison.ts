@@ -19,12 +19,23 @@ import {
   ratioOf,
   type Sensitivity,
 } from './differences.ts';
-import {costsAt, costsOf, type Group, type GroupCosts, hasUsers, type Point, repeatedIn} from './measure.ts';
+import {
+  costsAt,
+  costsOf,
+  type Group,
+  type GroupCosts,
+  hasUsers,
+  type Point,
+  quickCostsOf,
+  repeatedIn,
+} from './measure.ts';
 import {countOf, type Dimension, dimensionsOf, SIZES} from './sizes.ts';
 
 const LEAKS = ['leakedBytes', 'leakedGoroutines'] as const;
 /** Finding what a difference grows with costs as much as a seed. */
 const EXPLAINED_ACTIONS_MAX = 2;
+/** For each measure in a group. */
+const PROFILED_KINDS_MAX = 2;
 const ACTIONS_NAMED = 3;
 /** The part of a difference that one dimension must cause. */
 const DIMENSION_PART = 0.5;
@@ -54,8 +65,8 @@ const onBoth = <T, U>({baseline, build}: BothBuilds<T>, map: (one: T) => U): Bot
 });
 
 const isLeak = ({measure}: Pick<Candidate, 'measure'>): boolean => LEAKS.some((one) => one === measure);
-const keyOfPoint = ({action, memberCount, bulk}: Point): string =>
-  `${action.name} ${memberCount} ${bulk?.size} ${bulk?.only}`;
+const keyOfPoint = ({action, memberCount, isAtLeader, bulk}: Point): string =>
+  `${action.name} ${memberCount} ${isAtLeader} ${bulk?.size} ${bulk?.only}`;
 const keyOf = (one: Candidate): string => `${isLeak(one) ? '' : one.actions[0]?.name} ${one.measure} ${isWorse(one)}`;
 
 function pairedPoints({baseline, build}: BothBuilds<GroupCosts>): BothBuilds<Point>[] {
@@ -64,6 +75,18 @@ function pairedPoints({baseline, build}: BothBuilds<GroupCosts>): BothBuilds<Poi
     const other = others.get(keyOfPoint(point));
     return other === undefined || other.errors !== point.errors ? [] : [{baseline: other, build: point}];
   });
+}
+
+/** A change on a common path differs in hundreds of actions. Each measure keeps those in which it has risen or fallen the most. */
+function largestOf(all: readonly Candidate[]): Candidate[] {
+  const sorted = all.toSorted((a, b) => ratioOf(b.measure, b) - ratioOf(a.measure, a));
+  const firsts = [...groupBy(sorted, (one) => `${one.measure} ${isWorse(one)}`).values()].flatMap((own) => {
+    const kinds = [...groupBy(own, ({actions}) => actions[0]?.kind).values()];
+    return kinds.slice(0, PROFILED_KINDS_MAX).map(([first]) => first as Candidate);
+  });
+  return all.filter((one) =>
+    firsts.some((first) => first === one || (!isLeak(one) && !isLeak(first) && first.actions[0] === one.actions[0])),
+  );
 }
 
 export class Comparison {
@@ -81,12 +104,13 @@ export class Comparison {
 
   differences(seed: number): Difference[] {
     const {group, setup} = this;
-    const costs = onBoth(setup.labs, (lab) => costsOf(lab, group, seed));
+    const isOfChange = setup.sensitivity === OF_CHANGE;
+    const costs = onBoth(setup.labs, (lab) => (isOfChange ? quickCostsOf : costsOf)(lab, group, seed));
     this.noteSkipped(group, costs);
     let found = this.candidatesIn(group, costs);
-    if (setup.sensitivity === OF_CHANGE) found = this.confirmed(found, () => true, seed + 1);
+    if (isOfChange) found = this.confirmed(largestOf(found), () => true, seed + 1, 'takes-new');
     found = this.confirmed(found, ({isWarning}) => isWarning, seed + 2);
-    if (setup.sensitivity !== OF_CHANGE) found = this.confirmed(found, ({isWarning}) => isWarning, seed + 1);
+    if (!isOfChange) found = this.confirmed(found, ({isWarning}) => isWarning, seed + 1);
     const dimensions = this.dimensionsOf(found, seed);
     return found.map((one) => this.described(one, dimensions.get(one)));
   }
@@ -106,16 +130,26 @@ export class Comparison {
     const ofActions = [...byAction.values()].flatMap((points) => {
       const [{build: first}] = points as [BothBuilds<Point>];
       return (Object.keys(first.cost) as Measure[]).flatMap((measure): Candidate[] => {
-        const pairs = points.flatMap(({baseline: {cost: before}, build: {cost, memberCount, bulk}}) => {
+        const pairs = points.flatMap(({baseline: {cost: before}, build: {cost, memberCount, isAtLeader, bulk}}) => {
           const [baseline, build] = [before[measure], cost[measure]];
           if (baseline === undefined || build === undefined) return [];
           return [
-            {baseline: baseline.total, build: build.total, memberCount, size: bulk?.size, amounts: {baseline, build}},
+            {
+              baseline: baseline.total,
+              build: build.total,
+              memberCount,
+              isAtLeader,
+              size: bulk?.size,
+              amounts: {baseline, build},
+            },
           ];
         });
         const found = differenceIn(measure, pairs, sensitivity);
         const {amounts} =
-          pairs.find(({size, memberCount}) => size === found?.size && memberCount === found?.memberCount) ?? {};
+          pairs.find(
+            ({size, memberCount, isAtLeader}) =>
+              size === found?.size && memberCount === found?.memberCount && isAtLeader === found?.isAtLeader,
+          ) ?? {};
         const curve = pairs.filter(({size}) => size !== undefined);
         return found && amounts ? [{...found, actions: [first.action], measure, amounts, curve}] : [];
       });
@@ -132,8 +166,16 @@ export class Comparison {
     return found && {...found, actions: repeatedIn(group), measure, amounts, curve: []};
   }
 
-  /** Those that need it are measured again. One that shows but is no warning any more stays as a plain difference. */
-  private confirmed(all: readonly Candidate[], needs: (one: Candidate) => boolean, seed: number): Candidate[] {
+  /**
+   * Those that need it are measured again. One that shows but is no warning any more stays as a plain difference. `takes-new`:
+   * the earlier counts had only one size.
+   */
+  private confirmed(
+    all: readonly Candidate[],
+    needs: (one: Candidate) => boolean,
+    seed: number,
+    mode?: 'takes-new',
+  ): Candidate[] {
     const wanted = all.filter(needs);
     if (wanted.length === 0) return [...all];
     const group = {
@@ -153,7 +195,7 @@ export class Comparison {
     return all.flatMap((one) => {
       const other = needs(one) ? again.get(keyOf(one)) : one;
       if (other === undefined) return [];
-      return [one.isWarning && !other.isWarning ? other : one];
+      return [mode === 'takes-new' || (one.isWarning && !other.isWarning) ? other : one];
     });
   }
 
@@ -200,7 +242,7 @@ export class Comparison {
   }
 
   private described(one: Candidate, dimension: Dimension | undefined): Difference {
-    const {actions, measure, amounts, memberCount, size, growth, isWarning} = one;
+    const {actions, measure, amounts, memberCount, isAtLeader, size, growth, isWarning} = one;
     const names = actions.map(({name}) => name);
     const more =
       names.length > ACTIONS_NAMED + 1 ? [`${names.length - ACTIONS_NAMED} other actions`] : names.slice(ACTIONS_NAMED);
@@ -216,6 +258,7 @@ export class Comparison {
       measure,
       ...onBoth(amounts, ({total}) => Math.round(total * 10) / 10),
       memberCount,
+      isAtLeader,
       size,
       curve: one.curve.length === SIZES.length ? curve : undefined,
       growth,

@@ -34,6 +34,7 @@ const GROWTH_PART = 0.2;
 /** One measure of one action in one cluster. */
 export interface Pair extends BothBuilds<number> {
   readonly memberCount: number;
+  readonly isAtLeader?: boolean | undefined;
   readonly size?: number | undefined;
 }
 

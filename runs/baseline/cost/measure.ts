@@ -1,14 +1,14 @@
 // runs/baseline/cost/measure.ts: the costs of a group of actions on one build: at each size, on three members, and repeated.
 import type {Reading} from '../../../cluster/experiments/meters.ts';
 import type {Action} from '../experiments/actions/action.ts';
-import {type Draft, isEvent, needsOwnCluster, type Site, subjectsOf, THREE} from '../experiments/draft.ts';
+import {type Draft, isEvent, LEADER, needsOwnCluster, type Site, subjectsOf, THREE} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';
 import {chain} from '../experiments/sequences.ts';
-import {draftsOfEach} from '../experiments/survey.ts';
+import {draftsOfEach} from '../experiments/trace.ts';
 import type {Cost} from './amounts.ts';
 import {repetitions} from './leaks.ts';
 import {type Metered, meter} from './metered-lab.ts';
-import {type Bulk, LAST_WRITE, movesOf, SIZES} from './sizes.ts';
+import {type Bulk, LARGEST, LAST_WRITE, movesOf, SIZES} from './sizes.ts';
 
 /** What members do in the background is subtracted from all other actions, so it is compared by itself. */
 export const IDLE: Action = {
@@ -26,11 +26,15 @@ export interface Group {
   readonly actions: readonly Action[];
   /** They follow each other in one experiment. That is much faster, but a later one meets what the earlier ones have left. */
   readonly isChained: boolean;
+  /** Only usual forms of requests are followed by collections, which cost more than the request. */
+  readonly isQuick?: boolean;
 }
 
 export interface Point {
   readonly action: Action;
   readonly memberCount: number;
+  /** Of several members. Otherwise the requests go to a follower. */
+  readonly isAtLeader?: boolean | undefined;
   /** Absent: the cluster has only the usual past. */
   readonly bulk?: Bulk | undefined;
   readonly cost: Cost;
@@ -53,14 +57,22 @@ const isRepeatable = (action: Action): boolean => action !== IDLE && !isEvent(ac
 export const repeatedIn = ({actions}: Group): Action[] => actions.filter(isRepeatable);
 
 /** `draft`: the moves of its actions, one after the other. Only with a bulk, what they leave is measured too. */
-function pointsIn(draft: Draft, bulk: Bulk | undefined, points: Point[]): Pick<Metered, 'measure' | 'ended'> {
+function pointsIn(
+  draft: Draft,
+  bulk: Bulk | undefined,
+  points: Point[],
+  isQuick: boolean,
+): Pick<Metered, 'measure' | 'ended'> {
   const actions = draft.actions.filter((action) => action !== IDLE);
   const starts = actions.map((_, at) => actions.slice(0, at).flatMap(({moves}) => moves).length);
   const costs = new Map<Action, Cost>();
   let open: {readonly action: Action; readonly start: Reading; readonly end: number} | undefined;
   return {
     *measure(gauge, move) {
-      const idle = move === 0 ? yield* gauge.prepare(bulk !== undefined && actions.length > 0) : undefined;
+      const idle =
+        move === 0
+          ? yield* gauge.prepare(bulk !== undefined && actions.some(({rank}) => rank === 0 || !isQuick))
+          : undefined;
       if (idle !== undefined && draft.actions.includes(IDLE)) costs.set(IDLE, idle);
       if (open?.end === move) costs.set(open.action, yield* gauge.close(open.start));
       const action = actions[starts.indexOf(move)];
@@ -69,28 +81,34 @@ function pointsIn(draft: Draft, bulk: Bulk | undefined, points: Point[]): Pick<M
     ended(outcome) {
       for (const [action, cost] of costs) {
         const errors = action.moves.flatMap(({name}) => outcome[name]?.match(/"error":"[^"]*"/g) ?? []);
-        points.push({action, memberCount: draft.site.memberCount, bulk, cost, errors: [...new Set(errors)].join()});
+        const isAtLeader = draft.site.memberCount > 1 && draft.site.member === LEADER.member ? true : undefined;
+        const {memberCount} = draft.site;
+        points.push({action, memberCount, isAtLeader, bulk, cost, errors: [...new Set(errors)].join()});
       }
     },
   };
 }
 
 function experimentsAt(group: Group, bulk: Bulk | undefined, {points}: GroupCosts): Metered[] {
-  const {site, actions, isChained} = group;
+  const {site, actions, isChained, isQuick = false} = group;
   const drafts = isChained
     ? [{site, actions, moves: actions.flatMap(({moves}) => moves)}]
     : draftsOfEach(site, actions);
   return drafts.map((draft) => ({
     draft,
     bulk: [...(bulk === undefined ? [] : movesOf(bulk, hasUsers(group))), ...LAST_WRITE],
-    ...pointsIn(draft, bulk, points),
+    ...pointsIn(draft, bulk, points, isQuick),
   }));
 }
 
 /** In each cluster, all requests are first made once: the first of a kind builds tables and metrics that later ones use. */
 function run(lab: Lab, group: Group, bulks: readonly (Bulk | undefined)[], seed: number, costs: GroupCosts): void {
-  const all = bulks.flatMap((bulk) => experimentsAt(group, bulk, costs));
   const {site, actions} = group;
+  // A follower forwards some requests to another handler of the leader than a client's own requests reach.
+  const members = new Set([site.member, ...(site.memberCount > 1 ? [LEADER.member] : [])]);
+  const all = [...members].flatMap((member) =>
+    bulks.flatMap((bulk) => experimentsAt({...group, site: {...site, member}}, bulk, costs)),
+  );
   const calibration: Metered = {draft: {site, actions, moves: []}, measure: (gauge) => gauge.calibrate()};
   const warmUp: Metered = {draft: chain(site, repeatedIn(group))};
   const shared = all.filter(({draft}) => !needsOwnCluster(draft));
@@ -103,6 +121,14 @@ export function costsAt(lab: Lab, group: Group, bulks: readonly Bulk[], seed: nu
   const costs: GroupCosts = {points: []};
   run(lab, group, bulks, seed, costs);
   return costs;
+}
+
+/** To find the actions that differ at all: one size for each, and three members and repetitions for the usual forms. */
+export function quickCostsOf(lab: Lab, group: Group, seed: number): GroupCosts {
+  const {points, obstacle} = costsAt(lab, {...group, isQuick: true}, [{size: LARGEST}], seed);
+  const usual = {...group, actions: group.actions.filter(({rank}) => rank === 0)};
+  const others = costsOf(lab, usual, seed, {...ALL_PARTS, hasSizes: false});
+  return {...others, points: [...points, ...others.points], obstacle: obstacle ?? others.obstacle};
 }
 
 const ALL_PARTS = {hasSizes: true, hasPeers: true, hasLeak: true};

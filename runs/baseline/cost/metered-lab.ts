@@ -4,12 +4,12 @@ import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Made} from '../../../cluster/experiments/experimenter.ts';
 import {METER_FLAGS, type Meters} from '../../../cluster/experiments/meters.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
+import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
 import {onBuilds} from '../../../history/engine.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
-import {meterPlan} from '../../../scenarios/plan/run-plan.ts';
+import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
 import {pause} from '../experiments/actions/action.ts';
 import {costOf, costOfStart, type Draft} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';
@@ -56,7 +56,7 @@ const callCountOf = (moves: readonly Move[]): number =>
 /** They must all need the same cluster. Returns why not all were made; undefined: they were. */
 export function meter(lab: Lab, all: readonly Metered[], seed: number): string | undefined {
   const {release, build} = lab.side;
-  const made: Made[] = [];
+  const made: ExperimentRun[] = [];
   let gauge: Gauge | undefined;
   let obstacle: string | undefined;
   function* measure(meters: Meters, env: Env, move: number): Fiber<void> {
@@ -70,7 +70,12 @@ export function meter(lab: Lab, all: readonly Metered[], seed: number): string |
   }
   const experiments = {lines: [], made, measure, isEnough: () => obstacle !== undefined};
   try {
-    const [finding] = meterPlan(planOf(lab, all, seed), {engine: onBuilds({[release]: build}), seed, experiments});
+    const [finding] = runUnchecked(planOf(lab, all, seed), {
+      engine: onBuilds({[release]: build}),
+      seed,
+      experiments,
+      isMetered: true,
+    });
     if (finding?.rule === 'program-failed') throw new Error(finding.stack ?? finding.message);
     obstacle ??= finding?.message;
   } catch (error) {

@@ -5,14 +5,14 @@ import type {RunRecord} from '../../../history/run-record.ts';
 import {timeOf} from '../runs/judge-pair.ts';
 import {type Baseline, PairedRuns} from '../runs/paired-runs.ts';
 import type {Action} from './actions/action.ts';
-import {rankOfMeeting} from './actions/catalog.ts';
+import {distanceBetween} from './actions/catalog.ts';
 import {labsOf} from './lab.ts';
-import {PartSearch} from './part-search.ts';
-import {type Part, type Schedule, scheduleOf} from './schedule.ts';
+import {PartSearch, type RecordedFinding} from './part-search.ts';
+import {plannerOf} from './planner.ts';
+import {ExperimentQueue} from './queue.ts';
+import {DISTANCE_MAX, distinctPlaces, setsOfPairs} from './sets.ts';
 import type {Subject} from './task.ts';
-import type {Shown} from './tried.ts';
-import {distinctPlaces, RANK_MAX, unitsOfPairs} from './units.ts';
-import {Waiting} from './waiting.ts';
+import type {Trace} from './trace.ts';
 
 /** What happened earlier is more likely its past than its trigger. */
 const BEFORE_US = 2_000_000;
@@ -32,14 +32,6 @@ async function kindsBefore(record: RunRecord, finding: Finding, baseline: Baseli
   return new Set(recent.map(({kind}) => kind));
 }
 
-/** What the first surveys have found, up to the first one on three members if the run had several. */
-function surveyedFor(schedule: Schedule, {members}: RunRecord): Part | undefined {
-  for (let index = 0; ; index++) {
-    const part = schedule.part(index);
-    if (part === undefined || members.length === 1 || part.hasSurveyedPeers) return part;
-  }
-}
-
 /**
  * Undefined: none of them breaks the same rule. What else they find says nothing about this failure, and the systematic
  * search reports it. Throws InputError.
@@ -48,27 +40,29 @@ export async function experimentFor(
   {record, finding}: {readonly record: RunRecord; readonly finding: Finding},
   subject: Subject,
   before: Baseline,
-): Promise<Shown | undefined> {
-  const schedule = scheduleOf(subject);
-  const known = schedule.isAimed ? surveyedFor(schedule, record) : undefined;
-  if (known === undefined) return undefined;
+): Promise<RecordedFinding | undefined> {
+  const planner = plannerOf(subject);
+  const {catalog, places} = planner;
+  // The first part has only triggers on one member.
+  const plan = planner.isAimed ? planner.part(record.members.length === 1 ? 0 : 1)?.plan : undefined;
+  if (plan === undefined) return undefined;
   const kinds = await kindsBefore(record, finding, before);
   // The kind of a message on a stream follows the name of its RPC.
-  const isRecent = ({rank, kind}: Action): boolean => rank === 0 && kinds.has(kind.replace(/ .*/, ''));
-  const units = known.reaches
-    .filter(({action}) => isRecent(action))
-    .flatMap((reach) => {
-      const places = distinctPlaces(reach, known.places).filter(({rank}) => rank <= 1);
-      const seconds = schedule.catalog.at(reach.site).filter(isRecent);
-      return unitsOfPairs(reach, places, (member) =>
-        seconds.map((second) => [second, Math.min(RANK_MAX - 1, rankOfMeeting(reach.action, second, member))] as const),
-      );
-    });
-  const waiting = new Waiting();
-  for (const unit of units) waiting.add(unit);
+  const rpcOf = ({kind}: Action): string => kind.replace(/ .*/, '');
+  const isRecent = (action: Action): boolean => action.rank === 0 && kinds.has(rpcOf(action));
+  const concurrentFor = ({site, action}: Trace, member: string): (readonly [Action, number])[] =>
+    catalog
+      .at(site)
+      .filter(isRecent)
+      .map((second) => [second, Math.min(DISTANCE_MAX - 1, distanceBetween(action, second, member))]);
+  const queue = new ExperimentQueue();
+  for (const trace of plan.traces.filter(({action}) => kinds.has(rpcOf(action)))) {
+    const near = distinctPlaces(trace, places).filter(({distance}) => distance <= 1);
+    queue.add(setsOfPairs(trace, near, (member) => concurrentFor(trace, member)));
+  }
   const labs = labsOf({...subject, baseline: before});
-  const search = new PartSearch({...labs, seed: record.seed, known, rule: finding.rule});
+  const search = new PartSearch({...labs, seed: record.seed, places, rule: finding.rule});
   for (let round = 0; round < ROUND_COUNT && search.found === undefined; round++)
-    search.make(waiting.take(ROUND_COST, RANK_MAX), []);
+    search.make(queue.take(ROUND_COST), []);
   return search.found;
 }

@@ -1,7 +1,7 @@
 // runs/baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
 import type {Move, Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
-import {RECOVERY} from '../../../cluster/experiments/experimenter.ts';
 import {HANGS} from '../../../cluster/experiments/outcome.ts';
+import {RECOVERY} from '../../../cluster/experiments/trial.ts';
 import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
@@ -48,7 +48,7 @@ function keyAt(value: unknown, field: string): string | undefined {
   return typeof key === 'string' ? key : undefined;
 }
 
-interface Told {
+interface Clause {
   /** After `Then`. */
   readonly got: string;
   /** A clause about the nearest other outcome; absent: it says enough that there never is this one. */
@@ -56,17 +56,13 @@ interface Told {
   readonly field: string;
 }
 
-function tell(name: string, got: unknown, expected: unknown): Told {
+function clauseOf(name: string, got: unknown, expected: unknown): Clause {
   if (isByMember(got) || isByMember(expected)) {
     const ofMember = (value: unknown, member: string): unknown => (isByMember(value) ? value[member] : value);
     const members = Object.keys(isByMember(got) ? got : (expected as object));
     const member =
-      members.find(
-        (one) =>
-          show(ofMember(got, one)) !== show(ofMember(expected, one)) ||
-          mismatchOf(ofMember(got, one), ofMember(expected, one)),
-      ) ?? '';
-    return tell(`${name} on ${member}`, ofMember(got, member), ofMember(expected, member));
+      members.find((one) => JSON.stringify(ofMember(got, one)) !== JSON.stringify(ofMember(expected, one))) ?? '';
+    return clauseOf(`${name} on ${member}`, ofMember(got, member), ofMember(expected, member));
   }
   const subject = name.replace(/^stream \d+ of Watch\/Watch/, 'the stream of watches');
   if (wordsOf(got) !== wordsOf(expected))
@@ -114,15 +110,15 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
   const {draft, result, novelty, others, baselineLineCount} = confirmed;
   const names = Object.keys(novelty);
   const [problem] = result.problems.filter((one) => names.includes(`${PROBLEM}${signatureOf(one)}`));
-  const told = names.flatMap((name): Told[] => {
+  const clauses = names.flatMap((name): Clause[] => {
     if (problem !== undefined) return [{got: problem.message.replace(/\.$/, ''), field: ''}];
     if (name === RECOVERY) return [{got: String((parsed(novelty[name]) as {error: string}).error), field: ''}];
-    return [tell(name, parsed(novelty[name]), parsed(nearestOf(result.outcome, others, name)?.[name]))];
+    return [clauseOf(name, parsed(novelty[name]), parsed(nearestOf(result.outcome, others, name)?.[name]))];
   });
-  const [{field = '', expected = undefined} = {}] = told.slice(-1);
+  const [{field = '', expected = undefined} = {}] = clauses.slice(-1);
   const {past, moves, looks} = experimentOf(draft);
   const kind = `${kindOfMove(names.at(-1) ?? '', [...moves, ...looks, ...past])} ${field}`.trim();
-  const nearest = expected === undefined || told.length > 1 ? '' : `; ${expected}`;
+  const nearest = expected === undefined || clauses.length > 1 ? '' : `; ${expected}`;
   const holds =
     baselineLineCount === 0
       ? ''
@@ -139,7 +135,7 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
     rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
     expectation: (draft.hold && result.stack?.[0]?.name) ?? kind,
-    what: capitalized(`${situationOf(confirmed)} ${told.map(({got}) => got).join(', and ')}.`),
+    what: capitalized(`${situationOf(confirmed)} ${clauses.map(({got}) => got).join(', and ')}.`),
     otherwise: hasBaseline
       ? `On the baseline that never happens${orders}${nearest}.`
       : problem === undefined

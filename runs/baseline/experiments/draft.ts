@@ -1,20 +1,31 @@
-// runs/baseline/experiments/draft.ts: an experiment as the search thinks of it: a place, the actions, and perhaps a hold. The past that
+// runs/baseline/experiments/draft.ts: an experiment before it becomes part of a plan: a cluster, the actions, and perhaps a hold. The past that
 // the actions need, the looks and the cluster follow from them.
-import {disturbs, type Experiment, type Hold, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {
+  disturbs,
+  type Experiment,
+  type FailedCall,
+  type Hold,
+  type Move,
+} from '../../../cluster/experiments/experiment-schema.ts';
 import {type Action, onAll, pause, renamed, SETTLE, type Subject} from './actions/action.ts';
 import {CATCH_UP, PASTS, STANDING_WATCH} from './actions/histories.ts';
 import {looksAt} from './actions/looks.ts';
-import {isSpecific, type Setting, timerUsOf} from './settings.ts';
+import {type Setting, timerUsOf} from './settings.ts';
+import type {OtherBinary} from './task.ts';
 
+/** The cluster of an experiment. */
 export interface Site {
-  readonly memberCount: 1 | 3;
+  readonly memberCount: 1 | 3 | 5;
   /** It gets the requests. m1 leads. */
-  readonly member: 'm1' | 'm2';
+  readonly member: string;
   readonly setting: Setting;
+  /** The binary with which the members begin. Absent: the one that is tested. */
+  readonly firstBinary?: OtherBinary | undefined;
 }
 
 export const ONE: Site = {memberCount: 1, member: 'm1', setting: []};
 export const THREE: Site = {memberCount: 3, member: 'm2', setting: []};
+export const LEADER: Site = {...THREE, member: 'm1'};
 
 export interface Draft {
   readonly site: Site;
@@ -22,6 +33,7 @@ export interface Draft {
   readonly actions: readonly Action[];
   readonly moves: readonly Move[];
   readonly hold?: Hold | undefined;
+  readonly failedCall?: FailedCall | undefined;
   /** What a race leaves in a cache shows only if the same is asked again. That follows the reads, because it can repair the state. */
   readonly again?: readonly Move[] | undefined;
   /** `none`: only the lines that it reaches matter. `restart`: also after a restart of all members. */
@@ -49,12 +61,12 @@ export const withoutFaults = (draft: Draft): Draft => ({
 
 /** A periodic check or task must get to see what a fault has left. */
 function timerAfter({site: {setting}, moves}: Draft): Move[] {
-  const timerUs = isSpecific(setting) && moves.some(disturbs) ? timerUsOf(setting) : 0;
+  const timerUs = moves.some(disturbs) ? timerUsOf(setting) : 0;
   return timerUs > 0 ? [pause(timerUs), SETTLE] : [];
 }
 
 export function experimentOf(draft: Draft): Experiment {
-  const {site, moves, hold, looks} = draft;
+  const {site, moves, hold, failedCall, looks} = draft;
   const subjects = subjectsOf(draft);
   const past = Object.entries(PASTS).flatMap(([subject, own]) => (subjects.has(subject as Subject) ? own : []));
   return {
@@ -66,27 +78,44 @@ export function experimentOf(draft: Draft): Experiment {
     moves: [...moves],
     looks: looks === 'none' ? [] : [...timerAfter(draft), ...looksAt(subjects, looks === 'restart', draft.again ?? [])],
     ...(hold && {hold}),
+    ...(failedCall && {failedCall}),
   };
 }
 
-const scaleOf = ({memberCount}: Site): number => (memberCount === 1 ? 1 : 2.5);
+/** Measured CPU milliseconds on one member. Only their proportions matter: they order experiments, and share the time. */
+const CPU_MS = {
+  cluster: 200,
+  experiment: 20,
+  subject: 8,
+  users: 25,
+  move: 2,
+  virtualSecond: 4,
+  process: 130,
+} as const;
+/** Each further member adds this part of what the first one costs. */
+const FURTHER_MEMBER = 0.75;
+
+const scaleOf = ({memberCount}: Site): number => 1 + FURTHER_MEMBER * (memberCount - 1);
 
 /** Of a new cluster, with the checks at its end. */
-export const costOfStart = ({site}: Pick<Draft, 'site'>): number => 200 * scaleOf(site);
+export const costOfStart = ({site}: Pick<Draft, 'site'>): number => CPU_MS.cluster * scaleOf(site);
 
-/** Roughly the CPU milliseconds of one, on one build. It orders experiments, divides them into parts, and shares the time. */
+/** Roughly the CPU milliseconds of one experiment, on one build. */
 export function costOf(draft: Draft): number {
   const {site, moves, looks} = draft;
   const subjects = subjectsOf(draft);
-  const plain =
-    20 +
-    8 * (subjects.size - 1) +
-    (subjects.has('users') ? 25 : 0) +
-    (subjects.has('large values') ? 400 : 0) +
-    2 * moves.length;
   const seconds = moves.reduce((sum, move) => sum + (move.do === 'wait' ? move.us / 1e6 : 0), 0);
-  const starts = moves.filter((move) => move.do === 'heal').length + (looks === 'restart' ? site.memberCount : 0);
-  return (plain + 4 * seconds) * scaleOf(site) + 130 * starts + (needsOwnCluster(draft) ? costOfStart(draft) : 0);
+  const onOneMember =
+    CPU_MS.experiment +
+    CPU_MS.subject * (subjects.size - 1) +
+    (subjects.has('users') ? CPU_MS.users : 0) +
+    CPU_MS.move * moves.length +
+    CPU_MS.virtualSecond * seconds;
+  const starts = moves.filter((move) => move.do === 'heal' || move.do === 'command').length;
+  const processCount = starts + (looks === 'restart' ? site.memberCount : 0);
+  return (
+    onOneMember * scaleOf(site) + CPU_MS.process * processCount + (needsOwnCluster(draft) ? costOfStart(draft) : 0)
+  );
 }
 
 /** One move of an action meets a whole other action. */

@@ -1,17 +1,83 @@
-// Which results of the baseline explain one of the build.
+// What the judge makes of an odd outcome. Both builds are functions from a draft and a seed to a result.
 import {expect, test} from 'vitest';
+import {allRequests} from './actions/catalog.ts';
+import {restartOf} from './actions/events.ts';
+import {inOrder, ONE} from './draft.ts';
 import {Judge} from './judge.ts';
 
-const resultWith = (...problems) => ({outcome: {}, problems, stack: undefined, reached: []});
 const exit = (error) => ({check: 'panic', rule: 'member-exited', error, message: error});
 const STALE = {check: 'linearizability', rule: 'stale-read', message: 'a read is stale'};
 
+const [put, read] = ['KV/Put', 'KV/Range'].map((kind) =>
+  allRequests().find((one) => one.kind === kind && one.fields?.length === 0),
+);
+const pair = {site: ONE, first: put, at: 0, second: read};
+const place = (line) => ({line: `kv.go:${line}`, member: 'm1', hit: 1, alike: []});
+const HOLD = {distance: 0, pair, lines: [], sequences: [inOrder(pair, 0), inOrder(pair, 1)], places: [place(1)]};
+const sequence = (...moves) => ({distance: 0, lines: [], places: [], sequences: [{site: ONE, actions: [put], moves}]});
+const PLAIN = sequence(...put.moves);
+const RESTART = sequence(...put.moves, ...restartOf('m1'));
+
+/** `behave` returns a value of the read, or a finding. It also gets the number of the call. */
+function runner(behave) {
+  let count = 0;
+  const alone = (draft) => {
+    const got = behave(draft, count++);
+    const isValue = typeof got === 'string';
+    const stack = draft.hold && [{name: 'put', file: 'kv.go', line: 1}];
+    return {outcome: {read: isValue ? got : 'old'}, problems: isValue ? [] : [got], stack, reached: []};
+  };
+  return {alone, run: (drafts) => drafts.map(alone)};
+}
+
+function verdictOn(set, build, baseline) {
+  const baselineHolds = baseline && (() => Array.from({length: 10}, (_, at) => place(at + 1)));
+  const judge = new Judge({build: runner(build), baseline: baseline && runner(baseline), baselineHolds, seed: 1});
+  const [found] = judge.make([set], []).suspects.flatMap((suspect) => judge.examine(suspect) ?? []);
+  if (found === undefined) return 'nothing';
+  const hasFault = found.draft.moves.some((move) => move.do === 'fault');
+  return `${Object.values(found.novelty)}${found.draft.hold ? ' with a hold' : ''}${hasFault ? ' with a fault' : ''}`;
+}
+
+const right = () => 'old';
+const whenHeld = (value, line) => (draft) =>
+  draft.hold && (line === undefined || draft.hold.line === line) ? value : 'old';
+const byOrder = ({moves}) => (moves[0].name === put.moves[0].name ? 'new' : 'old');
+const afterFault = ({moves}) => (moves.some((move) => move.do === 'fault') ? 'lost' : 'old');
+const every = (period, value) => (_, count) => (count % period === 0 ? value : 'old');
+
 test.each([
-  ['an exit with other last words', exit('closed'), [exit('nil pointer')], 0],
-  ['an exit that only the build has', exit('closed'), [], 1],
-  ['another failure beside an exit of the baseline', STALE, [exit('nil pointer')], 1],
-])('%s', (_, problem, ofBaseline, count) => {
-  const judge = new Judge({}, {}, new Map(), 1);
-  const reference = {results: [resultWith(), resultWith(...ofBaseline)]};
-  expect(judge.noveltiesIn({draft: {}, result: resultWith(problem), reference})).toHaveLength(count);
+  ['equal builds', HOLD, right, right, 'nothing'],
+  ['a result that only a hold of the build gives', HOLD, whenHeld('torn'), right, 'torn with a hold'],
+  ['the same with a hold of the baseline at the nearest line', HOLD, whenHeld('torn'), whenHeld('torn'), 'nothing'],
+  ['the same at a far line of the baseline', HOLD, whenHeld('torn'), whenHeld('torn', 'kv.go:9'), 'nothing'],
+  ['a hold that acts as one of the orders', HOLD, (draft) => (draft.hold ? 'new' : byOrder(draft)), byOrder, 'nothing'],
+  ['a difference without any fault', PLAIN, () => 'other', right, 'other'],
+  ['a difference that needs the restart', RESTART, afterFault, right, 'lost with a fault'],
+  ['a difference that shows without the restart too', RESTART, () => 'other', right, 'other'],
+  ['a result that never repeats', PLAIN, every(100, 'other'), right, 'nothing'],
+  ['a result that repeats each second time', PLAIN, every(2, 'other'), right, 'nothing'],
+  [
+    'a result that the baseline has each tenth time',
+    PLAIN,
+    () => 'other',
+    (_, count) => (count % 10 === 9 ? 'other' : 'old'),
+    'nothing',
+  ],
+  ['a broken guarantee each second time', PLAIN, every(2, STALE), right, 'found'],
+  ['a broken guarantee on both builds', PLAIN, () => STALE, () => STALE, 'nothing'],
+  ['an exit that only the build has', PLAIN, () => exit('closed'), right, 'found'],
+  ['an exit with other last words', PLAIN, () => exit('closed'), () => exit('nil pointer'), 'nothing'],
+  ['another failure beside an exit of the baseline', PLAIN, () => STALE, () => exit('nil pointer'), 'found'],
+  ['without a baseline, a result of neither order', HOLD, whenHeld('torn'), undefined, 'torn with a hold'],
+  [
+    'without a baseline, a result of one order',
+    HOLD,
+    (draft) => (draft.hold ? 'new' : byOrder(draft)),
+    undefined,
+    'nothing',
+  ],
+  ['without a baseline, a broken guarantee', PLAIN, () => STALE, undefined, 'found'],
+])('%s', (_, set, build, baseline, expected) => {
+  expect(verdictOn(set, build, baseline)).toBe(expected);
 });

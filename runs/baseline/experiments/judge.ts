@@ -1,13 +1,11 @@
-// runs/baseline/experiments/judge.ts: makes the experiments of some units, and examines each outcome that is odd. The oracle is that of
+// runs/baseline/experiments/judge.ts: makes the experiments of some sets, and examines each outcome that is odd. The oracle is that of
 // Line-Up (Burckhardt and others, PLDI 2010): what the same actions give in some order. With a baseline, what it gives with any
 // hold is allowed too. Guarantee: a finding has repeated alone in new clusters, and the baseline has never shown it.
 import {disturbs} from '../../../cluster/experiments/experiment-schema.ts';
-import type {ReachedLine} from '../../../cluster/experiments/line-traps.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
 import {isExit, signatureOf} from '../../../history/findings/same-failure.ts';
-import {parseLine} from '../../../sim/linux/stall-places.ts';
-import {SETTLE} from './actions/action.ts';
 import {AFTER_RESTART} from './actions/looks.ts';
+import type {BaselineHolds} from './baseline-holds.ts';
 import {
   type Draft,
   hasFaults,
@@ -22,9 +20,7 @@ import {
 import {withoutDocumented} from './exceptions.ts';
 import type {Lab, Result, RunOptions} from './lab.ts';
 import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
-import {linesOfFunctions, type Places} from './places.ts';
-import {joinedLines} from './survey.ts';
-import {distinctPlaces, firstSequencesOf, holdsOf, isOnlyOfHolds, type Unit} from './units.ts';
+import {type ExperimentSet, firstSequencesOf, holdsOf, pairHasEvent} from './sets.ts';
 
 /** It must show in so many new clusters, out of so many. With the runs of the baseline, that is chance once in a thousand times. */
 const REPEATS = {needed: 4, tried: 6, baseline: 18} as const;
@@ -34,8 +30,23 @@ const COSTLY_REPEATS = {needed: 5, tried: 5, baseline: 8} as const;
 const CHECK_REPEATS = {needed: 3, tried: 8, baseline: 18} as const;
 /** The holds that are tried on the baseline for one outcome, the nearest first. */
 const HOLDS_MAX = {cheap: 60, costly: 16} as const;
-/** The frames of a held goroutine in whose functions the baseline is held. */
-const FRAMES = 4;
+/** Before the many repetitions, it must show once in so many new clusters. Most odd outcomes end there. */
+const FIRST_TRIES = {outcome: 2, problem: 3} as const;
+/** The holds that are tried on the baseline first, because they mostly explain an outcome. */
+const NEAREST_HOLDS = 3;
+/** Of the baseline's repetitions, so many have a new cluster. */
+const ALONE_COUNT = 2;
+
+/** What the judge needs of a Lab. */
+export type Runner = Pick<Lab, 'run' | 'alone'>;
+
+export interface JudgeOptions {
+  readonly build: Runner;
+  /** Absent: the build is its own oracle. */
+  readonly baseline?: Runner | undefined;
+  readonly baselineHolds?: BaselineHolds | undefined;
+  readonly seed: number;
+}
 
 export interface Confirmed {
   readonly draft: Draft;
@@ -50,10 +61,10 @@ export interface Confirmed {
 }
 
 export interface Suspect {
-  readonly unit: Unit;
+  readonly set: ExperimentSet;
   readonly draft: Draft;
   readonly result: Result;
-  /** All suspects of a unit with a hold share it. */
+  /** All suspects of a set with a hold share it. */
   readonly reference: Reference;
 }
 
@@ -61,12 +72,12 @@ export interface Suspect {
 interface Reference {
   readonly results: Result[];
   hasAllOrders: boolean;
-  /** By member: the places of the baseline, and those at which it has been held. */
-  readonly places: Map<string, {readonly all: Place[]; readonly tried: Set<Place>}>;
+  /** The places at which the baseline has been held. */
+  readonly held: Set<Place>;
 }
 
-export interface Made {
-  readonly unit: Unit;
+export interface SetRun {
+  readonly set: ExperimentSet;
   /** Of the build. A hold that has met no goroutine has no stack. */
   readonly sequences: readonly Result[];
   readonly holds: readonly Result[];
@@ -75,7 +86,7 @@ export interface Made {
 const referenceOf = (results: readonly Result[]): Reference => ({
   results: [...results],
   hasAllOrders: false,
-  places: new Map(),
+  held: new Set(),
 });
 const isProblem = (novelty: Novelty): boolean => Object.keys(novelty).some((name) => name.startsWith(PROBLEM));
 const isCostly = (draft: Draft): boolean =>
@@ -84,64 +95,67 @@ const isCostly = (draft: Draft): boolean =>
 export class Judge {
   /** The signatures of what the checks have found on the baseline. */
   readonly old = new Set<string>();
-  private readonly build: Lab;
-  private readonly baseline: Lab | undefined;
-  private readonly places: Places;
+  private readonly build: Runner;
+  private readonly baseline: Runner | undefined;
+  private readonly baselineHolds: BaselineHolds | undefined;
   private seed: number;
 
-  constructor(build: Lab, baseline: Lab | undefined, places: Places, seed: number) {
+  constructor({build, baseline, baselineHolds, seed}: JudgeOptions) {
     this.build = build;
     this.baseline = baseline;
-    this.places = places;
+    this.baselineHolds = baselineHolds;
     this.seed = seed;
   }
 
-  /** `lines`: those to trace on the build. The suspects are in the order of their promise. */
-  make(units: readonly Unit[], lines: readonly string[]): {readonly made: Made[]; readonly suspects: Suspect[]} {
-    const holds = units.map(holdsOf);
-    const isDeferred = (unit: Unit): boolean => this.baseline !== undefined && isOnlyOfHolds(unit);
-    const ownOf = (unit: Unit): readonly Draft[] => (isDeferred(unit) ? [] : unit.sequences);
+  /** `lines`: those to trace on the build. The likeliest regressions come first: findings of checks, and then single results without a fault. */
+  make(
+    sets: readonly ExperimentSet[],
+    lines: readonly string[],
+  ): {readonly runs: SetRun[]; readonly suspects: Suspect[]} {
+    const holds = sets.map(holdsOf);
+    const isDeferred = (set: ExperimentSet): boolean => this.baseline !== undefined && pairHasEvent(set);
+    const ownOf = (set: ExperimentSet): readonly Draft[] => (isDeferred(set) ? [] : set.sequences);
     const own = this.run(
       this.build,
-      units.flatMap((unit, at) => [...ownOf(unit), ...(holds[at] ?? [])]),
+      sets.flatMap((set, at) => [...ownOf(set), ...(holds[at] ?? [])]),
       {lines},
     );
-    const other = this.baseline && this.run(this.baseline, units.flatMap(firstSequencesOf));
+    const other = this.baseline && this.run(this.baseline, sets.flatMap(firstSequencesOf));
     const suspects: Suspect[] = [];
-    const made = units.map((unit, at) => {
-      const [early, withHolds] = [own.splice(0, ownOf(unit).length), own.splice(0, unit.places.length)];
-      const before = other?.splice(0, firstSequencesOf(unit).length);
+    const runs = sets.map((set, at) => {
+      const [early, withHolds] = [own.splice(0, ownOf(set).length), own.splice(0, set.places.length)];
+      const before = other?.splice(0, firstSequencesOf(set).length);
       const reference = referenceOf(before ?? []);
       const ofHolds = withHolds.flatMap((result, index) =>
-        result.stack === undefined ? [] : [{unit, result, draft: holds[at]?.[index] as Draft, reference}],
+        result.stack === undefined ? [] : [{set, result, draft: holds[at]?.[index] as Draft, reference}],
       );
-      const isDue = (): boolean => isDeferred(unit) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
+      const isDue = (): boolean => isDeferred(set) && ofHolds.some((one) => this.noveltiesIn(one).length > 0);
       if (this.baseline !== undefined && before !== undefined && isDue()) {
-        const rest = this.run(this.baseline, unit.sequences.slice(before.length));
+        const rest = this.run(this.baseline, set.sequences.slice(before.length));
         for (const results of [before, reference.results]) results.push(...rest);
       }
       // If the build differs without a hold too, that is the simpler finding, and it can be intended.
-      const sequences = isDue() ? this.run(this.build, unit.sequences) : early;
+      const sequences = isDue() ? this.run(this.build, set.sequences) : early;
       reference.results.unshift(...this.withoutNewProblems(sequences));
       for (const [index, result] of sequences.entries()) {
         const compared = before?.[index] ?? {...result, problems: []};
-        suspects.push({unit, result, draft: unit.sequences[index] as Draft, reference: referenceOf([compared])});
+        suspects.push({set, result, draft: set.sequences[index] as Draft, reference: referenceOf([compared])});
       }
       suspects.push(...ofHolds);
-      return {unit, sequences: isOnlyOfHolds(unit) ? [] : sequences, holds: withHolds};
+      return {set, sequences: pairHasEvent(set) ? [] : sequences, holds: withHolds};
     });
-    const orderOf = (suspect: Suspect): number => {
-      const [first = {}] = this.noveltiesIn(suspect);
-      return isProblem(first) ? 0 : 2 * Object.keys(first).length + Number(suspect.draft.moves.some(disturbs));
-    };
-    const odd = suspects.filter((suspect) => this.noveltiesIn(suspect).length > 0);
-    return {
-      made,
-      suspects: odd
-        .map((one) => ({one, order: orderOf(one)}))
-        .sort((a, b) => a.order - b.order)
-        .map(({one}) => one),
-    };
+    const odd = suspects.flatMap((suspect) =>
+      this.noveltiesIn(suspect)
+        .slice(0, 1)
+        .map((first) => ({suspect, first})),
+    );
+    odd.sort(
+      (a, b) =>
+        Number(isProblem(b.first)) - Number(isProblem(a.first)) ||
+        Object.keys(a.first).length - Object.keys(b.first).length ||
+        Number(hasFaults(a.suspect.draft)) - Number(hasFaults(b.suspect.draft)),
+    );
+    return {runs, suspects: odd.map(({suspect}) => suspect)};
   }
 
   /** Empty: what has been made since explains it. */
@@ -156,8 +170,8 @@ export class Judge {
 
   /** The cheapest ways to explain it come first. Undefined: it is no finding. */
   examine(suspect: Suspect): Confirmed | undefined {
-    const {unit, draft, reference} = suspect;
-    const pair = draft.hold && unit.pair;
+    const {set, draft, reference} = suspect;
+    const pair = draft.hold && set.pair;
     const isOdd = (): boolean => this.noveltiesIn(suspect).length > 0;
     const oracle = this.baseline ?? this.build;
     const learn = (drafts: readonly Draft[], novelties = this.noveltiesIn(suspect)): void => {
@@ -175,22 +189,25 @@ export class Judge {
       );
     }
     if (!isOdd()) return undefined;
-    const places = pair === undefined ? undefined : this.placesOfBaseline(suspect, pair);
-    const alike = pair === undefined ? [draft] : (places?.all ?? []).slice(0, 3).map((place) => held(pair, place));
+    const places = (pair && this.baselineHolds?.(pair, draft, suspect.result.stack ?? [])) ?? [];
+    const alike = pair === undefined ? [draft] : places.slice(0, NEAREST_HOLDS).map((place) => held(pair, place));
     if (this.baseline !== undefined) learn(alike);
     if (!isOdd()) return undefined;
     const odd = this.noveltiesIn(suspect);
-    const first = this.repeated(suspect, odd, {needed: 1, tried: odd.some(isProblem) ? 3 : 2});
+    const first = this.repeated(suspect, odd, {
+      needed: 1,
+      tried: FIRST_TRIES[odd.some(isProblem) ? 'problem' : 'outcome'],
+    });
     if (first === undefined) return undefined;
     const isOfProblems = first.novelties.some(isProblem);
     const repeats = isOfProblems ? CHECK_REPEATS : isCostly(draft) ? COSTLY_REPEATS : REPEATS;
     const plain = this.examineWithoutFaults(suspect, first.novelties);
     if (plain !== undefined) return plain;
-    if (pair !== undefined && places !== undefined) {
-      const untried = places.all
-        .filter((place) => !places.tried.has(place))
+    if (pair !== undefined && this.baseline !== undefined) {
+      const untried = places
+        .filter((place) => !reference.held.has(place))
         .slice(0, HOLDS_MAX[isCostly(draft) ? 'costly' : 'cheap']);
-      for (const place of untried) places.tried.add(place);
+      for (const place of untried) reference.held.add(place);
       learn(untried.map((place) => held(pair, place)));
     }
     const isOfCheck = this.baseline === undefined && isOfProblems;
@@ -198,7 +215,7 @@ export class Judge {
       const open = this.noveltiesIn({...suspect, result: first.result});
       return novelties.filter((novelty) => open.some((one) => shows(one, novelty)));
     };
-    const controls = alike.length > 0 || pair === undefined ? alike : unit.sequences;
+    const controls = alike.length > 0 || pair === undefined ? alike : set.sequences;
     const times = (count: number, change: Partial<Draft>): Draft[] =>
       Array.from({length: count}, (_, at) => ({...(controls[at % controls.length] as Draft), ...change}));
     // Those of the run that becomes the record.
@@ -207,7 +224,9 @@ export class Judge {
       Object.fromEntries(Object.keys(one).map((name) => [name, shown[name] ?? ''])),
     );
     // A finding of a check needs no other outcome.
-    for (const control of isOfCheck ? [] : [times(2, {isAlone: true}), times(repeats.baseline - 2, {})]) {
+    for (const control of isOfCheck
+      ? []
+      : [times(ALONE_COUNT, {isAlone: true}), times(repeats.baseline - ALONE_COUNT, {})]) {
       novelties = stillNew(novelties);
       if (novelties.length > 0) learn(control, novelties);
     }
@@ -219,13 +238,13 @@ export class Judge {
     const [novelty] = last?.novelties ?? [];
     if (novelty === undefined) return undefined;
     const others = reference.results.map((one) => this.outcomeOf(one));
-    const baselineLineCount = new Set([...(places?.tried ?? [])].map(({line}) => line)).size;
+    const baselineLineCount = new Set([...reference.held].map(({line}) => line)).size;
     return {draft, pair, seed: first.seed, result: first.result, novelty, others, baselineLineCount};
   }
 
   /** If the same result differs without the faults too, it is changed behaviour, which can be intended. */
   private examineWithoutFaults(
-    {unit, draft: given}: Suspect,
+    {set, draft: given}: Suspect,
     [novelty = {}]: readonly Novelty[],
   ): Confirmed | undefined {
     const names = Object.keys(novelty).map((name) => name.replace(AFTER_RESTART, ''));
@@ -234,7 +253,7 @@ export class Judge {
     if (isProblem(novelty)) return undefined;
     const draft = withoutFaults(given);
     const result = this.build.alone(draft, {seed: ++this.seed});
-    const suspect = {unit, draft, result, reference: referenceOf(this.run(baseline, [draft]))};
+    const suspect = {set, draft, result, reference: referenceOf(this.run(baseline, [draft]))};
     const differs = this.noveltiesIn(suspect).some((one) => names.some((name) => name in one));
     return differs ? this.examine(suspect) : undefined;
   }
@@ -272,54 +291,8 @@ export class Judge {
     return undefined;
   }
 
-  /** Where the held move passes the functions of the change and of the held goroutine on the baseline, the nearest first. */
-  private placesOfBaseline(
-    {draft, result, reference}: Suspect,
-    pair: Pair,
-  ): {all: Place[]; tried: Set<Place>} | undefined {
-    const {baseline} = this;
-    const {hold} = draft;
-    if (baseline === undefined || hold === undefined) return undefined;
-    const frames = (result.stack ?? []).slice(0, FRAMES);
-    const key = `${hold.member} ${frames[0]?.name}`;
-    const changed = [...this.places.values()]
-      .filter(({distance}) => distance === 'changed')
-      .map((line) => line.function);
-    let known = reference.places.get(key);
-    if (known === undefined) {
-      const lines = linesOfFunctions(
-        baseline.side.build,
-        new Set([...frames.map(({name}) => name), ...changed]),
-        this.build.side.build,
-      );
-      const traced = inOrder({...pair, second: undefined}, 0);
-      const settled = {
-        ...traced,
-        actions: draft.actions,
-        moves: [...traced.moves.slice(0, pair.at + 1), SETTLE],
-        looks: 'none',
-      } as const;
-      const [{reached = []} = {}] = this.run(baseline, [settled], {lines: lines.map(({name}) => name)});
-      const own: ReachedLine[] = joinedLines(reached.slice(pair.at)).filter(({member}) => member === hold.member);
-      const functions = new Map(lines.map((line) => [line.name, line]));
-      const all = distinctPlaces({lines: own}, functions).map((place) => ({
-        ...place,
-        function: functions.get(place.line)?.function,
-      }));
-      known = {all, tried: new Set()};
-      reference.places.set(key, known);
-    }
-    const distanceOf = (place: Place & {readonly function?: string}): number => {
-      const depth = frames.findIndex(({name}) => name === place.function);
-      const gap = Math.abs(parseLine(place.line).line - (frames[depth]?.line ?? 0));
-      return (place.hit === hold.hit ? 0 : 1e6) + (depth < 0 ? 1e5 : depth * 1e4 + gap);
-    };
-    known.all.sort((a, b) => distanceOf(a) - distanceOf(b));
-    return known;
-  }
-
   /** Without those that `isEnough` has saved. */
-  private run(lab: Lab, drafts: readonly Draft[], options: Pick<RunOptions, 'lines' | 'isEnough'> = {}): Result[] {
+  private run(lab: Runner, drafts: readonly Draft[], options: Pick<RunOptions, 'lines' | 'isEnough'> = {}): Result[] {
     const results = lab.run(drafts, {...options, seed: ++this.seed}).filter((result) => result !== undefined);
     if (lab === this.baseline)
       for (const {problems} of results) for (const one of problems) this.old.add(signatureOf(one));

@@ -4,16 +4,17 @@ import {must} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {EXPERIMENTS, type Experiment, type Move} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Made} from '../../../cluster/experiments/experimenter.ts';
 import type {ReachedLine} from '../../../cluster/experiments/line-traps.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
-import {onBuilds} from '../../../history/engine.ts';
+import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
+import {onBuilds, type VirtualEngine} from '../../../history/engine.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {withBinaryFlags} from '../../../scenarios/plan/binary-flags.ts';
-import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
+import {type Plan, parseRecordedPlan, releasesOf} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {callFilter} from '../../../scenarios/search/constraints.ts';
+import {numberedBuild, versionOf} from '../../../server-core/release/release.ts';
 import type {GoFrame} from '../../../sim/function-traps.ts';
 import {problemsOf, timeOf} from '../runs/judge-pair.ts';
 import {pause} from './actions/action.ts';
@@ -21,7 +22,7 @@ import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
 import {costOf, costOfStart, type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
 import {clusterFieldsOf, nameOfSetting, timerUsOf} from './settings.ts';
-import type {LabOptions, Side, Subject} from './task.ts';
+import {type LabOptions, OTHER_BINARIES, type OtherBinary, type Side, type Subject} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
 const BATCH_MAX = 120;
@@ -31,6 +32,8 @@ const LOCK_BATCH_MAX = 8;
 const ELECTION_TICKS = 5;
 /** Each experiment compacts, so what the table forbids together with that is never sent. */
 const USED_RPCS = ['KV/Compact'];
+/** Higher than that of any binary of the user. */
+const BASELINE_NUMBER = 99;
 
 export interface Result {
   /** Empty if the run has ended during it. */
@@ -56,7 +59,37 @@ const hasUsers = (draft: Draft): boolean => subjectsOf(draft).has('users');
 const hasLocks = (draft: Draft): boolean => subjectsOf(draft).has('locks');
 const needsSnapshots = ({actions}: Draft): boolean => actions.some((one) => one.needsSnapshots === true);
 const clusterOf = (draft: Draft): string =>
-  `${draft.site.memberCount} ${hasUsers(draft)} ${hasLocks(draft)} ${needsSnapshots(draft)} ${nameOfSetting(draft.site.setting)}`;
+  `${draft.site.memberCount} ${hasUsers(draft)} ${hasLocks(draft)} ${needsSnapshots(draft)} ${nameOfSetting(draft.site.setting)} ${otherBinariesOf(draft)}`;
+
+/** The drafts that can share a cluster, in their order. */
+const byCluster = (drafts: readonly Draft[]): Draft[][] =>
+  [...groupBy(drafts, (draft) => (needsOwnCluster(draft) ? draft : clusterOf(draft))).values()].sort(
+    ([a], [b]) => Number(needsOwnCluster(a as Draft)) - Number(needsOwnCluster(b as Draft)),
+  );
+
+/** `run` makes some drafts in one new cluster, and returns results for at least the first. The others get another cluster. */
+export function inClusters<T>(
+  drafts: readonly Draft[],
+  run: (batch: readonly Draft[]) => T[],
+  isEnough: (result: T) => boolean = () => false,
+): (T | undefined)[] {
+  const results = new Map<Draft, T>();
+  for (const rest of byCluster(drafts)) {
+    while (rest.length > 0) {
+      const made = run(rest.slice(0, rest.some(hasLocks) ? LOCK_BATCH_MAX : BATCH_MAX));
+      for (const result of made) results.set(rest.shift() as Draft, result);
+      if (made.some(isEnough)) return drafts.map((one) => results.get(one));
+    }
+  }
+  return drafts.map((draft) => results.get(draft));
+}
+
+const isOtherBinary = (release: string): release is OtherBinary => OTHER_BINARIES.some((one) => one === release);
+
+function otherBinariesOf({site, moves}: Draft): OtherBinary[] {
+  const named = moves.map((move) => (move.do === 'step' && 'release' in move.step ? move.step.release : ''));
+  return [...new Set([site.firstBinary ?? '', ...named].filter(isOtherBinary))];
+}
 
 export class Lab {
   readonly side: Side;
@@ -75,22 +108,14 @@ export class Lab {
     this.options = options;
   }
 
+  get plant(): string | undefined {
+    return this.options.plant;
+  }
+
   /** The results have the order of the drafts. */
   run(drafts: readonly Draft[], options: RunOptions): (Result | undefined)[] {
-    const results = new Map<Draft, Result>();
-    const shared = groupBy(
-      drafts.filter((draft) => !needsOwnCluster(draft)),
-      clusterOf,
-    );
-    for (const rest of [...shared.values(), ...drafts.filter(needsOwnCluster).map((draft) => [draft])]) {
-      while (rest.length > 0) {
-        const made = this.runBatch(rest.slice(0, rest.some(hasLocks) ? LOCK_BATCH_MAX : BATCH_MAX), options);
-        for (const result of made) results.set(rest.shift() as Draft, result);
-        if (made.some(({outcome}) => options.isEnough?.(outcome) === true))
-          return drafts.map((one) => results.get(one));
-      }
-    }
-    return drafts.map((draft) => results.get(draft));
+    const isEnough = ({outcome}: Result): boolean => options.isEnough?.(outcome) === true;
+    return inClusters(drafts, (batch) => this.runBatch(batch, options), isEnough);
   }
 
   alone(draft: Draft, options: RunOptions): Result {
@@ -118,13 +143,12 @@ export class Lab {
     return {...plan, experiments: {opening: [...(hasUsers(first) ? AUTHENTICATION : []), ...aged], list}};
   }
 
-  record(plan: Plan, {seed, lines = [], isEnough}: RunOptions, made: Made[] = []): RunRecord {
-    const {release, build} = this.side;
-    const experiments = {lines, made, isEnough: ({outcome = {}}: Made) => isEnough?.(outcome) === true};
+  record(plan: Plan, {seed, lines = [], isEnough}: RunOptions, made: ExperimentRun[] = []): RunRecord {
+    const experiments = {lines, made, isEnough: ({outcome = {}}: ExperimentRun) => isEnough?.(outcome) === true};
     const {record} = runPlan(plan, {
-      engine: onBuilds({[release]: build}),
+      engine: this.engineOf(plan),
       seed,
-      plant: this.options.plant,
+      plant: this.plant,
       experiments,
     });
     const {totals} = this;
@@ -134,9 +158,26 @@ export class Lab {
     return record;
   }
 
+  /** With the binaries that the plan names. */
+  engineOf(plan: Plan): VirtualEngine {
+    const sides = [...OTHER_BINARIES.map((name) => this.sideOf(name)), this.side];
+    const used = sides.filter(({release}) => release === this.side.release || releasesOf(plan).includes(release));
+    return onBuilds(Object.fromEntries(used.map(({release, build}) => [release, build])));
+  }
+
+  /** The baseline mostly has the release of the build, so it needs a number. */
+  private sideOf(name: string | undefined): Side {
+    const {side, options} = this;
+    const other = name !== undefined && isOtherBinary(name) ? options.others?.[name] : undefined;
+    if (other === undefined || other.build.sha256 === side.build.sha256) return side;
+    return other.release === side.release
+      ? {...other, release: numberedBuild(versionOf(side.release), BASELINE_NUMBER)}
+      : other;
+  }
+
   /** At least one. */
   private runBatch(drafts: readonly Draft[], options: RunOptions): Result[] {
-    const made: Made[] = [];
+    const made: ExperimentRun[] = [];
     const nothing = {outcome: {}, problems: [], stack: undefined, reached: []};
     let record: RunRecord;
     try {
@@ -172,13 +213,13 @@ export class Lab {
   private clusterFor(draft: Draft): {readonly plan: Plan; readonly allowed: (moves: readonly Move[]) => Move[]} {
     const known = this.clusters.get(clusterOf(draft));
     if (known !== undefined) return known;
-    const {memberCount, setting} = draft.site;
+    const {memberCount, setting, firstBinary} = draft.site;
     const cluster = {
-      release: this.side.release,
+      release: this.sideOf(firstBinary).release,
       memberCount,
       electionTicks: ELECTION_TICKS,
       ...(needsSnapshots(draft) && SNAPSHOT_LIMITS),
-      ...clusterFieldsOf(setting, this.side),
+      ...clusterFieldsOf(setting, [this.side, ...otherBinariesOf(draft).map((name) => this.sideOf(name))]),
     };
     const traffic = {clientCount: 1, operationsPerSecond: 100, valueSizeBytes: 8};
     const exemptions = this.options.hasExemptions ? {} : {exemptions: false};
@@ -189,7 +230,7 @@ export class Lab {
     // A hold counts the moves, so one that may not be sent becomes a short pause.
     const allowedMove = (move: Move): Move => {
       if (move.do === 'step' && 'release' in move.step)
-        return {...move, step: {...move.step, release: this.side.release}};
+        return {...move, step: {...move.step, release: this.sideOf(move.step.release).release}};
       if (move.do !== 'requests') return move;
       const calls = move.calls.flatMap((call) => filter(call) ?? []);
       return calls.length === 0 ? pause(1_000) : {...move, calls};
@@ -212,6 +253,6 @@ export interface Labs {
 
 /** A planted defect is only in the build. */
 export const labsOf = (subject: Subject): Labs => ({
-  build: new Lab(subject.build, subject),
+  build: new Lab(subject.build, {...subject, others: {...subject.others, baseline: subject.baseline}}),
   baseline: subject.baseline && new Lab(subject.baseline, {...subject, plant: undefined}),
 });

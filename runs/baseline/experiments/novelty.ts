@@ -1,6 +1,7 @@
 // runs/baseline/experiments/novelty.ts: what an outcome has that none of some others has: one result, or two that never come together.
-import {RECOVERY} from '../../../cluster/experiments/experimenter.ts';
+
 import {INTERRUPTED, type Outcome} from '../../../cluster/experiments/outcome.ts';
+import {RECOVERY} from '../../../cluster/experiments/trial.ts';
 
 /** One or two results of an outcome. */
 export type Novelty = Outcome;

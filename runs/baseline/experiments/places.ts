@@ -11,7 +11,7 @@ import {nameOfLine, ownLinesOf} from '../../../sim/linux/stall-places.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
 import type {Change} from '../change/change.ts';
 
-/** From the nearest to the farthest. `function`: another line of a changed one, or of a function that calls one. */
+/** From the nearest to the farthest. `function`: another line of a changed one. */
 export const DISTANCES = ['changed', 'function', 'file', 'package'] as const;
 
 export interface Line {
@@ -156,30 +156,6 @@ export function diskLinesOf(build: Build): string[] {
         .filter(([, effects]) => effects.some(({callee = ''}) => OF_FILES.test(callee)))
         .map(([line]) => nameOfLine({file: shortPathOf(file), line})),
     );
-}
-
-/** The lines of the functions that call one of these, or contain its code. A way to an error leads through them. */
-export function approachesTo(build: Build, names: ReadonlySet<string>, places: Places): Line[] {
-  const functions = functionSpecOf(locateBuild(build));
-  if (functions === undefined || names.size === 0) return [];
-  const {table, own} = functions;
-  const packages = [...names].map((name) => name.slice(0, name.indexOf('.') + 1));
-  const calls = (one: GoFunction): boolean =>
-    effectsIn(table, one).some(({callee}) => names.has(callee ?? '')) ||
-    [...names].some(
-      (name) =>
-        name.startsWith(`${one.name}.func`) ||
-        table.inlinedInto(one).some((full) => full.endsWith(name.slice(name.indexOf('.')))),
-    );
-  const callers = new Set(
-    own.filter((one) => packages.some((prefix) => one.name.startsWith(prefix)) && calls(one)).map(({name}) => name),
-  );
-  return filesOf(functions, callers).flatMap((file) => {
-    const known = [...places.keys()]
-      .map((name) => name.replace(/:\d+$/, ''))
-      .find((path) => spellingsOf(file).some((one) => one.endsWith(`/${path}`)));
-    return linesOf(functions, {file, path: known}, (_, name) => (callers.has(name) ? 'function' : undefined));
-  });
 }
 
 /** Of another build: all lines of these functions, and of those in their files that `build` no longer has. */

@@ -1,150 +1,154 @@
-// runs/baseline/experiments/planner.ts: turns what a survey has found into units of experiments, each with its rank.
-import {groupBy} from '../../../base/group-by.ts';
-import {type Catalog, rankOfMeeting} from './actions/catalog.ts';
-import {isStart} from './crashes.ts';
-import {isEvent, ONE} from './draft.ts';
-import {type Lead, Leads, nearActions} from './leads.ts';
-import {isAimedAt, type Line} from './places.ts';
-import {unitsOfAges, unitsOfEvent, unitsOfRecovery} from './sequences.ts';
-import {isSpecific, timerUsOf, withLongTimers} from './settings.ts';
-import {draftsOfEach, joinedLines, type Reach} from './survey.ts';
-import type {Surveyed} from './surveyed.ts';
-import {distinctPlaces, RANK_MAX, type Unit, unitsOfErrors, unitsOfPairs, usualSeconds} from './units.ts';
-import {Waiting} from './waiting.ts';
+// runs/baseline/experiments/planner.ts: plans the experiments, and divides them into parts. It chooses triggers among the actions that
+// execute the change, traces their lines, and gives the sets of experiments that follow to the queue, which decides their order.
+// Guarantee: the parts are a function of the binaries and the change, so all threads, shards and workers have the same.
+import {narrowed} from '../../../base/halves.ts';
+import {MissingProgram} from '../../../base/input-error.ts';
+import {stageOf} from '../differential/stage.ts';
+import {Catalog} from './actions/catalog.ts';
+import {isStart, setsOfCrashes} from './crashes.ts';
+import {ONE, type Site, THREE} from './draft.ts';
+import {type Lab, labsOf} from './lab.ts';
+import {isAimedAt, isInitializer, type Places, placesOf} from './places.ts';
+import {ExperimentQueue} from './queue.ts';
+import {setsOfRecovery} from './sequences.ts';
+import {DISTANCE_MAX, type ExperimentSet, linesOfTrace, setsOfHolds} from './sets.ts';
+import type {ExperimentsTask, Subject} from './task.ts';
+import {type Trace, trace} from './trace.ts';
+import {type Candidate, type Trigger, TriggerChoice} from './triggers.ts';
 
-/** If more actions than this reach the change, it is on a common path, and their variants can wait. */
-export const VARIANTS_AT_ONCE = 80;
-const OF_TIME = /time\.|duration|interval|ttl|expir|deadline/i;
-/** The leads that get the other actions held around them. */
-const REVERSED_MAX = 2;
+/** About four CPU seconds, in the units of costOf(). */
+const PART_COST = 4_000;
+/** Starts to find the one option of a group that leads to the change. */
+const NARROWING_TRIALS = 14;
+
+type PlannedFor = Subject & Pick<ExperimentsTask, 'sharedFolder'>;
+
+/** What is known and planned at some moment. */
+export interface ExperimentPlan {
+  readonly traces: readonly Trace[];
+  readonly sets: readonly ExperimentSet[];
+  readonly isComplete: boolean;
+  /** Of making it, in the units of costOf(). */
+  readonly cost: number;
+}
+
+export interface PlannedPart {
+  readonly sets: readonly ExperimentSet[];
+  /** When it was planned. */
+  readonly plan: ExperimentPlan;
+}
 
 export class Planner {
-  readonly chosen: Lead[] = [];
-  readonly waiting = new Waiting();
-  /** Replaced and never changed, because each part keeps that of its time. */
-  planned: readonly Unit[] = [];
-  private readonly surveyed: Surveyed;
-  private readonly catalog: Catalog;
-  private readonly leads: Leads;
-  private readonly neighbours = new Leads((line) => !isAimedAt(line));
+  readonly catalog: Catalog;
+  readonly places: Places;
+  /** False: no change is known, or only one of initial values, so all operations on locks and channels are held. */
+  readonly isAimed: boolean;
+  private readonly subject: PlannedFor;
+  private readonly lab: Lab;
+  private readonly choice = new TriggerChoice();
+  private readonly queue = new ExperimentQueue();
+  private readonly parts: PlannedPart[] = [];
+  private plan: ExperimentPlan = {traces: [], sets: [], isComplete: false, cost: 0};
 
-  constructor(surveyed: Surveyed, catalog: Catalog) {
-    this.surveyed = surveyed;
-    this.catalog = catalog;
-    this.leads = new Leads((line) => !surveyed.isAimed || isAimedAt(line));
+  /** Throws InputError. */
+  constructor(subject: PlannedFor) {
+    const {build, baseline, change} = subject;
+    this.subject = subject;
+    this.lab = labsOf(subject).build;
+    this.catalog = new Catalog([build, baseline ?? []].flat());
+    this.places = placesOf(build.build, change);
+    if (this.places.size === 0)
+      throw new MissingProgram('experiments need a binary that was built with Go 1.18 or later');
+    this.isAimed = [...this.places.values()].some((line) => isAimedAt(line) && !isInitializer(line));
   }
 
-  /** Plans the experiments for what a survey has found. `least`: the rank of those at lines that were reached before. */
-  plan(found: readonly Reach[], least = 0): void {
-    const {catalog, surveyed} = this;
-    const {places, isAimed} = surveyed;
-    const newsOf = surveyed.finderOfNews();
-    surveyed.add(found);
-    const aimed = surveyed.nearChange(found);
-    const leads = this.leads.choose(aimed, places, isAimed ? {rankMax: 2, countMax: 5} : {rankMax: 0, countMax: 0});
-    const near = nearActions(surveyed.reaches, places);
-    const units = [
-      ...this.unitsOfEvents(aimed, leads, least),
-      ...this.unitsOfEach(aimed, (reach) => (newsOf(reach).length > 0 ? 0 : least)),
-      ...leads.flatMap((lead) => {
-        const {reach, rank, rankOf} = lead;
-        // A setting that neither changes the path nor concerns the change seldom changes the races on it.
-        const delay = Number(
-          !isSpecific(reach.site.setting) &&
-            this.chosen.some((other) => surveyed.pathOf(other.reach) === surveyed.pathOf(reach)),
-        );
-        const own = distinctPlaces(reach, places).map((place) => ({
-          ...place,
-          rank: delay + (isAimed ? place.rank : place.hit - 1) + Math.min(...place.alike.map(rankOf)),
-        }));
-        return [
-          ...(rank === 0 && isAimed ? unitsOfErrors(reach, own, surveyed.unreached, {places, catalog}) : []),
-          ...unitsOfPairs(reach, own, usualSeconds(lead, catalog, near)),
-          ...unitsOfRecovery(reach, rank, catalog),
-          ...(isAimed ? this.unitsOfTimers(lead) : []),
-        ];
-      }),
-      ...this.reversed(found, leads),
-    ].filter(({rank, sequences}) => rank <= RANK_MAX && sequences.length > 0);
-    this.chosen.push(...leads);
-    this.add(units);
+  /** Undefined: there are fewer. The first one has only requests on one member, so that a short campaign need not plan the rest. */
+  part(index: number): PlannedPart | undefined {
+    while (this.parts.length <= index) {
+      if (!this.plan.isComplete) this.extend(this.parts.length > 0);
+      const sets = this.queue.take(PART_COST);
+      if (sets.length === 0 && this.parts.length > 1) return undefined;
+      this.parts.push({sets, plan: this.plan});
+    }
+    return this.parts[index];
   }
 
-  add(units: readonly Unit[]): void {
-    this.planned = [...this.planned, ...units];
-    for (const unit of units) this.waiting.add(unit);
+  /** Only after part() has returned undefined. */
+  get partCount(): number {
+    return this.parts.length;
   }
 
-  /** They come first if the change may concern time. A timer that the change needs is also tried with a long value. */
-  private unitsOfTimers({reach, rank}: Lead): Unit[] {
-    const {site} = reach;
-    const isOfTime = this.surveyed.change?.diff?.lines.some(({text = ''}) => OF_TIME.test(text)) !== false;
-    const isNeeded = rank === 0 && timerUsOf(site.setting) > 0 && isSpecific(site.setting);
-    const slow = {...reach, site: {...ONE, setting: withLongTimers(site.setting)}};
-    return [...unitsOfAges(reach, rank + (isOfTime ? 0 : 2)), ...(isNeeded ? unitsOfAges(slow, 1) : [])];
+  private extend(isComplete: boolean): void {
+    const {catalog, places, isAimed} = this;
+    const candidates = isAimed ? this.executing(isComplete) : this.usual(isComplete ? THREE : ONE);
+    const traced = this.choice.choose(candidates).flatMap((trigger) => {
+      const {site, action, distance} = this.withFewOptions(trigger);
+      return trace(this.lab, site, [action], [...places.keys()]).map((one) => ({trace: one, distance}));
+    });
+    const isNear = ({lines}: Trace): boolean => !isAimed || lines.some(({line}) => this.isAimedAt(line));
+    const near = traced.filter((one) => isNear(one.trace));
+    const firsts = near.filter((one, at) => near.findIndex((other) => other.trace.action === one.trace.action) === at);
+    const sets = [
+      ...near.flatMap((one) => setsOfHolds(one.trace, one.distance, {places, catalog, isAimed})),
+      ...firsts.flatMap((one) => setsOfRecovery(one.trace, one.distance, catalog)),
+      ...(near.some((one) => one.distance === 0 && isStart(one.trace)) ? setsOfCrashes(this.lab, catalog) : []),
+    ].filter(({distance, sequences}) => distance <= DISTANCE_MAX && sequences.length > 0);
+    this.queue.add(sets);
+    const {plan} = this;
+    this.plan = {
+      traces: [...plan.traces, ...near.map((one) => one.trace)],
+      sets: [...plan.sets, ...sets],
+      isComplete,
+      cost: this.lab.cost,
+    };
   }
 
-  /** The first event of each kind comes first. */
-  private unitsOfEvents(reaches: readonly Reach[], leads: readonly Lead[], least: number): Unit[] {
-    const events = groupBy(
-      reaches.filter(({action}) => isEvent(action)),
-      ({action}) => action.name,
+  private isAimedAt(name: string): boolean {
+    const line = this.places.get(name);
+    return line !== undefined && isAimedAt(line) && !isInitializer(line);
+  }
+
+  /** From the differential test. */
+  private executing(isComplete: boolean): Candidate[] {
+    const functions = new Set(
+      [...this.places.values()].filter(({name}) => this.isAimedAt(name)).map((line) => line.function),
     );
-    const kinds = new Set<string>();
-    // Otherwise they reach the change only as requests do, and those meet each recovery themselves.
-    const hasOwnLines = [...this.chosen, ...leads].some(({rank, reach}) => rank === 0 && isEvent(reach.action));
-    return [...events.values()].flatMap((own) => {
-      const {action} = own[0] as Reach;
-      // Kills, power cuts and restarts all lead to the same start.
-      const kind = action.kind !== 'snapshot' && own.some(isStart) ? 'start' : action.kind;
-      const isBest = leads.some(({rank, reach}) => rank === 0 && reach.action === action);
-      const rank = isBest ? 0 : Math.max(least, Number(!hasOwnLines)) + action.rank + Number(kinds.has(kind));
-      kinds.add(kind);
-      return unitsOfEvent({...(own[0] as Reach), lines: joinedLines(own.map(({lines}) => lines))}, rank, this.catalog);
-    });
+    return stageOf(this.subject)
+      .executions(({topic}) => isComplete || topic === 'requests')
+      .map((one) => ({...one, names: one.names.filter((name) => functions.has(name) || this.isAimedAt(name))}))
+      .filter(({names, action}) => names.length > 0 && action.kind !== 'state');
   }
 
-  /** Each action alone, because the values of its fields can matter even where its path is the same. */
-  private unitsOfEach(reaches: readonly Reach[], rankOf: (reach: Reach) => number): Unit[] {
-    const [first] = reaches;
-    const byAction = groupBy(reaches, ({action}) => action.name);
-    const actions = [...byAction.values()].map(([reach]) => (reach as Reach).action);
-    return (first === undefined ? [] : draftsOfEach(first.site, actions)).map((draft) => {
-      const own = draft.actions.flatMap(({name}) => byAction.get(name) ?? []);
-      const lines = [...new Set(own.flatMap((reach) => reach.lines.map(({line}) => line)))];
-      const isVariant =
-        draft.actions.every(({rank, isRead}) => rank > 0 && isRead !== true) && byAction.size > VARIANTS_AT_ONCE;
-      // unitsOfEvents() has the same start, with more changes before it.
-      const isRepeated = own.some(isStart);
-      return {
-        rank: Math.min(...own.map(rankOf)) + Number(isVariant || isRepeated),
-        sequences: [draft],
-        lines,
-        places: [],
-      };
-    });
+  private usual(site: Site): Candidate[] {
+    const actions = this.catalog.at(site).filter(({rank}) => rank === 0);
+    return trace(this.lab, site, actions, [...this.places.keys()]).map((one) => ({
+      site,
+      action: one.action,
+      names: linesOfTrace(one),
+    }));
   }
 
-  /** The changed code can also be what must wait: other actions are held near it, and it runs meanwhile. */
-  private reversed(found: readonly Reach[], leads: readonly Lead[]): Unit[] {
-    const seconds = leads.filter(({rank, reach}) => rank === 0 && !isEvent(reach.action)).slice(0, REVERSED_MAX);
-    if (!this.surveyed.isAimed || seconds.length === 0) return [];
-    const others = this.neighbours.choose(
-      found.filter(({action}) => !isEvent(action)),
-      this.surveyed.places,
-      {rankMax: 0, countMax: 0},
-    );
-    return others.flatMap(({reach, rankOf}) => {
-      const own = distinctPlaces(reach, this.surveyed.places)
-        .filter(({alike}) =>
-          alike.some((name) => rankOf(name) === 0 && !isAimedAt(this.surveyed.places.get(name) as Line)),
-        )
-        .map((place) => ({...place, rank: Math.max(1, place.rank - 1)}));
-      return unitsOfPairs(reach, own, (member) =>
-        seconds.map(
-          ({reach: {action}}) => [action, Number(rankOfMeeting(action, reach.action, member) > RANK_MAX)] as const,
-        ),
-      );
-    });
+  /** Other options add noise to the outcomes, and a reader wants to know the one that matters. */
+  private withFewOptions(trigger: Trigger): Trigger {
+    const {site, action} = trigger;
+    if (site.setting.length < 2) return trigger;
+    const lines = [...this.places.keys()].filter((name) => this.isAimedAt(name));
+    const countWith = (setting: Site['setting']): number =>
+      new Set(trace(this.lab, {...site, setting}, [action], lines).flatMap(linesOfTrace)).size;
+    const wanted = countWith(site.setting);
+    return {
+      ...trigger,
+      site: {...site, setting: narrowed(site.setting, (smaller) => countWith(smaller) >= wanted, NARROWING_TRIALS)},
+    };
   }
+}
+
+let last: {readonly key: string; readonly planner: Planner} | undefined;
+
+/** One for each thread, because planning takes seconds. Throws InputError. */
+export function plannerOf({build, baseline, change, others, hasExemptions, plant, sharedFolder}: PlannedFor): Planner {
+  const subject = {build, baseline, change, others, hasExemptions, plant};
+  const key = JSON.stringify(subject);
+  if (last?.key !== key) last = {key, planner: new Planner({...subject, sharedFolder})};
+  return last.planner;
 }

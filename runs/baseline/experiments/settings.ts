@@ -4,6 +4,7 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
 import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
 import {JWT_FLAG} from '../../../cluster/setup/token-key.ts';
+import {IGNORED_FLAGS} from '../../../deployment/config/file-keys.ts';
 import type {Build} from '../../../history/overrides.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {GO_VARIABLES} from '../../../scenarios/search/space/configuration.ts';
@@ -25,16 +26,8 @@ export type Setting = readonly Option[];
 export const nameOfSetting = (setting: Setting): string =>
   setting.map(({of, name, value}) => `${of === 'flag' ? '--' : ''}${name}=${value}`).join(' ');
 
-/** A larger setting is a group of nearly all options. */
-export const SPECIFIC_OPTIONS_MAX = 6;
-
-/** Its options were chosen for the change. */
-export const isSpecific = ({length}: Setting): boolean => length > 0 && length <= SPECIFIC_OPTIONS_MAX;
-
 /** Longer than an experiment without a long pause, and shorter than one with it. */
 const TIMER_US = 2 * SECOND_US;
-/** Code that derives one interval from another often has a bound, which only a realistic value reaches. */
-const LONG_TIMER_FACTOR = 300;
 const SMALL = 2;
 
 /** etcd rejects each change of members for five seconds after a start otherwise. The past has one learner already. */
@@ -66,53 +59,54 @@ function optionsOfFlag(name: string, byDefault: string, description: string): Op
   if (name.endsWith('-ttl')) return option(TIMER_US / SECOND_US, {timerUs: TIMER_US});
   const [, limit] = LIMITS.find(([pattern]) => pattern.test(name) && !/wals|snap/.test(name)) ?? [];
   if (limit !== undefined) return option(limit, {isLimit: true});
-  if (/^\d+$/.test(byDefault) || /threshold|limit|count|size/.test(name)) return option(SMALL);
+  if (/^\d+$/.test(byDefault) || /threshold|limit|count|size|entries/.test(name)) return option(SMALL);
   if (byDefault === '') return option(true);
   // The help names the other values in quotes or brackets, as in 'array' or (array and map).
-  const listed = [...description.matchAll(/'(\w+)'|\((\w+) (?:and|or) (\w+)\b/g)].flatMap((match) => match.slice(1));
+  const listed = [...description.matchAll(/'([a-z]+)'|\((\w+) (?:and|or) (\w+)\b/g)].flatMap((match) => match.slice(1));
   return [...new Set(listed)].flatMap((value) =>
     value === undefined || value === byDefault ? [] : option(value, {isLimit: /mode/.test(name)}),
   );
 }
 
-/** `help`: what `etcd --help` prints. It is written by hand, so `flags` can have more. */
-function optionsInHelp(help: string, flags: readonly string[]): Option[] {
-  const described = new Map(
-    [...help.matchAll(/^ {2}--([\w-]+) *(.*)\n(.*)/gm)].map(([, name, value = '', text = '']) => [
-      name,
-      [value.replaceAll("'", '').trim(), text],
-    ]),
-  );
-  const ofFlags = flags
-    .filter(
-      (name) =>
-        !LEFT_ALONE.test(name) &&
-        !(name.startsWith('experimental-') && flags.includes(name.replace('experimental-', ''))),
-    )
-    .flatMap((name) => {
-      const [byDefault = '', description = ''] = described.get(name) ?? [];
-      return optionsOfFlag(name, byDefault, description);
+/** A flag or a gate of a binary, with what its help says. The help is written by hand, so that can be nothing. */
+export interface Described {
+  readonly of: 'flag' | 'gate';
+  readonly name: string;
+  readonly byDefault: string;
+  readonly description: string;
+}
+
+export function flagsInHelp(build: Build): Described[] {
+  const help = supervisedOutput(locateBuild(build), ['etcd', '--help']);
+  const entries = [...help.matchAll(/^ {2}--([\w-]+) *(.*)\n(.*)/gm)];
+  const flags = (build.flags ?? [])
+    .filter((name) => !IGNORED_FLAGS.test(name))
+    .map((name): Described => {
+      const [, , value = '', description = ''] = entries.find((entry) => entry[1] === name) ?? [];
+      return {of: 'flag', name, byDefault: value.replaceAll("'", '').trim(), description};
     });
   const gates = [...help.matchAll(/^\s+(?!All)(\w+)=true\|false \(\w+ - default=(\w+)/gm)];
   return [
-    ...ofFlags,
-    ...gates.map(([, name = '', byDefault]): Option => ({of: 'gate', name, value: `${byDefault === 'false'}`})),
+    ...flags,
+    ...gates.map(([, name = '', byDefault = '']): Described => ({of: 'gate', name, byDefault, description: ''})),
   ];
+}
+
+/** Its values other than the default. */
+export const otherValuesOf = ({of, name, byDefault, description}: Described): Option[] =>
+  optionsOfFlag(name, byDefault, description).map((option) => ({...option, of}));
+
+/** Those with which members still serve the clients of an experiment. */
+function optionsOfMembers(all: readonly Described[]): Option[] {
+  const hasNewName = (name: string): boolean =>
+    name.startsWith('experimental-') && all.some((one) => one.name === name.replace('experimental-', ''));
+  return all
+    .filter(({of, name}) => of === 'gate' || !(LEFT_ALONE.test(name) || hasNewName(name)))
+    .flatMap(otherValuesOf);
 }
 
 /** The longest of its timers; 0: it has none. */
 export const timerUsOf = (setting: Setting): number => Math.max(0, ...setting.map(({timerUs = 0}) => timerUs));
-
-export const withLongTimers = (setting: Setting): Setting =>
-  setting.map((option) =>
-    option.timerUs === undefined
-      ? option
-      : {
-          ...option,
-          value: option.value.replace(/^\d+/, (count) => `${Number(count) * LONG_TIMER_FACTOR}`),
-          timerUs: option.timerUs * LONG_TIMER_FACTOR,
-        },
-  );
 
 const NANOSECONDS_PER_US = 1_000;
 const SIZE_NAME = /batch|chunk|limit|max|len$|size|bytes/i;
@@ -136,10 +130,7 @@ function optionsOfVariables(path: string, packages: ReadonlySet<string>): Option
 
 export function optionsOf(build: Build, packages: ReadonlySet<string>): Option[] {
   const path = locateBuild(build);
-  return [
-    ...optionsInHelp(supervisedOutput(path, ['etcd', '--help']), build.flags ?? []),
-    ...optionsOfVariables(path, packages),
-  ];
+  return [...optionsOfMembers(flagsInHelp(build)), ...optionsOfVariables(path, packages)];
 }
 
 /** Can the binary be given this option? One that a change adds is not given to the baseline. */
@@ -153,14 +144,19 @@ export function takes(
     : build.flags?.includes(name) === true && takesFlag(name, value, release, build);
 }
 
-export function clusterFieldsOf(setting: Setting, side: Parameters<typeof takes>[1]): Partial<Plan['cluster']> {
+/** With the options that all these binaries take. */
+export function clusterFieldsOf(
+  setting: Setting,
+  sides: readonly Parameters<typeof takes>[1][],
+): Partial<Plan['cluster']> {
+  const isTaken = (option: Option): boolean => sides.every((side) => takes(option, side));
   const always = Object.entries(ALWAYS).flatMap(([name, value]) =>
     [name, `experimental-${name}`]
       .map((one): Option => ({of: 'flag', name: one, value}))
-      .filter((one) => takes(one, side))
+      .filter(isTaken)
       .slice(0, 1),
   );
-  const options = [...always, ...setting.filter((option) => takes(option, side))];
+  const options = [...always, ...setting.filter(isTaken)];
   const entries = (kind: Option['of']) =>
     options.filter(({of}) => of === kind).map(({name, value}) => [name, value] as const);
   const gates = entries('gate').map((entry) => entry.join('='));

@@ -7,7 +7,13 @@ export interface Side {
   readonly release: string;
 }
 
+/** In the step of an action, such a name stands for the release of that binary. Any other release is the tested one. */
+export const OTHER_BINARIES = ['baseline', 'previous minor', 'next minor'] as const;
+export type OtherBinary = (typeof OTHER_BINARIES)[number];
+
 export interface LabOptions {
+  /** For changes of version: the baseline, and the neighbouring minors that the user has given. */
+  readonly others?: Readonly<Partial<Record<OtherBinary, Side | undefined>>> | undefined;
   readonly hasExemptions: boolean;
   readonly plant?: string | undefined;
 }
@@ -26,10 +32,6 @@ export interface ExperimentsTask extends Subject {
   readonly index: number;
   /** The names of the causes that the user accepts. */
   readonly accepted: readonly string[];
+  /** A folder in which the threads of one machine share what the differential test has reached. */
+  readonly sharedFolder?: string | undefined;
 }
-
-/** Each fourth part is drawn, because some mistakes need only the right arguments. */
-const DRAWN_ONE_IN = 4;
-
-/** How many of the parts before this one belong to the systematic search, for as long as that lasts. */
-export const systematicCountBefore = (index: number): number => index - Math.floor(index / DRAWN_ONE_IN);

@@ -1,19 +1,14 @@
 // runs/baseline/experiments/actions/action.ts: what the tables of actions contain, and the small parts that they are made of.
 import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
-import {SETTLE_US} from '../../../../cluster/experiments/experimenter.ts';
-import type {PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+import {SETTLE_US} from '../../../../cluster/experiments/trial.ts';
+import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
-export type Subject =
-  | 'keys'
-  | 'large values'
-  | 'history'
-  | 'watches'
-  | 'leases'
-  | 'short leases'
-  | 'locks'
-  | 'users'
-  | 'members';
+export type Subject = 'keys' | 'history' | 'watches' | 'leases' | 'short leases' | 'locks' | 'users' | 'members';
+
+/** `nobody` has not logged in, dave has no rights, bob has a few, and alice may use all usual keys. */
+export const CALLERS = ['nobody', 'dave', 'bob', 'alice', 'root'] as const;
+export type Caller = (typeof CALLERS)[number];
 
 export interface Action {
   /** A noun phrase. */
@@ -25,6 +20,10 @@ export interface Action {
   /** 0: it stands for its kind, and meets every history. 1: another form. 2: a rare or expensive one. */
   readonly rank: 0 | 1 | 2;
   readonly isRead?: boolean;
+  /** The fields in which its request differs from the usual form. */
+  readonly fields?: readonly string[];
+  /** Absent: root, if the cluster has users. */
+  readonly caller?: Caller;
   /** Together, those with this mark change and observe every key in every way. */
   readonly meetsAllKeys?: boolean;
   readonly needsPeers?: boolean;
@@ -33,6 +32,8 @@ export interface Action {
   /** It leaves a cluster that later experiments cannot use. */
   readonly usesUpCluster?: boolean;
 }
+
+const FIRST_CALLER_STREAM = 10;
 
 export const requests = (name: string, ...calls: PlannedCall[]): MoveOf<'requests'> => ({do: 'requests', name, calls});
 
@@ -50,3 +51,52 @@ export const SETTLE: Move = pause(SETTLE_US);
 /** Two moves of one experiment need different names, because those name their results. */
 export const renamed = (moves: readonly Move[], rename: (name: string) => string): Move[] =>
   moves.map((move) => (move.do === 'requests' || move.do === 'step' ? {...move, name: rename(move.name)} : move));
+
+export const callsOf = ({moves}: Pick<Action, 'moves'>): ApiCall[] =>
+  moves.flatMap((move) => (move.do === 'requests' ? move.calls.filter(isApiCall) : []));
+
+/** The same action under another name, with a change to each of its moves of requests. */
+export const varied = (
+  action: Action,
+  words: string,
+  change: (move: MoveOf<'requests'>) => MoveOf<'requests'>,
+): Action => ({
+  ...action,
+  name: `${action.name} ${words}`,
+  moves: renamed(action.moves, (name) => `${name} ${words}`).map((move) =>
+    move.do === 'requests' ? change(move) : move,
+  ),
+});
+
+/** A stream keeps the token with which it was opened, so each caller has another. */
+export function byCaller(action: Action, caller: Caller): Action {
+  const stream = FIRST_CALLER_STREAM + CALLERS.indexOf(caller);
+  const own = (call: PlannedCall): PlannedCall =>
+    isApiCall(call) ? {...call, as: caller, ...(call.op === 'send' && {stream})} : call;
+  const words = caller === 'nobody' ? 'without a login' : `by ${caller}`;
+  const sent = varied(action, words, (move) => ({...move, calls: move.calls.map(own)}));
+  return {...sent, caller, subjects: [...action.subjects, 'users'], meetsAllKeys: false};
+}
+
+/** Does it take something away that other requests need? */
+export const isRemoval = (action: Action): boolean =>
+  /Delete|Remove|Revoke|Resign|Unlock|cancel/.test(action.kind) ||
+  JSON.stringify(action.moves).includes('request_delete_range');
+
+/** They make etcd reject other requests, or send them elsewhere. */
+const CHANGES_THE_CLUSTER = /Compact|Alarm|MoveLeader|Downgrade|AuthDisable/;
+
+/** Reads, watches, writes and then removals, so that each finds as much of the past as possible. */
+export function inHarmlessOrder(actions: readonly Action[]): Action[] {
+  const stages = [
+    ({isRead}: Action): boolean => isRead === true,
+    ({kind}: Action): boolean => kind.startsWith('Watch/') && !kind.includes('cancel'),
+    (action: Action): boolean => !isRemoval(action) && !CHANGES_THE_CLUSTER.test(action.kind),
+    // A permission can only be revoked while its role and its user exist.
+    (action: Action): boolean => isRemoval(action) && !action.kind.includes('Delete'),
+    isRemoval,
+    (): boolean => true,
+  ];
+  const stageOf = (action: Action): number => stages.findIndex((fits) => fits(action));
+  return actions.toSorted((a, b) => stageOf(a) - stageOf(b));
+}

@@ -1,7 +1,7 @@
 // runs/baseline/experiments/actions/bulk-changes.ts: many changes in one action. A restart or a snapshot costs as much as a hundred
 // requests, so each meets all of them at once.
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {type Action, renamed, type Subject} from './action.ts';
+import {type Action, isRemoval, renamed, type Subject} from './action.ts';
 import {allRequests} from './catalog.ts';
 
 export interface BulkChange extends Action {
@@ -12,9 +12,6 @@ export interface BulkChange extends Action {
 const ALARM = 'Maintenance/Alarm';
 /** They change no state, and cost much. */
 const COSTLY = /Snapshot|Defragment|MoveLeader/;
-
-const isRemoval = ({kind, moves}: Action): boolean =>
-  /Delete|Remove|Revoke/.test(kind) || JSON.stringify(moves).includes('request_delete_range');
 
 function bulk(name: string, own: readonly Action[], before: readonly Action[] = []): BulkChange {
   return {

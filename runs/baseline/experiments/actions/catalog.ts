@@ -5,19 +5,19 @@ import {isEvent, type Site} from '../draft.ts';
 import type {Side} from '../task.ts';
 import type {Action, Subject} from './action.ts';
 import {eventActions} from './events.ts';
-import {requestActions} from './requests.ts';
+import {formsOf, requestActions} from './requests.ts';
 import {stepActions} from './steps.ts';
 import {wideActions} from './wide-requests.ts';
 
 const AROUND_KEYS: readonly Subject[] = ['keys', 'history', 'watches', 'leases', 'locks'];
-/** Higher than any rank of the systematic part. */
-export const UNRELATED = 9;
+/** More than the distance of any planned experiment. */
+const UNRELATED = 9;
 
 let ofRequests: readonly Action[] | undefined;
 
 export function allRequests(): readonly Action[] {
   if (ofRequests !== undefined) return ofRequests;
-  const single = requestActions();
+  const single = requestActions(formsOf);
   ofRequests = [...wideActions(single), ...single];
   return ofRequests;
 }
@@ -47,12 +47,6 @@ export class Catalog {
   }
 }
 
-export const withLargeValues = (action: Action): Action => ({
-  ...action,
-  name: `${action.name} among large values`,
-  subjects: [...action.subjects, 'large values'],
-});
-
 export const isCrash = (move: Move): move is MoveOf<'fault'> =>
   move.do === 'fault' && ['kill', 'power-off'].includes(move.fault.kind);
 
@@ -67,8 +61,8 @@ export const takesDown = ({moves}: Action, member: string): boolean =>
       (move.do === 'step' && move.step.kind === 'stop' && move.step.member === member),
   );
 
-/** How soon `second` should meet `first`, which is held on `member`. 0: at once. */
-export function rankOfMeeting(first: Action, second: Action, member: string): number {
+/** How unlikely `second` is to disturb `first`, which is held on `member`. 0: they concern the same data. */
+export function distanceBetween(first: Action, second: Action, member: string): number {
   if (isEvent(second)) {
     // A snapshot from the leader replaces all that the held code works on.
     if (second.kind === 'snapshot' && second.usesUpCluster === true && !takesDown(second, member)) return second.rank;

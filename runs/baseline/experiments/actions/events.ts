@@ -16,7 +16,7 @@ const AIMED: readonly DrawnFaultKind[] = ['function', 'stalls', 'failpoint'];
 const COMMON_PERCENT = 35;
 const USUAL_PERCENT = 10;
 /** Longer than two election timeouts. */
-const ELECTION_US = 1_200_000;
+export const ELECTION_US = 1_200_000;
 /** Longer than any timer of etcd's defaults that an experiment can wait for, such as that of checkpoints and tokens. */
 const MINUTES_US = 330_000_000;
 /** More than the next leader writes, so that some are not overwritten but cut off. */
@@ -38,7 +38,7 @@ const NOUNS: Readonly<Partial<Record<Fault['kind'], string>>> = {
 };
 
 /** With its default settings. A partition loses what is sent during it, and a clock must move to matter. */
-function faultOf(kind: DrawnFaultKind, who: string): Move {
+export function faultOf(kind: DrawnFaultKind, who: string): Move {
   const defaults = Object.entries<FaultSetting>(FAULT_SETTINGS[kind]).map(([name, {byDefault}]) => [name, byDefault]);
   const own = kind === 'partition' ? {loses: true} : kind === 'clock' ? {stepUs: MINUTES_US} : {};
   const target = who === 'all members' ? ALL : named(who);
@@ -67,7 +67,7 @@ function bothSides(who: string): Move[] {
   ];
 }
 
-const restartOf = (who: string): Move[] => [faultOf('kill', who), {...HEAL, name: `the restart of ${who}`}];
+export const restartOf = (who: string): Move[] => [faultOf('kill', who), {...HEAL, name: `the restart of ${who}`}];
 
 function splitActions(own: string): Action[] {
   const action = (name: string, moves: readonly Move[]): Action => ({

@@ -52,9 +52,6 @@ function stepOfKeys(step: number): Move {
   return requests(`transaction ${step + 1} of the past`, txnOf(operations));
 }
 
-const LARGE_KEYS = ['kx', 'ky', 'kz'];
-const LARGE = reference({$: 'repeat', text: 'x', count: 450_000});
-
 export const WATCH_STREAM = 0;
 export const PASSWORD = 'pw';
 const login = (name: string, password = PASSWORD): CallOf<'call'> => ({
@@ -75,13 +72,16 @@ const addLearner = (slot: number): CallOf<'call'> => ({
   bind: {kind: 'member', slot},
 });
 
+export const LOGINS: readonly CallOf<'call'>[] = ['alice', 'bob', 'dave'].map((name) => login(name));
+export const LOGIN_OF_ROOT = login('root', GENERATED_ROOT.password);
+
 /** In the order in which they are made. Users come first, because a change of them outdates a JWT. */
 export const PASTS: Readonly<Record<Subject, readonly Move[]>> = {
-  // alice may do everything, bob may only write `a` and only read the rest, and carol was deleted.
+  // alice may do everything, bob may only write `a` and only read the rest, dave has no role, and carol was deleted.
   users: [
     requests(
       'the new users',
-      ...['alice', 'bob', 'carol'].map(addUser),
+      ...['alice', 'bob', 'carol', 'dave'].map(addUser),
       ...['r0', 'r1'].map((name) => call('Auth/RoleAdd', {name})),
     ),
     requests(
@@ -93,7 +93,7 @@ export const PASTS: Readonly<Record<Subject, readonly Move[]>> = {
       giveRole('bob', 'r1'),
       call('Auth/UserDelete', {name: 'carol'}),
     ),
-    requests('the first logins', login('alice'), login('bob')),
+    requests('the first logins', ...LOGINS),
   ],
   members: [
     requests('the first learner', addLearner(1)),
@@ -115,13 +115,6 @@ export const PASTS: Readonly<Record<Subject, readonly Move[]>> = {
     requests('the leases for keys', grant(LEASES.withKeys), grant(LEASES.withMovedKey)),
     ...Array.from({length: STEP_COUNT}, (_, step) => stepOfKeys(step)),
   ],
-  // Together they exceed the size of a request, at which etcd also divides responses.
-  'large values': [1, 2].map((count) =>
-    requests(
-      `transaction ${count} of large values`,
-      txnOf(LARGE_KEYS.map((key) => ({request_put: {key, value: LARGE}}))),
-    ),
-  ),
   history: [],
   locks: [
     requests('the first lock', {
@@ -170,7 +163,7 @@ export const AUTHENTICATION: readonly Move[] = [
   requests('root', call('Auth/UserAdd', {...GENERATED_ROOT}), call('Auth/RoleAdd', {name: 'root'})),
   requests('the role of root', giveRole('root', 'root')),
   requests('the authentication', call('Auth/AuthEnable')),
-  requests('the login of root', login('root', GENERATED_ROOT.password)),
+  requests('the login of root', LOGIN_OF_ROOT),
 ];
 
 /** A follower that is behind would otherwise begin the standing watch at an earlier revision. */

@@ -81,6 +81,40 @@ const VALUES: readonly (readonly [RegExp, Values])[] = [
   ],
 ];
 
+/** Further values, at the edges of what a field can have. Only the differential test sends them. Every pattern that matches counts. */
+const EDGE_VALUES: readonly (readonly [RegExp, Values])[] = [
+  [/^(?!Unlock)\w+\.key$/, {b: 'b', c: 'c', d: 'd', empty: none}],
+  [/\.range_end$/, {'to the end': '\0', 'equal to the key': 'a', 'before the key': 'A', 'after a prefix': 'b'}],
+  [/\.value$/, {empty: none}],
+  [/\.(limit|(start_)?revision|lease|watch_id)$|^Lease\w+\.ID/, {negative: -2}],
+  [/\.limit$/, {one: 1, 'above all keys': 1_000}],
+  [/\.TTL$/, {zero: none, negative: -1, 'of one second': 1, 'too large': '9000000001'}],
+  [/_revision$/, {newer: NEWER}],
+  [/^Lease\w+\.ID|\.lease$/, {zero: none, 'that is unknown': LEASES.unknown}],
+  [/^Member\w+\.ID|\.targetID$/, {'of no member': 7, 'of a learner': LEARNERS.present}],
+  [/^MemberPromoteRequest\.ID|\.targetID$/, {'of the leader': member(0)}],
+  [/^MemberAddRequest\.peerURLs$/, {empty: none, invalid: ['no URL'], 'of a member': [reference({$: 'url', of: 0})]}],
+  [/^Auth\w+\.(name|user|role)$/, {root: 'root', 'that is unknown': 'unknown', empty: none}],
+  [/^(Lock|Campaign|Leader)Request\.name|\.password$/, {empty: none}],
+  [
+    /\.perm$/,
+    {
+      empty: none,
+      'to the end': permission('READ', {key: 'a', range_end: '\0'}),
+      'of an empty range': permission('READ', {key: 'l', range_end: 'a'}),
+    },
+  ],
+  [/\.leader$/, {empty: none}],
+];
+
+const ANY_VALUE: Readonly<Partial<Record<FieldShape['kind'], Values>>> = {
+  bytes: {a: 'a'},
+  string: {a: 'a'},
+  int64: {one: 1},
+  uint64: {one: 1},
+  uint32: {one: 1},
+};
+
 /** What people call it. */
 const NOUNS: Readonly<Record<string, string>> = {
   'KV/Put': 'a put',
@@ -116,7 +150,7 @@ const OF_ALL_KEYS = ['KV/Range', 'Lease/LeaseRevoke'];
 /** Their fields are requests themselves; wide-requests.ts combines those. */
 const COMPOSED = 'KV/Txn';
 
-export const subjectsOfRpc = (rpc: string): readonly Subject[] =>
+const subjectsOfRpc = (rpc: string): readonly Subject[] =>
   SUBJECTS.find(([pattern]) => pattern.test(rpc))?.[1] ?? ['keys'];
 
 function valuesOf(type: string, name: string, {kind, values, isRepeated}: FieldShape): Values {
@@ -131,40 +165,84 @@ export interface Form {
   /** Empty for the usual form. */
   readonly words: string;
   readonly request: Fields;
-  /** It differs in two fields. */
-  readonly isPair?: boolean;
+  /** Those in which it differs from the usual form. */
+  readonly fields: readonly string[];
 }
 
 const withoutNone = (fields: Values): Fields =>
   Object.fromEntries(Object.entries(fields).filter((entry): entry is [string, Plain] => entry[1] !== undefined));
 
-/** A limit decides how much of its work another option can skip, so each also comes with one. */
-function withLimits(forms: readonly Form[]): Form[] {
-  const limit = forms.find(({request}) => 'limit' in request)?.request['limit'];
-  if (limit === undefined) return [];
-  const others = forms.filter(({request}) => !('limit' in request));
-  return others.map(({words, request}) => ({
-    words: `${words} and a limit`,
-    request: {...request, limit},
-    isPair: true,
+/** One field with another value than the usual one. */
+interface Variation {
+  readonly field: string;
+  readonly words: string;
+  readonly value: Plain | undefined;
+}
+
+function valuesWithEdges(type: string, name: string, shape: FieldShape): Values {
+  const usual = valuesOf(type, name, shape);
+  const edges = EDGE_VALUES.flatMap(([pattern, values]) =>
+    pattern.test(`${type}.${name}`) ? Object.entries(values) : [],
+  );
+  // A field that a new release adds has no row yet.
+  const unlisted = edges.length > 0 || Object.keys(usual).length > 1 ? [] : Object.entries(ANY_VALUE[shape.kind] ?? {});
+  const all = [...Object.entries(usual), ...edges, ...unlisted];
+  const isFirst = (value: unknown, at: number): boolean =>
+    all.findIndex(([, other]) => JSON.stringify(other) === JSON.stringify(value)) === at;
+  return Object.fromEntries(all.filter(([, value], at) => isFirst(value, at)));
+}
+
+function variationsOf(
+  type: string,
+  valuesOfField: typeof valuesOf,
+): {readonly usual: Values; readonly variations: Variation[]} {
+  const fields = [...sharedCodec().fieldsOf(type)].map(([field, shape]) => ({
+    field,
+    values: Object.entries(valuesOfField(type, field, shape)),
   }));
+  const variations = fields.flatMap(({field, values}) =>
+    values.slice(1).map(([words, value]) => ({
+      field,
+      words: value === true ? ` with ${field}` : words === 'none' ? ` without ${field}` : ` (${field}: ${words})`,
+      value,
+    })),
+  );
+  return {usual: Object.fromEntries(fields.map(({field, values}) => [field, values[0]?.[1]])), variations};
+}
+
+function formOf(usual: Values, variations: readonly Variation[]): Form {
+  const fields = variations.map(({field}) => field);
+  // A put that keeps the value must not have one.
+  const base = fields.includes('ignore_value') ? {...usual, value: none} : usual;
+  const request = withoutNone({...base, ...Object.fromEntries(variations.map(({field, value}) => [field, value]))});
+  return {words: variations.map(({words}) => words).join(' and'), request, fields};
 }
 
 /** The usual message, and each one that differs from it in one field. */
 export function formsOf(type: string): Form[] {
-  const fields = [...sharedCodec().fieldsOf(type)].map(([name, field]) => ({
-    name,
-    values: Object.entries(valuesOf(type, name, field)),
-  }));
-  const usual = Object.fromEntries(fields.map(({name, values}) => [name, values[0]?.[1]]));
-  const others = fields.flatMap(({name, values}) =>
-    values.slice(1).map(([words, value]) => ({
-      words: value === true ? ` with ${name}` : words === 'none' ? ` without ${name}` : ` (${name}: ${words})`,
-      // A put that keeps the value must not have one.
-      request: withoutNone({...usual, [name]: value, ...(name === 'ignore_value' && {value: none})}),
-    })),
+  const {usual, variations} = variationsOf(type, valuesOf);
+  return [[], ...variations.map((one) => [one])].map((own) => formOf(usual, own));
+}
+
+/** The same with the values at the edges. */
+export function allFormsOf(type: string): Form[] {
+  const {usual, variations} = variationsOf(type, valuesWithEdges);
+  return [[], ...variations.map((one) => [one])].map((own) => formOf(usual, own));
+}
+
+/** A message for each pair of fields, with the first other value of each. An enum has all its values. */
+export function pairsOf(type: string): Form[] {
+  const {usual, variations} = variationsOf(type, valuesWithEdges);
+  const isEnum = (field: string): boolean => sharedCodec().fieldsOf(type).get(field)?.kind === 'enum';
+  const chosen = variations.filter(
+    (one) => isEnum(one.field) || variations.find(({field}) => field === one.field) === one,
   );
-  return [{words: '', request: withoutNone(usual)}, ...others, ...withLimits(others)];
+  return chosen.flatMap((one, at) =>
+    chosen
+      .slice(at + 1)
+      .filter(({field}) => field !== one.field)
+      .map((other) => formOf(usual, [one, other])),
+  );
 }
 
 function callOf({name: rpc, definition}: Rpc, request: Fields): ApiCall {
@@ -175,32 +253,35 @@ function callOf({name: rpc, definition}: Rpc, request: Fields): ApiCall {
 }
 
 /** A message that is one of several has the forms of each. */
-function formsOfRpc({name, requestType}: Rpc): (Form & {readonly kind: string})[] {
+function formsOfRpc({name, requestType}: Rpc, formsOfType: typeof formsOf): (Form & {readonly kind: string})[] {
   const fields = [...sharedCodec().fieldsOf(requestType)];
   if (fields.length === 0 || fields.some(([, {oneof}]) => oneof === undefined))
-    return formsOf(requestType).map((form) => ({...form, kind: name}));
+    return formsOfType(requestType).map((form) => ({...form, kind: name}));
   return fields.flatMap(([field, {message = ''}]) =>
-    formsOf(message).map(({words, request}) => ({words, request: {[field]: request}, kind: `${name} ${field}`})),
+    formsOfType(message).map((form) => ({...form, request: {[field]: form.request}, kind: `${name} ${field}`})),
   );
 }
 
-export function requestActions(): Action[] {
+export function requestActions(formsOfType: typeof formsOf): Action[] {
   const codec = sharedCodec();
   const rpcs = codec.names.filter((name) => name !== COMPOSED).map((name) => codec.rpc(name));
   return rpcs.flatMap((rpc) =>
-    formsOfRpc(rpc).map(({kind, words, request, isPair}): Action => {
+    formsOfRpc(rpc, formsOfType).map(({kind, words, request, fields}): Action => {
       const name = `${NOUNS[kind] ?? `a call of ${rpc.name}`}${words}`;
       const isTransfer = rpc.name === 'Maintenance/MoveLeader';
       const move = {...requests(name, callOf(rpc, request)), ...(isTransfer && {member: 'm1'})};
+      const enablesDowngrade = rpc.name === 'Maintenance/Downgrade' && request['action'] === 'ENABLE';
       const hasLease = 'lease' in request && rpc.name === 'KV/Put';
       return {
         name,
         kind,
         subjects: hasLease ? ['keys', 'leases'] : subjectsOfRpc(rpc.name),
         moves: [move],
-        rank: words === '' ? 0 : isPair === true ? 2 : 1,
-        isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name),
-        meetsAllKeys: rpc.name === 'KV/Compact' ? 'physical' in request : words === '' && OF_ALL_KEYS.includes(kind),
+        rank: fields.length === 0 ? 0 : fields.length === 1 ? 1 : 2,
+        fields,
+        isRead: READS.test(rpc.name) && !/Delete/.test(rpc.name) && !enablesDowngrade,
+        meetsAllKeys:
+          rpc.name === 'KV/Compact' ? 'physical' in request : fields.length === 0 && OF_ALL_KEYS.includes(kind),
         needsPeers: isTransfer,
         usesUpCluster: rpc.name === 'Auth/AuthDisable',
       };

@@ -26,7 +26,8 @@ const once = (name: string, rank: Action['rank'], ...steps: Step[]): Procedure =
 });
 const withPeers = ({memberCount}: Cluster, ...procedures: Procedure[]): Procedure[] =>
   memberCount > 1 ? procedures : [];
-const minorBefore = (release: string): string => minorOf(release).replace(/\d+$/, (minor) => `${Number(minor) - 1}`);
+export const minorBefore = (release: string): string =>
+  minorOf(release).replace(/\d+$/, (minor) => `${Number(minor) - 1}`);
 
 const AS_REQUEST = 'the request does the same';
 const AS_PART = 'it is a part of other procedures';
@@ -109,7 +110,7 @@ const PROCEDURES: Readonly<Record<StepKind, string | ((cluster: Cluster) => Proc
   migrate: OF_V2,
   'backup-save': OF_V2,
   'backup-restore': OF_V2,
-  'replace-binary': 'an experiment has one build',
+  'replace-binary': 'the differential test has the changes of version',
   'wait-healthy': 'each experiment ends with that',
   'wait-corrupt-alarm': 'each experiment looks at the alarms',
   'read-history': 'each experiment looks at the history',
@@ -117,7 +118,7 @@ const PROCEDURES: Readonly<Record<StepKind, string | ((cluster: Cluster) => Proc
   audit: 'it is a search of its own',
 };
 
-const moveOf = (step: Step): Move => ({do: 'step', name: `the step \`${describeStep(step)}\``, step});
+export const moveOfStep = (step: Step): Move => ({do: 'step', name: `the step \`${describeStep(step)}\``, step});
 
 export const stepActions = (cluster: Cluster): Action[] =>
   Object.entries(PROCEDURES).flatMap(([kind, entry]) =>
@@ -125,6 +126,6 @@ export const stepActions = (cluster: Cluster): Action[] =>
       ...procedure,
       kind,
       subjects: ['history', 'leases'],
-      moves: [...steps.map(moveOf), HEAL],
+      moves: [...steps.map(moveOfStep), HEAL],
     })),
   );

@@ -4,11 +4,10 @@ import type {Fields} from '../../../../cluster/generator/bindings.ts';
 import {sharedCodec} from '../../../../cluster/generator/codec.ts';
 import {isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 import {call, revisionAt, USUAL_KEYS, watch} from '../../../../scenarios/search/space/calls.ts';
-import {type Action, requests, type Subject} from './action.ts';
+import {type Action, byCaller, requests, type Subject} from './action.ts';
 import {KEYS, LEASES, LIVE_KEYS, REVISIONS, txnOf, WATCH_STREAM} from './histories.ts';
-import {formsOf} from './requests.ts';
+import {type Form, formsOf} from './requests.ts';
 
-const USER_STREAM = 2;
 const ALL_KEYS = {meetsAllKeys: true} as const;
 const PAGES = ['/health', '/livez', '/readyz', '/version', '/metrics'];
 const [FIRST = 0, SECOND = 0, THIRD = 0] = REVISIONS;
@@ -81,26 +80,25 @@ const guarded = (isMet: boolean, operations: readonly Fields[]): Fields => ({
 });
 
 /** Each operation in each branch of a transaction, and in one inside it that follows another with the other branch. */
-function transactions(): Action[] {
+export function transactions(formsOfType: (type: string) => Form[]): Action[] {
   const read = {request_range: USUAL_KEYS};
   const other = {request_txn: guarded(true, [read])};
   return Object.entries(OPERATIONS).flatMap(([field, type]) =>
-    formsOf(type)
-      .filter((_, at) => at === 0 || field !== 'request_range')
-      .flatMap(({words, request}, at) => {
-        const own = [{[field]: request}];
-        const noun = `a ${field.replace('request_', '').replace('_range', '')}${words}`;
-        const shapes: [string, Fields][] = [
-          [`a transaction with ${noun}`, guarded(true, [...own, read])],
-          [`a nested transaction with ${noun}`, guarded(false, [other, {request_txn: guarded(false, own)}, read])],
-        ];
-        return shapes.map(([name, txn], depth) =>
-          action(name, 'lease' in request ? ['keys', 'leases'] : ['keys'], [call('KV/Txn', txn)], {
-            rank: at + depth === 0 ? 0 : 1,
-            isRead: field === 'request_range',
-          }),
-        );
-      }),
+    formsOfType(type).flatMap(({words, request, fields}, at) => {
+      const own = [{[field]: request}];
+      const noun = `a ${field.replace('request_', '').replace('_range', '')}${words}`;
+      const shapes: [string, Fields][] = [
+        [`a transaction with ${noun}`, guarded(true, [...own, read])],
+        [`a nested transaction with ${noun}`, guarded(false, [other, {request_txn: guarded(false, own)}, read])],
+      ];
+      return shapes.map(([name, txn], depth) =>
+        action(name, 'lease' in request ? ['keys', 'leases'] : ['keys'], [call('KV/Txn', txn)], {
+          rank: at + depth === 0 ? 0 : 1,
+          isRead: field === 'request_range',
+          fields,
+        }),
+      );
+    }),
   );
 }
 
@@ -128,31 +126,26 @@ function watches(): Action[] {
   ];
 }
 
-/** The usual form of each request, and those that need a further permission. */
-const OF_USERS = /^[^(]*?(?: with prev_kv| \(lease: a lease with keys\)| \(range_end: l\))?$/;
+/** With one of these, a request needs a further permission. */
+const GUARDED_FIELDS = ['prev_kv', 'lease', 'range_end'];
+const GUARDED_KINDS = /^(KV|Watch\/Watch create|Lease)/;
 
+/** The forms that are worth a hold. The differential test sends every form as every caller. */
 function ofUsers(actions: readonly Action[]): Action[] {
   const fitting = actions.filter(
-    ({kind, name, rank}) =>
-      /^(KV|Watch\/Watch create|Lease)/.test(kind) &&
-      !/each/.test(name) &&
-      OF_USERS.test(name) &&
-      (rank === 0 || /prev_kv|\(/.test(name)),
+    ({kind, fields = []}) => GUARDED_KINDS.test(kind) && fields.every((field) => GUARDED_FIELDS.includes(field)),
   );
-  return (['alice', 'bob'] as const).flatMap((as) =>
+  return (['alice', 'bob'] as const).flatMap((caller) =>
     fitting.map((one): Action => {
-      const name = `${one.name} by ${as}`;
-      const calls = one.moves.flatMap((move) => (move.do === 'requests' ? move.calls.filter(isApiCall) : []));
-      const own = calls.map((sent) => ({...sent, as, ...(sent.op === 'send' && {stream: USER_STREAM})}));
-      const rank = as === 'alice' && one.rank === 0 && /^KV\/(Put|Range)$|^Watch/.test(one.kind) ? 0 : 1;
-      return {...one, name, subjects: ['users'], moves: [requests(name, ...own)], rank, meetsAllKeys: false};
+      const isUsual = caller === 'alice' && one.rank === 0 && /^KV\/(Put|Range)$|^Watch/.test(one.kind);
+      return {...byCaller(one, caller), subjects: ['users'], rank: isUsual ? 0 : 1};
     }),
   );
 }
 
 /** `single`: the actions of requests.ts. */
 export function wideActions(single: readonly Action[]): Action[] {
-  const txns = transactions();
+  const txns = transactions((type) => formsOf(type).slice(0, type === 'RangeRequest' ? 1 : undefined));
   const pages = PAGES.map((path, at) =>
     action(`a GET of ${path}`, ['history'], [{op: 'http', path}], {rank: at === 0 ? 0 : 1, isRead: true}),
   );

@@ -1,4 +1,4 @@
-// runs/baseline/experiments/survey.ts: finds out which moves reach which lines, by making them on the build with those lines traced.
+// runs/baseline/experiments/trace.ts: finds out which moves reach which lines, by making them on the build with those lines traced.
 import {groupBy} from '../../../base/group-by.ts';
 import {HITS_MAX, type ReachedLine} from '../../../cluster/experiments/line-traps.ts';
 import {type Action, SETTLE} from './actions/action.ts';
@@ -6,7 +6,7 @@ import type {Draft, Site} from './draft.ts';
 import type {Lab, Result} from './lab.ts';
 
 /** What one move of an action reaches, also in the background. */
-export interface Reach {
+export interface Trace {
   readonly site: Site;
   readonly action: Action;
   readonly at: number;
@@ -15,7 +15,7 @@ export interface Reach {
 }
 
 /** The same on every thread and machine, so that all of them divide the same experiments. */
-export const SURVEY_SEED = 1;
+export const TRACE_SEED = 1;
 
 export function joinedLines(parts: readonly (readonly ReachedLine[])[]): ReachedLine[] {
   const byPlace = groupBy(parts.flat(), ({line, member}) => `${line} ${member}`);
@@ -29,7 +29,7 @@ export function joinedLines(parts: readonly (readonly ReachedLine[])[]): Reached
 }
 
 /** `result`: of a draft with the moves of its actions, and then a pause. */
-export function reachesIn({site, actions}: Draft, {reached}: Pick<Result, 'reached'>): Reach[] {
+function tracesIn({site, actions}: Draft, {reached}: Pick<Result, 'reached'>): Trace[] {
   const moves = actions.flatMap((action) => action.moves.map((_, at) => ({action, at})));
   return moves.flatMap((move, index) => {
     const isLast = index === moves.length - 1 && actions.length === 1;
@@ -52,8 +52,8 @@ export function draftsOfEach(site: Site, actions: readonly Action[]): Draft[] {
   }));
 }
 
-export function survey(lab: Lab, site: Site, actions: readonly Action[], lines: readonly string[]): Reach[] {
+export function trace(lab: Lab, site: Site, actions: readonly Action[], lines: readonly string[]): Trace[] {
   const drafts = draftsOfEach(site, actions).map((draft): Draft => ({...draft, looks: 'none'}));
-  const results = lab.run(drafts, {seed: SURVEY_SEED, lines});
-  return drafts.flatMap((draft, at) => reachesIn(draft, results[at] ?? {reached: []}));
+  const results = lab.run(drafts, {seed: TRACE_SEED, lines});
+  return drafts.flatMap((draft, at) => tracesIn(draft, results[at] ?? {reached: []}));
 }

@@ -1,12 +1,11 @@
-// runs/baseline/experiments/tried.ts: what one part has tried, as plain data for the line of its run. The report adds these up.
-import type {Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
-import type {RunRecord} from '../../../history/run-record.ts';
-import type {Made, Suspect} from './judge.ts';
-import type {Part} from './schedule.ts';
+// runs/baseline/experiments/part-summary.ts: what one part has tried, as plain data for the line of its run. The report adds these up.
+import type {PartSearch, RecordedFinding} from './part-search.ts';
+import type {Places} from './places.ts';
+import type {ExperimentPlan} from './planner.ts';
+import {type ExperimentSet, pairHasEvent} from './sets.ts';
 import {nameOfSetting} from './settings.ts';
-import {isOnlyOfHolds, type Unit} from './units.ts';
 
-export interface TriedLine {
+export interface LineSummary {
   readonly function: string;
   /** Some of the actions that reach it, and how many do. */
   readonly actions: readonly string[];
@@ -15,28 +14,20 @@ export interface TriedLine {
   readonly plannedCount: number;
 }
 
-/** A finding with its record. */
-export interface Shown {
-  readonly record: RunRecord;
-  readonly unexpected: Unexpected;
-  /** Where a reviewer would put it: `file.go:12`. */
-  readonly line: string | undefined;
-}
-
-export interface Tried {
+export interface PartSummary {
   /** Of the part, over all shards and nights. */
   readonly index: number;
-  /** Its place in the systematic search; absent: it was drawn. */
+  /** The same; absent: it is beyond the last. Up to 0.5.0, such parts had random experiments. */
   readonly number?: number | undefined;
-  /** Present once the last systematic part is known. */
+  /** Present once the last part is known. */
   readonly partCount?: number | undefined;
-  /** In the units of costOf(), with the surveys before it and the examination of odd outcomes. */
+  /** In the units of costOf(), with the planning before it and the examination of odd outcomes. */
   readonly cost?: number | undefined;
   /** Those whose outcome was judged. */
   readonly madeCount: number;
   /** By changed line. */
   readonly made: Readonly<Record<string, number>>;
-  /** Changed lines that only its experiments have executed, and no survey. */
+  /** Changed lines that only its experiments have executed, and no trace. */
   readonly alsoReached?: readonly string[] | undefined;
   /** Holds that met no goroutine, and odd outcomes that were not examined. */
   readonly missedCount?: number | undefined;
@@ -49,28 +40,29 @@ export interface Tried {
   readonly comment?: {readonly text: string; readonly line?: string | undefined} | undefined;
   /** Behaviour that differs without a hold or a fault. `kind`: the call and its field. */
   readonly changes?: readonly {readonly kind: string; readonly text: string}[] | undefined;
-  /** Only in the first part after a survey: all that is planned so far. */
+  /** Only in the first part after the plan has grown: all that is planned so far. */
   readonly plan?:
-    | {readonly plannedCount: number; readonly isComplete: boolean; readonly lines: Readonly<Record<string, TriedLine>>}
+    | {
+        readonly plannedCount: number;
+        readonly isComplete: boolean;
+        readonly lines: Readonly<Record<string, LineSummary>>;
+      }
     | undefined;
 }
 
-export interface TriedInput extends Pick<Tried, 'index' | 'number' | 'partCount' | 'cost'> {
-  readonly shown: Shown | undefined;
-  readonly changed: readonly Shown[];
-  readonly known: Part;
-  readonly isFirstOfSurvey: boolean;
-  readonly made: readonly Made[];
-  readonly unexamined: readonly Suspect[];
-  readonly old: ReadonlySet<string>;
+export interface SummaryInput extends Pick<PartSummary, 'index' | 'number' | 'partCount' | 'cost'> {
+  readonly search: PartSearch;
+  readonly places: Places;
+  readonly plan: ExperimentPlan;
+  readonly isPlanNew: boolean;
 }
 
 const ACTIONS_NAMED = 3;
 
-/** For each experiment of the unit, the lines at which it counts. */
-const linesOfEach = (unit: Unit): (readonly string[])[] => [
-  ...(isOnlyOfHolds(unit) ? [] : unit.sequences.map(() => unit.lines)),
-  ...unit.places.map(({alike}) => alike),
+/** For each experiment of the set, the lines at which it counts. */
+const linesOfEach = (set: ExperimentSet): (readonly string[])[] => [
+  ...(pairHasEvent(set) ? [] : set.sequences.map(() => set.lines)),
+  ...set.places.map(({alike}) => alike),
 ];
 
 function countsOf(experiments: readonly (readonly string[])[]): Map<string, number> {
@@ -79,13 +71,13 @@ function countsOf(experiments: readonly (readonly string[])[]): Map<string, numb
   return counts;
 }
 
-function planOf({places, reaches, planned, isPlanComplete}: Part): NonNullable<Tried['plan']> {
-  const experiments = planned.flatMap(linesOfEach);
+function planOf({traces, sets, isComplete}: ExperimentPlan, places: Places): NonNullable<PartSummary['plan']> {
+  const experiments = sets.flatMap(linesOfEach);
   const counts = countsOf(experiments);
   const changed = [...places.values()].filter(({distance}) => distance === 'changed');
-  const lines = changed.map((line): [string, TriedLine] => {
-    const own = reaches
-      .filter((reach) => reach.lines.some((one) => one.line === line.name))
+  const lines = changed.map((line): [string, LineSummary] => {
+    const own = traces
+      .filter((trace) => trace.lines.some((one) => one.line === line.name))
       .toSorted((a, b) => a.site.setting.length - b.site.setting.length || a.action.rank - b.action.rank);
     const setting = own[0]?.site.setting ?? [];
     const names = [...new Set(own.map(({action}) => action.name))];
@@ -97,41 +89,55 @@ function planOf({places, reaches, planned, isPlanComplete}: Part): NonNullable<T
       {function: line.function, actions, actionCount: names.length, plannedCount: counts.get(line.name) ?? 0},
     ];
   });
-  return {plannedCount: experiments.length, isComplete: isPlanComplete, lines: Object.fromEntries(lines)};
+  return {plannedCount: experiments.length, isComplete, lines: Object.fromEntries(lines)};
 }
 
-export const textOf = ({unexpected: {what, otherwise}}: Shown): string =>
+export const textOf = ({unexpected: {what, otherwise}}: RecordedFinding): string =>
   `${what} ${otherwise}`.trim().replace(/\.$/, '');
 
-export function triedIn(input: TriedInput): Tried {
-  const {index, number, partCount, cost, known, isFirstOfSurvey, made, unexamined, old, shown, changed} = input;
-  const isChanged = (line: string): boolean => known.places.get(line)?.distance === 'changed';
+/** What the record of the part shows, and what the baseline has too. */
+export const findingsOf = ({old, shown}: PartSearch): Pick<PartSummary, 'old' | 'comment'> => ({
+  old: old.size === 0 ? undefined : [...old],
+  comment: shown && {text: textOf(shown), line: shown.line},
+});
+
+export function summaryOf({
+  index,
+  number,
+  partCount,
+  cost,
+  search,
+  places,
+  plan,
+  isPlanNew,
+}: SummaryInput): PartSummary {
+  const {runs, unexamined, changed} = search;
+  const isChanged = (line: string): boolean => places.get(line)?.distance === 'changed';
   const open = new Set(unexamined.map(({result}) => result));
-  const all = made.flatMap(({unit, sequences, holds}) =>
+  const all = runs.flatMap(({set, sequences, holds}) =>
     [...sequences, ...holds].map((result, at) => ({
       result,
-      lines: linesOfEach(unit)[at] ?? [],
+      lines: linesOfEach(set)[at] ?? [],
       isMissed: at >= sequences.length && result.stack === undefined,
     })),
   );
   const judged = all.filter(({result, isMissed}) => !isMissed && !open.has(result) && result.obstacle === undefined);
   const reached = all.flatMap(({result}) => result.reached.flat().map(({line}) => line));
-  const isSurveyed = (line: string): boolean => known.reaches.some(({lines}) => lines.some((one) => one.line === line));
+  const isTraced = (line: string): boolean => plan.traces.some(({lines}) => lines.some((one) => one.line === line));
   const some = <T>(items: Iterable<T>): T[] | undefined => ([...items].length === 0 ? undefined : [...new Set(items)]);
   return {
     index,
     number,
     partCount,
     cost,
+    ...findingsOf(search),
     madeCount: judged.length,
     made: Object.fromEntries([...countsOf(judged.map(({lines}) => lines))].filter(([line]) => isChanged(line))),
-    alsoReached: some([...new Set(reached)].filter((line) => isChanged(line) && !isSurveyed(line))),
+    alsoReached: some([...new Set(reached)].filter((line) => isChanged(line) && !isTraced(line))),
     missedCount: all.filter(({isMissed}) => isMissed).length || undefined,
     unexaminedCount: open.size || undefined,
-    old: some(old),
     obstacles: some(all.flatMap(({result}) => result.obstacle ?? [])),
-    comment: shown && {text: textOf(shown), line: shown.line},
     changes: some(changed.map((one) => ({kind: one.unexpected.expectation, text: textOf(one)}))),
-    plan: isFirstOfSurvey ? planOf(known) : undefined,
+    plan: isPlanNew ? planOf(plan, places) : undefined,
   };
 }

@@ -1,0 +1,56 @@
+// The differential test on a real binary from which a call has been removed: from the job to its review.
+import {mkdirSync, rmSync, writeFileSync} from 'node:fs';
+import {join} from 'node:path';
+import {afterAll, expect, test} from 'vitest';
+import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
+import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
+
+const cwd = newFolder();
+afterAll(() => rmSync(cwd, {recursive: true, force: true}));
+
+const current = findCurrentBinaries();
+const etcdsim = (...words) => startEtcdsim(words, cwd).end();
+/** The shard that has only that batch. */
+const BATCHES = {users: 6, flags: 10};
+
+function job(batch, caller, callee, ...options) {
+  const etcd = join(current.get('3.6.18'), 'etcd');
+  mkdirSync(join(cwd, batch));
+  writeFileSync(join(cwd, batch, 'etcd'), withoutCalls(etcd, caller, callee), {mode: 0o755});
+  const builds = ['--binary', `${batch}/etcd`, '--baseline', etcd];
+  const seeds = ['--seeds', '1..20', '--shard', `${BATCHES[batch]}/20`];
+  return etcdsim('pull-request', 'differential', ...builds, ...seeds, '--out', `${batch}-out`, ...options);
+}
+
+test.each([
+  [['campaign', 'differential'], 'add --binary PATH --baseline PATH'],
+  [['run', 'differential'], 'campaign differential'],
+])('%j is rejected', async (words, message) => {
+  const {code, stderr} = await etcdsim(...words);
+  expect([code, stderr]).toEqual([2, expect.stringContaining(message)]);
+});
+
+test.runIf(current.size > 0)('another response is changed behaviour, and what was left out is named', async () => {
+  // The token of a deleted user then gets another error.
+  const {code, stdout} = await job('users', 'auth.(*tokenSimple).invalidateUser', /mapdelete|deleteSimpleToken/);
+  const lines = stdout.trimEnd().split('\n');
+  expect([code, lines[0]]).toEqual([0, expect.stringMatching(/^PASSED, with \d changes? of behaviour$/)]);
+  expect(stdout).toMatch(/alice's token.*before, it failed with "invalid auth token"/);
+  expect(stdout).toMatch(/^Left out.*requests about keys/m);
+  expect(lines.length).toBeLessThanOrEqual(25);
+});
+
+test.runIf(current.size > 0)('a missing line of the log is found, and nothing else', async () => {
+  const strict = ['--fail-on', 'changed-behaviour'];
+  const {code, stdout} = await job(
+    'flags',
+    'etcdserver.(*EtcdServer).publishV3',
+    /^zap\.\(\*Logger\)\.Info$/,
+    ...strict,
+  );
+  expect(stdout).toMatch(
+    /^FAILED, with 1 change of behaviour.*\n.*the log no longer has "info: published local member/i,
+  );
+  expect(code).toBe(1);
+});

@@ -1,0 +1,88 @@
+// cluster/binary/guest-programs.ts: etcd and its tools with any command line, on machines beside the members. No check knows
+// of them, and an exit is a result and no finding.
+import {posix} from 'node:path';
+import {Promised} from '../../base/env/sync.ts';
+import type {Build} from '../../history/overrides.ts';
+import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
+import type {Machine} from '../../sim/machine.ts';
+import type {ProcessEnd} from '../../sim/process.ts';
+import type {World} from '../../sim/world.ts';
+import {CLIENT_PORT} from '../members/member-program.ts';
+import type {GuestCommand, GuestProcess, Guests} from '../port.ts';
+import {CERTIFICATE_FILES} from '../setup/certificates.ts';
+import {KEY_FILES} from '../setup/token-key.ts';
+import {unsupportedPlatform} from './binary-flags.ts';
+import {locateBuild, requireGoProgram} from './build-file.ts';
+import {coverageOf, functionSpecOf} from './etcd-functions.ts';
+import {ProcessOutput} from './process-output.ts';
+import {toolNextTo} from './tool-commands.ts';
+
+const FILES = new Map([...KEY_FILES, ...CERTIFICATE_FILES].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
+
+interface Running {
+  readonly process: LinuxProcess;
+  ended(end: ProcessEnd): void;
+}
+
+function exitOf(end: ProcessEnd): string {
+  if (end.how === 'stop') return 'exit code 0';
+  return end.how === 'panic' && end.error instanceof ProgramExited ? end.error.message : (end.message ?? end.how);
+}
+
+export class GuestPrograms implements Guests {
+  private readonly world: World;
+  private readonly buildOf: (release: string) => Build;
+  private readonly machines = new Map<string, Machine>();
+  private readonly running = new Map<string, Running>();
+
+  /** `buildOf` throws InputError. */
+  constructor(world: World, buildOf: (release: string) => Build) {
+    this.world = world;
+    this.buildOf = buildOf;
+  }
+
+  machine(host: string): Machine {
+    const machine = this.machines.get(host) ?? this.world.addMachine(host);
+    this.machines.set(host, machine);
+    return machine;
+  }
+
+  start({host, release, program, args, variables, printed}: GuestCommand): GuestProcess {
+    const etcd = locateBuild(this.buildOf(release));
+    const path =
+      program === 'etcd' ? etcd : requireGoProgram(toolNextTo(etcd, {name: 'a command', release, tools: [program]}));
+    const machine = this.machine(host);
+    const [serves, ended] = [new Promised<void>(), new Promised<string>()];
+    const output = new ProcessOutput(printed);
+    machine.kill();
+    const process = startLinuxProcess(machine, program, {
+      path,
+      argv: [program, ...args],
+      variables: {...unsupportedPlatform(release), ...variables},
+      files: FILES,
+      savesWakeUps: true,
+      functions: () => functionSpecOf(path),
+      coverage: coverageOf(path),
+      output: (text) => output.write(text),
+      accepts: (port) => void (port === CLIENT_PORT && serves.resolve()),
+    });
+    const finish = (end: ProcessEnd): void => {
+      output.end();
+      ended.resolve(exitOf(end));
+    };
+    this.running.set(host, {process, ended: finish});
+    return {serves, ended, terminate: () => process.terminate()};
+  }
+
+  /** Must be called when a process has ended. True: it was one of these. */
+  ended(host: string, end: ProcessEnd): boolean {
+    const guest = this.running.get(host);
+    this.running.delete(host);
+    guest?.ended(end);
+    return guest !== undefined;
+  }
+
+  close(): void {
+    for (const {process} of this.running.values()) process.release();
+  }
+}

@@ -1,0 +1,68 @@
+// reports/baseline/differential-words.ts: the sentences about the differential test and its changes of behaviour.
+import {groupBy} from '../../base/group-by.ts';
+import type {TrustRow} from '../campaign/trust-row.ts';
+import {counted, grouped, listed} from '../format.ts';
+import type {BehaviourChange, DifferentialSummary} from './differential-summary.ts';
+
+const NAMED_MAX = 4;
+const CALLERS: Readonly<Record<string, string>> = {
+  nobody: 'callers without a login',
+  dave: 'users without rights',
+  bob: 'users with some rights',
+  alice: 'users with some rights',
+  root: 'root',
+};
+const PLAIN_USERS = ['dave', 'bob', 'alice'];
+
+export const someOf = (names: readonly string[]): string =>
+  listed(names.length > NAMED_MAX + 1 ? [...names.slice(0, NAMED_MAX), `${names.length - NAMED_MAX} more`] : names);
+
+export const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+
+/** Empty: it also happens without users. */
+function callersText(callers: readonly (string | undefined)[]): string {
+  if (callers.includes(undefined)) return '';
+  const isOfAll = PLAIN_USERS.every((name) => callers.includes(name));
+  const words = callers.map((name = '') =>
+    isOfAll && PLAIN_USERS.includes(name) ? 'users other than root' : (CALLERS[name] ?? name),
+  );
+  return `, for ${listed([...new Set(words)])}`;
+}
+
+/** The sentence of each change, without a full stop. Requests with the same effect for the same callers share one. */
+export function sharedTexts(changes: readonly BehaviourChange[]): Map<BehaviourChange, string> {
+  const texts = new Map<BehaviourChange, string>();
+  for (const same of groupBy(changes, ({effect, context}) => `${effect}\n${context}`).values()) {
+    const bySubject = [...groupBy(same, ({subject}) => subject)];
+    for (const [callers, own] of groupBy(bySubject, ([, all]) => callersText(all.map(({caller}) => caller)))) {
+      const {effect, context} = same[0] as BehaviourChange;
+      const subjects = someOf(own.map(([subject]) => subject).filter(Boolean));
+      const head = [`${subjects}${callers}`, context].filter(Boolean).join(', ');
+      for (const change of own.flatMap(([, all]) => all))
+        texts.set(change, capitalized(head === '' ? effect : `${head}: ${effect}`));
+    }
+  }
+  return texts;
+}
+
+/** Empty: it has run to its end. */
+export const leftOutText = ({hasBegun, leftOut}: DifferentialSummary): string =>
+  hasBegun ? someOf(leftOut) : 'the whole differential test';
+
+export function differentialRows(summary: DifferentialSummary): TrustRow[] {
+  const {actionCount, comparedCount, unexaminedCount, leftOut, lacks, obstacles} = summary;
+  const missing = leftOutText(summary);
+  const text = [
+    `${counted(actionCount, 'action')} on the build, and ${grouped(comparedCount)} of them on the baseline too`,
+    ...(unexaminedCount === 0
+      ? []
+      : [`${counted(unexaminedCount, 'difference was', 'differences were')} not examined`]),
+    ...(missing === '' ? [] : [`left out: ${missing}`]),
+    ...(lacks.length === 0 ? [] : [`not at hand: ${listed(lacks)}`]),
+  ].join('; ');
+  const tone = missing === '' && unexaminedCount === 0 ? 'good' : 'warn';
+  return [
+    {label: 'differential test', text, tone, isAlwaysShown: true, ...(leftOut.length > 0 && {items: leftOut})},
+    ...obstacles.map((why): TrustRow => ({label: 'some actions could not be made', text: why, tone: 'warn'})),
+  ];
+}

@@ -1,0 +1,45 @@
+// The text of a pull request is short, however much has changed.
+import {expect, test} from 'vitest';
+import {reviewLines} from './review.ts';
+
+const change = (number) => ({
+  name: `changed-${number}`,
+  text: `Change ${number}`,
+  line: 'server/v3rpc/member.go:95',
+  others: ['something else'],
+  isAccepted: false,
+});
+const line = (number, hasRun) => ({file: 'server/snap/db.go', line: number, function: 'save', hasRun});
+const reportOf = ({count = 0, lines = [line(64, true), line(65, false), line(66, false)], leftOut = []}) => ({
+  outcome: 'passed',
+  causes: [],
+  scenarios: [],
+  change: {executedCount: 1, differences: Array.from({length: count}, (_, at) => change(at + 1))},
+  differential: {hasBegun: true, leftOut, lacks: [], obstacles: [], actionCount: 5_000, comparedCount: 70},
+  trust: {changedLines: {lines, warnings: []}},
+});
+
+test('a change has its line, and the lines that never ran follow', () => {
+  expect(reviewLines(reportOf({count: 1}), 'index.html')).toEqual([
+    'PASSED, with 1 change of behaviour',
+    '  Change 1 (v3rpc/member.go:95)',
+    '    and something else',
+    "If a change is intended, accept it with a line such as 'Etcdsim-Accept: changed-1'",
+    'Never ran: snap/db.go:65-66',
+    'Tested: 5,000 actions, 70 of them on both builds.  Report: index.html',
+  ]);
+});
+
+test.each([15, 21, 22, 300])('%i changes fit into 25 lines, and none vanishes unmentioned', (count) => {
+  const lines = reviewLines(reportOf({count}));
+  const more = Number(/and (\d+) more/.exec(lines.join('\n'))?.[1] ?? 0);
+  expect([lines.length, lines.filter((one) => one.startsWith('  Change')).length + more]).toEqual([25, count]);
+});
+
+test('the first line says that no changed line ran', () => {
+  expect(reviewLines(reportOf({lines: [line(65, false)]}))[0]).toBe('PASSED, but no changed line ran');
+});
+
+test('a job with too little time says what it has left out', () => {
+  expect(reviewLines(reportOf({leftOut: ['TLS', 'etcdctl']}))).toContain('Left out for lack of time: TLS and etcdctl');
+});

@@ -1,0 +1,207 @@
+// runs/baseline/differential/batches.ts: all of the differential test, in batches of a few CPU seconds. Each is one run of a campaign.
+// Guarantee: their number and order depend only on the binaries, so threads, shards and workers can divide them.
+import {dirname, join} from 'node:path';
+import {gatewayRoutesOf} from '../../../cluster/binary/api-schema.ts';
+import {locateBuild, sha256Of, supervisedOutput} from '../../../cluster/binary/build-file.ts';
+import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
+import {changedFunctions} from '../../../sim/linux/go-diff.ts';
+import {tableOf} from '../../../sim/linux/go-table.ts';
+import type {Action} from '../experiments/actions/action.ts';
+import {Catalog} from '../experiments/actions/catalog.ts';
+import {minorBefore} from '../experiments/actions/steps.ts';
+import {ONE, THREE} from '../experiments/draft.ts';
+import {flagsInHelp} from '../experiments/settings.ts';
+import {OTHER_BINARIES, type Side, type Subject} from '../experiments/task.ts';
+import type {Script} from './script.ts';
+import {CHANNELS} from './server-start.ts';
+import type {Groups} from './setting-groups.ts';
+import {scriptOfHelp, scriptOfTool, scriptsOfProxy, type Tool} from './tables/commands.ts';
+import {scriptsOfFaults, scriptsOfProcedures, scriptsOfRecoveries, scriptsOfSetting} from './tables/events.ts';
+import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach, scriptsOfGateway} from './tables/requests.ts';
+import {groupsOfFlags, scriptOfStart, scriptsOfTls} from './tables/starts.ts';
+import {STATES, scriptsOfState} from './tables/states.ts';
+import {scriptsOfVersions} from './tables/versions.ts';
+import {subcommandIn, subcommandsOf} from './tool-help.ts';
+
+/** What later batches need from earlier ones. */
+export interface Earlier {
+  /** The requests that execute the change in a plain cluster. */
+  reachingRequests(): Action[];
+  reachingKindsOfCallers(): Set<string>;
+  /** A script for each call on a file below a changed function. */
+  failedCalls(): Script[];
+  groups(): Groups;
+}
+
+export interface Batch {
+  /** The row of the manual's table. */
+  readonly topic: 'requests' | 'callers' | 'faults' | 'states' | 'settings' | 'versions' | 'tools' | 'errors';
+  /** What a report calls it if it is left out. */
+  readonly title: string;
+  /** The search for holds takes its actions from such batches. */
+  readonly plansHolds?: boolean;
+  /** The probe cannot see whether it executes the change, because that is in a tool. */
+  readonly hasChangedTool?: () => boolean;
+  /**
+   * Which scripts the baseline gets too. Absent: those in which anything executes the change, also the start of a member. `own`: only
+   * those whose own actions do, because other batches have the same start and past. `all`: texts can change without any function.
+   */
+  readonly compares?: 'own' | 'all' | undefined;
+  scripts(earlier: Earlier): Script[];
+}
+
+export interface Batches {
+  readonly all: readonly Batch[];
+  /** What cannot be tried with these files. */
+  readonly lacks: readonly string[];
+}
+
+const TOOLS = ['etcdctl', 'etcdutl'] as const;
+/** So many batches share the procedures, and so many the errors. */
+const SLICE_COUNT = 3;
+
+const slices = (batch: Batch): Batch[] =>
+  Array.from({length: SLICE_COUNT}, (_, slice) => ({
+    ...batch,
+    scripts: (earlier) => batch.scripts(earlier).filter((_script, at) => at % SLICE_COUNT === slice),
+  }));
+
+const toolOf = ({build}: Side, name: string): string => join(dirname(locateBuild(build)), name);
+
+function hasOtherCode(path: string, baseline: string): boolean {
+  if (sha256Of(path) === sha256Of(baseline)) return false;
+  const [after, before] = [tableOf(path), tableOf(baseline)];
+  return before === undefined || after === undefined || changedFunctions(before, after).edited.length > 0;
+}
+
+function requestBatches(path: string): Batch[] {
+  const forms = bySubject(allForms());
+  return [
+    ...[...bySubject([...allForms(), ...allPairs()])].map(
+      ([subject, actions]): Batch => ({
+        topic: 'requests',
+        title: `requests about ${subject}`,
+        compares: 'own',
+        plansHolds: true,
+        scripts: () => scriptsOfEach(actions),
+      }),
+    ),
+    {
+      topic: 'callers',
+      title: 'callers',
+      plansHolds: true,
+      scripts: () => [...forms.values()].flatMap(scriptsOfCallers),
+    },
+    {topic: 'requests', title: 'the JSON gateway', scripts: () => scriptsOfGateway(gatewayRoutesOf(path))},
+  ];
+}
+
+function eventBatches(catalog: Catalog): Batch[] {
+  const common = {topic: 'faults', plansHolds: true} as const;
+  return [
+    ...[ONE, THREE].map(
+      (site): Batch => ({...common, title: 'faults', compares: 'own', scripts: () => scriptsOfFaults(site, catalog)}),
+    ),
+    ...slices({...common, title: "an operator's procedures", scripts: () => scriptsOfProcedures(catalog)}),
+    {topic: 'faults', title: 'recoveries', scripts: () => scriptsOfRecoveries(catalog)},
+  ];
+}
+
+function settingBatches({build, release}: Side, catalog: Catalog, hasEtcdctl: boolean): Batch[] {
+  const topic = 'settings';
+  const starts = CHANNELS.map(
+    (channel): Batch => ({
+      topic,
+      title: `flags ${channel}`,
+      compares: channel === 'on the command line' ? 'all' : undefined,
+      scripts: () => [
+        ...(channel === 'on the command line' ? [scriptOfHelp()] : []),
+        ...[[], ...groupsOfFlags(flagsInHelp(build))].map((options) => scriptOfStart({options, channel, release})),
+      ],
+    }),
+  );
+  const withRequests = [ONE, THREE].map(
+    (site): Batch => ({
+      topic,
+      title: 'requests with other settings',
+      plansHolds: true,
+      scripts: ({groups}) =>
+        [...groups().together, ...(site === ONE ? groups().alone : [])].flatMap((setting) =>
+          scriptsOfSetting(site, setting, catalog),
+        ),
+    }),
+  );
+  return [
+    ...starts,
+    {topic, title: 'TLS', scripts: () => scriptsOfTls(release, flagsInHelp(build), hasEtcdctl)},
+    ...withRequests,
+  ];
+}
+
+function toolBatches({build, baseline = build, change}: Subject, tools: readonly Tool['program'][]): Batch[] {
+  const helpOf = (path: string, name: string, words: readonly string[]): string =>
+    supervisedOutput(path, [name, ...words, '--help']);
+  const mayChangeProxy =
+    change?.diff?.lines.some((line) => isOutsideMembers(line.file, line.function) || line.file.includes('client/')) !==
+    false;
+  const proxy = ['grpc-proxy', 'start'];
+  const ofTools = tools.map((program): Batch => {
+    const path = toolOf(build, program);
+    let hasChanged: boolean | undefined;
+    const hasChangedTool = (): boolean => (hasChanged ??= hasOtherCode(path, toolOf(baseline, program)));
+    const scripts = (): Script[] => {
+      const subcommands = subcommandsOf((words) => helpOf(path, program, words));
+      return [
+        scriptOfTool(
+          {program, subcommands, hasChanged: hasChangedTool()},
+          minorBefore(build.release),
+          tools.includes('etcdctl'),
+        ),
+      ];
+    };
+    return {topic: 'tools', title: program, hasChangedTool, scripts};
+  });
+  const scripts = (): Script[] =>
+    scriptsOfProxy(mayChangeProxy ? subcommandIn(helpOf(locateBuild(build.build), 'etcd', proxy), proxy).flags : []);
+  return [...ofTools, {topic: 'tools', title: 'grpc-proxy', scripts}];
+}
+
+/** Throws InputError. */
+export function batchesOf(subject: Subject): Batches {
+  const {build, baseline = build, others = {}} = subject;
+  const catalog = new Catalog([build, baseline]);
+  const tools = TOOLS.filter((name) => [build, baseline].every((side) => sha256Of(toolOf(side, name)) !== undefined));
+  // Members cannot go back to an older minor without a downgrade job.
+  const isOneMinor = minorBefore(build.release) === minorBefore(baseline.release);
+  const versions = OTHER_BINARIES.filter((name) => (name === 'baseline' ? isOneMinor : others[name] !== undefined));
+  const all: Batch[] = [
+    ...requestBatches(locateBuild(build.build)),
+    ...settingBatches(build, catalog, tools.includes('etcdctl')),
+    ...eventBatches(catalog),
+    ...STATES.map(
+      (state): Batch => ({
+        topic: 'states',
+        title: `requests with ${state.name}`,
+        compares: state.site === THREE && state.setup === undefined ? undefined : 'own',
+        plansHolds: state.setup === undefined && state.site.memberCount === THREE.memberCount,
+        scripts: (earlier) => scriptsOfState(state, earlier.reachingRequests(), earlier.reachingKindsOfCallers()),
+      }),
+    ),
+    ...versions.map(
+      (name): Batch => ({
+        topic: 'versions',
+        title: `a change of version with the ${name}`,
+        scripts: () => scriptsOfVersions(name),
+      }),
+    ),
+    ...toolBatches(subject, tools),
+    ...slices({topic: 'errors', title: 'errors of files', scripts: (earlier) => earlier.failedCalls()}),
+  ];
+  const lacks = [
+    ...TOOLS.filter((name) => !tools.includes(name)),
+    ...OTHER_BINARIES.slice(1)
+      .filter((name) => others[name] === undefined)
+      .map((name) => `the ${name}`),
+  ];
+  return {all, lacks};
+}

@@ -1,0 +1,107 @@
+// From differences to causes. A pair of builds is a function that says what each shows for a script and a seed.
+import {expect, test} from 'vitest';
+import {observe} from '../../../cluster/experiments/observations.ts';
+import {sharedTexts} from '../../../reports/baseline/differential-words.ts';
+import {ONE, THREE} from '../experiments/draft.ts';
+import {CauseFinder} from './causes.ts';
+import {differencesOf} from './differences.ts';
+import {asCaller, usualForms} from './tables/requests.ts';
+import {changeOf} from './wording.ts';
+
+const [put, read, compact, list, status] = [
+  'KV/Put',
+  'KV/Range',
+  'KV/Compact',
+  'Cluster/MemberList',
+  'Maintenance/Status',
+].map((kind) => usualForms().find((one) => one.kind === kind && one.fields?.length === 0));
+const DENIED = {error: 'etcdserver: permission denied'};
+
+/** `show` gets a function that notes an observation. Each request succeeds unless it says otherwise. */
+function textsOf(script, show) {
+  let seed = 0;
+  const runOf = (own, isBuild) => {
+    const observed = new Map();
+    for (const {name} of own.actions) observe(observed, 'response', name, '', {});
+    const has = (action) => own.actions.some(({name}) => name === action.name);
+    show({...own, isBuild, seed, has, see: (...seen) => observe(observed, ...seen)});
+    return {observed, isWhole: true};
+  };
+  const compare = (scripts) => {
+    seed++;
+    return scripts.map((one) => differencesOf(one, runOf(one, true), runOf(one, false)));
+  };
+  const finder = new CauseFinder(compare, new Set());
+  finder.examine([{script, differences: compare([script])[0]}]);
+  return [...new Set(sharedTexts(finder.causes.map((cause) => changeOf(cause, undefined))).values())];
+}
+
+const script = {site: THREE, actions: [list, put, compact, read, status]};
+
+test('what varies between two seeds is no difference', () => {
+  const show = ({see, seed, isBuild, has}) => {
+    if (has(put)) see('response', put.name, '', {token: `${seed} ${isBuild}`});
+    if (seed % 2 === Number(isBuild)) see('log', '', 'warn: slow', true);
+  };
+  expect(textsOf(script, show)).toEqual([]);
+});
+
+test('a field that varies does not hide one that differs', () => {
+  const show = ({see, seed, isBuild, has}) =>
+    has(read) && see('response', read.name, '', {token: `${seed} ${isBuild}`, count: Number(isBuild)});
+  expect(textsOf(script, show)).toEqual(['Range: count is now 1; before, 0']);
+});
+
+test('what follows from a request that now fails is not reported', () => {
+  const show = ({see, isBuild, has}) => {
+    if (!has(compact)) return;
+    if (isBuild) see('response', compact.name, '', DENIED);
+    else if (has(read)) see('response', read.name, '', {error: 'compacted'});
+    if (!isBuild) see('log', '', 'info: compacted', true);
+  };
+  expect(textsOf(script, show)).toEqual(['Compact: now fails with "permission denied"; before, it succeeded']);
+});
+
+test('requests with one effect for the same callers share a sentence', () => {
+  const actions = ['dave', 'bob', 'alice', 'root'].flatMap((caller) =>
+    [list, status].map((one) => asCaller(one, caller)),
+  );
+  const show = ({see, isBuild, actions: own}) => {
+    for (const {name, caller} of own) if (isBuild && caller !== 'root') see('response', name, '', DENIED);
+  };
+  expect(textsOf({site: ONE, actions}, show)).toEqual([
+    'MemberList and Status, for users other than root: now fails with "permission denied"; before, it succeeded',
+  ]);
+});
+
+test('a message of the log gets the request and the cluster that it needs', () => {
+  const show = ({see, isBuild, has, site}) =>
+    isBuild && has(put) && site.memberCount === 3 && see('log', '', 'error: lost', true);
+  expect(textsOf(script, show)).toEqual(['At a follower of 3 members, after a put: the log now has "error: lost"']);
+});
+
+test('what every start shows is blamed on no request', () => {
+  const show = ({see, isBuild, has}) => {
+    if (isBuild) see('metric name', 'm1', 'etcd_new_total', 'counter');
+    if (isBuild && has(read)) see('response', read.name, '', DENIED);
+  };
+  expect(textsOf(script, show)).toEqual([
+    'The metric etcd_new_total is new',
+    'Range: now fails with "permission denied"; before, it succeeded',
+  ]);
+});
+
+test('a start with many settings is reduced to the one that matters', () => {
+  const options = ['a', 'b', 'c', 'd', 'e'].map((name) => ({of: 'flag', name, value: '1'}));
+  const show = ({see, isBuild, server}) =>
+    server &&
+    see(
+      'response',
+      'a start of etcd',
+      '',
+      isBuild && server.options.includes(options[3]) ? 'exit code 2' : 'keeps running',
+    );
+  expect(textsOf({site: ONE, actions: [], server: {options, channel: 'in a file', release: '3.6.18'}}, show)).toEqual([
+    'A start of etcd, with --d=1 in a file: now ends with exit code 2; before, it kept running',
+  ]);
+});

@@ -1,0 +1,145 @@
+// runs/baseline/differential/tables/states.ts: the states of a cluster, and the requests that meet each of them.
+import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
+import {reference} from '../../../../cluster/generator/arbitraries.ts';
+import {call} from '../../../../scenarios/search/space/calls.ts';
+import {type Action, pause, requests, SETTLE} from '../../experiments/actions/action.ts';
+import {ELECTION_US, faultOf, HEAL, RAFT_SNAPSHOT, restartOf} from '../../experiments/actions/events.ts';
+import {LOGIN_OF_ROOT, LOGINS} from '../../experiments/actions/histories.ts';
+import {moveOfStep} from '../../experiments/actions/steps.ts';
+import {LEADER, ONE, type Site, THREE} from '../../experiments/draft.ts';
+import type {Script} from '../script.ts';
+import {allPairs, asCaller, chained, isSmall, needsUsers, usualForms} from './requests.ts';
+
+export interface State extends Pick<Script, 'site' | 'looks'> {
+  readonly name: string;
+  /** Absent: the cluster alone is the state. */
+  readonly setup?: Action;
+  /** Simple tokens are only in a member's memory. */
+  readonly losesTokens?: boolean;
+  /** Most requests wait until etcd gives up, so they wait together. */
+  readonly isBlocked?: boolean;
+}
+
+const setup = (name: string, moves: readonly Move[], more: Partial<Action> = {}): Action => ({
+  name,
+  kind: 'state',
+  subjects: ['history', 'leases'],
+  moves,
+  rank: 0,
+  ...more,
+});
+
+const alarm = (kind: string): State => {
+  const name = `the alarm ${kind}`;
+  const request = {action: 'ACTIVATE', alarm: kind, memberID: reference({$: 'member', index: 0})};
+  return {name, site: ONE, setup: setup(name, [requests(name, call('Maintenance/Alarm', request))]), looks: 'restart'};
+};
+
+/** The past fits, and a value of 100 kB does not. */
+const QUOTA: Site = {...ONE, setting: [{of: 'flag', name: 'quota-backend-bytes', value: '140000'}]};
+/** etcd gives a request five seconds and two election timeouts. */
+const TIMEOUTS: Action = setup('the timeouts', [pause(7_000_000)]);
+const BLOCKED_US = 5_000;
+const LEARNER = 'm4';
+const WITH_SNAPSHOTS = {needsSnapshots: true} as const;
+
+export const STATES: readonly State[] = [
+  {name: 'a follower', site: THREE},
+  {name: 'the leader', site: LEADER},
+  {name: 'five members', site: {...THREE, memberCount: 5}},
+  {
+    name: 'a learner',
+    site: {...THREE, member: LEARNER},
+    setup: setup('the start of a learner', [
+      moveOfStep({kind: 'add', member: LEARNER, release: '', learner: true}),
+      moveOfStep({kind: 'start', member: LEARNER}),
+      pause(ELECTION_US),
+    ]),
+    losesTokens: true,
+  },
+  {name: 'a member down', site: THREE, setup: setup('a kill of m3', [faultOf('kill', 'm3'), SETTLE])},
+  {
+    name: 'a removed member',
+    site: THREE,
+    setup: setup('the removal of m3', [moveOfStep({kind: 'remove', member: 'm3'})]),
+  },
+  {
+    name: 'no quorum',
+    site: THREE,
+    setup: setup('the loss of the quorum', [faultOf('kill', 'm1'), faultOf('kill', 'm3'), pause(ELECTION_US)]),
+    // Requests that have waited take effect in any order.
+    looks: 'none',
+    isBlocked: true,
+  },
+  {name: 'the quota', site: QUOTA},
+  alarm('NOSPACE'),
+  alarm('CORRUPT'),
+  {name: 'a restart', site: ONE, setup: setup('a restart', restartOf('m1')), losesTokens: true},
+  {
+    name: 'a restart from a snapshot',
+    site: ONE,
+    setup: setup(
+      'a restart from a raft snapshot',
+      [...RAFT_SNAPSHOT.moves, SETTLE, ...restartOf('m1')],
+      WITH_SNAPSHOTS,
+    ),
+    losesTokens: true,
+    looks: 'restart',
+  },
+  {
+    name: 'a snapshot from the leader',
+    site: THREE,
+    setup: setup(
+      'a snapshot from the leader',
+      [faultOf('partition', 'm2'), ...RAFT_SNAPSHOT.moves, SETTLE, HEAL],
+      WITH_SNAPSHOTS,
+    ),
+    losesTokens: true,
+  },
+];
+
+const NEW_LOGINS: Action = setup(
+  'new logins',
+  [{...requests('the new logins', LOGIN_OF_ROOT, ...LOGINS), member: 'm1'}, SETTLE],
+  {
+    subjects: ['users'],
+  },
+);
+
+/**
+ * Two scripts, without and with users. The usual forms are always sent, because some code runs in only one state.
+ * `reaching`: the forms that have executed the change in a plain cluster. `guarded`: the kinds that have done so for some caller.
+ */
+export function scriptsOfState(state: State, reaching: readonly Action[], guarded: ReadonlySet<string>): Script[] {
+  const {site, looks, setup: own, losesTokens, isBlocked = false} = state;
+  const kinds = new Set(reaching.map(({kind}) => kind));
+  const usual = usualForms().filter(({usesUpCluster}) => usesUpCluster !== true);
+  const forms = [...usual, ...reaching, ...allPairs().filter(({kind}) => kinds.has(kind))].filter(
+    (action) => action.usesUpCluster !== true && (isSmall(action) || site === QUOTA),
+  );
+  const ofCallers = usual.filter((action) => !needsUsers(action) && guarded.has(action.kind));
+  const withUsers = [
+    ...ofCallers.flatMap((action) => [asCaller(action, 'dave'), asCaller(action, 'alice')]),
+    ...forms.filter(needsUsers),
+  ];
+  const fit = (action: Action): Action => ({
+    ...action,
+    // A member cannot join a cluster that has a learner without a machine, as the past of members has.
+    subjects: action.subjects.filter((one) => one !== 'members' || site.member !== LEARNER),
+    moves: action.moves.map((move) => (isBlocked && move.do === 'requests' ? {...move, waitUs: BLOCKED_US} : move)),
+  });
+  const fitted = (actions: readonly Action[]): Action[] => [
+    ...chained(actions, site).map(fit),
+    ...(isBlocked ? [TIMEOUTS] : []),
+  ];
+  const before = own === undefined ? [] : [own];
+  return [
+    {
+      site,
+      looks,
+      setup: before,
+      actions: fitted(forms.filter((action) => !needsUsers(action))),
+    },
+    {site, looks, setup: losesTokens === true ? [...before, NEW_LOGINS] : before, actions: fitted(withUsers)},
+  ];
+}
