@@ -12,7 +12,7 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
 /** The shard that has only that batch. */
-const BATCHES = {users: 6, flags: 10};
+const BATCHES = {users: 6, flags: 15};
 
 function job(batch, caller, callee, ...options) {
   const etcd = join(current.get('3.6.18'), 'etcd');

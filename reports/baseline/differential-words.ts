@@ -38,8 +38,9 @@ export function sharedTexts(changes: readonly BehaviourChange[]): Map<BehaviourC
       const {effect, context} = same[0] as BehaviourChange;
       const subjects = someOf(own.map(([subject]) => subject).filter(Boolean));
       const head = [`${subjects}${callers}`, context].filter(Boolean).join(', ');
+      const text = own.length > 1 && effect.startsWith('now ') ? `each ${effect}` : effect;
       for (const change of own.flatMap(([, all]) => all))
-        texts.set(change, capitalized(head === '' ? effect : `${head}: ${effect}`));
+        texts.set(change, capitalized(head === '' ? text : `${head}: ${text}`));
     }
   }
   return texts;

@@ -38,6 +38,8 @@ export interface Batch {
   readonly topic: 'requests' | 'callers' | 'faults' | 'states' | 'settings' | 'versions' | 'tools' | 'errors';
   /** What a report calls it if it is left out. */
   readonly title: string;
+  /** Its clusters have several members. That costs several times as much, so it comes later. */
+  readonly hasPeers?: boolean;
   /** The search for holds takes its actions from such batches. */
   readonly plansHolds?: boolean;
   /** The probe cannot see whether it executes the change, because that is in a tool. */
@@ -100,10 +102,21 @@ function eventBatches(catalog: Catalog): Batch[] {
   const common = {topic: 'faults', plansHolds: true} as const;
   return [
     ...[ONE, THREE].map(
-      (site): Batch => ({...common, title: 'faults', compares: 'own', scripts: () => scriptsOfFaults(site, catalog)}),
+      (site): Batch => ({
+        ...common,
+        title: 'faults',
+        compares: 'own',
+        hasPeers: site === THREE,
+        scripts: () => scriptsOfFaults(site, catalog),
+      }),
     ),
-    ...slices({...common, title: "an operator's procedures", scripts: () => scriptsOfProcedures(catalog)}),
-    {topic: 'faults', title: 'recoveries', scripts: () => scriptsOfRecoveries(catalog)},
+    ...slices({
+      ...common,
+      title: "an operator's procedures",
+      hasPeers: true,
+      scripts: () => scriptsOfProcedures(catalog),
+    }),
+    {topic: 'faults', title: 'recoveries', hasPeers: true, scripts: () => scriptsOfRecoveries(catalog)},
   ];
 }
 
@@ -124,6 +137,7 @@ function settingBatches({build, release}: Side, catalog: Catalog, hasEtcdctl: bo
     (site): Batch => ({
       topic,
       title: 'requests with other settings',
+      hasPeers: site === THREE,
       plansHolds: true,
       scripts: ({groups}) =>
         [...groups().together, ...(site === ONE ? groups().alone : [])].flatMap((setting) =>
@@ -176,27 +190,30 @@ export function batchesOf(subject: Subject): Batches {
   const versions = OTHER_BINARIES.filter((name) => (name === 'baseline' ? isOneMinor : others[name] !== undefined));
   const all: Batch[] = [
     ...requestBatches(locateBuild(build.build)),
-    ...settingBatches(build, catalog, tools.includes('etcdctl')),
-    ...eventBatches(catalog),
     ...STATES.map(
       (state): Batch => ({
         topic: 'states',
         title: `requests with ${state.name}`,
+        hasPeers: state.site.memberCount > 1,
         compares: state.site === THREE && state.setup === undefined ? undefined : 'own',
         plansHolds: state.setup === undefined && state.site.memberCount === THREE.memberCount,
         scripts: (earlier) => scriptsOfState(state, earlier.reachingRequests(), earlier.reachingKindsOfCallers()),
       }),
     ),
+    ...settingBatches(build, catalog, tools.includes('etcdctl')),
+    ...eventBatches(catalog),
     ...versions.map(
       (name): Batch => ({
         topic: 'versions',
         title: `a change of version with the ${name}`,
+        hasPeers: true,
         scripts: () => scriptsOfVersions(name),
       }),
     ),
     ...toolBatches(subject, tools),
-    ...slices({topic: 'errors', title: 'errors of files', scripts: (earlier) => earlier.failedCalls()}),
   ];
+  all.sort((a, b) => Number(a.hasPeers === true) - Number(b.hasPeers === true));
+  all.push(...slices({topic: 'errors', title: 'errors of files', scripts: (earlier) => earlier.failedCalls()}));
   const lacks = [
     ...TOOLS.filter((name) => !tools.includes(name)),
     ...OTHER_BINARIES.slice(1)

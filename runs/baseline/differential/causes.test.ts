@@ -20,16 +20,16 @@ const DENIED = {error: 'etcdserver: permission denied'};
 /** `show` gets a function that notes an observation. Each request succeeds unless it says otherwise. */
 function textsOf(script, show) {
   let seed = 0;
-  const runOf = (own, isBuild) => {
+  const runOf = (own, isBuild, isShared) => {
     const observed = new Map();
     for (const {name} of own.actions) observe(observed, 'response', name, '', {});
     const has = (action) => own.actions.some(({name}) => name === action.name);
-    show({...own, isBuild, seed, has, see: (...seen) => observe(observed, ...seen)});
+    show({...own, isBuild, isShared, seed, has, see: (...seen) => observe(observed, ...seen)});
     return {observed, isWhole: true};
   };
   const compare = (scripts) => {
     seed++;
-    return scripts.map((one) => differencesOf(one, runOf(one, true), runOf(one, false)));
+    return scripts.map((one, at) => differencesOf(one, runOf(one, true, at > 0), runOf(one, false)));
   };
   const finder = new CauseFinder(compare, new Set());
   finder.examine([{script, differences: compare([script])[0]}]);
@@ -44,6 +44,14 @@ test('what varies between two seeds is no difference', () => {
     if (seed % 2 === Number(isBuild)) see('log', '', 'warn: slow', true);
   };
   expect(textsOf(script, show)).toEqual([]);
+});
+
+test('what differs only after another script in the same cluster is no cause', () => {
+  const show = ({see, isBuild, isShared, has}) => {
+    if (isBuild && has(put)) see('response', put.name, '', DENIED);
+    if (isBuild && has(read) && (isShared || has(put))) see('response', read.name, '', {count: 0});
+  };
+  expect(textsOf(script, show)).toEqual(['Put: now fails with "permission denied"; before, it succeeded']);
 });
 
 test('a field that varies does not hide one that differs', () => {
@@ -70,7 +78,7 @@ test('requests with one effect for the same callers share a sentence', () => {
     for (const {name, caller} of own) if (isBuild && caller !== 'root') see('response', name, '', DENIED);
   };
   expect(textsOf({site: ONE, actions}, show)).toEqual([
-    'MemberList and Status, for users other than root: now fails with "permission denied"; before, it succeeded',
+    'MemberList and Status, for users other than root: each now fails with "permission denied"; before, it succeeded',
   ]);
 });
 

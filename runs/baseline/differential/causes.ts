@@ -1,5 +1,6 @@
 // runs/baseline/differential/causes.ts: reduces the differences of some scripts to their causes.
-// Guarantee: each cause has shown in a script of its own, with the same values on each build, with SEED_COUNT new seeds.
+// Guarantee: each cause has shown in a script of its own, with the same values on each build, with SEED_COUNT new seeds,
+// and with the last of them in a new cluster.
 import {groupBy} from '../../../base/group-by.ts';
 import type {Source} from '../../../cluster/experiments/observations.ts';
 import {rpcOf} from '../../../reports/baseline/differential-summary.ts';
@@ -100,7 +101,9 @@ export class CauseFinder {
     }));
     for (let seed = 1; seed < SEED_COUNT; seed++) {
       open = open.filter(({differences}) => differences.length > 0);
-      const again = this.compare(open.map(({script}) => script));
+      const rest = open.map(({script}) => script);
+      // In a shared cluster, a script can differ only because an earlier one has.
+      const again = seed < SEED_COUNT - 1 ? this.compare(rest) : rest.flatMap((script) => this.compare([script]));
       open = open.map(({script, differences}, at) => ({script, differences: common(differences, again[at] ?? [])}));
     }
     const ofAll = new Set(open.flatMap(({script, differences}) => (script === EMPTY ? differences.map(causeOf) : [])));

@@ -30,7 +30,9 @@ function verbsOf(result: unknown): readonly [string, string] {
   return ['succeeds', 'succeeded'];
 }
 
-function changeOfValue({field, build, baseline}: Difference): string {
+function changeOfValue({field: path, build, baseline}: Difference): string {
+  // etcd answers a request for progress with the id -1.
+  const field = path.replace(/^watch -1\b/, 'the response to a request for progress');
   const [[now], [same, before]] = [verbsOf(build), verbsOf(baseline)];
   if (now !== same) return `${field === '' ? '' : `${field} `}now ${now}; before, it ${before}`;
   return `${field === '' ? 'it' : field} is now ${shown(build)}; before, ${shown(baseline)}`;
@@ -112,7 +114,9 @@ function subjectOf({source, place, action}: Difference): Pick<BehaviourChange, '
 /** `line`: the changed line that most likely causes it. */
 export function changeOf({script, difference, differences}: Cause, line: string | undefined): BehaviourChange {
   // The counters of gRPC move with every response that differs.
-  const telling = differences.filter(({source}) => source !== 'metric' || difference.source !== 'response');
+  const telling = differences.filter(
+    ({source}) => !['metric', 'gauge'].includes(source) || difference.source !== 'response',
+  );
   const [first = '', ...others] = [...groupBy(telling, ({kind}) => kind).values()].map((all, at) => {
     const {subject} = subjectOf(all[0] as Difference);
     const isNamed = at > 0 && subject !== '' && subject !== subjectOf(difference).subject;

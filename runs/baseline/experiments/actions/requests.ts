@@ -267,7 +267,9 @@ export function requestActions(formsOfType: typeof formsOf): Action[] {
   const rpcs = codec.names.filter((name) => name !== COMPOSED).map((name) => codec.rpc(name));
   return rpcs.flatMap((rpc) =>
     formsOfRpc(rpc, formsOfType).map(({kind, words, request, fields}): Action => {
-      const name = `${NOUNS[kind] ?? `a call of ${rpc.name}`}${words}`;
+      // Some nouns have the usual user in them.
+      const noun = fields.includes('name') ? undefined : NOUNS[kind];
+      const name = `${noun ?? `a call of ${rpc.name}`}${words}`;
       const isTransfer = rpc.name === 'Maintenance/MoveLeader';
       const move = {...requests(name, callOf(rpc, request)), ...(isTransfer && {member: 'm1'})};
       const enablesDowngrade = rpc.name === 'Maintenance/Downgrade' && request['action'] === 'ENABLE';
