@@ -1,5 +1,5 @@
 // The differential test on a real binary from which a call has been removed: from the job to its review.
-import {mkdirSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
@@ -39,6 +39,9 @@ test.runIf(current.size > 0)('another response is changed behaviour, and what wa
   expect(stdout).toMatch(/alice's token.*before, it failed with "invalid auth token"/);
   expect(stdout).toMatch(/^Left out.*requests about keys/m);
   expect(lines.length).toBeLessThanOrEqual(25);
+  const junit = readFileSync(join(cwd, 'users-out/junit.xml'), 'utf8');
+  expect(junit).toMatch(/no behaviour has changed.*\n.*<skipped.*of behaviour/);
+  expect(junit).not.toContain('etcdsim.differential');
 });
 
 test.runIf(current.size > 0)('a missing line of the log is found, and nothing else', async () => {

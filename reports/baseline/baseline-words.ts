@@ -70,3 +70,6 @@ export function changeAdvice({
     ? `${runs} It is accepted.`
     : `${runs} If it is intended, accept it with the line '${acceptLine(name)}'.`;
 }
+
+export const changeWithLine = ({text, line}: ChangedBehaviour): string =>
+  line === undefined ? text : `${text} (${line})`;

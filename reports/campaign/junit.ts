@@ -1,8 +1,11 @@
 // reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file
 // is green exactly if the campaign has passed.
 
+import {changeWithLine} from '../baseline/baseline-words.ts';
 import {COST, type CostSummary} from '../baseline/cost-summary.ts';
 import {costAdvice, costCells, costWarningText, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
+import {DIFFERENTIAL, type DifferentialSummary} from '../baseline/differential-summary.ts';
+import {leftOutText} from '../baseline/differential-words.ts';
 import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {isFailing, isViolation} from './failing.ts';
@@ -45,9 +48,13 @@ const VERDICT_TEST = 'every run has a verdict';
 /** The XML text. */
 export function junitXml(report: CampaignReport): string {
   const causes = sortedCauses(report).filter(({status}) => status !== 'resolved');
-  // No check looks at the runs that compare costs.
+  // No check looks at the runs that compare costs, and only at those of the differential test that differ.
+  const isChecked = ({scenario}: ReportedScenario): boolean =>
+    scenario === DIFFERENTIAL && report.differential !== undefined
+      ? causes.some((cause) => runCountOf(cause, scenario) > 0)
+      : scenario !== COST || report.cost === undefined;
   const scenarios = report.scenarios
-    .filter((row) => row.scenario !== COST || report.cost === undefined || row.errorCount > 0)
+    .filter((row) => isChecked(row) || row.errorCount > 0)
     .map((row) => ({
       name: row.scenario,
       className: `etcdsim.${row.scenario}`,
@@ -111,8 +118,20 @@ function ownTests(causes: readonly ReportedCause[], report: CampaignReport): Tes
     {name: 'the self-check finds its defect', problem: selfCheck && problemOf(selfCheck)},
     {name: 'no shard is missing', problem: shards && problemOf(shards)},
     {name: 'earlier failures pass', problem: problemOfReplays(causes, report)},
+    ...(report.differential === undefined
+      ? []
+      : [{name: 'no behaviour has changed', problem: problemOfChanges(report, report.differential)}]),
     ...(report.cost === undefined ? [] : [{name: 'no cost has a warning', problem: problemOfCost(report.cost)}]),
   ];
+}
+
+/** If a change fails the job, the test of its result says so. */
+function problemOfChanges({change}: CampaignReport, differential: DifferentialSummary): Problem | undefined {
+  const open = change?.differences.filter(({isAccepted}) => !isAccepted) ?? [];
+  const leftOut = leftOutText(differential);
+  if (open.length === 0) return leftOut === '' ? undefined : {...NOT_RUN, message: `left out: ${leftOut}`};
+  const message = `${counted(open.length, 'change')} of behaviour`;
+  return {element: 'skipped', type: 'changed behaviour', message, text: open.map(changeWithLine).join('\n')};
 }
 
 function problemOfCost(cost: CostSummary): Problem | undefined {

@@ -2,7 +2,7 @@
 // job summary has no files next to it.
 
 import {printable} from '../../base/printable.ts';
-import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
 import {
   COST_HEADS,
   costAdvice,
@@ -86,7 +86,7 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
 
 function changePart({change}: CampaignReport): string {
   if (change === undefined) return '';
-  const kinds = change.differences.map((one) => `\n- ${text(one.text)}. ${text(changeAdvice(one))}`);
+  const kinds = change.differences.map((one) => `\n- ${text(changeWithLine(one))}. ${text(changeAdvice(one))}`);
   return `\n### What the change does\n\n${text(changeCounts(change))}\n${kinds.join('')}\n`;
 }
 

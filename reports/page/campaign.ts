@@ -1,6 +1,6 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
-import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
+import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
 import type {
   CampaignReport,
   ChangeSummary,
@@ -144,7 +144,10 @@ function changeList(change: ChangeSummary): HTMLElement {
     h(
       'li',
       {},
-      one.text,
+      changeWithLine(one),
+      one.others !== undefined &&
+        one.others.length > 0 &&
+        h('ul', {}, ...one.others.map((other) => h('li', {}, other))),
       h(
         'p',
         {class: 'note'},

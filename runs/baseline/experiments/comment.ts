@@ -87,7 +87,7 @@ function situationOf({draft, pair}: Pick<Confirmed, 'draft' | 'pair'>): string {
     const names = moves.filter((move) => move.do !== 'wait' || move.us >= 1_000_000).map(({name}) => name);
     const all =
       names.length > ACTIONS_NAMED ? [...new Set(actions.map(({name}) => name))].slice(0, ACTIONS_NAMED) : names;
-    return `${where}${where === '' ? 'After' : 'after'} ${listed(all)},`;
+    return `${where}${where === '' ? 'After' : 'after'} ${listed(all.length === 0 ? ['the start'] : all)},`;
   }
   const {first, second} = pair;
   const move = heldMoveOf(pair);
