@@ -54,6 +54,14 @@ test('what differs only after another script in the same cluster is no cause', (
   expect(textsOf(script, show)).toEqual(['Put: now fails with "permission denied"; before, it succeeded']);
 });
 
+test('a gauge must come back only if it does on the baseline', () => {
+  const show = ({see, isBuild, has}) => {
+    if (has(put)) see('gauge', 'm1', 'applied', 7 + Number(isBuild));
+    if (has(put) && isBuild) see('gauge', 'm1', 'watchers', 1);
+  };
+  expect(textsOf(script, show)).toEqual([expect.stringMatching(/the gauge watchers is left changed by 1 .* by 0$/)]);
+});
+
 test('a field that varies does not hide one that differs', () => {
   const show = ({see, seed, isBuild, has}) =>
     has(read) && see('response', read.name, '', {token: `${seed} ${isBuild}`, count: Number(isBuild)});

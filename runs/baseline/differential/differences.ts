@@ -116,6 +116,8 @@ export function differencesOf(script: Script, build: ScriptRun, baseline: Script
     if (isCutOff && source !== 'exit') return [];
     const [got, expected] = [own, other].map((one) => one && JSON.parse(one.value));
     if (source === 'metric' && hasTiming && !isFarApart(got ?? 0, expected ?? 0)) return [];
+    // Some of etcd's gauges only count up.
+    if (source === 'gauge' && got !== undefined && expected !== undefined) return [];
     const action = shared.has(place) ? undefined : actions.get(place);
     const fields: Field[] = [];
     for (const field of fieldsThatDiffer(got, expected)) if (fields.push(field) === FIELDS_MAX) break;

@@ -75,9 +75,9 @@ function effectOf(all: readonly Difference[]): string {
         ? `the metric ${subject} is now described as ${shown(build)}`
         : `the metric ${subject} is ${build === undefined ? 'gone' : 'new'}`;
     case 'gauge':
-      return `${subject} is left changed by ${build ?? 0} after the cluster is emptied; before, by ${baseline ?? 0}`;
+      return `the gauge ${subject} is left changed by ${build ?? 0} after the cluster is emptied; before, by ${baseline ?? 0}`;
     case 'metric':
-      return `${subject} now changes by ${build ?? 0}; before, by ${baseline ?? 0}`;
+      return `the metric ${subject} now changes by ${build ?? 0}; before, by ${baseline ?? 0}`;
   }
 }
 
