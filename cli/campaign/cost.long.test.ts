@@ -28,7 +28,7 @@ test.runIf(current.size > 0 && go !== undefined)(
     mkdirSync(join(cwd, 'leak'));
     writeFileSync(join(cwd, 'leak/etcd'), withoutCalls(etcd, 'wait.(*list).Trigger', /mapdelete/), {mode: 0o755});
     const builds = ['--binary', 'leak/etcd', '--baseline', etcd];
-    const {code, stdout} = await etcdsim('campaign', 'cost', ...builds, '--seeds', '1..1', '--out', 'out', '--json');
+    const {code, stdout} = await etcdsim('campaign', 'cost', ...builds, '--seeds', '1..3', '--out', 'out', '--json');
     const warnings = JSON.parse(stdout).cost.differences.filter(({isWarning}) => isWarning);
     expect([code, warnings.map(({name}) => name)]).toEqual([0, ['cost-leak']]);
     const [{places, profiles}] = warnings;

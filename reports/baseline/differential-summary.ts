@@ -25,6 +25,8 @@ export interface DifferentialPart {
   readonly index: number;
   /** Of all batches. */
   readonly titles: readonly string[];
+  /** So many batches come before the costs: all requests, in all states. */
+  readonly beforeCostsCount: number;
   /** Programs that are not at hand. */
   readonly lacks: readonly string[];
   /** On the build, and on the baseline too. */

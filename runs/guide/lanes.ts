@@ -61,6 +61,7 @@ export class Lanes {
   /** Absent: the campaign has no experiments, or no more. */
   private turns: ExperimentTurns | undefined;
   private readonly firstStage = new Map<string, PartCounter>();
+  private beforeCostsCount = Number.POSITIVE_INFINITY;
 
   constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
     const order = new RunOrder(spec);
@@ -115,12 +116,14 @@ export class Lanes {
   learn({differential, experiments, cost, rule}: ResultLine, lane: string): void {
     const partCount = differential?.titles.length ?? cost?.partCount ?? (isWithoutRun(rule) ? 0 : undefined);
     if (partCount !== undefined) this.firstStage.get(lane)?.learn(partCount);
+    this.beforeCostsCount = differential?.beforeCostsCount ?? this.beforeCostsCount;
     if (experiments !== undefined) this.turns?.learn(experiments);
     else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns = undefined;
   }
 
   private takeFirstStage(): RunKey | undefined {
-    for (const name of [DIFFERENTIAL, COST]) {
+    const areCostsDue = (this.firstStage.get(DIFFERENTIAL)?.nextIndex ?? 0) >= this.beforeCostsCount;
+    for (const name of areCostsDue ? [COST, DIFFERENTIAL] : [DIFFERENTIAL, COST]) {
       const run = this.firstStage.get(name)?.take() === true ? this.named(name).take() : undefined;
       if (run !== undefined) return run;
     }

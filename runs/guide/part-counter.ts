@@ -10,9 +10,14 @@ export class PartCounter {
     this.shard = shard;
   }
 
+  /** Among the parts of all shards. */
+  get nextIndex(): number {
+    return this.takenCount * this.shard.count + this.shard.index - 1;
+  }
+
   /** False: this shard has taken all its parts. */
   take(): boolean {
-    if (this.takenCount * this.shard.count + this.shard.index > this.partCount) return false;
+    if (this.nextIndex >= this.partCount) return false;
     this.takenCount++;
     return true;
   }

@@ -12,12 +12,16 @@ import {type Group, hasUsers, IDLE} from './measure.ts';
 /** Reads leave the data as it is, so more of them can follow each other. */
 const CHAINED_MAX = {reads: 500, others: 40} as const;
 
+const isRareRead = (action: Action): boolean => action.rank > 0 && action.isRead === true;
+
 /** Those that can follow each other in one cluster. */
 function grouped(actions: readonly Action[]): Group[] {
   // A member keeps trying to reach a learner.
   const kindOf = (action: Action): string =>
-    `${hasUsers({actions: [action]})} ${action.needsSnapshots} ${isEvent(action)} ${action.subjects.includes('members')} ${action.rank > 0} ${action.rank > 0 && action.isRead === true}`;
-  return [...groupBy([IDLE, ...actions], kindOf).values()].flatMap((own) => {
+    `${hasUsers({actions: [action]})} ${action.needsSnapshots} ${isEvent(action)} ${action.subjects.includes('members')} ${action.rank > 0} ${isRareRead(action)}`;
+  // Those are the most and the cheapest, so they come first.
+  const all = [...actions.filter(isRareRead), IDLE, ...actions.filter((action) => !isRareRead(action))];
+  return [...groupBy(all, kindOf).values()].flatMap((own) => {
     const sorted = inHarmlessOrder(own);
     const countMax = CHAINED_MAX[own.every(({isRead}) => isRead === true) ? 'reads' : 'others'];
     const count = Math.ceil(own.length / countMax);

@@ -70,7 +70,7 @@ function compareBatch(
   stage: Stage,
   batch: Batch,
   search: PartSearch,
-): Omit<DifferentialPart, 'index' | 'titles' | 'lacks' | 'work'> {
+): Omit<DifferentialPart, 'index' | 'titles' | 'beforeCostsCount' | 'lacks' | 'work'> {
   const {probe, labs} = stage;
   const baseline = must(labs.baseline, 'the differential test has a baseline');
   const rounds = stage.runOnBuild(batch);
@@ -119,8 +119,10 @@ export function runBatch(task: ExperimentsTask, seed: number, isAccepted: (findi
   const batch = all[index];
   const nothing = {actionCount: 0, comparedCount: 0, executed: [], changes: [], unexaminedCount: 0, obstacles: []};
   const result = batch === undefined ? nothing : compareBatch(stage, batch, search);
+  const titles = all.map(({title}) => title);
+  const beforeCostsCount = all.findLastIndex(({topic}) => topic === 'states') + 1;
   return {
-    part: {index, titles: all.map(({title}) => title), lacks, ...result, work: Math.round(workOf() - before)},
+    part: {index, titles, beforeCostsCount, lacks, ...result, work: Math.round(workOf() - before)},
     search,
   };
 }
