@@ -35,7 +35,7 @@ test.runIf(current.size > 0)('another response is changed behaviour, and what wa
   // The token of a deleted user then gets another error.
   const {code, stdout} = await job('users', 'auth.(*tokenSimple).invalidateUser', /mapdelete|deleteSimpleToken/);
   const lines = stdout.trimEnd().split('\n');
-  expect([code, lines[0]]).toEqual([0, expect.stringMatching(/^PASSED, with \d changes? of behaviour$/)]);
+  expect([code, lines[0]]).toEqual([0, expect.stringMatching(/^PASSED, with \d changes? of behaviour, but/)]);
   expect(stdout).toMatch(/alice's token.*before, it failed with "invalid auth token"/);
   expect(stdout).toMatch(/^Left out.*requests about keys/m);
   expect(lines.length).toBeLessThanOrEqual(25);

@@ -44,6 +44,7 @@ function runCounts({executedCount, isUnlocated, identicalCount, timingCount, dif
     isUnlocated === true
       ? `${counted(executedCount, 'run')} passed`
       : `${counted(executedCount, 'passing run')} executed your change`;
+  if (executedCount === 0 && isUnlocated !== true) return 'No long run that passed has executed your change.';
   if (comparedCount === 0) return `${executed}${executedCount === 0 ? '' : ', and none of them ran on the baseline'}.`;
   return [
     `${executed}${comparedCount < executedCount ? `, and ${grouped(comparedCount)} of them ran on the baseline too` : ''}.`,

@@ -41,5 +41,7 @@ test('the first line says that no changed line ran', () => {
 });
 
 test('a job with too little time says what it has left out', () => {
-  expect(reviewLines(reportOf({leftOut: ['TLS', 'etcdctl']}))).toContain('Left out for lack of time: TLS and etcdctl');
+  const lines = reviewLines(reportOf({leftOut: ['TLS', 'etcdctl']}));
+  expect(lines[0]).toBe('PASSED, but the differential test has not ended');
+  expect(lines).toContain('Left out, because the job ended first: TLS and etcdctl');
 });

@@ -85,17 +85,18 @@ function untestedText(report: CampaignReport): string[] {
 }
 
 function firstLine(report: CampaignReport, changeCount: number, costs: readonly Entry[]): string {
-  const {outcome, reason, causes} = report;
+  const {outcome, reason, causes, differential} = report;
   const found = [
     ...(changeCount === 0 ? [] : [`${counted(changeCount, 'change')} of behaviour`]),
     ...(costs.length === 0 ? [] : [`${counted(costs.length, 'change')} of cost`]),
   ];
   const withFound = found.length === 0 ? '' : `, with ${listed(found)}`;
   const word = OUTCOME_WORDS[outcome];
-  if (outcome === 'passed')
-    return `${word}${withFound}${untestedText(report)
-      .map((text) => `, but ${text}`)
-      .join('')}`;
+  if (outcome === 'passed') {
+    const isUnfinished = differential !== undefined && leftOutText(differential) !== '';
+    const doubts = [...untestedText(report), ...(isUnfinished ? ['the differential test has not ended'] : [])];
+    return `${word}${withFound}${doubts.length === 0 ? '' : `, but ${listed(doubts)}`}`;
+  }
   if (outcome === 'failed' && !causes.some((cause) => isFailing(cause, report)))
     return `${word}${withFound}, because of --fail-on`;
   const why = [
@@ -151,9 +152,10 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
     undecided &&
       cut(`No verdict: ${undecided.scenario} seed ${undecided.seed}: ${undecided.message ?? 'see the report'}`),
     old.length > 0 && `The baseline fails too: ${someOf(old.map(({name}) => name))}`,
-    names.length > 0 && `If a change is intended, accept it with a line such as '${acceptLine(names[0] ?? '')}'`,
+    names.length > 0 &&
+      `If a change is intended, accept it with a line such as '${acceptLine(names[0] ?? '')}'${names.length > 1 ? '; the report has the other names' : ''}`,
     !hasFailed && neverRan.length > 0 && `Never ran: ${someOf(neverRan)}`,
-    !hasFailed && leftOut.length > 0 && `Left out for lack of time: ${leftOut.join('; ')}`,
+    !hasFailed && leftOut.length > 0 && `Left out, because the job ended first: ${leftOut.join('; ')}`,
     !hasFailed && lacks.length > 0 && `Not at hand, and so not tested: ${someOf(lacks)}`,
     warning && cut(`Warning: ${warning}`),
     `Tested: ${testedText(report)}.${page === undefined ? '' : `  Report: ${page}`}`,

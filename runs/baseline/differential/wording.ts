@@ -84,7 +84,9 @@ function effectOf(all: readonly Difference[]): string {
 /** `own`: the action that is the subject of the sentence. */
 function contextOf({site, setup = [], server, actions, looks, failedCall}: Script, own: Difference['action']): string {
   const before = [...setup, ...actions].filter((action) => action !== own).map(({name}) => name);
-  const role = site.member === 'm1' ? 'the leader' : site.member === 'm2' ? 'a follower' : site.member;
+  const [move] = own?.moves ?? [];
+  const member = (move?.do === 'requests' ? move.member : undefined) ?? site.member;
+  const role = member === 'm1' ? 'the leader' : member === 'm2' ? 'a follower' : member;
   const options = server?.options.map((option) => nameOfSetting([option])) ?? [];
   return [
     site.firstBinary !== undefined && `from the ${site.firstBinary}`,
