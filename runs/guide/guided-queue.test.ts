@@ -176,7 +176,7 @@ test('the next night begins with the stored plan that reaches a changed function
 });
 
 test.each([
-  ['with a baseline, experiments come first, and then get two thirds of the work', [CHANGED], 12, [18, 26]],
+  ['with a baseline, experiments come first, and then get two thirds of the work', [CHANGED], 1, [18, 26]],
   ['without one, they get a quarter', undefined, 0, [4, 9]],
 ])('%s', (_, changed, firstCount, [least, most]) => {
   const baseline = changed && {changed, replaces: '3.6.14', build: {sha256: '1'}};

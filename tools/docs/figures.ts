@@ -14,8 +14,8 @@ export function figureSections(read: (path: string) => string): Sections {
     return Number(found.replaceAll(',', ''));
   };
   return {
-    'blind-count': figure(/^\| blind \| (\d+) regressions/m),
-    'blind-found-count': figure(/\*\*(\d+) were called new/),
+    'blind-count': figure(/^\| blind \| (\d+) real fixes/m),
+    'blind-found-count': figure(/\*\*(\d+) were shown/),
     'track-record-count': figure(/^\| known bugs \| the (\d+) rows/m),
     'track-record-found-count': figure(/^\| known bugs \|.*\| (\d+) found/m),
     'night-failed-count': figure(/\*\*(\d+) of its [\d,]+ runs failed/),
