@@ -61,13 +61,16 @@ export class Lanes {
   /** Absent: the campaign has no experiments, or no more. */
   private turns: ExperimentTurns | undefined;
   private readonly firstStage = new Map<string, PartCounter>();
-  private beforeCostsCount = Number.POSITIVE_INFINITY;
+  /** Batches of the differential test. */
+  private beforeCostsCount: number;
 
   constructor(spec: CampaignSpec, {workOf, changedBy = () => []}: Priors) {
     const order = new RunOrder(spec);
     const callers = callersOf([...new Set(spec.baseline?.changed)]);
     const anyWorkOf = (run: RunKey): number =>
       isCasePath(run.scenario) || isPart(spec, run.scenario) ? CASE_WORK : workOf(run);
+    // Of two releases, the costs are what a user asks for. Their other differences would end the job at once.
+    this.beforeCostsCount = spec.baseline?.release === spec.baseline?.replaces ? Number.POSITIVE_INFINITY : 0;
     this.needsEveryScenario = spec.limits.requireAll ?? spec.limits.minRuns === undefined;
     this.firstRuns = [...auditsForChange(spec, order, callers), ...casesForChange(spec, order, callers)];
     const byLane = groupBy(spec.targets, ({takesTurns, scenario}) => (takesTurns === true ? CASES_LANE : scenario));
@@ -116,7 +119,7 @@ export class Lanes {
   learn({differential, experiments, cost, rule}: ResultLine, lane: string): void {
     const partCount = differential?.titles.length ?? cost?.partCount ?? (isWithoutRun(rule) ? 0 : undefined);
     if (partCount !== undefined) this.firstStage.get(lane)?.learn(partCount);
-    this.beforeCostsCount = differential?.beforeCostsCount ?? this.beforeCostsCount;
+    this.beforeCostsCount = Math.min(this.beforeCostsCount, differential?.beforeCostsCount ?? this.beforeCostsCount);
     if (experiments !== undefined) this.turns?.learn(experiments);
     else if (lane === EXPERIMENTS && isWithoutRun(rule)) this.turns = undefined;
   }
