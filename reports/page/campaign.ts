@@ -145,9 +145,6 @@ function changeList(change: ChangeSummary): HTMLElement {
       'li',
       {},
       changeWithLine(one),
-      one.others !== undefined &&
-        one.others.length > 0 &&
-        h('ul', {}, ...one.others.map((other) => h('li', {}, other))),
       h(
         'p',
         {class: 'note'},

@@ -1,10 +1,12 @@
 // runs/baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
+
 import type {Move, Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
 import {HANGS} from '../../../cluster/experiments/outcome.ts';
 import {RECOVERY} from '../../../cluster/experiments/trial.ts';
 import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {capitalized} from '../../../reports/baseline/differential-words.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import {experimentOf, hasFaults, heldMoveOf} from './draft.ts';
 import type {Confirmed} from './judge.ts';
@@ -13,7 +15,6 @@ import {nameOfSetting} from './settings.ts';
 
 const ACTIONS_NAMED = 4;
 
-const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 const parsed = (text: string | undefined): unknown => (text === undefined ? undefined : JSON.parse(text));
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null;
