@@ -53,6 +53,11 @@ describe.runIf(go !== undefined)('a small Go program', () => {
     expect(changedBetween(base, moved)).toEqual([]);
   });
 
+  test('a closure that only has another number is no change', () => {
+    const earlier = build('closure', ['func main() {', 'func main() {\ngo func() { fmt.Println(len("x")) }()']);
+    expect(changedBetween(base, earlier)).toEqual(['main.main', 'main.main.func1']);
+  });
+
   test('<= in inlined code is a change, and so is another variable', () => {
     expect(changedBetween(base, changed)).toEqual(['main.admit', 'main.release']);
   });

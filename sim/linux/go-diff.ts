@@ -1,6 +1,7 @@
 // sim/linux/go-diff.ts: the functions whose machine code differs between two builds of one program by the same Go.
 // Any change moves other functions and data, and so changes the instructions that refer to them. Those must point to the
 // same thing in both builds.
+import {groupBy} from '../../base/group-by.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 
 const COPY_ROUTINE = /^runtime\.duff(?:copy|zero)$/;
@@ -24,13 +25,40 @@ export interface ChangedFunctions {
   readonly moved: GoFunction[];
 }
 
-export function changedFunctions(before: GoTable, after: GoTable): ChangedFunctions {
-  const earlier = new Map<string, GoFunction[]>();
-  for (const one of before.functions) earlier.set(one.fullName, [...(earlier.get(one.fullName) ?? []), one]);
-  const compared = after.functions.map((one) => {
-    const old = earlier.get(one.fullName)?.shift();
-    return {one, old, uses: old && movedData({table: before, one: old}, {table: after, one})};
+/** Go numbers the closures of a function, so one more or less renames the later ones. */
+const unnumbered = ({fullName}: GoFunction): string => fullName.replaceAll(/(?<=\.(?:func|gowrap|deferwrap))\d+/g, '');
+
+interface Compared {
+  readonly one: GoFunction;
+  readonly old: GoFunction | undefined;
+  /** Undefined: it differs in more than references. */
+  readonly uses: DataUse[] | undefined;
+}
+
+/** Each function with the earlier one of its name, or else with a closure beside that which has the same code. */
+function paired(before: GoTable, after: GoTable): Compared[] {
+  const compare = (one: GoFunction, old: GoFunction | undefined): Compared => ({
+    one,
+    old,
+    uses: old && movedData({table: before, one: old}, {table: after, one}),
   });
+  const earlier = groupBy(before.functions, ({fullName}) => fullName);
+  const byName = after.functions.map((one) => compare(one, earlier.get(one.fullName)?.shift()));
+  const kept = new Set(byName.flatMap(({old, uses}) => (uses === undefined ? [] : old)));
+  const others = groupBy(
+    before.functions.filter((old) => !kept.has(old)),
+    unnumbered,
+  );
+  return byName.map((own) => {
+    const candidates = own.uses === undefined ? (others.get(unnumbered(own.one)) ?? []) : [];
+    const same = candidates.map((old) => compare(own.one, old)).find(({uses}) => uses !== undefined);
+    if (same?.old !== undefined) candidates.splice(candidates.indexOf(same.old), 1);
+    return same ?? own;
+  });
+}
+
+export function changedFunctions(before: GoTable, after: GoTable): ChangedFunctions {
+  const compared = paired(before, after);
   const isUsualMove = usualMoves(compared.flatMap(({uses}) => uses ?? []));
   const changed: ChangedFunctions = {edited: [], moved: []};
   for (const {one, old, uses} of compared) {
@@ -85,7 +113,10 @@ function isSameTarget(before: Side, after: Side, use: DataUse, uses: DataUse[]):
     return false;
   const [old, now] = [before.table.at(use.before), after.table.at(use.after)];
   if (old !== undefined && now !== undefined)
-    return old.fullName === now.fullName && use.before - old.address === use.after - now.address;
+    return (
+      (old.fullName === now.fullName || unnumbered(old) === unnumbered(now)) &&
+      use.before - old.address === use.after - now.address
+    );
   uses.push(use);
   return true;
 }

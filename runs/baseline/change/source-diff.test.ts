@@ -23,6 +23,18 @@ test.each([
   expect(read(text)).toEqual([['p/x.go', 'p/x.go', EDITS]]);
 });
 
+test.each([
+  [
+    'a realigned line is no edit',
+    '-\ta: f,\n-\tb: g,\n+\ta:    f,\n+\tlong: g,\n',
+    [{removed: [2], added: [2], next: 3}],
+  ],
+  ['spaces in a string are one', '-\ta: "x y",\n+\ta: "x  y",\n \tb\n', [{removed: [1], added: [1], next: 2}]],
+  ['another indentation is one', '-\ta()\n+\t\ta()\n \tb\n', [{removed: [1], added: [1], next: 2}]],
+])('%s', (_, lines, edits) => {
+  expect(read(`--- a/x.go\n+++ b/x.go\n@@ -1,2 +1,2 @@\n${lines}`)).toEqual([['x.go', 'x.go', edits]]);
+});
+
 test('renamed, new, deleted and binary files', () => {
   const text = [
     `diff --git a/p/x.go b/q/x.go\nrename from p/x.go\nrename to q/x.go\n--- a/p/x.go\n+++ b/q/x.go\n${HUNK}`,

@@ -1,5 +1,5 @@
 // runs/baseline/change/source-diff.ts: a unified diff as the lines that it adds and removes in each file.
-import {parsePatch, type StructuredPatch} from 'diff';
+import {diffArrays, parsePatch, type StructuredPatch} from 'diff';
 import {InputError} from '../../../base/input-error.ts';
 
 /** Options of `git diff` for the format that readDiff() takes, whatever the user has configured. More context shows better whether a diff fits. */
@@ -77,13 +77,38 @@ function pathsOf({oldFileName = '', newFileName = '', isGit}: StructuredPatch): 
   return [shared, shared];
 }
 
+/** Without the sign, and without the spaces with which gofmt aligns fields and values. Those in a string stay. */
+const unaligned = (line: string): string =>
+  line.slice(1).replace(/^[^"'`]*/, (code) => code.replaceAll(/(?<=\S) {2,}/g, ' '));
+
+/** One longer name realigns its neighbours. They can be on the path of every request, and are no change. */
+function withoutRealigned(lines: readonly string[]): string[] {
+  const result: string[] = [];
+  for (let from = 0; from < lines.length; ) {
+    let to = from;
+    while (/^[+-]/.test(lines[to] ?? '')) to++;
+    const [removed, added] = ['-', '+'].map((sign) => lines.slice(from, to).filter((one) => one.startsWith(sign))) as [
+      string[],
+      string[],
+    ];
+    for (const part of diffArrays(removed.map(unaligned), added.map(unaligned))) {
+      const old = part.added ? [] : removed.splice(0, part.count);
+      const own = part.removed ? [] : added.splice(0, part.count);
+      result.push(...(part.added || part.removed ? [...old, ...own] : own.map((line) => ` ${line.slice(1)}`)));
+    }
+    result.push(...lines.slice(to, to + 1));
+    from = to + 1;
+  }
+  return result;
+}
+
 function fileOf(patch: StructuredPatch): FileDiff {
   const [oldTexts, newTexts] = [new Map<number, string>(), new Map<number, string>()];
   const edits: Edit[] = [];
   for (const {oldStart, newStart, lines} of patch.hunks) {
     let [oldLine, newLine] = [oldStart, newStart];
     let edit: Edit | undefined;
-    for (const line of lines.filter((one) => !one.startsWith('\\'))) {
+    for (const line of withoutRealigned(lines.filter((one) => !one.startsWith('\\')))) {
       const [sign, text] = [line[0], line.slice(1).trim()];
       if (sign !== '+' && sign !== '-') edit = undefined;
       else if (edit === undefined) {
