@@ -10,6 +10,8 @@ export interface Amount {
   readonly total: number;
   /** Of memory and goroutines. */
   readonly byStack?: ByStack;
+  /** So much of it can come from a slow timer that has fired meanwhile. */
+  readonly noise?: number;
 }
 
 /** What was not measured is absent. */

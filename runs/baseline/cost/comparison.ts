@@ -140,6 +140,7 @@ export class Comparison {
               memberCount,
               isAtLeader,
               size: bulk?.size,
+              noise: Math.max(baseline.noise ?? 0, build.noise ?? 0),
               amounts: {baseline, build},
             },
           ];

@@ -26,6 +26,12 @@ test('two releases must differ by more than a change', () => {
   expect(differenceIn('allocatedBytes', kilobytes([50], [70]), OF_RELEASES)).toBeDefined();
 });
 
+test('what a slow timer can have added is no difference', () => {
+  const pair = {baseline: 14_000, build: 22_000, memberCount: 3};
+  expect(differenceIn('allocatedBytes', [{...pair, noise: 8_000}], OF_CHANGE)).toBeUndefined();
+  expect(differenceIn('allocatedBytes', [{...pair, noise: 2_000}], OF_CHANGE)).toBeDefined();
+});
+
 test('a first sync is a warning, and a fourth is only a difference', () => {
   const syncs = (baseline, build) => differenceIn('syncs', [{baseline, build, memberCount: 1}], OF_CHANGE)?.isWarning;
   expect([syncs(0, 1), syncs(3, 4), syncs(3, 3)]).toEqual([true, false, undefined]);

@@ -36,6 +36,8 @@ export interface Pair extends BothBuilds<number> {
   readonly memberCount: number;
   readonly isAtLeader?: boolean | undefined;
   readonly size?: number | undefined;
+  /** So much of a difference can come from slow timers. */
+  readonly noise?: number | undefined;
 }
 
 export type Found = Pair & Pick<CostDifference, 'growth' | 'isWarning'>;
@@ -65,7 +67,10 @@ function growthOf(curve: readonly Pair[], floor: number, side: keyof BothBuilds<
 export function differenceIn(measure: Measure, pairs: readonly Pair[], sensitivity: Sensitivity): Found | undefined {
   const floor = floorOf(measure, sensitivity);
   const differing = pairs
-    .filter((one) => Math.abs(one.build - one.baseline) >= floor && ratioOf(measure, one) >= sensitivity.ratio)
+    .filter(
+      (one) =>
+        Math.abs(one.build - one.baseline) >= floor + (one.noise ?? 0) && ratioOf(measure, one) >= sensitivity.ratio,
+    )
     .sort((a, b) => ratioOf(measure, b) - ratioOf(measure, a));
   const doubled = differing.find((one) => isWorse(one) && ratioOf(measure, one) >= DOUBLED);
   const curve = pairs.filter(({size}) => size !== undefined);

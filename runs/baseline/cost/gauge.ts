@@ -17,11 +17,14 @@ import {
   workBetween,
 } from './amounts.ts';
 import {FLOORS} from './differences.ts';
+import {SlowTimers} from './slow-timers.ts';
 
 /** A multiple of etcd's frequent timers. So each window has equally many heartbeats, commits and looks for expired leases. */
 const PERIOD_US = 500_000;
-/** Each of the timers with which members ask each other for their versions and their health fires twice in it. */
-const SLOW_TIMERS_US = 21 * PERIOD_US;
+/** Each of the timers with which members ask each other for their versions and their health fires twice in so many. */
+const SLOW_TIMERS_PERIODS = 21;
+/** To find a period in which none of them fires. */
+const IDLE_TRIES_MAX = 4;
 /** After a response. etcd's loops run every 100 ms, so one of these comes between any two of their rounds. */
 const COLLECTIONS_US = [0, 90_000, 180_000];
 /** Until a member has closed the connection of that request. */
@@ -36,8 +39,7 @@ export class Gauge {
   private readonly meters: Meters;
   private readonly env: Env;
   private readonly countsSnapshots: boolean;
-  /** What the slow timers allocate. That is more than most actions do, and it falls into only some windows. */
-  private rare: ReadonlySet<Stack> = new Set();
+  private slowTimers = new SlowTimers([]);
   private ofCollection: Cost = {};
   private idle: Cost = {};
   /** Undefined: what actions leave is not measured. */
@@ -51,23 +53,22 @@ export class Gauge {
 
   /** Once for each cluster, while nothing else happens. */
   *calibrate(): Fiber<void> {
-    const long = yield* this.during(this.sleep(SLOW_TIMERS_US));
-    const [one, other] = [yield* this.during(this.sleep(PERIOD_US)), yield* this.during(this.sleep(PERIOD_US))];
-    const isSteady = (stack: Stack): boolean =>
-      [one, other].every((cost) => cost.allocatedObjects?.byStack?.has(stack));
-    const stacks = [...(long.allocatedObjects?.byStack?.keys() ?? [])];
-    // A timer that writes shares its stacks with the actions.
-    if (long.syncs?.total === 0) this.rare = new Set(stacks.filter((stack) => !isSteady(stack)));
+    const periods: Cost[] = [];
+    while (periods.length < SLOW_TIMERS_PERIODS) periods.push(yield* this.during(this.sleep(PERIOD_US)));
+    this.slowTimers = new SlowTimers(periods);
     yield* this.collect();
-    this.ofCollection = yield* this.during(this.collect());
+    this.ofCollection = this.counted(yield* this.during(this.collect()));
   }
 
   /** After the past of an experiment. Returns what the members do in a period without requests. */
   *prepare(collects: boolean): Fiber<Cost> {
     yield* this.sleep(2 * SETTLE_US);
-    this.idle = yield* this.during(this.sleep(PERIOD_US));
+    let idle = yield* this.during(this.sleep(PERIOD_US));
+    for (let count = 1; count < IDLE_TRIES_MAX && this.slowTimers.haveFiredIn(idle); count++)
+      idle = yield* this.during(this.sleep(PERIOD_US));
+    this.idle = idle;
     this.before = collects ? yield* this.collected() : undefined;
-    return this.idle;
+    return this.slowTimers.withNoise(this.counted(idle), [idle]);
   }
 
   /** Directly before an action. */
@@ -84,9 +85,10 @@ export class Gauge {
     const periodCount = Math.ceil((responseUs + 2 * SETTLE_US) / PERIOD_US);
     yield* this.sleep(start.atUs + periodCount * PERIOD_US - meters.nowUs);
     meters.record(false);
-    const work = without(this.workSince(start), this.idle, periodCount);
+    const whole = this.workSince(start);
+    const work = without(this.counted(whole), this.counted(this.idle), periodCount);
     return {
-      ...without(work, this.ofCollection, collections.length),
+      ...this.slowTimers.withNoise(without(work, this.ofCollection, collections.length), [whole, this.idle]),
       responseUs: {total: responseUs},
       ...(before && (yield* this.remains(before, collections))),
     };
@@ -106,7 +108,7 @@ export class Gauge {
     for (const afterUs of COLLECTIONS_US) {
       yield* this.sleep(fromUs + afterUs - meters.nowUs);
       const last = all.at(-1);
-      if (last !== undefined && bytesOf(this.workSince(last)) < FLOORS.remainingBytes) continue;
+      if (last !== undefined && bytesOf(this.counted(this.workSince(last))) < FLOORS.remainingBytes) continue;
       yield* this.collect();
       all.push(meters.read());
     }
@@ -125,7 +127,7 @@ export class Gauge {
     this.before = after;
     yield* this.sleep(AFTER_COLLECTION_US);
     const remainingGoroutines = amountOf(onlyMore(goroutineChange(before, after)));
-    return withoutStacks({remainingBytes, remainingGoroutines}, (stack) => this.isLeftOut(stack));
+    return this.counted({remainingBytes, remainingGoroutines});
   }
 
   private *collect(): Fiber<void> {
@@ -133,12 +135,13 @@ export class Gauge {
     yield* this.sleep(AFTER_COLLECTION_US);
   }
 
-  private isLeftOut(stack: Stack): boolean {
-    return this.rare.has(stack) || (!this.countsSnapshots && stack.some(({name}) => OF_SNAPSHOTS.test(name)));
+  private counted(cost: Cost): Cost {
+    const isOfSnapshot = (stack: Stack): boolean => stack.some(({name}) => OF_SNAPSHOTS.test(name));
+    return withoutStacks(cost, (stack) => this.slowTimers.has(stack) || (!this.countsSnapshots && isOfSnapshot(stack)));
   }
 
   private workSince(start: Reading): Cost {
-    return withoutStacks(workBetween(start, this.meters.read()), (stack) => this.isLeftOut(stack));
+    return workBetween(start, this.meters.read());
   }
 
   private *during(fiber: Fiber<void>): Fiber<Cost> {

@@ -8,7 +8,7 @@ import {draftsOfEach} from '../experiments/trace.ts';
 import type {Cost} from './amounts.ts';
 import {repetitions} from './leaks.ts';
 import {type Metered, meter} from './metered-lab.ts';
-import {type Bulk, LARGEST, LAST_WRITE, movesOf, SIZES} from './sizes.ts';
+import {type Bulk, LARGEST, LAST_WRITE, MEDIUM, movesOf, SIZES} from './sizes.ts';
 
 /** What members do in the background is subtracted from all other actions, so it is compared by itself. */
 export const IDLE: Action = {
@@ -125,8 +125,10 @@ export function costsAt(lab: Lab, group: Group, bulks: readonly Bulk[], seed: nu
 
 /** To find the actions that differ at all: one size for each, and three members and repetitions for the usual forms. */
 export function quickCostsOf(lab: Lab, group: Group, seed: number): GroupCosts {
-  const {points, obstacle} = costsAt(lab, {...group, isQuick: true}, [{size: LARGEST}], seed);
   const usual = {...group, actions: group.actions.filter(({rank}) => rank === 0)};
+  // Go takes the stack of each allocation, so a read of the largest size costs a tenth of a second.
+  const size = usual.actions.length === 0 && group.actions.every(({isRead}) => isRead === true) ? MEDIUM : LARGEST;
+  const {points, obstacle} = costsAt(lab, {...group, isQuick: true}, [{size}], seed);
   const others = costsOf(lab, usual, seed, {...ALL_PARTS, hasSizes: false});
   return {...others, points: [...points, ...others.points], obstacle: obstacle ?? others.obstacle};
 }

@@ -7,8 +7,9 @@ import {requests, SETTLE} from '../experiments/actions/action.ts';
 import {LEASES, txnOf} from '../experiments/actions/histories.ts';
 
 export type Size = 0 | 1 | 2;
+export const MEDIUM: Size = 1;
 export const LARGEST: Size = 2;
-export const SIZES: readonly Size[] = [0, 1, LARGEST];
+export const SIZES: readonly Size[] = [0, MEDIUM, LARGEST];
 
 const FACTOR = 4;
 /** etcd: the default of --max-txn-ops. */
