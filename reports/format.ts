@@ -42,6 +42,10 @@ export function listed(words: readonly string[], last: 'and' | 'or' = 'and'): st
   return `${words.slice(0, -1).join(', ')} ${last} ${words.at(-1)}`;
 }
 
+/** "a, b and 3 more". One more than `count` is still named. */
+export const someOf = (names: readonly string[], count = 4): string =>
+  listed(names.length > count + 1 ? [...names.slice(0, count), `${names.length - count} more`] : names);
+
 /** "2 leader changes, 1.20 s without a leader, 3 requests rejected". */
 export function availabilityText({leaderChangeCount, leaderlessUs, rejectedCount}: Availability): string {
   const changes = counted(leaderChangeCount, 'leader change');

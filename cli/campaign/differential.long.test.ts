@@ -3,6 +3,10 @@ import {mkdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {runScripts} from '../../runs/baseline/differential/run-scripts.ts';
+import {scriptsOfVersions} from '../../runs/baseline/differential/tables/versions.ts';
+import {labsOf} from '../../runs/baseline/experiments/lab.ts';
 import {withoutCalls} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
@@ -12,7 +16,7 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
 /** The shard that has only that batch. */
-const BATCHES = {users: 6, flags: 15};
+const BATCHES = {users: 6, flags: 18};
 
 function job(batch, caller, callee, ...options) {
   const etcd = join(current.get('3.6.18'), 'etcd');
@@ -42,6 +46,20 @@ test.runIf(current.size > 0)('another response is changed behaviour, and what wa
   const junit = readFileSync(join(cwd, 'users-out/junit.xml'), 'utf8');
   expect(junit).toMatch(/no behaviour has changed.*\n.*<skipped.*of behaviour/);
   expect(junit).not.toContain('etcdsim.differential');
+});
+
+test.runIf(current.size > 0)('a build is upgraded to the next minor if that is at hand', () => {
+  const [own, next] = ['3.6.18', '3.7.5'].map((release) => ({
+    release,
+    build: findBuilds([{path: join(current.get(release), 'etcd'), place: 'the test'}])[release],
+  }));
+  const {build} = labsOf({build: own, others: {'next minor': next}, hasExemptions: false});
+  const whole = scriptsOfVersions('next minor').at(-1);
+  const [run, shrunk] = runScripts(build, [whole, {...whole, actions: whole.actions.slice(-1)}], {seed: 1});
+  expect([...shrunk.observed.values()].map(({value}) => value)).toContain('{"error":"no step adds m4"}');
+  const seen = [...run.observed.values()];
+  expect([run.isWhole, seen.filter(({source}) => source === 'exit')]).toEqual([true, []]);
+  expect(seen.map(({subject}) => subject)).toContain('info: updated cluster version');
 });
 
 test.runIf(current.size > 0)('a missing line of the log is found, and nothing else', async () => {

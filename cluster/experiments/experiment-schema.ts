@@ -14,6 +14,7 @@ import {type Step, stepSchema} from '../steps/steps.ts';
 export const EXPERIMENTS = 'experiments';
 
 const MOVES_MAX = 10_000;
+const BODY_BYTES_MAX = 10_000_000;
 
 /** A noun phrase, such as `a put`. The outcome has the result of the move under this name. */
 const name = z.string().min(1).max(1_000);
@@ -29,12 +30,14 @@ const moveSchema = z.discriminatedUnion('do', [
       waitUs: whole(1, HOUR_US).optional(),
       server: z
         .string()
-        .regex(/^[a-z]+:\d{1,5}$/)
+        .regex(/^[a-z]+\d*:\d{1,5}$/)
         .optional(),
       route: z.string().startsWith('/').optional(),
+      method: z.enum(['POST', 'PUT', 'DELETE', 'OPTIONS']).optional(),
+      bodyBytes: whole(1, BODY_BYTES_MAX).optional(),
     })
     .describe(
-      'requests that are sent together; with everyUs, again and again in the background, without a result; waitUs: the next move begins after this time at the latest; server: to this host and port of a command; route: as JSON to this route of the gateway',
+      'requests that are sent together; with everyUs, again and again in the background, without a result; waitUs: the next move begins after this time at the latest; server: to this host and port; route: as JSON to this route of the gateway; method and bodyBytes: for calls of `http`, whose body is so many letters',
     ),
   z
     .strictObject({

@@ -1,6 +1,7 @@
-// cluster/experiments/gateway.ts: sends a request as JSON to etcd's gRPC gateway, and reads the response as that of a call.
+// cluster/experiments/gateway.ts: sends requests over HTTP, such as a call as JSON to etcd's gRPC gateway.
 import type {Env} from '../../base/env/env.ts';
 import {after, type Fiber, select} from '../../base/env/fiber.ts';
+import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import {type Plain, sharedCodec} from '../generator/codec.ts';
 import type {ApiCall} from '../requests/request-schema.ts';
 import type {Requester} from '../requests/requester.ts';
@@ -39,27 +40,42 @@ function parsed(line: string): unknown {
   }
 }
 
+interface Sender {
+  readonly env: Env;
+  readonly requester: Requester;
+}
+
 /** Undefined: there was no response. */
-export function* postToGateway(
-  {env, requester}: {readonly env: Env; readonly requester: Requester},
-  call: ApiCall,
-  {route, receiver}: {readonly route: string; readonly receiver: string},
-): Fiber<unknown> {
-  const {request, token} = requester.known.resolved(call);
-  const body = JSON.stringify(jsonOf(sharedCodec().rpc(call.rpc).requestType, request));
-  const headers = token === undefined ? {} : {authorization: token};
-  const stream = yield* requester.openHttp({method: 'POST', target: route, headers, body}, receiver);
+export function* exchange(
+  {env, requester}: Sender,
+  request: HttpRequest,
+  receiver: string,
+): Fiber<{readonly status: number; readonly body: string} | undefined> {
+  const stream = yield* requester.openHttp(request, receiver);
   let status: number | undefined;
-  let text = '';
+  let body = '';
   while (stream !== undefined) {
     const next = yield* select(env, {event: stream.receive, late: after(env.clock, SILENCE_US)});
     if (next.kind === 'late' || next.value.kind !== 'message') break;
     const part = next.value.message as {readonly status?: number; readonly body?: string};
     status ??= part.status;
-    text += part.body ?? '';
+    body += part.body ?? '';
   }
   stream?.cancel();
-  if (status === undefined) return undefined;
-  const lines = text.length > BODY_LENGTH_MAX ? [] : text.split('\n').filter(Boolean).map(parsed);
-  return {status, body: lines.length === 1 ? lines[0] : lines};
+  return status === undefined ? undefined : {status, body};
+}
+
+/** Undefined: there was no response. */
+export function* postToGateway(
+  sender: Sender,
+  call: ApiCall,
+  {route, receiver}: {readonly route: string; readonly receiver: string},
+): Fiber<unknown> {
+  const {request, token} = sender.requester.known.resolved(call);
+  const body = JSON.stringify(jsonOf(sharedCodec().rpc(call.rpc).requestType, request));
+  const headers = token === undefined ? {} : {authorization: token};
+  const page = yield* exchange(sender, {method: 'POST', target: route, headers, body}, receiver);
+  if (page === undefined) return undefined;
+  const lines = page.body.length > BODY_LENGTH_MAX ? [] : page.body.split('\n').filter(Boolean).map(parsed);
+  return {status: page.status, body: lines.length === 1 ? lines[0] : lines};
 }

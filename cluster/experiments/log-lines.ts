@@ -13,16 +13,17 @@ export const withoutDrawn = (text: string): string =>
     .replaceAll(/\b(?:\d+\.\d+(?:ms|µs|s)|\d+[µn]s)\b/g, 'DURATION')
     .replaceAll(/\b(?:0x[0-9a-f]+|(?=[a-f]*\d)[0-9a-f]{9,})\b/g, '#')
     .replaceAll(/(?<=[\w\]]):[3-6]\d{4}\b/g, ':PORT')
-    .replaceAll(/\b[a-zA-Z]{16}\.\d+\b/g, 'TOKEN')
+    .replaceAll(/\b[a-zA-Z]{16}\.\d+\b|\beyJ[\w-]+\.[\w-]+\.[\w-]+/g, 'TOKEN')
     .replaceAll(/(?<=\.go):\d+/g, '')
     .replaceAll(/ {2,}/g, ' ')
     .replaceAll(/-{3,}/g, '-')
     .trim()
     .slice(0, LENGTH_MAX);
 
+/** `v2` and `v3` are words. */
 export const withoutNumbers = (text: string): string =>
   withoutDrawn(text)
-    .replaceAll(/\d+(?:\.\d+)*/g, '#')
+    .replaceAll(/(?<!\bv)\d+(?:\.\d+)*/g, '#')
     .replaceAll(/#(?:[ ,]+#)+/g, '#');
 
 export interface LogEntry {

@@ -6,9 +6,10 @@ import type {Nemesis} from '../faults/nemesis.ts';
 import type {Operator} from '../operator/operator.ts';
 import {type CallOf, isApiCall, type PlannedCall} from '../requests/request-schema.ts';
 import {HOUR_US} from '../setup/limits.ts';
+import {nameInStep, type Step} from '../steps/steps.ts';
 import {Commands} from './commands.ts';
 import type {Move, MoveOf} from './experiment-schema.ts';
-import {postToGateway} from './gateway.ts';
+import {exchange, postToGateway} from './gateway.ts';
 import {METRICS_PATH} from './metrics.ts';
 import type {Observations} from './observations.ts';
 import {INTERRUPTED, type Outcome, type Results} from './outcome.ts';
@@ -93,7 +94,7 @@ export class Moves {
   }
 
   private *make(move: Move): Fiber<void> {
-    const {env, nemesis, operator, members} = this.hands;
+    const {env, nemesis, members} = this.hands;
     if (move.do === 'wait') return yield* sleepUs(env.clock, move.us);
     if (move.do === 'heal') return yield* this.heal();
     if (move.do === 'requests') return yield* this.request(move);
@@ -102,14 +103,24 @@ export class Moves {
       return;
     }
     if (move.do === 'step') {
-      const failure = yield* operator.perform(env, move.step);
-      this.outcome[move.name] = JSON.stringify(failure ? {error: masked(describeStepFailure(failure))} : 'done');
+      const error = yield* this.perform(move.step);
+      this.outcome[move.name] = JSON.stringify(error === undefined ? 'done' : {error});
       return;
     }
     const {target} = move.fault;
     this.hasFaults = true;
     const targets = members.names.filter((name) => target.who !== 'named' || target.names.includes(name));
     nemesis.begin({...move.fault, durationUs: HOUR_US}, targets);
+  }
+
+  /** Returns why it has failed. Shrinking can have removed the step that adds its member. */
+  private *perform(step: Step): Fiber<string | undefined> {
+    const {env, operator, members} = this.hands;
+    const member = nameInStep(step);
+    if (member !== undefined && /^m\d+$/.test(member) && !members.everyone.some(({name}) => name === member))
+      return `no step adds ${member}`;
+    const failure = yield* operator.perform(env, step);
+    return failure && masked(describeStepFailure(failure));
   }
 
   *heal(): Fiber<void> {
@@ -170,10 +181,16 @@ export class Moves {
     yield* this.streams.answered(member, PATIENCE_US / 2);
   }
 
-  private *send(call: PlannedCall, member: string, {name, route, server}: MoveOf<'requests'>): Fiber<unknown> {
+  private *send(call: PlannedCall, member: string, move: MoveOf<'requests'>): Fiber<unknown> {
+    const {name, route, server, method, bodyBytes = 0} = move;
     const {env, requester, observations} = this.hands;
     if (route !== undefined && isApiCall(call))
       return (yield* postToGateway(this.hands, call, {route, receiver: member})) ?? this.results.unanswered;
+    if (call.op === 'http' && (method !== undefined || bodyBytes > 0)) {
+      const request = {method: method ?? 'GET', target: call.path, headers: {}, body: 'x'.repeat(bodyBytes)};
+      const page = yield* exchange(this.hands, request, member);
+      return this.results.ofAnswer('', {end: page && {kind: 'http', ...page}});
+    }
     if (call.op === 'http') {
       const end = yield* requester.get(call.path, member);
       if (server !== undefined && call.path === METRICS_PATH && end?.kind === 'http')

@@ -39,8 +39,6 @@ export interface DifferentialPart {
   readonly obstacles: readonly string[];
   /** What its record shows, if it has one. */
   readonly comment?: {readonly text: string; readonly line?: string | undefined} | undefined;
-  /** In the units of costOf(). */
-  readonly work: number;
 }
 
 export interface DifferentialSummary

@@ -1,21 +1,18 @@
 // reports/baseline/differential-words.ts: the sentences about the differential test and its changes of behaviour.
 import {groupBy} from '../../base/group-by.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
-import {counted, grouped, listed} from '../format.ts';
+import {counted, grouped, listed, someOf} from '../format.ts';
 import type {BehaviourChange, DifferentialSummary} from './differential-summary.ts';
 
-const NAMED_MAX = 4;
 const CALLERS: Readonly<Record<string, string>> = {
   nobody: 'callers without a login',
   dave: 'users without rights',
   bob: 'users with some rights',
   alice: 'users with some rights',
   root: 'root',
+  forged: 'callers with an invalid token',
 };
 const PLAIN_USERS = ['dave', 'bob', 'alice'];
-
-export const someOf = (names: readonly string[]): string =>
-  listed(names.length > NAMED_MAX + 1 ? [...names.slice(0, NAMED_MAX), `${names.length - NAMED_MAX} more`] : names);
 
 export const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 

@@ -6,7 +6,7 @@
 import {z} from 'zod';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {LIMITS} from '../../base/limits.ts';
-import {experimentsSchema} from '../../cluster/experiments/experiment-schema.ts';
+import {experimentsSchema, stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
 import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
@@ -153,8 +153,10 @@ export const initialNames = ({cluster: {memberCount}}: Pick<Plan, 'cluster'>): s
   Array.from({length: memberCount}, (_, i) => `m${i + 1}`);
 
 /** Releases that members run in the course of the plan, each once, in order. */
-export function releasesOf(plan: Pick<Plan, 'cluster' | 'steps'>): string[] {
-  const later = plan.steps.flatMap((step) => ('release' in step ? [step.release] : []));
+export function releasesOf(plan: Pick<Plan, 'cluster' | 'steps' | 'experiments'>): string[] {
+  const later = [...plan.steps, ...stepsIn(plan.experiments)].flatMap((step) =>
+    'release' in step ? [step.release] : [],
+  );
   return [...new Set([plan.cluster.release, ...later])];
 }
 

@@ -17,7 +17,16 @@ import {CHANNELS} from './server-start.ts';
 import type {Groups} from './setting-groups.ts';
 import {scriptOfHelp, scriptOfTool, scriptsOfProxy, type Tool} from './tables/commands.ts';
 import {scriptsOfFaults, scriptsOfProcedures, scriptsOfRecoveries, scriptsOfSetting} from './tables/events.ts';
-import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach, scriptsOfGateway} from './tables/requests.ts';
+import {
+  allForms,
+  allPairs,
+  bySubject,
+  scriptsOfCallers,
+  scriptsOfEach,
+  scriptsOfGateway,
+  scriptsOfTokens,
+} from './tables/requests.ts';
+import {scriptsOfRoutes} from './tables/routes.ts';
 import {groupsOfFlags, scriptOfStart, scriptsOfTls} from './tables/starts.ts';
 import {STATES, scriptsOfState} from './tables/states.ts';
 import {scriptsOfVersions} from './tables/versions.ts';
@@ -94,6 +103,8 @@ function requestBatches(path: string): Batch[] {
       plansHolds: true,
       scripts: () => [...forms.values()].flatMap(scriptsOfCallers),
     },
+    {topic: 'callers', title: 'tokens', scripts: scriptsOfTokens},
+    {topic: 'requests', title: 'HTTP routes', compares: 'own', scripts: scriptsOfRoutes},
     {topic: 'requests', title: 'the JSON gateway', scripts: () => scriptsOfGateway(gatewayRoutesOf(path))},
   ];
 }

@@ -70,7 +70,7 @@ function compareBatch(
   stage: Stage,
   batch: Batch,
   search: PartSearch,
-): Omit<DifferentialPart, 'index' | 'titles' | 'beforeCostsCount' | 'lacks' | 'work'> {
+): Omit<DifferentialPart, 'index' | 'titles' | 'beforeCostsCount' | 'lacks'> {
   const {probe, labs} = stage;
   const baseline = must(labs.baseline, 'the differential test has a baseline');
   const rounds = stage.runOnBuild(batch);
@@ -111,18 +111,14 @@ export function runBatch(task: ExperimentsTask, seed: number, isAccepted: (findi
   const stage = stageOf(task);
   const {all, lacks} = stage.batches;
   const {index} = task;
-  const labs = labsOf(task);
-  const search = new PartSearch({...labs, seed, isAccepted, places: new Map()});
-  const workOf = (): number =>
-    [stage.labs, labs].reduce((sum, {build, baseline}) => sum + build.cost + (baseline?.cost ?? 0), 0);
-  const before = workOf();
+  const search = new PartSearch({...labsOf(task), seed, isAccepted, places: new Map()});
   const batch = all[index];
   const nothing = {actionCount: 0, comparedCount: 0, executed: [], changes: [], unexaminedCount: 0, obstacles: []};
   const result = batch === undefined ? nothing : compareBatch(stage, batch, search);
   const titles = all.map(({title}) => title);
   const beforeCostsCount = all.findLastIndex(({topic}) => topic === 'states') + 1;
   return {
-    part: {index, titles, beforeCostsCount, lacks, ...result, work: Math.round(workOf() - before)},
+    part: {index, titles, beforeCostsCount, lacks, ...result},
     search,
   };
 }

@@ -6,7 +6,7 @@ import type {FileCall} from '../../../cluster/experiments/file-calls.ts';
 import {Observations, type Observed, observe} from '../../../cluster/experiments/observations.ts';
 import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
 import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
-import {costOf, costOfStart, type Draft, isEvent} from '../experiments/draft.ts';
+import {type Draft, isEvent} from '../experiments/draft.ts';
 import {inClusters, type Lab} from '../experiments/lab.ts';
 import type {ChangeProbe} from './change-probe.ts';
 import {draftOf, type Script} from './script.ts';
@@ -74,10 +74,6 @@ function runDrafts(
   const {ofMoves, otherwise} = current();
   (made.at(-1)?.outcome === undefined ? (ofMoves.at(-1) ?? otherwise) : otherwise).push(...(probe?.take() ?? []));
   const begun = made.length === 0 ? [undefined] : made;
-  lab.cost += begun.reduce(
-    (sum, _, at) => sum + costOf({...(drafts[at] as Draft), isAlone: false}),
-    costOfStart(drafts[0] as Draft),
-  );
   return begun.map((one, at): ScriptRun => {
     const observed = observations.all[at] ?? new Map();
     for (const [name, text] of Object.entries(one?.outcome ?? one?.results ?? {}))

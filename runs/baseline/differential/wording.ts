@@ -2,7 +2,7 @@
 import {groupBy} from '../../../base/group-by.ts';
 import {HANGS} from '../../../cluster/experiments/outcome.ts';
 import type {BehaviourChange} from '../../../reports/baseline/differential-summary.ts';
-import {listed} from '../../../reports/format.ts';
+import {someOf} from '../../../reports/format.ts';
 import {callsOf} from '../experiments/actions/action.ts';
 import {nameOfSetting} from '../experiments/settings.ts';
 import type {Cause} from './causes.ts';
@@ -10,19 +10,30 @@ import {type Difference, errorIn} from './differences.ts';
 import type {Script} from './script.ts';
 
 const VALUE_LENGTH_MAX = 90;
-const NAMED_MAX = 3;
+const CONTEXT_LENGTH = 25;
 /** The page has so many. */
 const OTHERS_MAX = 20;
+const FIRST_HTTP_ERROR = 400;
 
 const cut = (text: string): string => (text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX)}…` : text);
-const shown = (value: unknown): string => (value === undefined ? 'missing' : cut(JSON.stringify(value)));
-const someOf = (names: readonly string[]): string =>
-  listed(names.length > NAMED_MAX + 1 ? [...names.slice(0, NAMED_MAX), `${names.length - NAMED_MAX} more`] : names);
+const shown = (value: unknown): string => (value === undefined ? 'missing' : JSON.stringify(value));
+
+/** Long texts begin shortly before their first difference, which would otherwise be cut off. */
+function fromDifference(...texts: [string, string]): string[] {
+  const [one, other] = texts;
+  let same = 0;
+  while (same < one.length && one[same] === other[same]) same++;
+  const isLong = Math.max(one.length, other.length) > VALUE_LENGTH_MAX && same > CONTEXT_LENGTH;
+  return texts.map((text) => cut(isLong ? `…${text.slice(same - CONTEXT_LENGTH)}` : text));
+}
 
 /** In the present and in the past. */
 function verbsOf(result: unknown): readonly [string, string] {
   const error = errorIn(result)?.replace(/^etcdserver: /, '');
   if (error !== undefined) return [`fails with "${cut(error)}"`, `failed with "${cut(error)}"`];
+  const status: unknown = Object(result).status;
+  if (typeof status === 'number' && status >= FIRST_HTTP_ERROR)
+    return [`fails with status ${status}`, `failed with status ${status}`];
   if (result === HANGS) return ['gets no response', 'got no response'];
   if (result === 'keeps running') return ['keeps running', 'kept running'];
   if (typeof result === 'string' && /^(exit code|signal) /.test(result))
@@ -35,7 +46,8 @@ function changeOfValue({field: path, build, baseline}: Difference): string {
   const field = path.replace(/^watch -1\b/, 'the response to a request for progress');
   const [[now], [same, before]] = [verbsOf(build), verbsOf(baseline)];
   if (now !== same) return `${field === '' ? '' : `${field} `}now ${now}; before, it ${before}`;
-  return `${field === '' ? 'it' : field} is now ${shown(build)}; before, ${shown(baseline)}`;
+  const [own, other] = fromDifference(shown(build), shown(baseline));
+  return `${field === '' ? 'it' : field} is now ${own}; before, ${other}`;
 }
 
 /** `all`: of one kind. Lines and values of fields are there or not, so a changed one is two differences. */
@@ -72,7 +84,7 @@ function effectOf(all: readonly Difference[]): string {
       return `the times in the log are now ${build}; before, ${baseline}`;
     case 'metric name':
       return build !== undefined && baseline !== undefined
-        ? `the metric ${subject} is now described as ${shown(build)}`
+        ? `the metric ${subject} is now described as ${cut(shown(build))}`
         : `the metric ${subject} is ${build === undefined ? 'gone' : 'new'}`;
     case 'gauge':
       return `the gauge ${subject} is left changed by ${build ?? 0} after the cluster is emptied; before, by ${baseline ?? 0}`;

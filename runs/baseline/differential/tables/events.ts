@@ -10,8 +10,8 @@ import {type Setting, timerUsOf} from '../../experiments/settings.ts';
 import type {Script} from '../script.ts';
 import {chained, isSmall, needsUsers, usualForms} from './requests.ts';
 
-/** They work in a cluster with the past of members, whose learner has no machine. */
-const KEEPS_MEMBERS = ['restart', 'remove', 'update-peer-url'];
+/** They do not work in a cluster with the past of members, whose learner has no machine. */
+const NEEDS_ALL_MEMBERS = ['promote', 'add', 'replace-member', 'downgrade'];
 
 const isProcedure = ({moves}: Action): boolean => moves.some((move) => move.do === 'step');
 
@@ -30,24 +30,30 @@ function faultsAt(site: Site, catalog: Catalog): Action[] {
 export const scriptsOfFaults = (site: Site, catalog: Catalog): Script[] =>
   faultsAt(site, catalog).map((action) => ({site, actions: [action]}));
 
-/** What a procedure has stored shows only after a restart. One member is enough for those that need no others. */
+/**
+ * What a procedure has stored shows only after a restart. One member is enough for those that need no others. It makes them after a
+ * raft snapshot too, because it then reads its past from there and not from the log.
+ */
 export function scriptsOfProcedures(catalog: Catalog): Script[] {
   const onOne = catalog.at(ONE).filter(isProcedure);
   const others = catalog
     .at(THREE)
     .filter((action) => isProcedure(action) && !onOne.some(({name}) => name === action.name));
-  return [...onOne.map((action) => ({site: ONE, action})), ...others.map((action) => ({site: THREE, action}))].map(
-    ({site, action}) => ({
-      site,
-      actions: [
-        {
-          ...action,
-          subjects: [...action.subjects, ...(KEEPS_MEMBERS.includes(action.kind) ? (['members'] as const) : [])],
-        },
-      ],
-      looks: action.kind === 'restart' ? undefined : 'restart',
-    }),
-  );
+  const scriptOf = (site: Site, action: Action): Script => ({
+    site,
+    actions: [
+      {
+        ...action,
+        subjects: [...action.subjects, ...(NEEDS_ALL_MEMBERS.includes(action.kind) ? [] : (['members'] as const))],
+      },
+    ],
+    looks: action.kind === 'restart' ? undefined : 'restart',
+  });
+  return [
+    ...onOne.map((action) => scriptOf(ONE, action)),
+    ...others.map((action) => scriptOf(THREE, action)),
+    ...onOne.map((action) => ({...scriptOf(ONE, action), setup: [RAFT_SNAPSHOT]})),
+  ];
 }
 
 /** A member must recover all that has changed: from its log, from its own snapshot, and from one of the leader. */

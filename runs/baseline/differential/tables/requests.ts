@@ -1,7 +1,9 @@
 // runs/baseline/differential/tables/requests.ts: each form of each request, by each caller, over gRPC and HTTP. All are made from the
 // API's schema, so a new RPC or field needs no entry here.
 import {groupBy} from '../../../../base/group-by.ts';
+import {SECOND_US} from '../../../../base/time-units.ts';
 import type {PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+import {JWT_FLAG} from '../../../../cluster/setup/token-key.ts';
 import {WATCH} from '../../../../scenarios/search/space/calls.ts';
 import {
   type Action,
@@ -11,6 +13,7 @@ import {
   callsOf,
   inHarmlessOrder,
   isRemoval,
+  pause,
   requests,
   varied,
 } from '../../experiments/actions/action.ts';
@@ -144,11 +147,12 @@ export const asCaller = (action: Action, caller: Caller): Action => ({
 /** etcd checks permissions before a request has any effect, so the requests of one caller share a past. */
 export const scriptsOfCallers = (actions: readonly Action[]): Script[] =>
   CALLERS.flatMap((caller) => {
-    // Requests about users are made by root anyway. alice differs from bob only where a request gets through.
+    // Requests about users are made by root anyway. alice differs from bob only where a request gets through, and a token is
+    // checked whatever the fields are.
     const isWanted = (action: Action): boolean =>
       caller === 'root'
         ? !needsUsers(action)
-        : caller !== 'alice' || action.rank === 0 || action.kind.startsWith('Lease/');
+        : (caller !== 'alice' && caller !== 'forged') || action.rank === 0 || action.kind.startsWith('Lease/');
     const own = actions.filter((action) => isSmall(action) && isWanted(action));
     const [withPeers, alone] = [true, false].map((needs) => own.filter(({needsPeers = false}) => needsPeers === needs));
     return [
@@ -168,6 +172,32 @@ export const scriptsOfCallers = (actions: readonly Action[]): Script[] =>
           ],
     );
   });
+
+const TOKEN_SECONDS = 2;
+
+/** The usual requests with a JWT in place of a simple token, and with a token of each kind that has expired. */
+export function scriptsOfTokens(): Script[] {
+  const usual = usualForms().filter(
+    (action) => isSmall(action) && action.usesUpCluster !== true && !needsUsers(action) && action.kind !== 'HTTP',
+  );
+  // etcd looks for expired simple tokens once in a second.
+  const wait = pause((TOKEN_SECONDS + 2) * SECOND_US);
+  const expiry: Action = {name: 'the expiry of the tokens', kind: 'time', subjects: ['users'], moves: [wait], rank: 0};
+  const by = (...callers: Caller[]): Action[] =>
+    chained(
+      callers.flatMap((caller) => usual.map((action) => asCaller(action, caller))),
+      ONE,
+    );
+  const siteWith = (name: string, value: string): Site => ({...ONE, setting: [{of: 'flag', name, value}]});
+  const shortLived = [
+    siteWith('auth-token-ttl', `${TOKEN_SECONDS}`),
+    siteWith('auth-token', JWT_FLAG.replace(/ttl=.*/, `ttl=${TOKEN_SECONDS}s`)),
+  ];
+  return [
+    {site: siteWith('auth-token', JWT_FLAG), actions: by('forged', 'dave', 'alice')},
+    ...shortLived.map((site) => ({site, setup: [expiry], actions: by('alice')})),
+  ];
+}
 
 /** Each route with the usual forms of its RPC: without users, and by each caller. */
 export function scriptsOfGateway(routes: readonly {readonly rpc: string; readonly route: string}[]): Script[] {

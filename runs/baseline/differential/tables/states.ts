@@ -4,7 +4,7 @@ import {reference} from '../../../../cluster/generator/arbitraries.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {type Action, pause, requests, SETTLE} from '../../experiments/actions/action.ts';
 import {ELECTION_US, faultOf, HEAL, RAFT_SNAPSHOT, restartOf} from '../../experiments/actions/events.ts';
-import {LOGIN_OF_ROOT, LOGINS} from '../../experiments/actions/histories.ts';
+import {LIVE_KEYS, LOGIN_OF_ROOT, LOGINS, txnOf} from '../../experiments/actions/histories.ts';
 import {moveOfStep} from '../../experiments/actions/steps.ts';
 import {LEADER, ONE, type Site, THREE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
@@ -43,6 +43,18 @@ const BLOCKED_US = 5_000;
 const LEARNER = 'm4';
 const WITH_SNAPSHOTS = {needsSnapshots: true} as const;
 
+/** More revisions than etcd takes at once for a watcher that is behind, or for a compaction. The usual keys change on both sides of them. */
+const LONG_HISTORY: readonly Move[] = [
+  // The checks take long to order many requests that overlap.
+  ...Array.from({length: 22}, (_, at) =>
+    requests(`fifty puts, part ${at + 1}`, {...call('KV/Put', {key: '0', value: 'v'}), times: 50}),
+  ),
+  requests(
+    'the puts after them',
+    txnOf(LIVE_KEYS.map((key) => ({request_put: {key, value: 'late', ignore_lease: true}}))),
+  ),
+];
+
 export const STATES: readonly State[] = [
   {name: 'a follower', site: THREE},
   {name: 'the leader', site: LEADER},
@@ -51,7 +63,7 @@ export const STATES: readonly State[] = [
     name: 'a learner',
     site: {...THREE, member: LEARNER},
     setup: setup('the start of a learner', [
-      moveOfStep({kind: 'add', member: LEARNER, release: '', learner: true}),
+      {...moveOfStep({kind: 'add', member: LEARNER, release: '', learner: true}), name: `the addition of ${LEARNER}`},
       moveOfStep({kind: 'start', member: LEARNER}),
       pause(ELECTION_US),
     ]),
@@ -72,6 +84,7 @@ export const STATES: readonly State[] = [
     isBlocked: true,
   },
   {name: 'the quota', site: QUOTA},
+  {name: 'a long history', site: ONE, setup: setup('a long history', LONG_HISTORY)},
   alarm('NOSPACE'),
   alarm('CORRUPT'),
   {name: 'a restart', site: ONE, setup: setup('a restart', restartOf('m1')), losesTokens: true},

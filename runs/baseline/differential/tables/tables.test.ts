@@ -7,7 +7,8 @@ import {experimentOf} from '../../experiments/draft.ts';
 import {allActionsOf, draftOf} from '../script.ts';
 import {CHANNELS, startOfServer} from '../server-start.ts';
 import {subcommandsOf} from '../tool-help.ts';
-import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach} from './requests.ts';
+import {allForms, allPairs, bySubject, scriptsOfCallers, scriptsOfEach, scriptsOfTokens} from './requests.ts';
+import {scriptsOfRoutes} from './routes.ts';
 import {groupsOfFlags} from './starts.ts';
 import {STATES, scriptsOfState} from './states.ts';
 
@@ -53,7 +54,12 @@ test('a request that executes the change meets each state with each pair of its 
 });
 
 test('the actions of a script have different names, and a plan can have it', () => {
-  const scripts = [...scriptsOfEach([...allForms(), ...allPairs()]), ...ofCallers];
+  const scripts = [
+    ...scriptsOfEach([...allForms(), ...allPairs()]),
+    ...ofCallers,
+    ...scriptsOfTokens(),
+    ...scriptsOfRoutes(),
+  ];
   for (const script of scripts)
     expect(new Set(allActionsOf(script).map(({name}) => name)).size).toBe(allActionsOf(script).length);
   const stored = JSON.parse(

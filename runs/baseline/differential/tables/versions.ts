@@ -28,7 +28,7 @@ function rollingChange(members: readonly string[], to: OtherBinary | undefined):
   const name = `a rolling change to the ${to ?? 'build'}`;
   const moves = members.flatMap((member) => [
     moveOfStep({kind: 'stop', member}),
-    moveOfStep({kind: 'replace-binary', member, release: to ?? ''}),
+    {...moveOfStep({kind: 'replace-binary', member, release: to ?? ''}), name: `the new binary of ${member}`},
     moveOfStep({kind: 'start', member}),
     HEAL,
     requests(`a put after the restart of ${member}`, call('KV/Put', {key: 'a', value: member})),
@@ -43,7 +43,7 @@ function rollingChange(members: readonly string[], to: OtherBinary | undefined):
 
 const promotion = (release: string): Action =>
   action('the promotion of a learner', [
-    moveOfStep({kind: 'add', member: PROMOTED, release, learner: true}),
+    {...moveOfStep({kind: 'add', member: PROMOTED, release, learner: true}), name: `the addition of ${PROMOTED}`},
     moveOfStep({kind: 'start', member: PROMOTED}),
     moveOfStep({kind: 'promote', member: PROMOTED}),
     HEAL,

@@ -6,8 +6,8 @@ import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/req
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
 export type Subject = 'keys' | 'history' | 'watches' | 'leases' | 'short leases' | 'locks' | 'users' | 'members';
 
-/** `nobody` has not logged in, dave has no rights, bob has a few, and alice may use all usual keys. */
-export const CALLERS = ['nobody', 'dave', 'bob', 'alice', 'root'] as const;
+/** `nobody` has not logged in, dave has no rights, bob has a few, and alice may use all usual keys. No member has issued the last token. */
+export const CALLERS = ['nobody', 'dave', 'bob', 'alice', 'root', 'forged'] as const;
 export type Caller = (typeof CALLERS)[number];
 
 export interface Action {
@@ -73,7 +73,8 @@ export function byCaller(action: Action, caller: Caller): Action {
   const stream = FIRST_CALLER_STREAM + CALLERS.indexOf(caller);
   const own = (call: PlannedCall): PlannedCall =>
     isApiCall(call) ? {...call, as: caller, ...(call.op === 'send' && {stream})} : call;
-  const words = caller === 'nobody' ? 'without a login' : `by ${caller}`;
+  const words =
+    caller === 'nobody' ? 'without a login' : caller === 'forged' ? 'with an invalid token' : `by ${caller}`;
   const sent = varied(action, words, (move) => ({...move, calls: move.calls.map(own)}));
   return {...sent, caller, subjects: [...action.subjects, 'users'], meetsAllKeys: false};
 }
