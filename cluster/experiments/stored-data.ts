@@ -37,7 +37,8 @@ export function storedDataOf(disk: SimDisk, results: Results): [part: string, co
     return [
       ...decoded.map(([name, part]): [string, unknown] => [`the database's ${name}`, part]),
       ...otherBuckets(disk),
-      ['the files', files],
+      // By their names, so that one more does not shift the others.
+      ['the files', Object.fromEntries(files.map((path) => [path, 'present']))],
     ];
   } catch (error) {
     if (!(error instanceof BackendError || error instanceof ProgramPanic)) throw error;

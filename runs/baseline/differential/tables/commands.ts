@@ -10,6 +10,7 @@ import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 import type {Subcommand} from '../tool-help.ts';
 import {asCaller, chained, needsUsers, usualForms} from './requests.ts';
+import {NO_QUORUM, scriptsOfState} from './states.ts';
 
 type Command = MoveOf<'command'>;
 
@@ -131,7 +132,7 @@ export const proxyTo = (name: string, args: readonly string[]): Action =>
 /** Those flags of the proxy that change what it does with requests. */
 const OF_REQUESTS = /namespace|prefix|ordering|logging/;
 
-/** The proxy keeps responses to reads, so those come again after the writes. `flags`: of `grpc-proxy start`. */
+/** The proxy keeps responses to reads, so those come again after the writes. `flags`: of `grpc-proxy start`; none if its code has not changed. */
 export function scriptsOfProxy(flags: Subcommand['flags']): Script[] {
   const through = (action: Action, words = 'through grpc-proxy'): Action =>
     varied(action, words, (move) => ({...move, server: `proxy:${CLIENT_PORT}`}));
@@ -155,6 +156,15 @@ export function scriptsOfProxy(flags: Subcommand['flags']): Script[] {
   const withUsers = (['dave', 'root'] as const).flatMap((caller) =>
     usual.map((action) => through(asCaller(action, caller))),
   );
+  const [blocked] = scriptsOfState(NO_QUORUM, [], new Set()) as [Script];
+  const withoutQuorum: Script = {
+    ...blocked,
+    setup: [
+      proxyTo('a start of grpc-proxy', [MEMBER.replace(ONE.member, blocked.site.member)]),
+      ...(blocked.setup ?? []),
+    ],
+    actions: blocked.actions.map((action) => through(action)),
+  };
   const settings = flags
     .filter(({name}) => OF_REQUESTS.test(name))
     .map(({name, takesValue}) => [
@@ -165,5 +175,6 @@ export function scriptsOfProxy(flags: Subcommand['flags']): Script[] {
     scriptWith([], all),
     scriptWith([], chained(withUsers, ONE)),
     ...settings.map((more) => scriptWith(more, all)),
+    ...(flags.length === 0 ? [] : [withoutQuorum]),
   ];
 }

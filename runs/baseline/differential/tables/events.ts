@@ -1,6 +1,6 @@
 // runs/baseline/differential/tables/events.ts: each fault, snapshot and procedure once, and the usual requests with other settings.
 import {groupBy} from '../../../../base/group-by.ts';
-import {type Action, pause} from '../../experiments/actions/action.ts';
+import {type Action, pause, type Subject} from '../../experiments/actions/action.ts';
 import {bulkChanges} from '../../experiments/actions/bulk-changes.ts';
 import type {Catalog} from '../../experiments/actions/catalog.ts';
 import {RAFT_SNAPSHOT} from '../../experiments/actions/events.ts';
@@ -15,6 +15,8 @@ const NEEDS_ALL_MEMBERS = ['promote', 'add', 'replace-member', 'downgrade'];
 
 const isProcedure = ({moves}: Action): boolean => moves.some((move) => move.do === 'step');
 
+const withPast = (action: Action, ...more: Subject[]): Action => ({...action, subjects: [...action.subjects, ...more]});
+
 /** The usual ones, and the first form of each other kind. */
 function faultsAt(site: Site, catalog: Catalog): Action[] {
   const faults = catalog
@@ -28,11 +30,11 @@ function faultsAt(site: Site, catalog: Catalog): Action[] {
 }
 
 export const scriptsOfFaults = (site: Site, catalog: Catalog): Script[] =>
-  faultsAt(site, catalog).map((action) => ({site, actions: [action]}));
+  faultsAt(site, catalog).map((action) => ({site, actions: [withPast(action, 'watches')]}));
 
 /**
- * What a procedure has stored shows only after a restart. One member is enough for those that need no others. It makes them after a
- * raft snapshot too, because it then reads its past from there and not from the log.
+ * What a procedure has stored shows only after a restart. One member is enough for those that need no others. It makes them again
+ * with users and after a raft snapshot, because it then reads its past from there and not from the log.
  */
 export function scriptsOfProcedures(catalog: Catalog): Script[] {
   const onOne = catalog.at(ONE).filter(isProcedure);
@@ -41,18 +43,13 @@ export function scriptsOfProcedures(catalog: Catalog): Script[] {
     .filter((action) => isProcedure(action) && !onOne.some(({name}) => name === action.name));
   const scriptOf = (site: Site, action: Action): Script => ({
     site,
-    actions: [
-      {
-        ...action,
-        subjects: [...action.subjects, ...(NEEDS_ALL_MEMBERS.includes(action.kind) ? [] : (['members'] as const))],
-      },
-    ],
+    actions: [NEEDS_ALL_MEMBERS.includes(action.kind) ? action : withPast(action, 'members')],
     looks: action.kind === 'restart' ? undefined : 'restart',
   });
   return [
     ...onOne.map((action) => scriptOf(ONE, action)),
     ...others.map((action) => scriptOf(THREE, action)),
-    ...onOne.map((action) => ({...scriptOf(ONE, action), setup: [RAFT_SNAPSHOT]})),
+    ...onOne.map((action) => ({...scriptOf(ONE, withPast(action, 'users')), setup: [RAFT_SNAPSHOT]})),
   ];
 }
 
@@ -83,7 +80,7 @@ export function scriptsOfRecoveries(catalog: Catalog): Script[] {
   });
 }
 
-/** The usual requests, each timer of the setting, and a restart. On three members, a partition and a snapshot too. */
+/** The usual requests, each timer of the setting, and a restart. On three members, a partition, a snapshot and damaged data too. */
 export function scriptsOfSetting(base: Site, setting: Setting, catalog: Catalog): Script[] {
   const site = {...base, setting};
   const forms = usualForms().filter((action) => isSmall(action) && action.usesUpCluster !== true);
@@ -97,12 +94,14 @@ export function scriptsOfSetting(base: Site, setting: Setting, catalog: Catalog)
   const events = ['partition', 'snapshot'].flatMap(
     (kind) => faultsAt(base, catalog).find((one) => one.kind === kind && one.rank === 0) ?? [],
   );
+  // Only a periodic check finds it.
+  const damage = catalog.at(base).filter(({kind}) => kind === 'damage-value' && timerUsOf(setting) > 0);
   const isGroup = setting.length > 1;
   return [
     {site, actions: [...plain, ...timer], looks: base.memberCount === 1 ? 'restart' : undefined},
     ...(isGroup && base.memberCount === 1
       ? [{site, actions: [...chained(forms.filter(needsUsers), site), ...timer]}]
       : []),
-    ...(isGroup && base.memberCount > 1 ? events.map((action) => ({site, actions: [action]})) : []),
+    ...(isGroup && base.memberCount > 1 ? [...events, ...damage].map((action) => ({site, actions: [action]})) : []),
   ];
 }

@@ -18,6 +18,8 @@ export interface State extends Pick<Script, 'site' | 'looks'> {
   readonly losesTokens?: boolean;
   /** Most requests wait until etcd gives up, so they wait together. */
   readonly isBlocked?: boolean;
+  /** To other requests it is like another state. */
+  readonly isOnlyForMembers?: boolean;
 }
 
 const setup = (name: string, moves: readonly Move[], more: Partial<Action> = {}): Action => ({
@@ -39,6 +41,11 @@ const alarm = (kind: string): State => {
 const QUOTA: Site = {...ONE, setting: [{of: 'flag', name: 'quota-backend-bytes', value: '140000'}]};
 /** etcd gives a request five seconds and two election timeouts. */
 const TIMEOUTS: Action = setup('the timeouts', [pause(7_000_000)]);
+/** Other clusters have this check off, so that members can be added at once. With it, they must have been connected for five seconds. */
+const STRICT: Site = {
+  ...THREE,
+  setting: [{of: 'flag', name: 'strict-reconfig-check', value: 'true', timerUs: 3_000_000}],
+};
 const BLOCKED_US = 5_000;
 const LEARNER = 'm4';
 const WITH_SNAPSHOTS = {needsSnapshots: true} as const;
@@ -55,10 +62,25 @@ const LONG_HISTORY: readonly Move[] = [
   ),
 ];
 
+export const NO_QUORUM: State = {
+  name: 'no quorum',
+  site: THREE,
+  setup: setup('the loss of the quorum', [faultOf('kill', 'm1'), faultOf('kill', 'm3'), pause(ELECTION_US)]),
+  // Requests that have waited take effect in any order.
+  looks: 'none',
+  isBlocked: true,
+};
+
 export const STATES: readonly State[] = [
   {name: 'a follower', site: THREE},
   {name: 'the leader', site: LEADER},
   {name: 'five members', site: {...THREE, memberCount: 5}},
+  {
+    name: 'one of five members down',
+    site: {...STRICT, memberCount: 5},
+    setup: setup('a kill of m5', [faultOf('kill', 'm5'), SETTLE]),
+    isOnlyForMembers: true,
+  },
   {
     name: 'a learner',
     site: {...THREE, member: LEARNER},
@@ -69,20 +91,13 @@ export const STATES: readonly State[] = [
     ]),
     losesTokens: true,
   },
-  {name: 'a member down', site: THREE, setup: setup('a kill of m3', [faultOf('kill', 'm3'), SETTLE])},
+  {name: 'a member down', site: STRICT, setup: setup('a kill of m3', [faultOf('kill', 'm3'), SETTLE])},
   {
     name: 'a removed member',
     site: THREE,
     setup: setup('the removal of m3', [moveOfStep({kind: 'remove', member: 'm3'})]),
   },
-  {
-    name: 'no quorum',
-    site: THREE,
-    setup: setup('the loss of the quorum', [faultOf('kill', 'm1'), faultOf('kill', 'm3'), pause(ELECTION_US)]),
-    // Requests that have waited take effect in any order.
-    looks: 'none',
-    isBlocked: true,
-  },
+  NO_QUORUM,
   {name: 'the quota', site: QUOTA},
   {name: 'a long history', site: ONE, setup: setup('a long history', LONG_HISTORY)},
   alarm('NOSPACE'),
@@ -128,11 +143,17 @@ export function scriptsOfState(state: State, reaching: readonly Action[], guarde
   const kinds = new Set(reaching.map(({kind}) => kind));
   const usual = usualForms().filter(({usesUpCluster}) => usesUpCluster !== true);
   const forms = [...usual, ...reaching, ...allPairs().filter(({kind}) => kinds.has(kind))].filter(
-    (action) => action.usesUpCluster !== true && (isSmall(action) || site === QUOTA),
+    (action) =>
+      action.usesUpCluster !== true &&
+      (isSmall(action) || site === QUOTA) &&
+      (state.isOnlyForMembers !== true || action.subjects.includes('members')),
   );
-  const ofCallers = usual.filter((action) => !needsUsers(action) && guarded.has(action.kind));
+  const plain = usual.filter((action) => !needsUsers(action) && forms.includes(action));
+  const ofCallers = plain.filter((action) => guarded.has(action.kind));
   const withUsers = [
     ...ofCallers.flatMap((action) => [asCaller(action, 'dave'), asCaller(action, 'alice')]),
+    // A follower passes some requests on to the leader, with their tokens.
+    ...(site === THREE && own === undefined ? plain.map((action) => asCaller(action, 'root')) : []),
     ...forms.filter(needsUsers),
   ];
   const fit = (action: Action): Action => ({
@@ -154,5 +175,5 @@ export function scriptsOfState(state: State, reaching: readonly Action[], guarde
       actions: fitted(forms.filter((action) => !needsUsers(action))),
     },
     {site, looks, setup: losesTokens === true ? [...before, NEW_LOGINS] : before, actions: fitted(withUsers)},
-  ];
+  ].filter(({actions}) => actions.length > 0);
 }

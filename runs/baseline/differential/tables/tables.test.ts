@@ -47,7 +47,7 @@ test.each(CALLERS)('%s makes each RPC', (caller) => {
 test('a request that executes the change meets each state with each pair of its fields', () => {
   const reaching = allForms().filter(({kind, rank}) => kind === 'KV/Range' && rank === 0);
   const fieldCount = codec.fieldsOf('RangeRequest').size;
-  for (const state of STATES) {
+  for (const state of STATES.filter(({isOnlyForMembers}) => !isOnlyForMembers)) {
     const pairs = scriptsOfState(state, reaching, new Set())[0].actions.filter(({fields}) => fields?.length === 2);
     expect(new Set(pairs.map(({fields}) => fields.join())).size).toBe((fieldCount * (fieldCount - 1)) / 2);
   }
