@@ -12,6 +12,8 @@ const CALLERS: Readonly<Record<string, string>> = {
   root: 'root',
   forged: 'callers with an invalid token',
 };
+/** A longer one follows the effect, because the review cuts its lines. */
+const CONTEXT_LENGTH_MAX = 160;
 const PLAIN_USERS = ['dave', 'bob', 'alice'];
 
 export const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
@@ -34,8 +36,10 @@ export function sharedTexts(changes: readonly BehaviourChange[]): Map<BehaviourC
     for (const [callers, own] of groupBy(bySubject, ([, all]) => callersText(all.map(({caller}) => caller)))) {
       const {effect, context} = same[0] as BehaviourChange;
       const subjects = someOf(own.map(([subject]) => subject).filter(Boolean));
-      const head = [`${subjects}${callers}`, context].filter(Boolean).join(', ');
-      const text = own.length > 1 && effect.startsWith('now ') ? `each ${effect}` : effect;
+      const isLong = context.length > CONTEXT_LENGTH_MAX;
+      const head = [`${subjects}${callers}`, isLong ? '' : context].filter(Boolean).join(', ');
+      const what = own.length > 1 && effect.startsWith('now ') ? `each ${effect}` : effect;
+      const text = isLong ? `${what}; seen ${context}` : what;
       for (const change of own.flatMap(([, all]) => all))
         texts.set(change, capitalized(head === '' ? text : `${head}: ${text}`));
     }
