@@ -7,7 +7,7 @@ import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
-import {bugLabel, counted, grouped, listed} from '../format.ts';
+import {bugLabel, counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
@@ -76,7 +76,7 @@ export function reasonText(report: CampaignReport): string {
     ...remainingCauses(report),
     ...costWarningText(report.cost),
     ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
-    ...(untested.length === 0 ? [] : [`not tested: ${someOf(untested.map(({scenario}) => scenario))}`]),
+    ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
     ...nextStep(report),
   ].join('; ');
@@ -89,7 +89,7 @@ function remainingCauses(report: CampaignReport): string[] {
   const differences = report.causes.filter((one) => isActive(one) && one.isDifference && !one.comparison);
   const changeCount = report.change?.differences.filter(({isAccepted}) => !isAccepted).length ?? 0;
   return [
-    undecided.length > 0 && `${undecided.length} undecided: ${someOf(undecided)}`,
+    undecided.length > 0 && `${undecided.length} undecided: ${fewOf(undecided)}`,
     oldCount > 0 && `${counted(oldCount, 'old cause')} that the baseline has too`,
     differences.length > 0 && `${counted(differences.length, 'difference')} from the model`,
     changeCount > 0 && `${counted(changeCount, 'change')} of behaviour`,
@@ -156,16 +156,13 @@ function shortageText(report: CampaignReport): string {
 
 const NAMES_SHOWN = 5;
 
-const someOf = (names: readonly string[]): string =>
-  listed(
-    names.length > NAMES_SHOWN + 1 ? [...names.slice(0, NAMES_SHOWN), `${names.length - NAMES_SHOWN} more`] : names,
-  );
+const fewOf = (names: readonly string[]): string => someOf(names, NAMES_SHOWN);
 
 const idleScenarios = ({scenarios}: CampaignReport): string[] =>
   scenarios.filter(({runCount}) => runCount === 0).map(({scenario}) => scenario);
 
 const missingText = (missing: readonly number[]): string =>
-  missing.length === 1 ? `shard ${missing[0]} is missing` : `shards ${someOf(missing.map(String))} are missing`;
+  missing.length === 1 ? `shard ${missing[0]} is missing` : `shards ${fewOf(missing.map(String))} are missing`;
 
 /** '45 seconds', '20 minutes'. */
 const timeText = (seconds: number): string =>
@@ -245,7 +242,7 @@ export function shareText(cause: ReportedCause, {scenarios}: CampaignReport): st
       const all = scenarios.find((row) => row.scenario === scenario)?.runCount ?? runCount;
       return `${grouped(runCount)} of ${grouped(all)} in ${scenario}`;
     });
-  return someOf(shares);
+  return fewOf(shares);
 }
 
 /** '1 fault, 18 operations'; empty if that is not known. */
@@ -265,7 +262,7 @@ export function contextParts(report: CampaignReport): string[] {
     date !== undefined && dayText(date),
     shard !== undefined && `shard ${shard}`,
     seconds !== undefined && timeText(seconds),
-    releases.length > 0 && `etcd ${someOf(releases)}`,
+    releases.length > 0 && `etcd ${fewOf(releases)}`,
     baseline !== undefined && `baseline ${nameOfBuild(baseline)}`,
     `etcdsim ${codeVersion}`,
   ].filter((part) => part !== false);
@@ -346,7 +343,7 @@ export function shardRow({trust: {shards}}: CampaignReport): TrustRow | undefine
   const parts = [
     `${count - missing.length} of ${count}`,
     ...(missing.length === 0 ? [] : [missingText(missing)]),
-    ...(repeated.length === 0 ? [] : [`given twice: shard ${someOf(repeated.map(String))}`]),
+    ...(repeated.length === 0 ? [] : [`given twice: shard ${fewOf(repeated.map(String))}`]),
   ];
   return {
     label: 'shards',
@@ -365,7 +362,7 @@ function minimumRow(report: CampaignReport): TrustRow | undefined {
 
 function scenarioRow(report: CampaignReport): TrustRow {
   const idle = idleScenarios(report);
-  if (idle.length > 0) return {label: 'scenarios that did not run', text: someOf(idle), tone: 'bad'};
+  if (idle.length > 0) return {label: 'scenarios that did not run', text: fewOf(idle), tone: 'bad'};
   const label = 'runs for each scenario';
   const counts = report.scenarios.map(({runCount}) => runCount);
   return counts.length === 0
@@ -386,7 +383,7 @@ function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {
 /** One for each reason. */
 function untestedRows({untested = []}: CampaignReport): TrustRow[] {
   return [...groupBy(untested, ({why}) => why)].map(([why, all]) => ({
-    label: `not tested: ${someOf(all.map(({scenario}) => scenario))}`,
+    label: `not tested: ${fewOf(all.map(({scenario}) => scenario))}`,
     text: why,
     tone: 'bad',
   }));

@@ -2,6 +2,7 @@
 // named as its change, so no difference is examined.
 import {must} from '../../base/assert.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {groupsOf} from '../../runs/baseline/cost/groups.ts';
 import {compareCosts} from '../../runs/baseline/cost/part.ts';
 import {runBatch} from '../../runs/baseline/differential/part.ts';
 import {stageOf} from '../../runs/baseline/differential/stage.ts';
@@ -25,7 +26,7 @@ export function firstStageBenches(path: string): Figure[] {
     const changes = stage.batches.all.flatMap((_, index) => runBatch({...task, index}, 1, () => false).part.changes);
     if (changes.length > 0) throw new Error(`a binary differs from itself: ${changes[0]?.effect}`);
     const middle = cpuSeconds();
-    for (let index = 0; index < compareCosts({...task, index}, 1).partCount - 1; ) index++;
+    for (const index of groupsOf(task).keys()) compareCosts({...task, index}, 1);
     const common = {unit: 'CPU s', better: 'lower'} as const;
     return [
       {...common, name: `the differential test, on ${name}`, value: middle - start, goal},
