@@ -94,7 +94,7 @@ export function scriptsOfSetting(base: Site, setting: Setting, catalog: Catalog)
   const events = ['partition', 'snapshot'].flatMap(
     (kind) => faultsAt(base, catalog).find((one) => one.kind === kind && one.rank === 0) ?? [],
   );
-  // Only a periodic check finds it.
+  // Only the periodic check for corruption finds a damaged value.
   const damage = catalog.at(base).filter(({kind}) => kind === 'damage-value' && timerUsOf(setting) > 0);
   const isGroup = setting.length > 1;
   return [

@@ -1,11 +1,12 @@
-// runs/baseline/differential/tables/routes.ts: each HTTP route of both ports with each method, and with bodies that it cannot use.
+// runs/baseline/differential/tables/routes.ts: HTTP routes of both ports with each method, and with bodies that they cannot use.
+// The binary does not list these routes, so a new one must be added here.
 import {CLIENT_PORT, PEER_PORT} from '../../../../cluster/members/member-program.ts';
 import {grouped} from '../../../../reports/format.ts';
 import {type Action, requests} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 
-/** etcd: newPeerHandler, and Transport.Handler in rafthttp. The path for probes answers with the time. */
+/** etcd: newPeerHandler, and Transport.Handler in rafthttp. /raft/probing is left out, because it answers with the time. */
 const OF_PEERS = [
   '/members',
   '/members/promote/1',
@@ -21,7 +22,7 @@ const OF_PEERS = [
   '/raft/stream/msgapp/1',
   '/unknown',
 ];
-/** Their GETs are among the forms of requests. */
+/** One of each kind of handler. The gateway's routes get their valid requests from scriptsOfGateway(). */
 const OF_CLIENTS = ['/health', '/livez', '/readyz', '/version', '/debug/vars', '/v2/keys/a', '/v3/kv/put', '/v3/watch'];
 
 const METHODS = [undefined, 'POST', 'PUT', 'DELETE', 'OPTIONS'] as const;

@@ -18,7 +18,7 @@ export interface State extends Pick<Script, 'site' | 'looks'> {
   readonly losesTokens?: boolean;
   /** Most requests wait until etcd gives up, so they wait together. */
   readonly isBlocked?: boolean;
-  /** To other requests it is like another state. */
+  /** It gets only the requests about members, because others cannot tell it from a smaller cluster. */
   readonly isOnlyForMembers?: boolean;
 }
 
@@ -41,7 +41,10 @@ const alarm = (kind: string): State => {
 const QUOTA: Site = {...ONE, setting: [{of: 'flag', name: 'quota-backend-bytes', value: '140000'}]};
 /** etcd gives a request five seconds and two election timeouts. */
 const TIMEOUTS: Action = setup('the timeouts', [pause(7_000_000)]);
-/** Other clusters have this check off, so that members can be added at once. With it, they must have been connected for five seconds. */
+/**
+ * Other clusters have this check off, so that members can be added at once. With it, they must have been connected for five seconds,
+ * and a cluster waits twice the `timerUs` of its settings before the first request.
+ */
 const STRICT: Site = {
   ...THREE,
   setting: [{of: 'flag', name: 'strict-reconfig-check', value: 'true', timerUs: 3_000_000}],

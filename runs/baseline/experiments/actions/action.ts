@@ -6,7 +6,7 @@ import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/req
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
 export type Subject = 'keys' | 'history' | 'watches' | 'leases' | 'short leases' | 'locks' | 'users' | 'members';
 
-/** `nobody` has not logged in, dave has no rights, bob has a few, and alice may use all usual keys. No member has issued the last token. */
+/** `nobody` has not logged in, dave has no rights, bob has a few, and alice may use all usual keys. `forged` has an invalid token. */
 export const CALLERS = ['nobody', 'dave', 'bob', 'alice', 'root', 'forged'] as const;
 export type Caller = (typeof CALLERS)[number];
 
