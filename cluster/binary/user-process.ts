@@ -95,6 +95,7 @@ export class UserProcess {
         ...program.variables,
       },
       files: installFiles(machine, program),
+      isOfUser: true,
       guardsSelects: true,
       beforeRun,
       dialled,

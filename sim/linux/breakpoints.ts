@@ -115,6 +115,7 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
   }
 
   private begin(thread: Thread, site: Site, action: TrapAction): 'passed' | Fiber<void> {
+    this.process.debugger?.beforeFault(thread);
     this.followTraps();
     const {name} = site.function;
     const {stallPointOf} = HOST.runtime;

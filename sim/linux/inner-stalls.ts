@@ -133,6 +133,7 @@ export class InnerStalls {
       return undefined;
     }
     const length = trap.reached(name, () => framesOf(spec.path, thread.stack()));
+    this.process.debugger?.beforeFault(thread);
     this.rest(site, trap.restsUntilUs(name));
     return this.begin(thread, regs, () => this.hold(name, length), preemption);
   }

@@ -46,7 +46,7 @@ const SHELL = `echo >&${HANDSHAKE_FD}; read go <&${HANDSHAKE_FD} && exec "$0" ${
 type Auxiliary = Map<number, number>;
 
 /** Throws CannotSupervise. */
-export function launch(spec: LaunchSpec): Tracee {
+export function launch(spec: LaunchSpec, traceeOf = (pid: number): Tracee => new Tracee(pid)): Tracee {
   const AF_UNIX = 1;
   const STREAM_CLOEXEC = 0x80001;
   const pair = scratch();
@@ -56,7 +56,7 @@ export function launch(spec: LaunchSpec): Tracee {
   try {
     try {
       const descriptors = new Map([[HANDSHAKE_FD, theirs]]).set(SHARED_FD, spec.sharedFd);
-      tracee = new Tracee(spawnProcess(['/bin/sh', '-c', SHELL, spec.path], descriptors));
+      tracee = traceeOf(spawnProcess(['/bin/sh', '-c', SHELL, spec.path], descriptors));
     } finally {
       sys(NR.close, theirs);
     }
@@ -132,6 +132,7 @@ export function change(tracee: Tracee, {calls = [], memory = [], page, patches =
   for (const {address, length, content} of memory) mapMemory(tracee, address, length, content);
   if (page !== undefined) mapCode(tracee, page);
   for (const {address, bytes} of patches) tracee.writeCode(address, bytes);
+  tracee.patches.push(...patches);
 }
 
 function mapCode(tracee: Tracee, {address, bytes}: Code): void {

@@ -19,6 +19,9 @@ export const POINTER_NUMBERS_BYTES = 2 ** 29;
 export const STACK = 0x6f00_0000_0000;
 export const STACK_BYTES = 8 << 20;
 
+/** Only a debugger finds something here: the time of the world in seconds, as a float64. */
+export const VIRTUAL_TIME = 0x7000_0000_0000;
+
 /** The only real descriptor that a process uses: that of the memory that it shares with the supervisor. */
 export const SHARED_FD = 9;
 

@@ -22,6 +22,7 @@ import {LOCK_CALLS} from './calls-locks.ts';
 import {PATH_CALLS} from './calls-paths.ts';
 import {PROCESS_CALLS} from './calls-process.ts';
 import {SOCKET_CALLS} from './calls-sockets.ts';
+import {debuggerOf} from './debugger/attach.ts';
 import {Descriptor, Output} from './descriptor.ts';
 import {ElfFile} from './elf-file.ts';
 import {isFailedCall} from './file-errors.ts';
@@ -51,6 +52,7 @@ import {
   type ExitStatus,
   type LinuxSpec,
   type OtherThread,
+  type ProcessDebugger,
   type Supervision,
   type ThreadTraps,
   VIRTUAL_PID,
@@ -157,6 +159,7 @@ class SupervisedProcess implements Supervision {
   umask = USUAL_UMASK;
   breakpoints: Breakpoints | undefined;
   readonly selectGuard: ThreadTraps | undefined;
+  readonly debugger: ProcessDebugger | undefined;
   readonly prepared: PreparedCalls | undefined;
   readonly mailbox: Mailbox | undefined;
   private readonly process: Process;
@@ -168,6 +171,7 @@ class SupervisedProcess implements Supervision {
   private cpuSeconds = 0;
   /** It has printed that the kernel refused it something, and this limit is set. */
   private suspectedLimit: HostLimit | undefined;
+  private status: ExitStatus | undefined;
   private hasLoadedFunctions = false;
   private isReleased = false;
 
@@ -194,11 +198,13 @@ class SupervisedProcess implements Supervision {
       return failpoint !== undefined && env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
     });
     this.descriptors = [new Descriptor(), output, output];
+    this.debugger = debuggerOf(this);
     this.leaveCore = spec.keepsAllCores === true ? () => undefined : shareCore();
     try {
       if (needsJitter) this.clock.addJitter(this.randomBytes(8));
       const variables = goEnvironment(spec, machine);
-      this.tracee = launch({...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd});
+      const launched = {...spec, variables, random: this.randomBytes(16), sharedFd: this.memory.fd};
+      this.tracee = launch(launched, this.debugger?.traceeOf);
     } catch (error) {
       this.memory.close();
       this.leaveCore();
@@ -247,6 +253,7 @@ class SupervisedProcess implements Supervision {
       if (this.process.isPaused) yield* sleepUs(env.clock, 1);
       spec.beforeRun?.();
       if (this.isReleased) return;
+      this.debugger?.beforeRun(thread);
       const isArmed = traps.armed.length > 0;
       if (isArmed || traps.stalls.length > 0) this.loadBreakpoints();
       this.breakpoints?.followTraps();
@@ -350,6 +357,7 @@ class SupervisedProcess implements Supervision {
   end(status: ExitStatus): void {
     const isClean = 'code' in status ? status.code === 0 : status.signal === SIG.TERM;
     if (!isClean && this.suspectedLimit !== undefined) throw this.suspectedLimit;
+    this.status = status;
     this.spec.exited?.(status);
     if (isClean) this.process.finish({how: 'stop'});
     else this.process.panic('main', new ProgramExited(status));
@@ -365,6 +373,7 @@ class SupervisedProcess implements Supervision {
   release(): void {
     if (this.isReleased) return;
     this.isReleased = true;
+    this.debugger?.beforeEnd(this.process.ended, this.status);
     this.breakpoints?.release();
     this.machine.meter.heap = undefined;
     this.tracee.kill();

@@ -19,6 +19,7 @@ export interface Processor {
   readonly registers: Registers;
   readonly code: MachineCode;
   readonly runtime: RuntimeCode;
+  readonly debugging: Debugging;
 }
 
 export interface Abi {
@@ -39,6 +40,8 @@ export interface StoppedProcess {
   setRegs(tid: number, values: Int32Array, set?: number): void;
   peek(address: number, length: number): Buffer;
   poke(address: number, bytes: Uint8Array): void;
+  peekUser(tid: number, offset: number): number;
+  pokeUser(tid: number, offset: number, value: number): void;
 }
 
 /** The counter that a thread can read without a system call. */
@@ -76,6 +79,40 @@ export interface Registers {
   pushPreemption(tracee: StoppedProcess, regs: Int32Array, target: number): void;
   /** For a thread that has got this signal. True: it tried to read the counter, and now has done so. */
   emulateCounter(tracee: StoppedProcess, tid: number, signal: number, counter: Counter): boolean;
+}
+
+export interface ShownRegister {
+  /** As Delve knows it. */
+  readonly name: string;
+  /** NT_PRSTATUS or NT_PRFPREG. */
+  readonly set: 'general' | 'float';
+  readonly offset: number;
+  readonly bytes: number;
+}
+
+export interface Watchpoint {
+  readonly address: number;
+  readonly bytes: number;
+  readonly access: 'write' | 'any';
+}
+
+/** A thread gets SIGTRAP after an instruction that has touched one. */
+export interface Watchpoints {
+  readonly countMax: number;
+  /** Replaces those of the thread. Throws HostCallError. */
+  set(tracee: StoppedProcess, tid: number, all: readonly Watchpoint[]): void;
+  /** The index of the one that has caused the present trap. */
+  takeHit(tracee: StoppedProcess, tid: number): number | undefined;
+}
+
+export interface Debugging {
+  readonly registers: readonly ShownRegister[];
+  /** The size of the set NT_PRFPREG. */
+  readonly floatBytes: number;
+  /** Removes what a single step over this short instruction has left in the process. */
+  afterStep?(tracee: StoppedProcess, tid: number, instruction: Buffer): void;
+  /** Absent: a debugger can set none. */
+  readonly watchpoints?: Watchpoints;
 }
 
 export interface Instruction {

@@ -5,6 +5,7 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import type {Connection} from '../../base/env/network.ts';
 import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
+import type {ProcessEnd} from '../process.ts';
 import type {CodeObserver} from './coverage.ts';
 import type {Descriptor} from './descriptor.ts';
 import type {FileLocks} from './file-locks.ts';
@@ -59,6 +60,8 @@ export interface LinuxSpec {
   functions?(): FunctionSpec | undefined;
   /** Present: it learns which of those functions run. */
   readonly coverage?: CodeObserver | undefined;
+  /** It is the program that the user tests, and no server or tool. */
+  readonly isOfUser?: boolean;
   /** A goroutine that loops around a `select` is preempted. That needs the table of functions, which takes time. */
   readonly guardsSelects?: boolean;
   /**
@@ -106,6 +109,8 @@ export interface LinuxSpec {
 export interface OtherThread {
   readonly tid: number;
   readonly id: number;
+  /** See Thread. */
+  readonly site: number | undefined;
   wake(isEvent?: boolean, result?: number): void;
 }
 
@@ -120,6 +125,16 @@ export interface ThreadTraps {
 export interface CallLog {
   /** The thread has stopped. This executes the calls that it has answered by itself. */
   catchUp(thread: OtherThread): void;
+}
+
+/** It may block in each of these calls, and changes nothing that the run depends on. */
+export interface ProcessDebugger {
+  readonly traceeOf: (pid: number) => Tracee;
+  beforeRun(thread: OtherThread): void;
+  /** A fault is about to act where the thread stands. */
+  beforeFault(thread: OtherThread): void;
+  /** `end` is undefined at the end of the run, and `status` unless the process ends on its own. */
+  beforeEnd(end: ProcessEnd | undefined, status: ExitStatus | undefined): void;
 }
 
 export interface Supervision extends SocketPlace {
@@ -145,6 +160,7 @@ export interface Supervision extends SocketPlace {
   /** Undefined: none has been needed yet, or the functions of the program are not known. */
   readonly breakpoints: ThreadTraps | undefined;
   readonly selectGuard: ThreadTraps | undefined;
+  readonly debugger: ProcessDebugger | undefined;
   /** Undefined: each call stops. */
   readonly prepared: CallLog | undefined;
   /** Undefined: all calls are in the registers. */

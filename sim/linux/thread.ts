@@ -39,9 +39,9 @@ export class Thread implements Wait {
   readonly args: Arguments = [0, 0, 0, 0, 0, 0];
   /** False: it has not begun, or is stopped at a breakpoint. */
   isInCall = false;
-  private readonly regs = new Int32Array(REG.ints);
   /** If it has posted its call to the mailbox: the address at which it continues after that call. */
-  private site: number | undefined;
+  site: number | undefined;
+  private readonly regs = new Int32Array(REG.ints);
   private reply: Reply | undefined;
   private task: Task | undefined;
   private deadlineUs = Number.POSITIVE_INFINITY;

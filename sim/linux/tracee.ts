@@ -5,9 +5,13 @@ import {readFileSync} from 'node:fs';
 import {get64, PAGE_BYTES, SIG, setWord} from './abi.ts';
 import {HostCallError, mapNative, type NativeMemory, scratch, sys} from './native.ts';
 import {HOST, NR} from './processors.ts';
+import type {Code} from './program.ts';
 
 // biome-ignore format: a table
-const REQUEST = {PEEKTEXT: 1, POKETEXT: 4, CONT: 7, SINGLESTEP: 9, SYSCALL: 24, GETEVENTMSG: 0x4201, GETREGSET: 0x4204, SETREGSET: 0x4205, SEIZE: 0x4206};
+const REQUEST = {
+  PEEKTEXT: 1, PEEKUSER: 3, POKETEXT: 4, POKEUSER: 6, CONT: 7, SINGLESTEP: 9, SYSCALL: 24,
+  GETEVENTMSG: 0x4201, GETREGSET: 0x4204, SETREGSET: 0x4205, SEIZE: 0x4206,
+};
 /** TRACECLONE, TRACEEXEC, TRACESECCOMP and EXITKILL. With the last one, the kernel ends the process if the supervisor dies. */
 const OPTIONS = 0x8 | 0x10 | 0x80 | 0x100000;
 /** __WALL and __WNOTHREAD: threads too, but nothing that another thread of Node has started. */
@@ -79,6 +83,8 @@ export class Tracee {
   /** Also the id of its first thread, and of its process group. */
   readonly pid: number;
   copies: MemoryCopies | undefined;
+  /** Where the supervisor has replaced instructions of the program. */
+  readonly patches: Code[] = [];
   private readonly buffers = sharedBuffers();
   /** It begins with the bytes that were read last. */
   private peeked = this.buffers.transfer;
@@ -104,11 +110,16 @@ export class Tracee {
   /** Executes one instruction, which is no system call. False: it has caused a segmentation fault. */
   step(tid: number): boolean {
     for (;;) {
-      sys(NR.ptrace, REQUEST.SINGLESTEP, tid);
-      const signal = stopSignal(this.wait(tid));
+      const signal = stopSignal(this.runInstruction(tid, 0));
       // The supervisor has asked for SIGXCPU. An instruction that faults is not executed, and faults again later.
       if (signal !== SIG.XCPU) return signal !== SIG.SEGV;
     }
+  }
+
+  /** Like run(), but the thread stops with SIGTRAP after one instruction. */
+  protected runInstruction(tid: number, signal: number): number {
+    sys(NR.ptrace, REQUEST.SINGLESTEP, tid, 0, signal);
+    return this.wait(tid);
   }
 
   runToEndOfCall(): void {
@@ -171,6 +182,22 @@ export class Tracee {
   setRegs(tid: number, values: Int32Array, set: number = NT_PRSTATUS): void {
     this.buffers.regs.set(values);
     this.moveRegs(REQUEST.SETREGSET, tid, set, values.length);
+  }
+
+  /** A copy of any set of registers. */
+  getSet(tid: number, set: number, length: number): Buffer {
+    this.moveRegs(REQUEST.GETREGSET, tid, set, length / 4);
+    return Buffer.from(this.buffers.control.bytes.subarray(AT.regs, AT.regs + length));
+  }
+
+  peekUser(tid: number, offset: number): number {
+    const {control} = this.buffers;
+    sys(NR.ptrace, REQUEST.PEEKUSER, tid, offset, control.address + AT.word);
+    return get64(control.bytes, AT.word);
+  }
+
+  pokeUser(tid: number, offset: number, value: number): void {
+    sys(NR.ptrace, REQUEST.POKEUSER, tid, offset, value);
   }
 
   private moveRegs(request: number, tid: number, set: number, count: number): void {

@@ -43,7 +43,9 @@ export function* trapsAtCall(thread: Thread, call: number, when: 'before' | 'aft
   );
   const name = moment ?? `syscall.${nameOfCall(call)}`;
   const action = machine.traps.reached(traps, name, () => framesOf(spec.path, thread.stack()));
-  if (action !== undefined) yield* act(thread, name, action);
+  if (action === undefined) return;
+  thread.process.debugger?.beforeFault(thread);
+  yield* act(thread, name, action);
 }
 
 /** A thread that makes these has no goroutine to stall. */

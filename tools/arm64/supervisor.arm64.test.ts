@@ -27,6 +27,11 @@ const runs = {
   ...Object.fromEntries(DEPTHS.map((count) => [count, {...races, trap: {at: 'main.descend', count, action: STALL}}])),
   atAtomic: {...races, stall: {at: 'main.count#1', us: 100_000}},
   atLine: {...races, stall: {at: 'main.go:18', us: 100_000}},
+  debugged: {
+    ...races,
+    stall: {at: 'main.go:18', us: 100_000},
+    looks: {at: '^main\\.descend$|^runtime\\.futex$', steps: 3},
+  },
   choices: {path: 'programs/choices'},
   twin: {path: 'programs/twin'},
   otherSeed: {path: 'programs/choices', seed: 2},
@@ -90,6 +95,12 @@ describe.runIf(parts !== undefined && go !== undefined)('on arm64', () => {
 
   test.each(DEPTHS)('that also holds close to the end of its stack, after %i calls', (count) => {
     expect(current.results[count].output).toBe('collected\ndescended 102\ncounted [a1 b2 n1] 3\n');
+  });
+
+  test('the breakpoints and steps of a debugger change nothing', () => {
+    const {seen, ...debugged} = current.results.debugged;
+    expect(debugged).toEqual(current.results.atLine);
+    expect(Object.keys(seen.entries).sort()).toEqual(['main.descend', 'runtime.futex']);
   });
 
   test('its allocations are counted', () => expect(current.results.metered.allocators).toContain('main.count'));

@@ -4,6 +4,7 @@ import {ABI} from './abi.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
 import {BREAKPOINT, jump, SYSTEM_CALL} from './encode.ts';
 import {FEATURES, hideHost, NO_POINTER_AUTHENTICATION, whyNotExecutable} from './features.ts';
+import {DEBUGGING} from './debugging.ts';
 import {decode} from './instructions.ts';
 import {LAYOUT} from './layout.ts';
 import {differsOnlyInReferences} from './references.ts';
@@ -42,4 +43,5 @@ export const ARM64: Processor = {
     steady: STEADY_CODE,
     selectGuard,
   },
+  debugging: DEBUGGING,
 };

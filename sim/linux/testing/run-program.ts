@@ -5,10 +5,12 @@ import type {GoFrame, TrapAction} from '../../function-traps.ts';
 import type {Machine} from '../../machine.ts';
 import {World} from '../../world.ts';
 import {Coverage} from '../coverage.ts';
+import {withDebugger} from '../debugger/attach.ts';
 import {blocksOf} from '../go-blocks.ts';
 import {tableOf} from '../go-table.ts';
 import {startLinuxProcess} from '../linux-process.ts';
 import type {FunctionSpec, LinuxSpec} from '../supervision.ts';
+import {type Looks, looking, type Seen} from './looking.ts';
 
 export interface ProgramRun
   extends Pick<LinuxSpec, 'path' | 'isFullMachine' | 'guardsSelects' | 'savesWakeUps' | 'isMetered'> {
@@ -23,6 +25,8 @@ export interface ProgramRun
   readonly stall?: {readonly at: string; readonly us: number};
   /** Measures which functions of the package main run. The executions of each block of these functions are counted. */
   readonly counted?: readonly string[];
+  /** What a debugger does meanwhile. */
+  readonly looks?: Looks | undefined;
 }
 
 export interface ProgramResult {
@@ -40,6 +44,7 @@ export interface ProgramResult {
   allocators?: string[];
   /** By `function@block`, from 1. */
   calls?: Record<string, number>;
+  seen?: Seen;
 }
 
 const RUN_US_MAX = 600_000_000;
@@ -89,7 +94,11 @@ function allocatorsOf({meter}: Machine): string[] {
 
 /** `prepare`: for what is no plain data. */
 export function runProgram(run: ProgramRun, prepare?: (world: World, machine: Machine) => void): ProgramResult {
-  const {seed = 1, schedule, argv = ['program'], path} = run;
+  const {seed = 1, schedule, argv = ['program'], path, looks} = run;
+  if (looks !== undefined) {
+    const seen = {entries: {}, stepCount: 0};
+    return {...withDebugger(looking(path, looks, seen), () => runProgram({...run, looks: undefined}, prepare)), seen};
+  }
   const world = new World({seed, ...(schedule && {schedule})});
   const machine = world.addMachine('host');
   machine.disk.setPermissions('/tmp', 0o777);

@@ -5,6 +5,7 @@ import {callDetours} from './call-detours.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
 import {hideCounter} from './counter.ts';
 import {stallPointOf} from './goroutine-stall.ts';
+import {DEBUGGING} from './debugging.ts';
 import {decode} from './instructions.ts';
 import {jump} from './jumps.ts';
 import {LAYOUT} from './layout.ts';
@@ -43,4 +44,5 @@ export const X86_64: Processor = {
     callDetours,
     stallPointOf,
   },
+  debugging: DEBUGGING,
 };
