@@ -1,7 +1,7 @@
 // bin/checkout.js: loads a program of a checkout. Node would search the disk for each of thousands of imports, and read package.json for it: a third
 // of the start of each thread. An installed package is bundled, and does not have this file.
 import module from 'node:module';
-import {pathToFileURL} from 'node:url';
+import {fileURLToPath, pathToFileURL} from 'node:url';
 import {isMainThread} from 'node:worker_threads';
 import {BUNDLE, bundledPrograms} from './checkout-bundle.js';
 import {loadBundle} from './load-bundle.js';
@@ -48,5 +48,5 @@ function useBundleFor(url) {
   });
 }
 
-// As the program of a thread (base/host/pool.ts).
-if (!isMainThread) await load(process.argv[2]);
+// As the program of a thread or of a process (starterOf() in base/host/pool.ts).
+if (!isMainThread || process.argv[1] === fileURLToPath(import.meta.url)) await load(process.argv[2]);

@@ -71,7 +71,7 @@ const ON_BINARY = [
 
 /** They list, convert or explain. `demo` ends with `run`, and the verdict of a `worker` is that of its campaign. */
 const WITHOUT_VERDICT =
-  /^(demo|init|new|worker|scenarios|explain|bug-report|logs|report|data-dir|diagnose|completion|known-bugs( show| cause| accept)?$)/;
+  /^(demo|init|new|worker|scenarios|explain|bug-report|logs|debug|report|data-dir|diagnose|completion|known-bugs( show| cause| accept)?$)/;
 
 test('every command that gives a verdict has a row', () => {
   const names = makeProgram().commands.flatMap((one) => [

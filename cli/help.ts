@@ -54,6 +54,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefin
   'Understand a run:': {
     explain: 'find the root cause of a failed run, and shrink it',
     replay: 'repeat a recorded run exactly',
+    debug: 'open a recorded run of a binary in Delve',
     'bug-report': 'write a failure as a report for etcd',
     logs: 'print the logs of the members',
     report: undefined,

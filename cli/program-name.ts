@@ -15,6 +15,7 @@ const COMMANDS = [
   'scenarios',
   'replay',
   'logs',
+  'debug',
   'check',
   'report',
   'compare',

@@ -77,6 +77,7 @@ export function makeProgram(): Command {
   addServe(program, exits);
   addScenarios(program);
   addReplay(program);
+  addDebug(program);
   addExplain(program);
   addBugReport(program);
   addLogs(program);
@@ -98,6 +99,9 @@ export function makeProgram(): Command {
   return program;
 }
 
+/** The commands that can execute the binaries of a record. */
+const OF_BINARIES = ['replay', 'debug', 'explain', 'bug-report', 'logs', 'report', 'check', 'cause', 'accept'];
+
 /** A record is data: etcdsim executes a program or a case of it only if the user has named that file, now or before. */
 function addFilesOfRecords(program: Command): void {
   for (const command of program.commands.flatMap((one) => [one, ...one.commands])) {
@@ -110,7 +114,7 @@ function addFilesOfRecords(program: Command): void {
           if (file !== undefined) await (await import('../library/file/load-case.ts')).loadCases(file);
         });
     }
-    if (!['replay', 'explain', 'bug-report', 'logs', 'report', 'check', 'cause', 'accept'].includes(name)) continue;
+    if (!OF_BINARIES.includes(name)) continue;
     const option = binaryOption('a binary or Go program of the record, which may then be executed');
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
@@ -193,6 +197,20 @@ function addReplay(program: Command): void {
     )
     .action(
       exits(async (path: string, given) => (await import('./records/replay-command.ts')).replayCommand(path, given)),
+    );
+}
+
+function addDebug(program: Command): void {
+  program
+    .command('debug')
+    .description('replay a run of a binary or a Go program, and open Delve in it; arguments after -- go to Delve')
+    .usage('[options] <run.json> [-- <arguments for dlv>]')
+    .addArgument(recordArgument())
+    .option('--member <name>', 'stop in this member or program, as in m2 (default: that of the finding)')
+    .option('--at <time>', 'stop at this time of the run, as in 12.5s (default: at the panic, the hold or the request)')
+    .addHelpText('after', '\nExample: etcdsim debug etcdsim-out/swarm-7/small.json --member m2 --at 12.5s')
+    .action(
+      exits(async (path: string, given) => (await import('./records/debug-command.ts')).debugCommand(path, given)),
     );
 }
 

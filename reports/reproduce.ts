@@ -110,6 +110,9 @@ export function replayLine({program, record}: CommandPlace): string {
   return `${program} replay ${shellWord(record)}`;
 }
 
+/** The command that opens the record of a run of binaries in Delve. */
+export const debugLine = ({program, record}: CommandPlace): string => `${program} debug ${shellWord(record)}`;
+
 /** The command that lets real clients read the members at a moment of the run, without that moment. */
 export const serveLine = ({program, record}: CommandPlace): string => `${program} serve ${shellWord(record)} --at`;
 

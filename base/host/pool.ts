@@ -28,6 +28,10 @@ export interface PoolOptions<Input> {
 export const workerNamed = (name: string, moduleUrl: string): URL =>
   new URL(`./${name}.${moduleUrl.endsWith('.ts') ? 'ts' : 'js'}`, moduleUrl);
 
+/** The file that Node starts for such a program, whose URL must be its first argument. */
+export const starterOf = (program: URL): URL =>
+  program.pathname.endsWith('.ts') ? new URL('../../bin/checkout.js', import.meta.url) : program;
+
 /** An input has no output. If its thread crashed, `cause` is the reason. */
 export class NoAnswer extends Error {
   readonly why: 'crashed' | 'abandoned' | 'not-started';
@@ -193,8 +197,7 @@ const startThread: StartWorker = (program, {heapMbMax, eventSecondsMax}, answere
     crashed(error);
     void thread.terminate();
   }, eventSecondsMax);
-  const isCheckout = program.pathname.endsWith('.ts');
-  const thread = new Worker(isCheckout ? new URL('../../bin/checkout.js', import.meta.url) : program, {
+  const thread = new Worker(starterOf(program), {
     argv: [program.href],
     workerData: events.shared,
     resourceLimits: {maxOldGenerationSizeMb: heapMbMax},

@@ -87,6 +87,12 @@ export function findGo(environment: Environment = process.env): string | undefin
   return found({what: 'Go', paths, remedy: 'install it, so that `go` is on the PATH'}, environment);
 }
 
+/** Delve's program. */
+export function findDelve(environment: Environment = process.env): string | undefined {
+  const folder = environment['ETCDSIM_DELVE'] ?? join(homedir(), '.cache/etcdsim-delve');
+  return found({what: 'Delve', paths: [join(folder, 'bin/dlv')], remedy: 'run .ci/install-delve'}, environment);
+}
+
 /** The folder with the programs of a PostgreSQL server: ETCDSIM_POSTGRES, or where Debian has them, or on the PATH. */
 export function findPostgres(environment: Environment = process.env): string | undefined {
   const root = '/usr/lib/postgresql';

@@ -1,4 +1,4 @@
-// cli/options/user-words.ts: the user's own command after `--`, for `serve`, `run` and `campaign`.
+// cli/options/user-words.ts: the user's own command after `--`, for `serve`, `run` and `campaign`, and the arguments for Delve.
 
 let command: readonly string[] | undefined;
 
@@ -10,7 +10,7 @@ export function withoutUserCommand(argv: readonly string[]): readonly string[] {
   const end = argv.indexOf('--');
   // Tools run several command lines in one process.
   command = undefined;
-  if (end < 0 || !['serve', 'run', 'campaign'].includes(argv[2] ?? '')) return argv;
+  if (end < 0 || !['serve', 'run', 'campaign', 'debug'].includes(argv[2] ?? '')) return argv;
   command = argv.slice(end + 1);
   return argv.slice(0, end);
 }

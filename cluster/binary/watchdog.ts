@@ -30,6 +30,8 @@ export interface Watchdog {
   guard(child: ChildProcess): void;
   /** Guards a process that was started with `detached`, and all its child processes: they stay guarded when it ends. */
   guardGroup(child: ChildProcess): void;
+  /** Until the result is called, SIGINT goes to the listener and ends nothing. */
+  divertInterrupts(listener: () => void): () => void;
   /** Kills every guarded process and removes the folder. May be called more than once. */
   close(): void;
 }
@@ -61,6 +63,7 @@ export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
   const alive = new Set<ChildProcess>();
   const groups = new Set<number>();
   let closed = false;
+  let onInterrupt: (() => void) | undefined;
 
   const close = (): void => {
     if (closed) return;
@@ -74,6 +77,7 @@ export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
   };
   const handlers = Object.entries(SIGNALS).map(([signal, code]) => {
     const handler = (): void => {
+      if (signal === 'SIGINT' && onInterrupt !== undefined) return onInterrupt();
       close();
       process.exit(code);
     };
@@ -99,6 +103,12 @@ export function startWatchdog(folder: string, shellPath = '/bin/sh'): Watchdog {
       assert(!closed, 'the watchdog is closed', {pid});
       groups.add(pid);
       pipe.write(`+-${pid}\n`);
+    },
+    divertInterrupts(listener) {
+      onInterrupt = listener;
+      return () => {
+        onInterrupt = undefined;
+      };
     },
     close,
   };

@@ -1,5 +1,6 @@
 // sim/linux/go-build.ts: the settings of a Go program's build that matter to the supervisor.
 import {readFileSync, statSync} from 'node:fs';
+import type {ProgramFile} from './program.ts';
 
 /** An error of Go's entropy source for FIPS mode. Older releases of Go use getrandom, and their runs must not change. */
 const JITTER_SOURCE = 'entropy: repetition count health test failed';
@@ -22,6 +23,35 @@ export function buildSetting(file: Buffer, name: string): string | undefined {
   const prefix = `\nbuild\t${name}=`;
   const at = file.indexOf(prefix);
   return at < 0 ? undefined : file.toString('latin1', at + prefix.length, file.indexOf('\n', at + 1));
+}
+
+export interface GoModule {
+  readonly path: string;
+  /** Path and version of what was downloaded for it. Undefined: its source was in a folder. */
+  readonly download: string | undefined;
+}
+
+export interface BuildInfo {
+  /** As in go1.26.8. */
+  readonly goVersion: string;
+  readonly mainPackage: string;
+  readonly modules: readonly GoModule[];
+}
+
+/** What `go version -m` prints. Undefined: the program was built before Go 1.18, or without modules. */
+export function buildInfoOf(file: ProgramFile): BuildInfo | undefined {
+  const {offset = 0, size = 0} = file.section('.go.buildinfo') ?? {};
+  const text = file.bytes.toString('latin1', offset, offset + size);
+  const [goVersion] = /go1\.\d+(?:\.\d+|(?:rc|beta)\d+)?/.exec(text) ?? [];
+  const [, mainPackage] = /path\t(\S+)\n/.exec(text) ?? [];
+  if (goVersion === undefined || mainPackage === undefined) return undefined;
+  // A module that was downloaded has a checksum, unless it was vendored.
+  const modules = [...text.matchAll(/^(?:mod|dep)\t(\S+)\t(.*)(?:\n=>\t(\S+)\t(.*))?/gm)].map((found): GoModule => {
+    const [, path = '', own = '', source = path, fields = own] = found;
+    const [version, checksum = ''] = fields.split('\t');
+    return {path, download: checksum === '' ? undefined : `${source}@${version}`};
+  });
+  return {goVersion, mainPackage, modules};
 }
 
 /** A run asks for each start, so a file is read again only after it has changed. */

@@ -2,7 +2,7 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
-// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and first-stage, experiments and recover, which need --binary PATH.
+// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and first-stage, first-prompt, experiments and recover, which need --binary PATH.
 // So does installed, which takes --node PATH, and --against FOLDER with another installed etcdsim.
 
 import {execFileSync} from 'node:child_process';
@@ -22,6 +22,7 @@ import {CAMPAIGN_BENCHES} from './campaigns.ts';
 import {checkerBenches} from './checkers.ts';
 import {experimentBenches} from './experiments.ts';
 import type {Figure} from './figure.ts';
+import {firstPromptBenches} from './first-prompt.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
 import {runLargeBench} from './large.ts';
@@ -150,6 +151,13 @@ function memory(quick: boolean): Figure[] {
   ];
 }
 
+const OF_BINARY: Readonly<Record<string, (path: string, quick: boolean) => Figure[] | Promise<Figure[]>>> = {
+  'first-stage': firstStageBenches,
+  'first-prompt': firstPromptBenches,
+  experiments: experimentBenches,
+  recover: recoveryBenches,
+};
+
 async function main(): Promise<void> {
   const {values} = parseArgs({
     options: {
@@ -187,13 +195,11 @@ async function main(): Promise<void> {
   const others =
     (await CAMPAIGN_BENCHES[values.only]?.(parseTimeLimitMs(values.time, '--time') / 1000, values.quick)) ??
     Object.entries(parts).flatMap(([name, run]) => (name.includes(values.only) ? run() : []));
-  if (['first-stage', 'experiments', 'recover'].includes(values.only) && values.binary === undefined) {
+  if (values.only in OF_BINARY && values.binary === undefined) {
     console.error(`bench: --only ${values.only} needs a binary: add --binary PATH`);
     process.exitCode = 2;
   }
-  const benchesOfBinary =
-    {'first-stage': firstStageBenches, experiments: experimentBenches, recover: recoveryBenches}[values.only] ??
-    binaryBenches;
+  const benchesOfBinary = OF_BINARY[values.only] ?? binaryBenches;
   const ofBinary = values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
   const ofReleases =

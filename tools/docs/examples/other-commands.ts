@@ -71,6 +71,10 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
     'npx etcdsim run --plan': notExecuted(OF_PULL_REQUEST),
   },
+  'docs/debug.md': {
+    'go install': notExecuted('.ci/install-delve does that'),
+    'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
+  },
   'docs/upgrade-guide.md': {
     'npx etcdsim upgrade --to 3.6.18 --config': notExecuted(OF_OWN_CLUSTER),
   },

@@ -4,9 +4,17 @@ import type {SourceFile} from '../../source-files.ts';
 /** The README and the guides. Each of their commands is executed, or has a reason in other-commands.ts. */
 export const GUIDES: readonly string[] = [
   'README.md',
-  ...['first-case', 'nightly', 'pull-requests', 'upgrade-guide', 'diagnose', 'recover', 'serve', 'programs'].map(
-    (name) => `docs/${name}.md`,
-  ),
+  ...[
+    'first-case',
+    'nightly',
+    'pull-requests',
+    'upgrade-guide',
+    'diagnose',
+    'recover',
+    'serve',
+    'programs',
+    'debug',
+  ].map((name) => `docs/${name}.md`),
 ];
 
 export interface PageCommand {

@@ -1,0 +1,158 @@
+// commands/debug/sources.ts: where this computer has the source files that a binary names. With -trimpath, those names
+// begin with a module, and otherwise with a folder of the computer that has built it.
+import {spawnSync} from 'node:child_process';
+import {existsSync, readdirSync, readFileSync} from 'node:fs';
+import {homedir} from 'node:os';
+import {dirname, join, posix} from 'node:path';
+import {askGit} from '../../base/host/git.ts';
+import {type BuildInfo, buildInfoOf, buildSetting, type GoModule} from '../../sim/linux/go-build.ts';
+import type {GoTable} from '../../sim/linux/go-table.ts';
+
+/** The beginning of paths in the binary, and the folder that it stands for. An empty one stands for any relative path. */
+export interface SourceRule {
+  readonly inBinary: string;
+  readonly here: string;
+}
+
+export interface Sources {
+  /** The first that matches counts. */
+  readonly rules: readonly SourceRule[];
+  /** Why the source that Delve shows may be missing or wrong. */
+  readonly warning?: string | undefined;
+}
+
+/** etcd has a module at client/pkg. */
+const MODULE_DEPTH_MAX = 3;
+
+function ancestorsOf(folder: string): string[] {
+  return dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
+}
+
+/** A source archive has no .git. */
+function checkoutAround(folder: string): string | undefined {
+  const all = ancestorsOf(folder);
+  const repository = all.findIndex((one) => existsSync(join(one, '.git')));
+  return all[repository] ?? all.findLast((one) => existsSync(join(one, 'go.mod')));
+}
+
+/** The paths of the modules, each with its folder. */
+function modulesIn(folder: string, depth = 0): [string, string][] {
+  try {
+    const entries = readdirSync(folder, {withFileTypes: true});
+    const text = entries.some(({name}) => name === 'go.mod') ? readFileSync(join(folder, 'go.mod'), 'utf8') : '';
+    const path = /^\s*module\s+"?([^\s"]+)/m.exec(text)?.[1];
+    const below = entries
+      .filter((one) => depth < MODULE_DEPTH_MAX && one.isDirectory() && !/^(\..*|vendor|node_modules)$/.test(one.name))
+      .flatMap(({name}) => modulesIn(join(folder, name), depth + 1));
+    return path === undefined ? below : [[path, folder], ...below];
+  } catch {
+    // A folder that cannot be read has no source for Delve either.
+    return [];
+  }
+}
+
+interface GoPlaces {
+  readonly GOMODCACHE: string;
+  readonly GOROOT?: string;
+  readonly GOVERSION?: string;
+}
+
+function askGo(): GoPlaces {
+  // In a module that wants a newer Go, the command would download that first.
+  const env = {...process.env, GOTOOLCHAIN: 'local'};
+  const {status, stdout} = spawnSync('go', ['env', '-json', 'GOMODCACHE', 'GOROOT', 'GOVERSION'], {env, cwd: '/'});
+  return status === 0 ? (JSON.parse(stdout.toString()) as GoPlaces) : {GOMODCACHE: join(homedir(), 'go/pkg/mod')};
+}
+
+/** Go's cache writes each capital letter as `!` and the small one. */
+const inCache = ({GOMODCACHE}: GoPlaces, name: string): string =>
+  join(
+    GOMODCACHE,
+    name.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`),
+  );
+
+/** The folder that the binary names for each of its packages. */
+function packageFolders(table: GoTable, {mainPackage}: BuildInfo): Map<string, string> {
+  const folders = new Map<string, string>();
+  for (const {fullName, address} of table.functions) {
+    // The linker escapes the dots in the last part of a path.
+    const name = /^(?:[^[(]*\/)?[^.]+/.exec(fullName)?.[0].replaceAll('%2e', '.') ?? '';
+    const path = name === 'main' ? mainPackage : name;
+    const file = folders.has(path) ? '' : (table.framesAt(address).at(-1)?.file ?? '');
+    if (file.endsWith('.go') && !fullName.includes('[')) folders.set(path, posix.dirname(file));
+  }
+  return folders;
+}
+
+/** The folder that the binary names for the root of a module. */
+function rootOf(path: string, folders: ReadonlyMap<string, string>, all: readonly GoModule[]): string | undefined {
+  const isIn = (name: string, module: string): boolean => `${name}/`.startsWith(`${module}/`);
+  for (const [name, folder] of folders) {
+    const isOwn = isIn(name, path) && !all.some((other) => other.path.length > path.length && isIn(name, other.path));
+    const rest = name.slice(path.length);
+    if (isOwn && folder.endsWith(rest)) return folder.slice(0, folder.length - rest.length);
+  }
+  return undefined;
+}
+
+/** One rule for a whole domain of the cache does the work of dozens. */
+function widened(rule: SourceRule): SourceRule {
+  const {inBinary, here} = rule;
+  const isSame = inBinary.includes('/') && posix.basename(inBinary) === posix.basename(here);
+  return isSame && posix.dirname(inBinary) !== '/'
+    ? widened({inBinary: posix.dirname(inBinary), here: dirname(here)})
+    : rule;
+}
+
+function ruleForGo(table: GoTable, info: BuildInfo, go: GoPlaces): SourceRule[] {
+  const {ofGo} = table.file.processor;
+  const file = table.framesAt(table.named('runtime.main')?.address ?? 0).at(-1)?.file;
+  const inBinary = file?.replace(/\/?runtime\/\w+\.go$/, '');
+  // The source of another release of Go would have other lines.
+  const here = [
+    inCache(go, `golang.org/toolchain@v0.0.1-${info.goVersion}.linux-${ofGo}/src`),
+    ...(go.GOVERSION === info.goVersion && go.GOROOT !== undefined ? [join(go.GOROOT, 'src')] : []),
+  ].find(existsSync);
+  return inBinary === undefined || here === undefined || inBinary === here ? [] : [{inBinary, here}];
+}
+
+function warningFor(table: GoTable, main: GoModule, folder: string | undefined): string | undefined {
+  if (folder === undefined)
+    return `The source of ${main.path} is not here. To see it, run this command in its checkout.`;
+  const built = buildSetting(table.file.bytes, 'vcs.revision');
+  const present = built && askGit(folder, ['rev-parse', 'HEAD'])?.trim();
+  return present === undefined || present === built
+    ? undefined
+    : `The binary was built from commit ${built?.slice(0, 9)}, but ${folder} is at ${present.slice(0, 9)}, so lines may differ.`;
+}
+
+/** It looks in the checkouts around these folders, in their vendor folders, and in Go's cache. */
+export function findSources(table: GoTable, near: readonly string[]): Sources {
+  const info = buildInfoOf(table.file);
+  if (info === undefined) return {rules: []};
+  const checkouts = [...new Set(near.flatMap((folder) => checkoutAround(folder) ?? []))];
+  const local = checkouts.flatMap((folder) => modulesIn(folder));
+  const go = askGo();
+  const folders = packageFolders(table, info);
+  const found = info.modules.map((module) => {
+    const {path, download} = module;
+    const inBinary = rootOf(path, folders, info.modules);
+    const checkedOut = local.filter(([name]) => name === path).map(([, folder]) => folder);
+    const vendored = checkouts.map((folder) => join(folder, 'vendor', path));
+    const cached = download === undefined ? [] : [inCache(go, download)];
+    const asBuilt = inBinary?.startsWith('/') === true ? [inBinary] : [];
+    const here = [...asBuilt, ...cached, ...checkedOut, ...vendored].find(existsSync);
+    return {module, inBinary, here, isCached: cached.some((one) => one === here)};
+  });
+  const rules = found.flatMap(({inBinary, here, isCached}) => {
+    if (inBinary === undefined || inBinary === here) return [];
+    // Without a rule of its own, a module that is missing would fall under a wider one, and get the wrong source.
+    return [isCached && here !== undefined ? widened({inBinary, here}) : {inBinary, here: here ?? inBinary}];
+  });
+  const needed = new Map([...rules, ...ruleForGo(table, info, go)].map((one) => [one.inBinary, one]));
+  const main = found.find(({module}) => `${info.mainPackage.replace(/\.test$/, '')}/`.startsWith(`${module.path}/`));
+  return {
+    rules: [...needed.values()].sort((a, b) => b.inBinary.length - a.inBinary.length),
+    warning: main && warningFor(table, main.module, main.here),
+  };
+}
