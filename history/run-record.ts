@@ -142,6 +142,7 @@ const finding = z.strictObject({
   expectation: optional(z.string()),
   because: optional(z.string()),
   error: optional(z.string()),
+  detail: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
   source: optional(z.string()),

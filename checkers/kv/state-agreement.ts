@@ -22,7 +22,7 @@ export interface StatePart {
 /** The rules of a member that changes the part on its own, for example when it starts. */
 export const OWN_RULES = 'its own';
 
-/** By name. A member omits the parts that it does not have yet. */
+/** By name, which the names of causes contain. A member omits the parts that it does not have yet. */
 export type StateParts = Readonly<Record<string, StatePart>>;
 
 const NO_PARTS: StateParts = Object.freeze({});

@@ -10,12 +10,13 @@ import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
 import {isRepeatable} from '../../history/engine.ts';
+import {isSameFailure} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {attribute} from '../../runs/causes/attribute.ts';
 import {fixesOf, nameOfCure, nameOfFinding} from '../../runs/causes/names.ts';
-import {acceptedLines} from '../../runs/results/accepted-failures.ts';
+import {acceptedLines, namingFindings} from '../../runs/results/accepted-failures.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from '../exit-code.ts';
 
@@ -36,26 +37,37 @@ async function linesFor(path: string, hash: boolean): Promise<string[]> {
   if (record.verdict !== 'violation' || finding === undefined) throw new InputError(`${path}: this run did not fail`);
   if (record.plant !== undefined)
     throw new InputError(`${path}: this run has the deliberate defect ${record.plant}, which is never accepted`);
-  const diagnosis = hash ? undefined : await causeOf(record, path);
+  if (hash) return acceptedLines(record);
+  const {diagnosis, repeated} = await causeOf(record, path);
   // The findings of older formats lack a part of what a name consists of.
-  const hasName = !hash && record.formatVersion > 2 && finding.rule !== 'unrecognized';
-  const name = (diagnosis && nameOfCure(diagnosis)) ?? (hasName ? nameOfFinding(finding, record.scenario) : undefined);
-  if (name === undefined) return acceptedLines(record);
+  const hasName = record.formatVersion > 2 && finding.rule !== 'unrecognized';
+  const cure = diagnosis && nameOfCure(diagnosis);
+  if (cure === undefined && !hasName) return acceptedLines(record);
+  // The record of an earlier release lacks the details, but its repetition has them.
+  const again = namingFindings(repeated ?? record).filter((one) => isSameFailure(finding, one));
+  const naming = finding.detail === undefined && again.length > 0 ? again : namingFindings(record);
+  const names = cure === undefined ? naming.map((one) => nameOfFinding(one, record.scenario)) : [cure];
   const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
   const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
-  return [`${name}  # ${printable(comment)}`];
+  return names.map((name) => `${name}  # ${printable(comment)}`);
 }
 
-/** Undefined: the run cannot be repeated, or no known bug explains all of its violations. */
-async function causeOf(recorded: RunRecord, path: string): Promise<Diagnosis | undefined> {
-  if (!isRepeatable(recorded)) return undefined;
+interface Cause {
+  /** Absent: the run cannot be repeated, or then fails in another way. */
+  readonly repeated?: RunRecord;
+  /** Absent: no known bug explains all of its violations. */
+  readonly diagnosis?: Diagnosis;
+}
+
+async function causeOf(recorded: RunRecord, path: string): Promise<Cause> {
+  if (!isRepeatable(recorded)) return {};
   try {
     const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
-    if (record.verdict !== 'violation' || repeated?.failure === 'other') return undefined;
+    if (record.verdict !== 'violation' || repeated?.failure === 'other') return {};
     const {diagnosis, hasOther} = await attribute(record, path, {changes: [], accepted: []});
-    return hasOther ? undefined : diagnosis;
+    return {repeated: record, ...(!hasOther && {diagnosis})};
   } catch (error) {
-    if (error instanceof InputError) return undefined;
+    if (error instanceof InputError) return {};
     throw error;
   }
 }

@@ -12,6 +12,7 @@ import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {writeJunit, writeSharedPage} from '../../runs/output/write-reports.ts';
 import type {AcceptedFailures} from '../../runs/results/accepted-failures.ts';
+import {BroadLines} from '../../runs/results/broad-lines.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import type {FailedRun} from '../../runs/results/tally.ts';
 import {type RunKey, RunOrder} from '../../runs/spec.ts';
@@ -71,6 +72,8 @@ interface Finished {
   readonly digests: readonly string[];
   /** Of the user's program, in the first run that has failed. */
   readonly programOutput: string | undefined;
+  /** About the lines of the accept file. */
+  readonly advice: readonly string[];
 }
 
 /** Runs the seeds and prints the results; returns the exit code. */
@@ -94,6 +97,7 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
     for (const line of given.json === true ? [] : lines) console.log(line);
   };
   print(campaignLines(tally, end, {...early, store, isExplained, inTurns: runs.inTurns ?? []}));
+  for (const line of finished.advice) console.error(`warning: ${line}`);
   if (isExplained && given.json !== true && first?.finding.check === 'program')
     announceProgram(first, finished.programOutput);
   const causes = isExplained ? await findCauses(finished, runs, stopper) : [];
@@ -141,6 +145,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, stopper.secondsLeft / 3);
   const digests: string[] = [];
   let programOutput: string | undefined;
+  const broadLines = new BroadLines(accepted);
   const announced = new Set<string | undefined>();
   const end = await storeRuns({
     jobs: jobs(),
@@ -152,6 +157,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
     onResult: (line, details) => {
       const {result} = details;
       results.add(line, details);
+      if (line.accepted === true) broadLines.add(line);
       if (stopper.secondsLeft < keptSeconds && results.expectsFailures) stopper.stopRuns('--time');
       if (given.digests === true && result.digest !== undefined)
         digests.push(`${result.scenario} ${result.seed} ${result.digest}`);
@@ -165,7 +171,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
       progress.add(result.verdict !== 'ok' && !results.tally.isSkipped(line));
     },
   }).finally(() => progress.stop());
-  return {results, store, end, guide, digests: digests.sort(), programOutput};
+  return {results, store, end, guide, digests: digests.sort(), programOutput, advice: broadLines.advice};
 }
 
 /** The experiments follow the runs, so that the same seeds give the same groups with any number of threads. */

@@ -42,12 +42,15 @@ export class ProcessOutput {
     return [...this.lines, this.partial].join('\n');
   }
 
-  /** Of the goroutine that has panicked, which Go prints first. Undefined: there was no panic. */
   get stack(): string | undefined {
-    const {lines} = this;
-    const start = lines.findIndex((line) => START_OF_STACK.test(line));
-    if (start < 0) return undefined;
-    const end = lines.indexOf('', start);
-    return lines.slice(start, Math.min(end < 0 ? lines.length : end, start + STACK_LINES_MAX)).join('\n');
+    return stackIn(this.lines);
   }
+}
+
+/** Of the goroutine that has panicked, which Go prints first. Undefined: there was no panic. */
+export function stackIn(lines: readonly string[]): string | undefined {
+  const start = lines.findIndex((line) => START_OF_STACK.test(line));
+  if (start < 0) return undefined;
+  const end = lines.indexOf('', start);
+  return lines.slice(start, Math.min(end < 0 ? lines.length : end, start + STACK_LINES_MAX)).join('\n');
 }

@@ -26,6 +26,7 @@ import type {EtcdServer} from '../../server-core/server/server.ts';
 
 /** One part twice, as things in words. Their order does not matter. */
 export interface Comparison {
+  /** Names of causes contain it. */
   readonly part: string;
   readonly own: readonly string[];
   readonly due: readonly string[];

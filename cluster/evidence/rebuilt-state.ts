@@ -183,7 +183,7 @@ export class RebuiltState {
     judgeRebuilt(
       this.options,
       'replay',
-      all.map((own) => ({part: 'configuration', own, due, source, hasKnownBug})),
+      all.map((own) => ({part: 'raft members', own, due, source, hasKnownBug})),
     );
   }
 

@@ -10,13 +10,16 @@ import {ReplicatedParts} from './replicated-parts.ts';
 
 const VOTER = 'the voter ';
 
+/** Things in words, each with its part of the state. */
+type Things = ReadonlyMap<string, string>;
+
 /** What one process has read from a database that is ahead of its applied index. */
 export class ReplayedEntries {
   /** The consistent index. */
   readonly index: number;
   private readonly server: EtcdServer;
   private readonly replicated = new ReplicatedParts();
-  private readonly due: readonly string[];
+  private readonly due: Things;
   private parts: StateParts;
   private revision: number;
 
@@ -36,30 +39,36 @@ export class ReplayedEntries {
     if (parts === this.parts && revision === this.revision) return [];
     [this.parts, this.revision] = [parts, revision];
     // 3.6 repeats a promotion that a database of 3.5 has lost (#19557).
-    const own = this.things().filter((thing) => !thing.startsWith(VOTER) || due.includes(thing));
-    return [{part: 'replayed state', own, due, source: `its state before the old entry ${index}`}];
+    const own: Things = new Map([...this.things()].filter(([thing]) => !thing.startsWith(VOTER) || due.has(thing)));
+    const [, part] = [...own, ...due].find(([thing]) => own.has(thing) !== due.has(thing)) ?? [];
+    if (part === undefined) return [];
+    return [{part, own: [...own.keys()], due: [...due.keys()], source: `its state before the old entry ${index}`}];
   }
 
   /** Up to 3.5 the list in memory comes from the v2 store, which the log rebuilds; up to 3.4 the database gets each change of it. */
-  private things(): string[] {
+  private things(): Things {
     const {cluster, applier} = this.server;
     const {replayWritesBackend, startsFromBackend, hasDowngrades} = cluster.behaviours;
-    const things = Object.entries(this.parts).map(([name, {value}]) => `the ${name} ${value}`);
-    things.push(`the revision ${this.revision}`);
-    if (startsFromBackend) things.push(...listInWords(cluster.members(), cluster.removedIds(), 'memory'));
+    const things = new Map<string, string>();
+    const add = (part: string, some: readonly string[]): void => {
+      for (const thing of some) things.set(thing, part);
+    };
+    for (const [name, {value}] of Object.entries(this.parts)) add(name, [`the ${name} ${value}`]);
+    add('revisions', [`the revision ${this.revision}`]);
+    if (startsFromBackend) add('members', listInWords(cluster.members(), cluster.removedIds(), 'memory'));
     if (replayWritesBackend) return things;
     const {batch} = applier.backend;
     const {members, removed} = readBackendMembers(batch);
     const job = hasDowngrades ? readDowngrade(batch) : undefined;
-    return [
-      ...things,
+    add('members', [
       ...listInWords([...members.values()], [...removed], 'the database'),
       ...Array.from(members.values(), ({id, name, clientUrls}) =>
         [`the name "${name}" of ${formatId(id)}`, ...clientUrls, 'in the database'].join(' '),
       ),
-      `the cluster version ${readBackendVersion(batch) ?? 'none'} in the database`,
-      ...(job?.enabled === true ? [`the downgrade to ${job.targetVersion} in the database`] : []),
-    ];
+    ]);
+    add('cluster version', [`the cluster version ${readBackendVersion(batch) ?? 'none'} in the database`]);
+    if (job?.enabled === true) add('downgrade job', [`the downgrade to ${job.targetVersion} in the database`]);
+    return things;
   }
 }
 

@@ -88,6 +88,7 @@ const unexpectedSchema = z.strictObject({
   /** The run fails if its outcome has all of these. */
   results: z.record(z.string(), z.string()),
   expectation: z.string(),
+  detail: z.string().optional(),
   what: z.string(),
   otherwise: z.string(),
 });

@@ -1,6 +1,6 @@
 // cluster/experiments/moves.ts: makes the moves of one experiment, and keeps their results.
 import {type Fiber, type FiberHandle, sleepUs, until} from '../../base/env/fiber.ts';
-import {masked} from '../../history/findings/same-failure.ts';
+import {masked} from '../../history/findings/masked.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Nemesis} from '../faults/nemesis.ts';
 import type {Operator} from '../operator/operator.ts';

@@ -3,7 +3,7 @@
 import {concatBytes} from '../../base/byte-string.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {toId64} from '../../base/ids.ts';
-import {masked} from '../../history/findings/same-failure.ts';
+import {masked} from '../../history/findings/masked.ts';
 import {decodeKeyValue} from '../../server-core/etcdserverpb/kv-codec.ts';
 import type {SnapshotResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';

@@ -49,7 +49,13 @@ function* missingOf(
 ): Fiber<StepFailure | undefined> {
   const ask = <T extends object>(method: Method, request: object) =>
     command<T>(env, [member], method, request, COMMAND_TIMEOUT_US, user);
-  const rejects = (request: string, error: string): StepFailure => ({kind: 'member-rejects', member, request, error});
+  const rejects = (rpc: string, request: string, error: string): StepFailure => ({
+    kind: 'member-rejects',
+    member,
+    rpc,
+    request,
+    error,
+  });
   const reports = (what: string, seen: unknown, wanted: unknown): StepFailure => ({
     kind: 'member-reports-otherwise',
     member,
@@ -61,17 +67,17 @@ function* missingOf(
   if (!isVoter && user !== undefined) return undefined;
   // This is a proposal that changes nothing.
   const alarms = yield* ask('/etcdserverpb.Maintenance/Alarm', alarmRequest.make());
-  if (isVoter && alarms.kind === 'error') return rejects('the list of alarms', alarms.message);
+  if (isVoter && alarms.kind === 'error') return rejects('Alarm', 'the list of alarms', alarms.message);
   if (!isVoter && alarms.kind === 'ok') return {kind: 'learner-proposes', member};
 
   const read = yield* ask<RangeResponse>('/etcdserverpb.KV/Range', rangeRequest('health', {serializable: true}));
-  if (read.kind === 'error') return rejects('a serializable read', read.message);
+  if (read.kind === 'error') return rejects('Range', 'a serializable read', read.message);
   const {revision} = read.response.header;
   if (revision < answered.revision) return reports('revision', revision, `at least ${answered.revision}`);
   answered.revision = revision;
 
   const status = yield* ask<StatusResponse>('/etcdserverpb.Maintenance/Status', statusRequest.make());
-  if (status.kind === 'error') return rejects('its status', status.message);
+  if (status.kind === 'error') return rejects('Status', 'its status', status.message);
   const {leader, isLearner, raftAppliedIndex} = status.response;
   answered.leader ??= leader;
   if (leader !== answered.leader) return reports('leader', leader, answered.leader);

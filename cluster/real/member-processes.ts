@@ -12,6 +12,7 @@ import type {ListenerName} from '../../server-core/server/listeners.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS, otherPortsOf, PAGES_PORT} from '../../server-core/server/listeners.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import {lastWordsIn, reasonIn} from '../binary/last-words.ts';
+import {stackIn} from '../binary/process-output.ts';
 import {realFlags} from '../binary/real-flags.ts';
 import type {Watchdog} from '../binary/watchdog.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
@@ -252,12 +253,13 @@ export class MemberProcesses {
 
 /** Who is to blame if a member exits on its own. */
 function blameFor(
-  {name: member, release}: RealMember,
+  {name: member, release, logPath}: RealMember,
   error: string,
   atUs: number,
 ): Pick<MemberEnd, 'cause' | 'finding'> {
   if (isPortTaken(error)) return {cause: 'tester', finding: finding('port-taken', {member, error, atUs})};
   if (FROM_OUTSIDE.includes(error))
     return {cause: 'tester', finding: finding('signal-from-outside', {member, signal: error, atUs})};
-  return {cause: 'refusal', finding: finding('member-exited', {member, release, error, atUs})};
+  const stack = stackIn(readFileSync(logPath, 'utf8').split('\n'));
+  return {cause: 'refusal', finding: finding('member-exited', {member, release, error, stack, atUs})};
 }

@@ -1,7 +1,9 @@
 // cluster/specification/compare-responses.ts: compares responses with the model while it executes the log. Nothing outside
 // shows at which entry a member has answered, so a response differs only if no state in its part of the log gives it.
+
 import type {ByteString} from '../../base/byte-string.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {masked} from '../../history/findings/masked.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 import {certificateToken} from '../../server-core/auth/certificate-token.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
@@ -66,10 +68,13 @@ const outcomeOf = (answer: Answer<object>): string =>
 
 const withoutHeader = ({header: _header, ...rest}: {readonly header?: unknown}): object => rest;
 
+/** The field of a difference in which a side has an error. */
+const RESULT = 'the result';
+
 function differenceOf({call, expectation}: Pending, expected: Answer<object>): Mismatch | undefined {
   const {answer} = call;
   if (answer.kind === 'error' || expected.kind === 'error')
-    return firstDifference(outcomeOf(answer), outcomeOf(expected), 'the result');
+    return firstDifference(outcomeOf(answer), outcomeOf(expected), RESULT);
   const {view = withoutHeader, hasRevision} = expectation;
   return (
     firstDifference(view(answer.response as never), view(expected.response as never)) ??
@@ -184,6 +189,7 @@ export class ResponseComparison {
         member,
         release: this.state.config.release,
         expectation: field.endsWith(OTHER_REVISION) ? OTHER_REVISION : `${method} ${kindOfField(field)}`,
+        detail: field === RESULT ? masked(outcomeOf(call.answer)) : undefined,
         call: `${method} ${shown}${user === undefined ? '' : ` of the user ${user}`}`,
         error: answer.kind === 'error' ? answer.message : undefined,
         ...{field, got, expected, atUs, user, appliedIndex},

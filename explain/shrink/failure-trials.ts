@@ -2,7 +2,8 @@
 // and none without the cause.
 
 import type {Finding} from '../../history/findings/finding.ts';
-import {isAlike, isWrongData, masked, signatureOf} from '../../history/findings/same-failure.ts';
+import {masked} from '../../history/findings/masked.ts';
+import {isAlike, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -97,7 +98,7 @@ export class FailureTrials {
   private hasSameSignature(one: Finding): boolean {
     const {finding, plan} = this.original;
     const isAnyRule = finding.check === 'linearizability' && (plan.requests ?? []).length > 0;
-    return isAnyRule ? one.check === finding.check : signatureOf(one) === signatureOf(finding);
+    return isAnyRule ? one.check === finding.check : isSameFailure(finding, one);
   }
 
   private get isUnexplained(): boolean {

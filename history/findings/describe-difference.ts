@@ -8,14 +8,38 @@ import {describeCompare} from './describe-operation.ts';
 const FIELDS_SHOWN_MAX = 4;
 const TEXT_SHOWN_MAX = 24;
 
+interface Difference {
+  /** For the detail of a finding. */
+  readonly field: string;
+  readonly text: string;
+}
+
+/** Stands for all fields if there are other keys, or other revisions of them: a lost write changes whichever field is read next. */
+const KEYS = 'keys';
+
+const textOf = (differences: Iterable<Difference>): string => joined(Array.from(differences, ({text}) => text));
+
+function fieldOf(differences: Iterable<Difference>): string | undefined {
+  const fields = Array.from(differences, ({field}) => field);
+  return fields.includes(KEYS) ? KEYS : fields[0];
+}
+
+/** The field in which two responses differ; undefined: none. */
+export const fieldOfResponse = (actual: StepResponse, expected: StepResponse): string | undefined =>
+  fieldOf(responseDifferences(actual, expected));
+
+/** As fieldOfResponse(), for two pairs of one key. */
+export const fieldOfPair = (actual: KeyValue | undefined, expected: KeyValue | undefined): string | undefined =>
+  fieldOf(pairDifferences('', actual, expected));
+
 /** `more is true, expected false; k1: version is 3, expected 4`. Empty for equal responses. */
 export function describeDifference(actual: StepResponse, expected: StepResponse): string {
-  return joined([...responseDifferences(actual, expected)]);
+  return textOf(responseDifferences(actual, expected));
 }
 
 /** As describeDifference(), for two pairs of one key; undefined: there is no pair. */
 export function describePairDifference(actual: KeyValue | undefined, expected: KeyValue | undefined): string {
-  return joined([...pairDifferences('', actual, expected)]);
+  return textOf(pairDifferences('', actual, expected));
 }
 
 /** A comparison of a transaction, the pairs that it looks at, and its right result. */
@@ -51,20 +75,20 @@ function joined(differences: readonly string[]): string {
   return rest > 0 ? `${shown}; and ${rest} more` : shown;
 }
 
-function* responseDifferences(actual: StepResponse, expected: StepResponse, at = ''): Generator<string> {
+function* responseDifferences(actual: StepResponse, expected: StepResponse, at = ''): Generator<Difference> {
   if (actual.kind === 'range' && expected.kind === 'range') {
     yield* pairListDifferences(at, actual.kvs, expected.kvs);
-    yield* valueDifference(`${at}count`, actual.count, expected.count);
-    yield* valueDifference(`${at}more`, actual.more, expected.more);
+    yield* valueDifference('count', `${at}count`, actual.count, expected.count);
+    yield* valueDifference('more', `${at}more`, actual.more, expected.more);
   } else if (actual.kind === 'put' && expected.kind === 'put') {
     yield* pairDifferences(`${at}previous pair`, actual.prevKv, expected.prevKv);
   } else if (actual.kind === 'delete-range' && expected.kind === 'delete-range') {
-    yield* valueDifference(`${at}deleted`, actual.deleted, expected.deleted);
+    yield* valueDifference(KEYS, `${at}deleted`, actual.deleted, expected.deleted);
     yield* pairListDifferences(`${at}previous pairs: `, actual.prevKvs ?? [], expected.prevKvs ?? []);
   } else if (actual.kind === 'txn' && expected.kind === 'txn') {
-    yield* valueDifference(`${at}succeeded`, actual.succeeded, expected.succeeded);
+    yield* valueDifference('succeeded', `${at}succeeded`, actual.succeeded, expected.succeeded);
     if (actual.succeeded !== expected.succeeded) return;
-    yield* valueDifference(`${at}number of responses`, actual.responses.length, expected.responses.length);
+    yield* valueDifference('responses', `${at}number of responses`, actual.responses.length, expected.responses.length);
     for (const [i, response] of actual.responses.entries()) {
       const other = expected.responses[i];
       if (other !== undefined) yield* responseDifferences(response, other, `${at}response ${i}: `);
@@ -72,9 +96,9 @@ function* responseDifferences(actual: StepResponse, expected: StepResponse, at =
   } else if (actual.kind === 'lease-revoke' && expected.kind === 'lease-revoke') {
     // Nothing more is left to delete after a revocation.
     if ((expected.deleted ?? 0) > 0)
-      yield `${at}${expected.deleted} keys are still attached to the lease, expected none`;
+      yield {field: KEYS, text: `${at}${expected.deleted} keys are still attached to the lease, expected none`};
   } else {
-    yield* valueDifference(`${at}kind`, actual.kind, expected.kind);
+    yield* valueDifference('responses', `${at}kind`, actual.kind, expected.kind);
   }
 }
 
@@ -85,38 +109,41 @@ function* pairListDifferences(at: string, actual: readonly KeyValue[], expected:
   for (const kv of actual) {
     const name = `${at}${short(kv.key)}`;
     const other = expectedByKey.get(kv.key);
-    if (other === undefined) yield `${name} is returned, expected no such key`;
+    if (other === undefined) yield {field: KEYS, text: `${name} is returned, expected no such key`};
     for (const difference of other === undefined ? [] : pairDifferences(name, kv, other)) {
       differs = true;
       yield difference;
     }
   }
   for (const kv of expected)
-    if (!actualKeys.has(kv.key)) yield `${at}${short(kv.key)} is missing, expected ${pair(kv)}`;
+    if (!actualKeys.has(kv.key)) yield {field: KEYS, text: `${at}${short(kv.key)} is missing, expected ${pair(kv)}`};
   const isSameSet = actualKeys.size === expectedByKey.size && [...actualKeys].every((key) => expectedByKey.has(key));
   if (differs || !isSameSet) return;
   const orderOf = (kvs: readonly KeyValue[]) => kvs.map(({key}) => describeBytes(key)).join(', ');
-  if (orderOf(actual) !== orderOf(expected)) yield `${at}keys are ${orderOf(actual)}, expected ${orderOf(expected)}`;
+  if (orderOf(actual) !== orderOf(expected))
+    yield {field: 'order', text: `${at}keys are ${orderOf(actual)}, expected ${orderOf(expected)}`};
 }
 
 function* pairDifferences(at: string, actual: KeyValue | undefined, expected: KeyValue | undefined) {
   if (actual === undefined || expected === undefined) {
-    if (actual !== expected) yield `${at === '' ? '' : `${at} is `}${pair(actual)}, expected ${pair(expected)}`;
+    if (actual !== expected)
+      yield {field: KEYS, text: `${at === '' ? '' : `${at} is `}${pair(actual)}, expected ${pair(expected)}`};
     return;
   }
   const prefix = at === '' ? '' : `${at}: `;
-  yield* valueDifference(`${prefix}key`, actual.key, expected.key);
-  yield* valueDifference(`${prefix}value`, actual.value, expected.value);
-  yield* valueDifference(`${prefix}create revision`, actual.createRevision, expected.createRevision);
-  yield* valueDifference(`${prefix}mod revision`, actual.modRevision, expected.modRevision);
-  yield* valueDifference(`${prefix}version`, actual.version, expected.version);
-  yield* valueDifference(`${prefix}lease`, actual.lease ?? 'none', expected.lease ?? 'none');
+  yield* valueDifference(KEYS, `${prefix}key`, actual.key, expected.key);
+  yield* valueDifference('value', `${prefix}value`, actual.value, expected.value);
+  yield* valueDifference('createRevision', `${prefix}create revision`, actual.createRevision, expected.createRevision);
+  yield* valueDifference(KEYS, `${prefix}mod revision`, actual.modRevision, expected.modRevision);
+  yield* valueDifference('version', `${prefix}version`, actual.version, expected.version);
+  yield* valueDifference('lease', `${prefix}lease`, actual.lease ?? 'none', expected.lease ?? 'none');
 }
 
-function* valueDifference<T extends string | number | boolean>(name: string, actual: T, expected: T) {
+function* valueDifference<T extends string | number | boolean>(field: string, name: string, actual: T, expected: T) {
   if (actual === expected) return;
-  if (typeof actual !== 'string' || typeof expected !== 'string') yield `${name} is ${actual}, expected ${expected}`;
-  else yield describeTextDifference(name, actual, expected);
+  if (typeof actual !== 'string' || typeof expected !== 'string')
+    yield {field, text: `${name} is ${actual}, expected ${expected}`};
+  else yield {field, text: describeTextDifference(name, actual, expected)};
 }
 
 /** Long texts are shown from shortly before the first byte in which they differ. */

@@ -36,6 +36,12 @@ const PLACES = {v2store: 'v2 store', backend: 'backend'} as const;
 export const describeCopy = ({source, difference}: OutdatedCopy): string =>
   `has a copy of the member list in its ${PLACES[source]} that is outdated: ${'what' in difference ? describeMissing(difference) : describeListDifference(difference)}`;
 
+/** Which field of a list is wrong, for the detail of a finding. */
+export function fieldOfList(difference: ListDifference | MissingAttributes): string {
+  if ('what' in difference) return difference.what;
+  return difference.kind === 'only' ? 'members' : difference.kind;
+}
+
 export const describeMissing = ({name, what}: MissingAttributes): string =>
   what === 'name' ? `${name} without a name, as if it had never started` : `${name} without client URLs`;
 

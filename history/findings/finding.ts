@@ -34,6 +34,7 @@ const KEPT = [
   'release',
   'expectation',
   'error',
+  'detail',
   'linearizations',
   'stack',
   'source',
@@ -43,6 +44,7 @@ const KEPT = [
 export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> & Subject & Evidence): Finding {
   const rule = RULES[name] as Rule<FactsOf<Name>>;
   const kept = KEPT.flatMap((field) => (facts[field] === undefined ? [] : [[field, facts[field]] as const]));
+  const detail = rule.detail?.(facts);
   return {
     check: rule.check,
     kind: rule.kind,
@@ -50,6 +52,7 @@ export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> 
     rule: name,
     ...(rule.brief === undefined ? {} : {brief: sentenceOf({say: rule.brief}, facts)}),
     ...Object.fromEntries(kept),
+    ...(detail === undefined ? {} : {detail}),
   };
 }
 

@@ -21,6 +21,11 @@ export interface Subject {
   readonly expectation?: string | undefined;
   /** What etcd itself said: the error of a request, or the last message of a member. */
   readonly error?: string | undefined;
+  /**
+   * What differs, if the rule covers several failures: a part of the state, a field, an RPC or a function of etcd. It has nothing that
+   * was drawn. The name of a cause ends with it, so a released one never changes.
+   */
+  readonly detail?: string | undefined;
 }
 
 /** Facts that are numbers, and facts that are names. */
@@ -55,6 +60,8 @@ export interface Rule<Facts> {
   readonly say: (facts: Facts) => string;
   /** What went wrong, without who, where and when: a story shows those by itself. */
   readonly brief?: (facts: Facts) => string;
+  /** The `detail` of its findings. */
+  readonly detail?: (facts: Facts) => string | undefined;
 }
 
 /** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */
@@ -66,4 +73,10 @@ export const rule = <Facts>(
   check,
   kind,
   say,
+});
+
+/** For a rule that covers several failures. `detail` must be coarse enough that one defect has few of them, whatever the seed. */
+export const withDetail = <Facts>(plain: Rule<Facts>, detail: (facts: Facts) => string | undefined): Rule<Facts> => ({
+  ...plain,
+  detail,
 });

@@ -1,14 +1,16 @@
 // history/findings/same-failure.ts: when two findings are the same failure. Both levels read the rule and a few fields, and no sentence of ours.
-// - signature: the same failure with other members, numbers, keys and times. It groups runs, and is what an accept file lists.
+// - signature: the same failure with other members, numbers, keys and times. It groups runs, and two builds are compared by it. With the
+//   finding's `detail`, it is the exact signature, which an accept file lists.
 // - symptom: also the same if clients send other requests, as they do in a run that is shrunk or has a fix.
 import {checkNamed} from './checks.ts';
 import type {Finding} from './finding.ts';
+import {masked} from './masked.ts';
 import type {RuleName} from './rules.ts';
 
 /** The part of a finding that says which failure it is. */
 export type Identity = Pick<
   Finding,
-  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'watch' | 'excuse' | 'member'
+  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'detail' | 'watch' | 'excuse' | 'member'
 >;
 
 /** For lists of many runs, which do not keep the evidence. */
@@ -19,11 +21,12 @@ export function identityOf({
   step,
   expectation,
   error,
+  detail,
   watch,
   excuse,
   member,
 }: Identity): Identity {
-  const known = Object.entries({step, expectation, error, watch, excuse, member}).filter(
+  const known = Object.entries({step, expectation, error, detail, watch, excuse, member}).filter(
     ([, value]) => value !== undefined,
   );
   return {rule, check, message, ...Object.fromEntries(known)};
@@ -32,13 +35,6 @@ export function identityOf({
 /** What the code of a case threw: the user's own text, with its place. Undefined: the finding is one of a general check. */
 export const assertionOf = ({check, message}: Pick<Finding, 'check' | 'message'>): string | undefined =>
   check === 'expectation' ? message : undefined;
-
-/** A message of etcd or of a user without what differs between runs of one failure: ids, members, releases, and numbers other than the line of a case. */
-export const masked = (text: string): string =>
-  text
-    .replaceAll(/\b[0-9a-f]{8,}\b/g, '#')
-    .replaceAll(/\bm\d+\b/g, 'member')
-    .replaceAll(/(\.case\.\w+:\d+)|\d+(?:\.\d+)*/g, (_, place: string | undefined) => place ?? '#');
 
 /** The rest of a longer error is a dump of some state. */
 const ERROR_LENGTH_MAX = 120;
@@ -57,6 +53,13 @@ export function signatureOf(finding: Identity): string {
   if (thrown !== undefined) return joined(check, masked(thrown));
   return joined(check, rule, step, expectation, excuse, errorOf(finding));
 }
+
+/** Also tells apart the failures of one rule. Baselines do not use it: a change can rename the function in which both builds crash. */
+export const exactSignatureOf = (finding: Identity): string => joined(signatureOf(finding), finding.detail);
+
+/** Is `other` the failure `like`? A record of an earlier version has no details, so there any will do. */
+export const isSameFailure = (like: Identity, other: Identity): boolean =>
+  signatureOf(like) === signatureOf(other) && (like.detail === undefined || like.detail === other.detail);
 
 /** Does it only say that a binary differs from the model? */
 export const isDifference = ({check}: Pick<Finding, 'check'>): boolean => check === 'model';

@@ -1,4 +1,5 @@
 // history/findings/step-failure.ts: what can go wrong with a step of an operator, as data, and the words for it. `error` is always etcd's own text.
+import {masked} from './masked.ts';
 
 interface Of {
   readonly member: string;
@@ -30,7 +31,7 @@ export const STEP_FAILURES = {
   'member-unhealthy': ({member, status, error}: Of & Said & {readonly status: number}) =>
     `${member} answers /health with ${status} ${error}`,
   'member-reads-nothing': ({member, error}: Of & Said) => `${member} does not serve a linearizable read: ${error}`,
-  'member-rejects': ({member, request, error}: Of & Said & {readonly request: string}) =>
+  'member-rejects': ({member, request, error}: Of & Said & {readonly request: string; readonly rpc: string}) =>
     `${member} answers the request for ${request} with: ${error}`,
   'member-reports-otherwise': ({member, what, seen, wanted}: Differs & {readonly what: string}) =>
     `${member} reports the ${what} ${seen}, expected ${wanted}`,
@@ -101,6 +102,34 @@ export function describeStepFailure(failure: StepFailure): string {
     return `${failure.member} does not list the members: ${describeStepFailure(failure.cause)}`;
   return (STEP_FAILURES[failure.kind] as (facts: StepFailure) => string)(failure);
 }
+
+/** What tells a failure from others of its kind, for the detail of a finding. For a wait, that is what was still missing. */
+export function detailOfStepFailure(failure: StepFailure): string | undefined {
+  switch (failure.kind) {
+    case 'late':
+    case 'no-member-list':
+      return kindOfStepFailure(failure.cause);
+    case 'step-not-rejected':
+    case 'member-did-not-end':
+      return masked(failure.expected);
+    case 'path-unanswered':
+      return failure.path;
+    case 'member-rejects':
+      return failure.rpc;
+    case 'member-reports-otherwise':
+      return failure.what;
+    case 'list-outdated':
+      return failure.lacks ? 'added' : 'removed';
+    case 'backup-impossible':
+      return failure.lacks;
+    default:
+      return undefined;
+  }
+}
+
+/** Its kind with its detail. */
+export const kindOfStepFailure = (failure: StepFailure): string =>
+  `${failure.kind} ${detailOfStepFailure(failure) ?? ''}`.trim();
 
 /** The member that a failure is about, and what etcd said, as far as they are known. */
 export function subjectOf(failure: StepFailure): {readonly member?: string; readonly error?: string} {

@@ -46,7 +46,7 @@ import {
   symptomsOf,
 } from './groups.ts';
 import {keptRunOf, keptRunsOf} from './kept-runs.ts';
-import {fixesOf, isNameOfFinding, nameOfCure} from './names.ts';
+import {fixesOf, isNameOfFinding, nameOfCure, shortNameOf} from './names.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
 export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
@@ -130,7 +130,7 @@ export class CampaignCauses {
     return [...this.causes.values()].filter((group) => {
       const {name, comparison} = group;
       if (!this.hasUnacceptedRun(group) || (spec.baseline !== undefined && !isCompared(group))) return false;
-      const status = isOpen(pastOf([name], nights)) ? 'open' : 'new';
+      const status = isOpen(pastOf([name], nights) ?? pastOf([shortNameOf(name)], nights)) ? 'open' : 'new';
       return isFailing({status, comparison, isDifference: isOfDifference(group)}, this.options);
     }).length;
   }
@@ -448,7 +448,8 @@ export class CampaignCauses {
     // A small case can show what clients notice of a failure that was found in another way.
     const isSame =
       isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
-    const own = isSame ? {findingName: name} : {};
+    // An earlier release has named the cause without its detail.
+    const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
     this.addReplay({name, result: 'fails', failed: {...failed, ...own, replayOf: name}});
   }
 

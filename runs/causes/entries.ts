@@ -6,7 +6,7 @@ import type {EarlierCause, Past, State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Alike, Found, Group, Replay} from './found.ts';
 import {findingNamesOf, isOfDifference, symptomsOf} from './groups.ts';
-import {nameOfCure} from './names.ts';
+import {haveOtherDetails, isAmong, nameOfCure, shortNameOf} from './names.ts';
 
 export interface Entry {
   readonly name: string;
@@ -56,8 +56,10 @@ export function entriesOf(evidence: Evidence): Entry[] {
     const known =
       looks.find((one) => one.name === group.name) ??
       looks.find((one) => group.counts.every(({like}) => like.replayOf === one.name)) ??
-      looks.find(({findingNames}) => findingNames.includes(group.name)) ??
-      looks.find((one) => one.symptoms.some((symptom) => symptoms.includes(symptom)));
+      looks.find(({findingNames}) => isAmong(group.name, findingNames)) ??
+      looks.find(
+        (one) => !haveOtherDetails(one.name, group.name) && one.symptoms.some((symptom) => symptoms.includes(symptom)),
+      );
     // Nothing shows that two findings with one symptom have different causes, so the next such group joins this one.
     if (known === undefined) looks.push({name: group.name, findingNames: [], symptoms});
     const {name} = known ?? group;
@@ -67,12 +69,18 @@ export function entriesOf(evidence: Evidence): Entry[] {
   }
   const entries = [...byName].map(([name, {own, resembling}]): Entry => {
     const same = state.causes.find((one) => one.name === name);
-    const former = state.causes.filter((one) => !byName.has(one.name) && wasNameOf(own, one));
+    // An earlier release has named the cause without its detail.
+    const short = state.causes.find((one) => one !== same && one.name === shortNameOf(name));
+    const former = state.causes.filter(
+      (one) => !byName.has(one.name) && ((one === short && same === undefined) || wasNameOf(own, one)),
+    );
     const formerNames = [...new Set([...(same?.formerNames ?? []), ...former.flatMap(namesOf)])];
     const parts = {name, own, resembling, formerNames, earlier: same ?? former[0]};
-    return judged({...parts, past: pastOf([name, ...formerNames], nights)}, evidence);
+    const past = pastOf([name, ...formerNames], nights) ?? (short && pastOf(namesOf(short), nights));
+    return judged({...parts, past}, evidence);
   });
-  const isResolved = ({name}: EarlierCause) => !byName.has(name) && replayOf(found, name)?.result === 'passes';
+  const isResolved = ({name}: EarlierCause) =>
+    !entries.some((one) => namesOf(one).includes(name)) && replayOf(found, name)?.result === 'passes';
   const resolved = open.filter(isResolved).map((earlier): Entry => {
     const {name, formerNames} = earlier;
     const none = {own: undefined, resembling: [], accepted: [], inDoubt: []};
@@ -107,6 +115,6 @@ function judged(entry: Omit<Entry, 'status' | 'accepted' | 'inDoubt'>, {accepted
     return {...entry, status: 'accepted', accepted, inDoubt: rest};
   if (!isOpen(past)) return {...entry, status: 'new', accepted, inDoubt: []};
   const seen = [name, ...(earlier?.findingNames ?? []), ...(own === undefined ? [] : findingNamesOf(own))];
-  const inDoubt = rest.filter(({like}) => like.replayOf !== name && !seen.includes(like.findingName));
+  const inDoubt = rest.filter(({like}) => like.replayOf !== name && !isAmong(like.findingName, seen));
   return {...entry, status: 'open', accepted, inDoubt};
 }

@@ -1,12 +1,11 @@
 // runs/causes/kept-runs.ts: under which findings the line of a run counts. A failed run counts once. What the
 // baseline has too never stands for it, and what only follows from its first difference is no further cause.
 import {must} from '../../base/assert.ts';
-import {mainFinding} from '../../explain/cause/failure.ts';
 import {type Identity, isDifference, signatureOf} from '../../history/findings/same-failure.ts';
 import {differenceOverride} from '../../history/overrides.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import type {AcceptedFailures} from '../results/accepted-failures.ts';
+import {type AcceptedFailures, namingFindings} from '../results/accepted-failures.ts';
 import type {KeptRun} from './found.ts';
 import {nameOfFinding} from './names.ts';
 
@@ -19,13 +18,15 @@ interface Context {
 const verdictIn = ({twin}: ResultLine, finding: Identity): KeptRun['twinVerdict'] =>
   twin?.verdicts?.[signatureOf(finding)];
 
-/** The run under the main one of these findings. */
+/** The run under the main one of these findings, or under another detail of it that is not accepted. */
 export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, accepted}: Context): KeptRun {
   const {releases = [], eventCount = 0, folder, reproduce = '', twin} = line;
   const verdict = 'violation';
   const findings = given.map((one) => ({...one, kind: verdict}) as const);
-  const finding = must(mainFinding({findings}), 'a failed run has a finding');
   const {scenario, release, seed} = keyOfLine(line);
+  const naming = namingFindings({findings});
+  const open = naming.find((one) => !accepted.hasCause(nameOfFinding(one, scenario)));
+  const finding = must(open ?? naming[0], 'a failed run has a finding');
   return {
     ...{scenario, release, seed, plant, finding, eventCount, reproduce},
     findingName: nameOfFinding(finding, scenario),

@@ -1,8 +1,9 @@
 // Users' accept files and states contain these names.
 import {expect, test} from 'vitest';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {AcceptedFailures, parseAccepted} from '../results/accepted-failures.ts';
+import {AcceptedFailures, acceptedLines, parseAccepted} from '../results/accepted-failures.ts';
 import {bug, STALE} from '../testing/fake-shards.ts';
 import {isNameOfCure, isNameOfFinding, NAME_PATTERN, nameOfCure, nameOfFinding} from './names.ts';
 
@@ -20,6 +21,89 @@ test.each([
 ])('%j is named %s', (finding, name) => {
   expect(nameOfFinding(finding, 'cases/My lease.case.ts')).toBe(name);
   expect(parseAccepted(`${name}  any text\r\n`, 'a.txt')).toEqual([name]);
+});
+
+const rebuilt = (part: string): Finding =>
+  finding('rebuilt-state-differs', {
+    member: 'm2',
+    occasion: 'start',
+    part,
+    source: 'its database',
+    own: ['7'],
+    due: [],
+  });
+
+const PAIR = {key: 'a', value: '1', createRevision: 2, modRevision: 2, version: 1};
+const range = (changes: object, count = 1) => ({kind: 'range', kvs: [{...PAIR, ...changes}], count, more: false});
+const misfit = (response: object): Finding => {
+  const operation = {id: 1, client: 0, request: {kind: 'range', key: 'a'}, callUs: 0, outcome: {kind: 'open'}};
+  return finding('response-does-not-fit', {
+    operation,
+    isWrite: false,
+    revision: 2,
+    response,
+    expected: range({}),
+  } as never);
+};
+
+const wrongValue = (got: unknown, expected: unknown): Finding =>
+  finding('audit-wrong-value', {index: 1, line: 'audit', what: 'a read', expectation: 'read', got, expected});
+
+const STACK = [
+  'goroutine 81 [running]:',
+  'go.etcd.io/etcd/pkg/v3/schedule.(*fifo).executeJob.func1()',
+  '\tgo.etcd.io/etcd/pkg/v3/schedule/schedule.go:202 +0x21d',
+  'panic({0x10f2a40?, 0x1c4e8b0?})',
+  '\truntime/panic.go:783 +0x132',
+  'sync/atomic.(*Int32).Add(...)',
+  '\tsync/atomic/type.go:88',
+  'go.etcd.io/etcd/server/v3/storage/mvcc.(*store).countKeys.func2({0x13a1c58, 0xc0001a2000}, 0x0)',
+  '\tgo.etcd.io/etcd/server/v3/storage/mvcc/kvstore.go:41 +0x1f',
+].join('\n');
+const crash = (error: string): Finding =>
+  finding('member-exited', {member: 'm1', release: '3.6.0', error, stack: STACK});
+
+const late = finding('waited-too-long', {
+  ...{index: 2, line: 'wait', step: 'wait'},
+  failure: {kind: 'late', limitUs: 1, cause: {kind: 'member-without-leader', member: 'm3'}},
+});
+
+test.each<[name: string, found: Finding]>([
+  ['rebuilt-state-differs.key-index-at-start', rebuilt('key index')],
+  ['response-does-not-fit.count', misfit(range({}, 2))],
+  ['response-does-not-fit.create-revision', misfit(range({createRevision: 1}))],
+  ['response-does-not-fit.keys', misfit(range({value: '0', modRevision: 1}))],
+  ['audit-wrong-value-read.kvs-version', wrongValue({kvs: [PAIR, PAIR]}, {kvs: [PAIR, {...PAIR, version: 2}]})],
+  ['audit-wrong-value-read', wrongValue(['a'], ['b'])],
+  ['waited-too-long-wait.member-without-leader', late],
+  [
+    'member-exited-runtime-error-index-out-of-range.mvcc-store-count-keys',
+    crash('runtime error: index out of range [3]'),
+  ],
+  ['member-exited-bad-crc', crash('bad crc')],
+])('the name %s says what differs', (name, found) => {
+  expect(nameOfFinding(found, 'swarm')).toBe(name);
+  expect(parseAccepted(name, 'a.txt')).toEqual([name]);
+});
+
+test('a long detail keeps the name within its limit', () => {
+  const words = 'abcdefghijklmnop '.repeat(10);
+  const names = ['x', 'y'].map((end) => nameOfFinding({...exit(words), detail: `${words}${end}`}, 'swarm'));
+  expect(new Set(names.filter((name) => NAME_PATTERN.test(name))).size).toBe(2);
+});
+
+test('names and hashes accept one detail, and those of earlier releases accept all', () => {
+  const runOf = (...findings: Finding[]) => ({verdict: 'violation', findings, releases: ['3.6.0']}) as const;
+  const [leases, alarms] = [rebuilt('leases'), rebuilt('alarms')];
+  const accepts = (lines: readonly string[]): boolean[] =>
+    [runOf(leases), runOf(alarms), runOf(leases, alarms)].map((run) => new AcceptedFailures(lines).has(run));
+  const [exact, old] = [acceptedLines(runOf(leases)), acceptedLines(runOf({...leases, detail: undefined}))];
+  for (const lines of [['rebuilt-state-differs.leases-at-start'], exact])
+    expect(accepts(lines)).toEqual([true, false, false]);
+  for (const lines of [['rebuilt-state-differs'], old]) expect(accepts(lines)).toEqual([true, true, true]);
+  expect(new AcceptedFailures([...old, ...exact]).broadLines([leases], ['3.6.0'], 'swarm')).toEqual([
+    [...old, ...exact],
+  ]);
 });
 
 test('errors that differ in a late or foreign word have different names', () => {

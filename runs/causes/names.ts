@@ -2,9 +2,10 @@
 import {basename} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {masked} from '../../history/findings/masked.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
-import {assertionOf, masked, signatureOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../server-core/release/released.ts';
@@ -14,9 +15,12 @@ export const NAME_PATTERN = /^[A-Za-z0-9][\w+.-]{0,199}$/;
 
 /** Between the bugs of a cause that needs several. */
 const AND = '+';
+/** Before the detail of a finding. */
+const DETAIL = '.';
 const OF_CASE = 'case-';
 const OF_CHANGE = 'changed-';
 const OF_COST = 'cost-';
+const NAME_LENGTH_MAX = 200;
 const WORDS_MAX = 10;
 const WORD_LENGTH_MAX = 16;
 
@@ -27,7 +31,15 @@ function slugOf(text: string): string {
   return [...kept, ...(kept.length < words.length ? [fingerprintOf(words).slice(0, 4)] : [])].join('-');
 }
 
-/** The name of a failure that no known bug explains: its rule, then the step and etcd's own error. A failed assertion has the name of its case. */
+/** `name` with what differs. Fields and functions are split into their words, which are short enough to be kept. */
+function withDetail(name: string, detail = ''): string {
+  const slug = slugOf(detail.replaceAll(/([a-z\d])([A-Z])/g, '$1 $2'));
+  if (slug === '') return name;
+  const whole = `${name}${DETAIL}${slug}`;
+  return whole.length <= NAME_LENGTH_MAX ? whole : `${name}${DETAIL}${fingerprintOf(slug).slice(0, 4)}`;
+}
+
+/** The name of a failure that no known bug explains: its rule, then the step, etcd's own error and its detail. A failed assertion has the name of its case. */
 export function nameOfFinding(finding: Identity, scenario: string): string {
   const {check, rule} = finding;
   const assertion = assertionOf(finding);
@@ -39,8 +51,22 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
     return `${OF_CASE}${file}-${place ?? slugOf(masked(assertion))}`.replace(/-$/, '');
   }
   const rest = slugOf(signatureOf(finding).slice(`${check}: ${rule}`.length));
-  return rest === '' ? rule : `${rule}-${rest}`;
+  return withDetail(rest === '' ? rule : `${rule}-${rest}`, finding.detail);
 }
+
+/** The name of a finding without its detail. It stands for all details, and is what 0.5.0 and earlier releases have called the failure. */
+export function shortNameOf(name: string): string {
+  const [short = name] = name.split(DETAIL);
+  return short !== name && isNameOfFinding(name) ? short : name;
+}
+
+/** Is the name one of these, with or without its detail? */
+export const isAmong = (name: string, names: readonly string[]): boolean =>
+  names.includes(name) || names.includes(shortNameOf(name));
+
+/** Do two names say that different things are wrong, by the same rule? */
+export const haveOtherDetails = (a: string, b: string): boolean =>
+  a !== b && shortNameOf(a) === shortNameOf(b) && ![a, b].includes(shortNameOf(a));
 
 /** The name of a difference from the baseline that breaks no guarantee. `kind`: its call and field. */
 export const nameOfChange = (kind: string): string => `${OF_CHANGE}${slugOf(kind)}`;
@@ -85,8 +111,10 @@ export const UNTESTED_CHANGE = 'untested-change';
 
 /** Can a finding have this name? */
 export const isNameOfFinding = (name: string): boolean =>
-  /^[a-z0-9-]+$/.test(name) &&
+  /^[a-z0-9-]+(\.[a-z0-9-]+)?$/.test(name) &&
   (name.startsWith(OF_CASE) ||
     name.startsWith(OF_CHANGE) ||
     Object.values(COSTS).some((cost) => name === `${OF_COST}${cost}`) ||
-    Object.keys(RULES).some((rule) => name === rule || name.startsWith(`${rule}-`)));
+    Object.keys(RULES).some(
+      (rule) => name === rule || name.startsWith(`${rule}-`) || name.startsWith(`${rule}${DETAIL}`),
+    ));

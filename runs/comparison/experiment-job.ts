@@ -20,7 +20,7 @@ import {findingsOf, type PartSummary} from '../baseline/experiments/part-summary
 import type {ExperimentsTask} from '../baseline/experiments/task.ts';
 import {problemsOf} from '../baseline/runs/judge-pair.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
-import {nameOfFinding} from '../causes/names.ts';
+import {isAmong, nameOfFinding} from '../causes/names.ts';
 
 /** Its fields of the result of a job. */
 export interface PartRun extends Pick<RunRecord, 'verdict' | 'findings' | 'differences' | 'releases'> {
@@ -43,7 +43,7 @@ function requireBaseline({change, baseline}: ExperimentsTask): void {
 const acceptsOf =
   ({accepted}: ExperimentsTask) =>
   (finding: Finding): boolean =>
-    accepted.includes(nameOfFinding(finding, EXPERIMENTS));
+    isAmong(nameOfFinding(finding, EXPERIMENTS), accepted);
 
 /** The run has the verdict and the record of the finding that the search shows. */
 function runOf(task: ExperimentsTask, {totals, shown, changed, old}: PartSearch): PartRun {

@@ -1,7 +1,7 @@
 // runs/output/result-line.ts: the line of a run in results.jsonl, and how that file is read.
 
 import {createReadStream, existsSync} from 'node:fs';
-import {type Identity, identityOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {exactSignatureOf, type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import type {DifferentialPart} from '../../reports/baseline/differential-summary.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -29,7 +29,7 @@ export interface ResultLine {
   readonly digest?: string | undefined;
   readonly seconds: number;
   /**
-   * Of a run that is not ok: one finding of each signature that has the kind of the verdict, the deciding one first.
+   * Of a run that is not ok: one finding of each signature and detail that has the kind of the verdict, the deciding one first.
    */
   readonly findings?: readonly Identity[];
   /** Of such a run, and of each run of a guided campaign: what it costs to repeat it. */
@@ -109,7 +109,8 @@ export function identitiesOf({verdict, findings}: Pick<JobResult, 'verdict' | 'f
   const bySignature = new Map<string, Identity>();
   for (const finding of findings.filter(({kind}) => kind === verdict)) {
     const identity = decidingIdentity({verdict, findings: [finding]});
-    if (!bySignature.has(signatureOf(identity))) bySignature.set(signatureOf(identity), identityOf(identity));
+    const signature = exactSignatureOf(identity);
+    if (!bySignature.has(signature)) bySignature.set(signature, identityOf(identity));
   }
   return bySignature.size === 0 ? [decidingIdentity({verdict, findings})] : [...bySignature.values()];
 }

@@ -11,7 +11,7 @@ import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder, writeWhole} from '../../base/host/write-file.ts';
 import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE} from '../../base/run-files.ts';
 import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from '../../explain/repeat/run-folder.ts';
-import {signatureOf} from '../../history/findings/same-failure.ts';
+import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import type {JobResult} from '../jobs/job.ts';
 import type {RunResult} from '../queue.ts';
@@ -196,7 +196,7 @@ export class ResultStore {
 }
 
 const signatureIn = ({findings, differences, twin}: ResultLine): string =>
-  (findings ?? differences)?.map(signatureOf).join() ?? twin?.difference?.kind ?? '';
+  (findings ?? differences)?.map(exactSignatureOf).join() ?? twin?.difference?.kind ?? '';
 
 /** Appends a line. An incomplete line, from a full disk or a crash, does not damage the next one. */
 function appendLine(path: string, line: string): void {

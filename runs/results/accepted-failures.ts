@@ -7,15 +7,26 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, exactSignatureOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {isNameOfCure, isNameOfFinding, nameOfFinding, partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {
+  isAmong,
+  isNameOfCure,
+  isNameOfFinding,
+  nameOfFinding,
+  partsOf,
+  shortNameOf,
+  UNTESTED_CHANGE,
+} from '../causes/names.ts';
 import type {JobResult} from '../jobs/job.ts';
 
 /** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
-const textOf = (finding: Finding): string => assertionOf(finding) ?? signatureOf(finding);
+const textOf = (finding: Finding): string => assertionOf(finding) ?? exactSignatureOf(finding);
+
+/** Also what the hashes of earlier releases are made of: the signature without the detail, and the sentence. */
+const TEXTS = [textOf, (finding: Finding): string => assertionOf(finding) ?? signatureOf(finding), oldAcceptedText];
 
 /** The same failure in another release is another one: a fix may be missing there. */
 function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf): string {
@@ -27,6 +38,12 @@ function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf
 
 const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
   findings.filter(({kind}) => kind === 'violation');
+
+/** The violations that name a run: its main finding, and those that differ from it only in their detail. Accepting one must not hide another. */
+export function namingFindings(run: Pick<RunRecord, 'findings'>): Finding[] {
+  const main = mainFinding(run);
+  return main === undefined ? [] : violationsIn(run).filter((one) => signatureOf(one) === signatureOf(main));
+}
 
 /**
  * The hashes that accept the failure of a run, one for each minor release. A line stands for all violations together:
@@ -58,13 +75,13 @@ export class AcceptedFailures {
     this.fixes = [...new Set(this.names.filter(isNameOfCure).flatMap(partsOf))];
   }
 
-  /** Is the cause listed, or each of the bugs that it consists of? */
+  /** Is the cause listed, with or without its detail, or each of the bugs that it consists of? */
   hasCause(name: string): boolean {
-    return this.names.includes(name) || partsOf(name).every((id) => this.names.includes(id));
+    return isAmong(name, this.names) || partsOf(name).every((id) => this.names.includes(id));
   }
 
   /**
-   * Is the run accepted: by the name of its finding, by the hashes of its violations together or each alone, or by the
+   * Is the run accepted: by the names of its findings, by the hashes of its violations together or each alone, or by the
    * cause that an experiment has found? A deliberate defect is never accepted, because the run tests the checks.
    */
   has(
@@ -72,17 +89,45 @@ export class AcceptedFailures {
       Partial<Pick<JobResult, 'scenario'>>,
   ): boolean {
     const {verdict, findings, releases = [], plant, scenario = '', cause} = run;
-    const main = mainFinding(run);
-    if (verdict !== 'violation' || plant !== undefined || main === undefined) return false;
-    if (this.names.length > 0 && this.names.includes(nameOfFinding(main, scenario))) return true;
+    const naming = namingFindings(run);
+    if (verdict !== 'violation' || plant !== undefined || naming.length === 0) return false;
+    if (this.names.length > 0 && naming.every((one) => this.hasCause(nameOfFinding(one, scenario)))) return true;
     if (cause !== undefined && this.hasCause(cause)) return true;
-    if (this.hashes.size === 0) return false;
-    const isListed = (some: readonly Finding[]) =>
-      releases.some((release) =>
-        [textOf, oldAcceptedText].some((text) => this.hashes.has(hashOf(some, minorOf(release), text))),
-      );
+    const isListed = (some: readonly Finding[]) => this.listedHashes(some, releases).length > 0;
     const violations = violationsIn({findings});
     return isListed(violations) || violations.every((finding) => isListed([finding]));
+  }
+
+  /** The lines that accept these violations whatever their details are, each with one that would accept only theirs. */
+  broadLines(
+    violations: readonly Finding[],
+    releases: readonly string[],
+    scenario: string,
+  ): [broad: string, exact: string][] {
+    const names = namingFindings({findings: violations}).map((one) => nameOfFinding(one, scenario));
+    const sets = [...(violations.length > 1 ? [violations] : []), ...violations.map((one) => [one])].filter((set) =>
+      set.some(({detail}) => detail !== undefined),
+    );
+    const pairs = [
+      ...names
+        .map((name): [string, string] => [shortNameOf(name), name])
+        .filter(([short]) => this.names.includes(short)),
+      ...sets.flatMap((set) =>
+        this.listedHashes(set, releases).map(({hash, minor}): [string, string] => [hash, hashOf(set, minor, textOf)]),
+      ),
+    ];
+    return pairs.filter(([broad, exact]) => broad !== exact);
+  }
+
+  private listedHashes(
+    findings: readonly Finding[],
+    releases: readonly string[],
+  ): {readonly hash: string; readonly minor: string}[] {
+    if (this.hashes.size === 0) return [];
+    return releases
+      .map(minorOf)
+      .flatMap((minor) => TEXTS.map((text) => ({hash: hashOf(findings, minor, text), minor})))
+      .filter(({hash}) => this.hashes.has(hash));
   }
 }
 

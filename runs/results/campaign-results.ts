@@ -7,6 +7,7 @@ import {saveProfiles} from '../comparison/cost-tally.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {recordNight} from '../state/record-night.ts';
+import {BroadLines} from './broad-lines.ts';
 import {makeReport} from './make-report.ts';
 import type {ReportInput, Reservations} from './report-input.ts';
 import {type RunDetails, Tally} from './tally.ts';
@@ -18,9 +19,11 @@ export class CampaignResults {
   readonly causes: CampaignCauses;
   readonly tally: Tally;
   readonly options: ResultsOptions;
+  private readonly broadLines: BroadLines;
 
   constructor(options: ResultsOptions) {
     this.options = options;
+    this.broadLines = new BroadLines(options.accepted);
     this.tally = new Tally(options.spec);
     this.causes = new CampaignCauses({...options, changes: this.tally.change});
   }
@@ -43,6 +46,7 @@ export class CampaignResults {
 
   add(line: ResultLine, details?: RunDetails): void {
     this.tally.add(line, details);
+    if (this.options.spec.plant === undefined) this.broadLines.add(line);
     if (line.cost !== undefined) saveProfiles(this.options.out, line.cost);
     if (line.accepted !== true && !this.tally.isSkipped(line)) this.causes.add(line);
   }
@@ -54,7 +58,8 @@ export class CampaignResults {
   }
 
   report(file: Manifest, reservations: Reservations = {}): CampaignReport {
-    return makeReport({...this.options, ...reservations, file, tally: this.tally, found: this.causes.found});
+    const warnings = [...(reservations.warnings ?? []), ...this.broadLines.advice];
+    return makeReport({...this.options, ...reservations, warnings, file, tally: this.tally, found: this.causes.found});
   }
 
   /** For the log: without the causes of runs that wait for their experiment, whose names can change. */

@@ -82,6 +82,40 @@ test('failures that the time limit leaves without a cause are no further causes,
   expect(readState(state).causes.map(({name}) => name)).toEqual(['14370', 'write-lost-by-leader']);
 });
 
+const differing = (detail) => ({check: 'state-agreement', rule: 'state-differs', message: 'they differ', detail});
+const [LEASES, USERS] = [differing('leases'), differing('users')];
+
+test('an accepted cause hides no other detail of its rule, even if that has had no experiment', () => {
+  const accept = ['state-differs.leases'];
+  for (const runs of [{fails: [LEASES, USERS]}, {fails: [LEASES], late: [USERS]}])
+    expect(
+      night(newFolder(), 1, {...runs, diagnosis: UNKNOWN, accept})
+        .says.split(', ')
+        .sort(),
+    ).toEqual(['accepted state-differs.leases', 'failed', 'new state-differs.users']);
+});
+
+test('a name without a detail accepts all of them, and the report says which', () => {
+  const report = night(newFolder(), 1, {fails: [USERS, LEASES], accept: ['state-differs']});
+  expect(report.outcome).toBe('passed');
+  expect(report.trust.warnings).toEqual([
+    expect.stringMatching(/^Accepting state-differs can .* with state-differs.leases and state-differs.users\.$/),
+  ]);
+});
+
+test.each([
+  ['its small case fails', {replay: 'fails', replayFinding: LEASES}],
+  ['its small case passes, but a run fails', {fails: [LEASES]}],
+])('a cause that the state has without its detail stays open: %s', (_what, second) => {
+  const state = newFolder();
+  const options = {diagnosis: UNKNOWN};
+  expect(night(state, 1, {...options, fails: [differing(undefined)]}).says).toBe('failed, new state-differs');
+  for (const _ of [1, 2])
+    expect(night(state, 2, {...options, ...second}).says).toBe('passed, open state-differs.leases');
+  expect(readState(state).causes).toMatchObject([{name: 'state-differs.leases', formerNames: ['state-differs']}]);
+  expect(night(state, 3, {...options, fails: [USERS]}).says).toMatch(/^failed, .*new state-differs.users/);
+});
+
 test('a cause is new, open, resolved, and new again; a night that runs twice counts once', () => {
   const state = newFolder();
   for (const _ of [1, 2]) expect(night(state, 1, {fails: [STALE], replay: 'fails'}).says).toBe('failed, new 14370');

@@ -14,7 +14,7 @@ import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
-import {partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {isAmong, partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
@@ -187,7 +187,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
   used.push(UNTESTED_CHANGE, ...(cost?.differences ?? []).map(({name}) => name));
-  const unused = accepted.names.filter((name) => !used.includes(name));
+  const unused = accepted.names.filter((name) => !used.some((one) => isAmong(one, [name])));
   if (unused.length > 0 && file.spec.shard.count === 1)
     warnings.push(`The accept file lists ${listed(unused)}, which no run had.`);
   for (const {rule, message, run, runCount} of input.tally.warnings)

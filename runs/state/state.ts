@@ -16,7 +16,7 @@ const ids = z.array(z.string()).readonly();
 
 const earlierCause = z.object({
   name: nameSchema,
-  /** Its names before an experiment found the bug. */
+  /** Its names before an experiment found the bug, or before findings had details. */
   formerNames: z.array(nameSchema),
   title: z.string(),
   check: z.string(),

@@ -276,7 +276,11 @@ export class Auditor {
     for (const step of steps) {
       const failure = yield* this.cluster.perform(step);
       if (failure === undefined) continue;
-      throw wrongResult(step.kind, 'audit-step-failed', {what: describeStepFailure(failure), ...subjectOf(failure)});
+      throw wrongResult(step.kind, 'audit-step-failed', {
+        what: describeStepFailure(failure),
+        failure,
+        ...subjectOf(failure),
+      });
     }
   }
 

@@ -1,6 +1,8 @@
 // history/findings/rules/audit.ts: the rules for audits: one for each way in which an expectation can fail. The field `expectation` says which one did.
 import {SECOND_US} from '../../../base/time-units.ts';
-import {rule} from '../rule.ts';
+import {masked} from '../masked.ts';
+import {rule, withDetail} from '../rule.ts';
+import {kindOfStepFailure, type StepFailure} from '../step-failure.ts';
 
 const TEXT_LENGTH_MAX = 300;
 
@@ -25,13 +27,30 @@ const audit = <Facts>(brief: (facts: Facts & {readonly what: string}) => string)
   brief,
 });
 
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+/** The names of the fields that lead to the first difference, without the places in lists. */
+function fieldsOf(got: unknown, expected: unknown): string[] {
+  if (!isObject(got) || !isObject(expected)) return [];
+  const isList = Array.isArray(got) && Array.isArray(expected);
+  if (isList && got.length !== expected.length) return [...got, ...expected].some(isObject) ? ['length'] : [];
+  const name = Object.keys({...expected, ...got}).find(
+    (one) => JSON.stringify(got[one]) !== JSON.stringify(expected[one]),
+  );
+  return name === undefined ? [] : [...(isList ? [] : [masked(name)]), ...fieldsOf(got[name], expected[name])];
+}
+
 interface Said {
   readonly error: string;
 }
 
 export const AUDIT_RULES = {
-  'audit-wrong-value': audit<{readonly got: unknown; readonly expected: unknown}>(
-    ({what, got, expected}) => `wrong: ${what} (got ${show(got)}, expected ${show(expected)})`,
+  'audit-wrong-value': withDetail(
+    audit<{readonly got: unknown; readonly expected: unknown}>(
+      ({what, got, expected}) => `wrong: ${what} (got ${show(got)}, expected ${show(expected)})`,
+    ),
+    ({got, expected}) => fieldsOf(got, expected).join(' ') || undefined,
   ),
   'audit-out-of-bounds': audit<{readonly got: number; readonly min: number; readonly max: number}>(
     ({what, got, min, max}) => `wrong: ${what} (got ${got}, expected ${min} to ${max})`,
@@ -56,5 +75,8 @@ export const AUDIT_RULES = {
     ({what, limitUs}) => `after ${limitUs / SECOND_US} s: ${what}`,
   ),
   /** A step between the rounds failed. */
-  'audit-step-failed': audit<unknown>(({what}) => what),
+  'audit-step-failed': withDetail(
+    audit<{readonly failure: StepFailure}>(({what}) => what),
+    ({failure}) => kindOfStepFailure(failure),
+  ),
 };

@@ -5,7 +5,7 @@ import type {Operation} from '../../operation.ts';
 import type {WatchLog} from '../../watch-log.ts';
 import {describeOperation} from '../describe-operation.ts';
 import {describeWatch} from '../describe-watch.ts';
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 /** What a user requested. */
 export type Asked = Operation | WatchLog | LoggedCall;
@@ -26,6 +26,10 @@ function describeAsked(asked: Asked): string {
   if ('method' in asked) return `${asked.method} of ${who}`;
   return `${'entries' in asked ? describeWatch(asked) : `operation ${asked.id} (${describeOperation(asked)})`} of ${who}`;
 }
+
+/** All requests for keys are one kind, because the same code checks their permissions. */
+const kindOfAsked = ({asked}: Breach): string =>
+  'method' in asked ? asked.method : 'entries' in asked ? 'watch' : 'keys';
 
 function describeNeed({access, range: {key, end = ''}}: Need): string {
   const from = describeBytes(key);
@@ -51,19 +55,31 @@ const breachOfUser = <Facts>(outcome: (facts: Facts) => string, had: (facts: Fac
 };
 
 export const AUTH_RULES = {
-  'access-without-permission': breachOfUser<{readonly need: Need}>(
-    () => 'succeeded',
-    ({need}) => `had no permission to ${describeNeed(need)}`,
+  'access-without-permission': withDetail(
+    breachOfUser<{readonly need: Need}>(
+      () => 'succeeded',
+      ({need}) => `had no permission to ${describeNeed(need)}`,
+    ),
+    ({asked, need}) => ('entries' in asked ? 'watch' : need.access),
   ),
-  'call-without-permission': breach(() => 'succeeded without permission'),
-  'denied-despite-permission': breachOfUser<Names<'error'>>(
-    ({error}) => `was rejected with "${error}"`,
-    () => 'had permission all the time',
+  'call-without-permission': withDetail(
+    breach(() => 'succeeded without permission'),
+    kindOfAsked,
   ),
-  'wrong-auth-answer': rule(
-    'auth-answers',
-    ({call, error}: {readonly call: LoggedCall; readonly error: string | undefined}) =>
-      `${call.method} (${describeFields(call)}) got ${error === undefined ? 'a response' : `"${error}"`} that fits the users and roles at no moment of the call`,
+  'denied-despite-permission': withDetail(
+    breachOfUser<Names<'error'>>(
+      ({error}) => `was rejected with "${error}"`,
+      () => 'had permission all the time',
+    ),
+    kindOfAsked,
+  ),
+  'wrong-auth-answer': withDetail(
+    rule(
+      'auth-answers',
+      ({call, error}: {readonly call: LoggedCall; readonly error: string | undefined}) =>
+        `${call.method} (${describeFields(call)}) got ${error === undefined ? 'a response' : `"${error}"`} that fits the users and roles at no moment of the call`,
+    ),
+    ({call}) => call.method,
   ),
   'wrong-password-accepted': rule(
     'login',

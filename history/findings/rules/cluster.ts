@@ -7,12 +7,14 @@ import {
   describeListDifference,
   describeMissing,
   describeRole,
+  fieldOfList,
   type ListDifference,
   type MissingAttributes,
   type OutdatedCopy,
   type RoleDifference,
 } from '../describe-members.ts';
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {masked} from '../masked.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 type Server = Names<'member'> & {readonly release: string | undefined};
 /** `from` undefined: there was no cluster version. */
@@ -44,12 +46,24 @@ const ofStore = <Facts>(say: (facts: Facts) => string) =>
   rule('schema-conformance', (facts: Facts & Server) => `the store of ${server(facts)} ${say(facts)}`);
 
 const SCHEMA_RULES = {
-  'bucket-missing': ofStore(({bucket}: Names<'bucket'>) => `has no bucket ${bucket}`),
-  'bucket-unknown': ofStore(({bucket}: Names<'bucket'>) => `has an unknown bucket ${bucket}`),
-  'field-unknown': ofStore(({field, bucket}: Names<'field' | 'bucket'>) => `has an unknown key ${field} in ${bucket}`),
-  'field-too-new': ofStore(
-    ({field, bucket, since}: Names<'field' | 'bucket'> & Numbers<'since'>) =>
-      `has the key ${field} of ${minor(since)} in ${bucket}`,
+  'bucket-missing': withDetail(
+    ofStore(({bucket}: Names<'bucket'>) => `has no bucket ${bucket}`),
+    ({bucket}) => bucket,
+  ),
+  'bucket-unknown': withDetail(
+    ofStore(({bucket}: Names<'bucket'>) => `has an unknown bucket ${bucket}`),
+    ({bucket}) => bucket,
+  ),
+  'field-unknown': withDetail(
+    ofStore(({field, bucket}: Names<'field' | 'bucket'>) => `has an unknown key ${field} in ${bucket}`),
+    ({bucket, field}) => `${bucket} ${masked(field)}`,
+  ),
+  'field-too-new': withDetail(
+    ofStore(
+      ({field, bucket, since}: Names<'field' | 'bucket'> & Numbers<'since'>) =>
+        `has the key ${field} of ${minor(since)} in ${bucket}`,
+    ),
+    ({bucket, field}) => `${bucket} ${field}`,
   ),
   'storage-version-unread': ofStore(() => 'has a storage version that was not read'),
   'storage-version-invalid': ofStore(
@@ -139,27 +153,42 @@ export const CLUSTER_RULES = {
     (facts: Server & Mix & Names<'error'> & {readonly entry: string | number | undefined}) =>
       `${server(facts)} exited${facts.entry === undefined ? '' : ` because of the committed entry ${facts.entry}`} ${mix(facts)}: ${facts.error}`,
   ),
-  'list-differs-from-raft': rule(
-    'raft-membership',
-    (facts: Server & {readonly role: RoleDifference}) =>
-      `${server(facts)} has a wrong member list: ${describeRole(facts.role)}`,
+  'list-differs-from-raft': withDetail(
+    rule(
+      'raft-membership',
+      (facts: Server & {readonly role: RoleDifference}) =>
+        `${server(facts)} has a wrong member list: ${describeRole(facts.role)}`,
+    ),
+    ({role: {role = 'absent'}}) => `${role} in raft`,
   ),
-  'attributes-missing': rule(
-    'member-attributes',
-    (facts: Server & {readonly missing: MissingAttributes}) =>
-      `${server(facts)} lists ${describeMissing(facts.missing)}`,
+  'attributes-missing': withDetail(
+    rule(
+      'member-attributes',
+      (facts: Server & {readonly missing: MissingAttributes}) =>
+        `${server(facts)} lists ${describeMissing(facts.missing)}`,
+    ),
+    ({missing}) => missing.what,
   ),
-  'stored-list-outdated': rule('membership-equality', outdatedCopy),
-  'stored-attributes-missing': rule('membership-equality', outdatedCopy),
+  'stored-list-outdated': withDetail(
+    rule('membership-equality', outdatedCopy),
+    ({source, difference}) => `${source} ${fieldOfList(difference)}`,
+  ),
+  'stored-attributes-missing': withDetail(
+    rule('membership-equality', outdatedCopy),
+    ({source, difference}) => `${source} ${fieldOfList(difference)}`,
+  ),
   'hashes-differ': rule(
     'hash-equality',
     (facts: Differing<number> & Numbers<'revision' | 'compactRevision'>) =>
       `at revision ${facts.revision}, compacted at ${facts.compactRevision}, ${server(facts)} has the hash ${facts.own}, but ${server(facts.first)} ${facts.other}`,
   ),
-  'member-lists-differ': rule(
-    'membership-agreement',
-    (facts: AfterEntry<MemberList> & {readonly difference: ListDifference}) =>
-      `${afterEntry(facts, describeList)}: ${describeListDifference(facts.difference)}`,
+  'member-lists-differ': withDetail(
+    rule(
+      'membership-agreement',
+      (facts: AfterEntry<MemberList> & {readonly difference: ListDifference}) =>
+        `${afterEntry(facts, describeList)}: ${describeListDifference(facts.difference)}`,
+    ),
+    ({difference}) => fieldOfList(difference),
   ),
   'cluster-versions-differ': rule('cluster-version-agreement', (facts: AfterEntry<string | null>) =>
     afterEntry(facts, (version) => version ?? 'not decided', 'the cluster version '),

@@ -1,6 +1,7 @@
 // history/findings/rules/end-of-run.ts: the rules for progress at the end of a run, for what a case expects, and for runs that cannot be judged.
 import {printable} from '../../../base/printable.ts';
-import {rule} from '../rule.ts';
+import {masked} from '../masked.ts';
+import {rule, withDetail} from '../rule.ts';
 
 /** The error that clients received most often; absent: they received no response. */
 export interface FrequentError {
@@ -57,44 +58,56 @@ export const describeNotFound = (search: FailureSearch): string =>
 
 export const END_OF_RUN_RULES = {
   'no-leader': rule('liveness', (facts: Standstill) => `the cluster had no leader ${sinceHealed(facts)}`),
-  'clients-without-progress': rule(
-    'liveness',
-    (facts: Standstill & {readonly request: RequestKind; readonly waiting: number; readonly clients: number}) =>
-      `${facts.waiting} of ${facts.clients} clients had no successful ${facts.request} ${sinceHealed(facts)}`,
+  'clients-without-progress': withDetail(
+    rule(
+      'liveness',
+      (facts: Standstill & {readonly request: RequestKind; readonly waiting: number; readonly clients: number}) =>
+        `${facts.waiting} of ${facts.clients} clients had no successful ${facts.request} ${sinceHealed(facts)}`,
+    ),
+    ({request}) => request,
   ),
-  'v2-client-without-progress': rule(
-    'liveness',
-    (facts: Standstill & {readonly request: RequestKind}) =>
-      `a client of the v2 API had no successful ${facts.request} ${sinceHealed(facts)}`,
+  'v2-client-without-progress': withDetail(
+    rule(
+      'liveness',
+      (facts: Standstill & {readonly request: RequestKind}) =>
+        `a client of the v2 API had no successful ${facts.request} ${sinceHealed(facts)}`,
+    ),
+    ({request}) => request,
   ),
-  'member-without-progress': rule(
-    'liveness',
-    (facts: {
-      readonly member: string;
-      readonly request: RequestKind;
-      readonly seconds: number;
-      readonly error?: string | undefined;
-    }) =>
-      `${facts.member} completed no ${facts.request} in the ${facts.seconds} s after the case and its faults ended, although a quorum was running; ${
-        facts.error === undefined ? 'it did not respond' : `the last error was "${facts.error}"`
-      }`,
+  'member-without-progress': withDetail(
+    rule(
+      'liveness',
+      (facts: {
+        readonly member: string;
+        readonly request: RequestKind;
+        readonly seconds: number;
+        readonly error?: string | undefined;
+      }) =>
+        `${facts.member} completed no ${facts.request} in the ${facts.seconds} s after the case and its faults ended, although a quorum was running; ${
+          facts.error === undefined ? 'it did not respond' : `the last error was "${facts.error}"`
+        }`,
+    ),
+    ({request}) => request,
   ),
   'rejected-without-reason': rule(
     'liveness',
     ({error, count}: {readonly error: string; readonly count: number}) =>
       `${count} ${count === 1 ? 'request was' : 'requests were'} rejected with "${error}", although the limit that the flags set was not reached`,
   ),
-  'kind-never-succeeds': rule(
-    'liveness',
-    (facts: {
-      readonly request: string;
-      readonly count: number;
-      readonly total: number;
-      readonly error?: string | undefined;
-    }) =>
-      `none of ${facts.total} ${facts.request} requests succeeded, although other requests did; ${facts.count} of them failed without any fault, the first ${
-        facts.error === undefined ? 'without a response' : `with "${facts.error}"`
-      }`,
+  'kind-never-succeeds': withDetail(
+    rule(
+      'liveness',
+      (facts: {
+        readonly request: string;
+        readonly count: number;
+        readonly total: number;
+        readonly error?: string | undefined;
+      }) =>
+        `none of ${facts.total} ${facts.request} requests succeeded, although other requests did; ${facts.count} of them failed without any fault, the first ${
+          facts.error === undefined ? 'without a response' : `with "${facts.error}"`
+        }`,
+    ),
+    ({request}) => request,
   ),
   'progress-too-late': rule(
     'liveness',
@@ -128,9 +141,9 @@ export const END_OF_RUN_RULES = {
       printable(`your program (${name}) passed before any fault acted; let it run longer, as with -test.count`),
     'unknown',
   ),
-  'user-reported-failure': rule(
-    'program',
-    ({text}: {readonly text: string}) => `your program reports a failure: ${printable(text)}`,
+  'user-reported-failure': withDetail(
+    rule('program', ({text}: {readonly text: string}) => `your program reports a failure: ${printable(text)}`),
+    ({text}) => masked(text),
   ),
   'simulator-failed': rule('simulator', ({thrown}: Thrown) => thrown, 'error'),
   'runs-differ': rule(

@@ -1,5 +1,6 @@
 // history/findings/rules/exits.ts: the rules for processes that ended on their own: members, and programs of the tester.
-import {rule} from '../rule.ts';
+import {crashSiteOf} from '../crash-site.ts';
+import {rule, withDetail} from '../rule.ts';
 
 interface Exit {
   readonly member: string;
@@ -12,10 +13,17 @@ interface OnHost {
 
 export const EXIT_RULES = {
   /** `said`: the last message, with what the simulation puts before them. */
-  'member-exited': rule(
-    'panic',
-    ({member, error, said = error}: Exit & {readonly release: string | undefined; readonly said?: string}) =>
-      `${member} exited unexpectedly: ${said}`,
+  'member-exited': withDetail(
+    rule(
+      'panic',
+      ({
+        member,
+        error,
+        said = error,
+      }: Exit & {readonly release: string | undefined; readonly said?: string; readonly stack?: string | undefined}) =>
+        `${member} exited unexpectedly: ${said}`,
+    ),
+    ({error, stack}) => crashSiteOf(error, stack),
   ),
   'store-unreadable': rule(
     'panic',

@@ -3,7 +3,8 @@ import {type Names, rule} from '../rule.ts';
 
 /**
  * `what`: the actions and their outcome. `otherwise`: what the other experiments have shown. `expectation` names the
- * function with the hold, or else the response and its field, so it groups findings.
+ * function with the hold, or else the response and its field, so it groups findings. Their `detail` has what that
+ * leaves open: the response and its field after a hold, and how a request has ended.
  */
 type Unexpected = Names<'what' | 'otherwise' | 'expectation'>;
 

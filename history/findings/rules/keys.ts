@@ -3,7 +3,7 @@
 import type {Operation} from '../../operation.ts';
 import type {CheckName} from '../checks.ts';
 import {nameOperation} from '../describe-operation.ts';
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 const ofOperation = <Facts>(check: CheckName, say: (facts: Facts) => string) =>
   rule(check, (facts: Facts & {readonly operation: Operation}) => `${nameOperation(facts.operation)} ${say(facts)}`);
@@ -19,9 +19,9 @@ const asFuture = ({error}: Names<'error'>): string =>
   `was rejected with "${error}", but a client had received that revision before`;
 
 export const KEY_RULES = {
-  'wrong-request-accepted': ofOperation(
-    'rejections',
-    ({expected}: Names<'expected'>) => `succeeded; etcd must reject it with "${expected}"`,
+  'wrong-request-accepted': withDetail(
+    ofOperation('rejections', ({expected}: Names<'expected'>) => `succeeded; etcd must reject it with "${expected}"`),
+    ({expected}) => expected,
   ),
   'future-read-accepted': ofOperation(
     'rejections',

@@ -1,8 +1,8 @@
 // history/findings/rules/operator.ts: the rules for steps of an operator: one for each failure, and one for each thing that was awaited too long.
 import type {Rule} from '../rule.ts';
-import {rule} from '../rule.ts';
+import {rule, withDetail} from '../rule.ts';
 import type {StepFailure} from '../step-failure.ts';
-import {describeStepFailure, STEP_FAILURES} from '../step-failure.ts';
+import {describeStepFailure, detailOfStepFailure, STEP_FAILURES} from '../step-failure.ts';
 
 /** A step of a plan. */
 export interface StepAt {
@@ -52,7 +52,10 @@ export const NOT_AUDITABLE = 'not executed: all members must run, vote, and have
 
 type Failed = StepAt & {readonly failure: StepFailure};
 const brief = ({failure}: Failed): string => describeStepFailure(failure);
-const failed = {...rule('cluster-life', (facts: Failed) => about(facts, brief(facts))), brief};
+const failed = withDetail(
+  {...rule('cluster-life', (facts: Failed) => about(facts, brief(facts))), brief},
+  ({failure}) => detailOfStepFailure(failure),
+);
 
 const names = [...Object.keys(STEP_FAILURES), 'no-member-list', ...WAIT_RULES];
 

@@ -1,8 +1,8 @@
 // history/findings/rules/order.ts: the rules for the order of operations: linearizability, lost writes, and revisions.
 import {isLeaseEnd, type Operation, type StepResponse} from '../../operation.ts';
-import {type ComparedPairs, describeComparisons, describeDifference} from '../describe-difference.ts';
+import {type ComparedPairs, describeComparisons, describeDifference, fieldOfResponse} from '../describe-difference.ts';
 import {describeOperation, nameOperation} from '../describe-operation.ts';
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 interface One {
   readonly operation: Operation;
@@ -88,7 +88,11 @@ const SWEEP_RULES = {
       `${nameOf(operation)} returned before a write up to its revision was called: ${nameOf(other)}`,
   ),
   'response-does-not-fit': {
-    ...noOrder((facts: Misfit) => `${nameOf(facts.operation)} ${doesNotFit(facts)}: ${differenceOf(facts)}`),
+    ...withDetail(
+      noOrder((facts: Misfit) => `${nameOf(facts.operation)} ${doesNotFit(facts)}: ${differenceOf(facts)}`),
+      ({response, expected}) =>
+        expected === undefined ? 'success' : (fieldOfResponse(response, expected) ?? 'revision'),
+    ),
     brief: (facts: Misfit & OfFinal) => {
       const subject = facts.finalOf === undefined ? 'the response' : `the final state of ${facts.finalOf}`;
       const {compared} = facts;

@@ -1,6 +1,6 @@
 // history/findings/rules/raft.ts: the rules of raft, which are checked after every step of every member.
 import {NO_MEMBER} from '../../../base/ids.ts';
-import {rule} from '../rule.ts';
+import {rule, withDetail} from '../rule.ts';
 
 /** The member that broke the rule, some terms and indexes, and some other members. */
 type Facts<Numbers extends string = never, Names extends string = never> = Readonly<
@@ -263,19 +263,22 @@ export const RAFT_RULES = {
     ({member, windowSize, to}: Facts<'windowSize', 'to'>) =>
       `${member} sent more than ${windowSize} appends that ${to} has not acknowledged`,
   ),
-  'wrong-answer': rule(
-    'right-answer',
-    ({
-      member,
-      type,
-      from,
-      term,
-      index,
-      isRejection,
-    }: Facts<'term' | 'index', 'type' | 'from'> & {readonly isRejection: boolean | undefined}) => {
-      const what = isRejection === undefined ? 'no answer' : `a wrong ${isRejection ? 'rejection' : 'confirmation'}`;
-      return `${member} gave ${what} to ${type} of ${from} in term ${term} at index ${index}`;
-    },
+  'wrong-answer': withDetail(
+    rule(
+      'right-answer',
+      ({
+        member,
+        type,
+        from,
+        term,
+        index,
+        isRejection,
+      }: Facts<'term' | 'index', 'type' | 'from'> & {readonly isRejection: boolean | undefined}) => {
+        const what = isRejection === undefined ? 'no answer' : `a wrong ${isRejection ? 'rejection' : 'confirmation'}`;
+        return `${member} gave ${what} to ${type} of ${from} in term ${term} at index ${index}`;
+      },
+    ),
+    ({type}) => type,
   ),
   'vote-not-durable': rule(
     'vote-durable',
@@ -288,10 +291,13 @@ export const RAFT_RULES = {
       `${member} sent its vote for ${candidate} in term ${term}, but a power failure would leave it with ` +
       `${stored.vote === NO_MEMBER ? 'no vote' : `the vote ${stored.vote}`} in term ${stored.term}`,
   ),
-  'old-message-taken': rule(
-    'old-message-ignored',
-    ({member, term, isVote}: Facts<'term'> & {readonly isVote: boolean}) =>
-      `${member} ${isVote ? 'counted a vote' : 'changed its log'} in term ${term} because of a message of an earlier term`,
+  'old-message-taken': withDetail(
+    rule(
+      'old-message-ignored',
+      ({member, term, isVote}: Facts<'term'> & {readonly isVote: boolean}) =>
+        `${member} ${isVote ? 'counted a vote' : 'changed its log'} in term ${term} because of a message of an earlier term`,
+    ),
+    ({isVote}) => (isVote ? 'vote' : 'log'),
   ),
   'wrong-progress': rule(
     'follower-progress',
@@ -346,7 +352,10 @@ export const RAFT_RULES = {
       `${member} sent no entries to ${follower}, which ${reject ? `has rejected the entries after ${index}` : `responds, and may lack entry ${lastIndex}`}`,
   ),
   'keys-differ': rule('state-agreement', (facts: States) => differ('keys', facts)),
-  'state-differs': rule('state-agreement', (facts: States & {readonly part: string}) => differ(facts.part, facts)),
+  'state-differs': withDetail(
+    rule('state-agreement', (facts: States & {readonly part: string}) => differ(facts.part, facts)),
+    ({part}) => part,
+  ),
 };
 
 type States = Facts<'index', 'first'> & {readonly own: string | number; readonly other: string | number};

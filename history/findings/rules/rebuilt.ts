@@ -1,5 +1,5 @@
 // history/findings/rules/rebuilt.ts: the rules for the state that a member rebuilds from its files, from a received snapshot or in a copy of its database.
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 const OCCASIONS = {
   start: 'after its start',
@@ -31,12 +31,20 @@ function unlike({member, source, own, due}: Unlike): string {
   return `${member} has ${some(own)}, but ${source} ${due.length === 0 ? 'does not' : `has ${some(due)}`}`;
 }
 
+const partAndOccasion = ({part, occasion}: Rebuilt): string => `${part} at ${occasion}`;
+
 export const REBUILT_RULES = {
-  'rebuilt-state-differs': rule('rebuilt-state', (facts: Unlike) => `${OCCASIONS[facts.occasion]}, ${unlike(facts)}`),
-  'replaced-database-in-use': rule(
-    'rebuilt-state',
-    ({occasion, member, part}: Rebuilt) =>
-      `${OCCASIONS[occasion]}, ${member} still uses the replaced database for its ${part}`,
+  'rebuilt-state-differs': withDetail(
+    rule('rebuilt-state', (facts: Unlike) => `${OCCASIONS[facts.occasion]}, ${unlike(facts)}`),
+    partAndOccasion,
+  ),
+  'replaced-database-in-use': withDetail(
+    rule(
+      'rebuilt-state',
+      ({occasion, member, part}: Rebuilt) =>
+        `${OCCASIONS[occasion]}, ${member} still uses the replaced database for its ${part}`,
+    ),
+    partAndOccasion,
   ),
   'snapshot-ahead-of-database': rule(
     'rebuilt-state',

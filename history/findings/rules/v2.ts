@@ -1,5 +1,5 @@
 // history/findings/rules/v2.ts: the rules for the responses of the v2 API.
-import {type Names, type Numbers, rule} from '../rule.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
 
 interface Change {
   readonly index: number;
@@ -30,10 +30,13 @@ export const V2_RULES = {
       `index ${change.index} is of ${text(change)}, and also of ${text(other)}`,
   ),
   'v2-key-created-twice': ofCall(() => 'created a key that existed'),
-  'v2-condition-ignored': ofCall(({replaced, prevValue, prevIndex}: Replaced) => {
-    const wanted = prevValue === undefined ? `index ${prevIndex}` : `"${prevValue}"`;
-    return `replaced "${replaced?.value}" of index ${replaced?.modifiedIndex}, though it was to replace ${wanted}`;
-  }),
+  'v2-condition-ignored': withDetail(
+    ofCall(({replaced, prevValue, prevIndex}: Replaced) => {
+      const wanted = prevValue === undefined ? `index ${prevIndex}` : `"${prevValue}"`;
+      return `replaced "${replaced?.value}" of index ${replaced?.modifiedIndex}, though it was to replace ${wanted}`;
+    }),
+    ({prevValue}) => (prevValue === undefined ? 'prevIndex' : 'prevValue'),
+  ),
   'v2-key-missing': ofCall(
     ({at, change}: WithChange & Numbers<'at'>) =>
       `did not exist at index ${at}, but ${text(change)} was written at index ${change.index}`,

@@ -4,10 +4,10 @@ import {describeBytes} from '../../../base/byte-string.ts';
 import type {KeyValue, Operation} from '../../operation.ts';
 import type {WatchLog, WatchLogEvent} from '../../watch-log.ts';
 import type {CheckName} from '../checks.ts';
-import {describePairDifference} from '../describe-difference.ts';
+import {describePairDifference, fieldOfPair} from '../describe-difference.ts';
 import {describeOperation} from '../describe-operation.ts';
 import {describeEvent, describePlace, describeTime, describeWatch, type Stream} from '../describe-watch.ts';
-import {type Names, type Numbers, type Rule, rule} from '../rule.ts';
+import {type Names, type Numbers, type Rule, rule, withDetail} from '../rule.ts';
 
 interface OfWatch {
   readonly log: WatchLog;
@@ -167,9 +167,12 @@ export const WATCH_RULES = {
     ({event, startRevision}: One & Numbers<'startRevision'>) =>
       `requested revision ${startRevision} and later, but received ${describeEvent(event)}`,
   ),
-  'response-after-end': ofWatch(
-    'watch-end',
-    ({end, next}: Names<'end' | 'next'>) => `ended (${end}), but then received another response (${next})`,
+  'response-after-end': withDetail(
+    ofWatch(
+      'watch-end',
+      ({end, next}: Names<'end' | 'next'>) => `ended (${end}), but then received another response (${next})`,
+    ),
+    ({end}) => end,
   ),
   'revision-never-reached': ofWatch(
     'watch-causality',
@@ -201,22 +204,31 @@ export const WATCH_RULES = {
     ({event}: One) => `but revision ${event.modRevision} did not change ${describeBytes(event.key)}`,
   ),
   'event-of-other-type': ofEvent('watch-content', ({other}: Two) => `but it was ${describeEvent(other)}`),
-  'event-differs': ofEvent('watch-content', ({event, other}: Two) => `but ${describePairDifference(event, other)}`),
+  'event-differs': withDetail(
+    ofEvent('watch-content', ({event, other}: Two) => `but ${describePairDifference(event, other)}`),
+    ({event, other}) => fieldOfPair(event, other),
+  ),
   'creation-differs': ofEvent(
     'watch-is-create',
     ({event, other}: Two) => `but ${describePairDifference(event, other)}`,
   ),
   'prev-kv-not-requested': ofEvent('watch-prev-kv', () => 'with a previous pair, which it had not requested'),
   'prev-kv-missing': ofEvent('watch-prev-kv', ({pair}: Pair) => `without its previous pair ${describePair(pair)}`),
-  'prev-kv-differs': ofEvent(
-    'watch-prev-kv',
-    ({event, other}: Two) =>
-      `but the previous pair ${other.prevKv === undefined ? 'is ' : 'differs: '}${describePairDifference(event.prevKv, other.prevKv)}`,
+  'prev-kv-differs': withDetail(
+    ofEvent(
+      'watch-prev-kv',
+      ({event, other}: Two) =>
+        `but the previous pair ${other.prevKv === undefined ? 'is ' : 'differs: '}${describePairDifference(event.prevKv, other.prevKv)}`,
+    ),
+    ({event, other}) => fieldOfPair(event.prevKv, other.prevKv),
   ),
-  'watches-disagree': ofEvent(
-    'watch-agreement',
-    ({event, other, by}: Two & {readonly by: WatchLog}) =>
-      `but watch ${by.id} of client ${by.client} received ${describeEvent(other)}: ${describeDisagreement(event, other)}`,
+  'watches-disagree': withDetail(
+    ofEvent(
+      'watch-agreement',
+      ({event, other, by}: Two & {readonly by: WatchLog}) =>
+        `but watch ${by.id} of client ${by.client} received ${describeEvent(other)}: ${describeDisagreement(event, other)}`,
+    ),
+    ({event, other}) => (event.type === other.type ? (fieldOfPair(event, other) ?? 'prevKv') : 'type'),
   ),
   'deletion-with-content': ofEvent(
     'watch-content',

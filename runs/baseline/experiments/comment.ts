@@ -4,6 +4,7 @@ import type {Move, Unexpected} from '../../../cluster/experiments/experiment-sch
 import {HANGS} from '../../../cluster/experiments/outcome.ts';
 import {RECOVERY} from '../../../cluster/experiments/trial.ts';
 import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
+import {masked} from '../../../history/findings/masked.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {capitalized} from '../../../reports/baseline/differential-words.ts';
@@ -28,6 +29,12 @@ const wordsOf = (value: unknown): string => {
   if (isObject(value) && typeof value['error'] === 'string') return `fails with "${value['error']}"`;
   return 'succeeds';
 };
+
+/** As wordsOf(), for the name of a cause. */
+function endOf(value: unknown): string {
+  if (value === HANGS) return 'no response';
+  return isObject(value) && typeof value['error'] === 'string' ? masked(value['error']) : 'success';
+}
 
 /** Outcomes omit empty fields, so either side can lack one. */
 function mismatchOf(got: unknown, expected: unknown): Mismatch | undefined {
@@ -55,6 +62,8 @@ interface Clause {
   /** A clause about the nearest other outcome; absent: it says enough that there never is this one. */
   readonly expected?: string;
   readonly field: string;
+  /** How the request has ended, if that is what differs. */
+  readonly end?: string;
 }
 
 function clauseOf(name: string, got: unknown, expected: unknown): Clause {
@@ -67,7 +76,7 @@ function clauseOf(name: string, got: unknown, expected: unknown): Clause {
   }
   const subject = name.replace(/^stream \d+ of Watch\/Watch/, 'the stream of watches');
   if (wordsOf(got) !== wordsOf(expected))
-    return {got: `${subject} ${wordsOf(got)}`, expected: `it ${wordsOf(expected)}`, field: 'result'};
+    return {got: `${subject} ${wordsOf(got)}`, expected: `it ${wordsOf(expected)}`, field: 'result', end: endOf(got)};
   const {field = '', ...values} = mismatchOf(got, expected) ?? {};
   const {got: own = show(got), expected: other = show(expected)} = values as Partial<Mismatch>;
   const key = keyAt(got, field) ?? keyAt(expected, field);
@@ -116,7 +125,7 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
     if (name === RECOVERY) return [{got: String((parsed(novelty[name]) as {error: string}).error), field: ''}];
     return [clauseOf(name, parsed(novelty[name]), parsed(nearestOf(result.outcome, others, name)?.[name]))];
   });
-  const [{field = '', expected = undefined} = {}] = clauses.slice(-1);
+  const [{field = '', expected = undefined, end = ''} = {}] = clauses.slice(-1);
   const {past, moves, looks} = experimentOf(draft);
   const kind = `${kindOfMove(names.at(-1) ?? '', [...moves, ...looks, ...past])} ${field}`.trim();
   const nearest = expected === undefined || clauses.length > 1 ? '' : `; ${expected}`;
@@ -132,10 +141,13 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
         : `, in either order${holds}`;
   const isQuiet = draft.hold === undefined && !hasFaults(draft);
   const hangs = Object.values(novelty).some((text) => text.includes(HANGS));
+  const held = draft.hold && result.stack?.[0]?.name;
+  const detail = `${held === undefined ? '' : kind} ${end}`.trim();
   return {
     rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
-    expectation: (draft.hold && result.stack?.[0]?.name) ?? kind,
+    expectation: held ?? kind,
+    ...(problem === undefined && detail !== '' && {detail}),
     what: capitalized(`${situationOf(confirmed)} ${clauses.map(({got}) => got).join(', and ')}.`),
     otherwise: hasBaseline
       ? `On the baseline that never happens${orders}${nearest}.`

@@ -1,0 +1,19 @@
+// history/findings/crash-site.ts: the function in which a binary has crashed, if its last message could be that of any crash.
+
+/** Messages of Go's runtime. Those for a lack of memory and for a deadlock are absent, because any goroutine can be the one that notices. */
+const OF_RUNTIME =
+  /^(?:runtime error: |interface conversion: |assignment to entry in nil map|(?:close of|send on) (?:closed|nil) channel|sync: |fatal error: (?:concurrent map|sync: |fault|stack overflow))/;
+
+/** A call outside of Go's own packages, whose paths have no host name: its package and its function. */
+const CALL = /^[\w-]+\.[\w.-]+\/(?:[^(]*\/)?([^/]+)\([^()]*\)$/;
+
+/** `stack`: of the goroutine that has panicked. Returns, for example, `mvcc.store.restore`. */
+export function crashSiteOf(error: string, stack: string | undefined): string | undefined {
+  if (stack === undefined || !OF_RUNTIME.test(error)) return undefined;
+  const lines = stack.split('\n');
+  // Deferred functions that recover and panic again are above the first panic.
+  const calls = lines.slice(lines.findLastIndex((line) => line.startsWith('panic(')) + 1);
+  const [name] = calls.flatMap((line) => CALL.exec(line)?.[1] ?? []);
+  // Closures are numbered in the order of the source.
+  return name?.replaceAll(/\[\.\.\.\]|[(*)]/g, '').replace(/\.(?:func|gowrap|deferwrap)\d.*$/, '');
+}
