@@ -34,6 +34,25 @@ export function fillTemplate(template: string, {title, data, text}: PageContent)
   return parts.join('') + template.slice(from);
 }
 
+const FILLED_TEXT = /(?<=<noscript><pre>)[^<]*/;
+const FILLED_DATA = /(?<=<script type="application\/json" id="data">)[^<]*/;
+
+/** A filled page in which each text of its data, and that for readers without JavaScript, has gone through `change`. */
+export function withPageTexts(page: string, change: (text: string) => string): string {
+  const characters = Object.fromEntries(Object.entries(ENTITIES).map(([char, entity]) => [entity, char]));
+  const unescaped = (html: string): string => html.replace(/&#?\w+;/g, (entity) => characters[entity] ?? entity);
+  const changedData = (json: string): string => {
+    try {
+      return escapeJson(JSON.parse(json, (_, value) => (typeof value === 'string' ? change(value) : value)));
+    } catch (error) {
+      // A page that was cut off stays as it is.
+      if (error instanceof SyntaxError) return json;
+      throw error;
+    }
+  };
+  return page.replace(FILLED_TEXT, (html) => escapeHtml(change(unescaped(html)))).replace(FILLED_DATA, changedData);
+}
+
 /** JSON that is safe inside a script element: no "<", and no line separators that old parsers treat as line ends. */
 export function escapeJson(data: unknown): string {
   return JSON.stringify(data)

@@ -2,11 +2,16 @@
 import {appendFileSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
+import {writeText} from '../../base/host/files.ts';
+import {fillTemplate} from '../../reports/page-template.ts';
+import {shellWord} from '../../reports/reproduce.ts';
 import {readFound, writeFound} from '../../runs/causes/found.ts';
 import {readState} from '../../runs/state/state.ts';
 import {bug, fakeFile, fakeSpec, STALE, writeShard} from '../../runs/testing/fake-shards.ts';
 import {newFolder, resultsIn} from '../testing/campaigns.ts';
 import {etcdsim} from '../testing/stored.ts';
+
+const TEMPLATE = readFileSync(new URL('../../reports/page/story/index.html', import.meta.url), 'utf8');
 
 function newNight() {
   const root = newFolder();
@@ -54,6 +59,35 @@ test('one cause is one entry, also if one shard has explained it and another had
   expect(
     (await merge(shards[0], shard(2, {...known, name: 'b'}), shards[2], '--accept', at('accept.txt'))).status,
   ).toBe(0);
+});
+
+test('all commands of a merged report lead to its own files, also those on pages and in records', async () => {
+  const {at, shard, merge} = newNight();
+  const folder = shard(1, {...FAILING, diagnosis: bug('14370')});
+  const [small, run] = ["it's/1/causes/14370/small.json", "it's/1/runs/search-9/run.json"];
+  const commands = (record: string, plan: string) => [
+    `etcdsim replay ${shellWord(record)} --trace`,
+    `etcdsim run --plan ${shellWord(plan)} --seed 9`,
+    'put /runs/of-a-user/key',
+  ];
+  const page = (lines: string[]) =>
+    fillTemplate(TEMPLATE, {title: 'A write was lost', data: {links: lines}, text: lines.join('\n')});
+  const record = (plan: string) => JSON.stringify({overrides: [{path: `plan:${plan}`}]});
+  const found = readFound(folder);
+  const binary = {model: [], events: [], bisect: `etcdsim run --plan ${shellWord(small)} --bisect`};
+  found.causes[0].explanation = {folder: 'causes/14370', title: '', lines: [], faults: 1, operations: 2, binary};
+  found.causes[0].runs[0].reproduce = commands(small, run)[1];
+  writeFound(folder, found);
+  writeText(join(folder, 'causes/14370/index.html'), page(commands(small, run)));
+  writeText(join(folder, 'causes/14370/small.json'), record(small));
+  writeText(join(folder, 'runs/search-9/run.json'), record(run));
+  const {stdout} = await merge(folder, '--json');
+  const [newSmall, newRun] = [at('out/causes/14370/small.json'), at('out/runs/search-9/run.json')];
+  expect(readFileSync(at('out/causes/14370/index.html'), 'utf8')).toBe(page(commands(newSmall, newRun)));
+  expect([newSmall, newRun].map((path) => readFileSync(path, 'utf8'))).toEqual([record(newSmall), record(newRun)]);
+  expect(JSON.parse(stdout).causes[0].binary.bisect).toBe(`etcdsim run --plan ${newSmall} --bisect`);
+  for (const name of ['index.html', 'summary.md', 'junit.xml', 'causes.json'])
+    expect(readFileSync(at('out', name), 'utf8')).not.toMatch(/s\/1\/(causes|runs)/);
 });
 
 const changed = (folder: string, name: string, change: (path: string) => void) => {

@@ -19,8 +19,9 @@ import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
 import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
-import {copyFolder, copyFound} from './copy-files.ts';
+import {copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
+import {ShardFiles} from './shard-files.ts';
 import type {Shard, Shards} from './shards.ts';
 import {indexOf} from './shards.ts';
 
@@ -66,19 +67,23 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   const doubts = given.leftOut.map((why) => `not merged: ${why}`);
   const copies = given.shards.map((shard) => ({...shard, found: foundIn(shard, doubts)}));
   const explained = new Set<string>();
-  const saved = copies.map(({folder, found}) => found && copyFound(folder, found, out, explained));
+  const folders = new Set<string>();
+  const filesOf = ({folder}: Shard): ShardFiles => new ShardFiles(folder, out, folders);
+  const saved = copies.map((copy) => copy.found && copyFound(filesOf(copy), copy.found, explained));
   const results = new CampaignResults({...options, saved});
   const copied = new Map<string, number>();
   const path = join(out, RESULTS_FILE);
   const batch: string[] = [];
   const flush = () => appendFileSync(path, batch.splice(0).join(''));
   writeFileSync(path, '');
-  const withFiles = (line: ResultLine, shard: Shard): ResultLine => {
+  const withFiles = (read: ResultLine, shard: Shard): ResultLine => {
+    const files = filesOf(shard);
+    const line = read.reproduce === undefined ? read : {...read, reproduce: files.moved(read.reproduce)};
     const {folder, ...rest} = line;
     if (folder === undefined) return line;
     const name = results.causes.nameFor(line) ?? line.verdict;
     const count = copied.get(name) ?? 0;
-    if (count >= KEPT_MAX || !copyFolder(shard.folder, folder, out)) return rest;
+    if (!folders.has(folder) && (count >= KEPT_MAX || !files.copy(folder))) return rest;
     copied.set(name, count + 1);
     return line;
   };
