@@ -51,7 +51,7 @@ export class Random {
   private w = 0;
   private key = 0;
 
-  private constructor(path: string, family?: StreamFamily) {
+  protected constructor(path: string, family?: StreamFamily) {
     this.path = path;
     this.family = family;
     family?.streams.push(this);

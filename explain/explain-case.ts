@@ -92,6 +92,7 @@ export async function explainCase(
     known,
     missingFile,
     isMinimal,
+    listsActions: true,
     trials,
     command,
     place: runPath,

@@ -5,13 +5,14 @@ import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {requestCountOf} from '../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {operatorSteps} from '../reports/run/operator-steps.ts';
 import type {RunSize, Story} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';
 import type {Plan} from '../scenarios/plan/plan.ts';
 import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {diagnose, findSuspect, suspectedDefect} from './cause/diagnose.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
-import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';
+import {findingLike, isHidden, mainFinding, withFirstFinding} from './cause/failure.ts';
 import {neededFlags} from './cause/needed-flags.ts';
 import {findingsSoon, hasSameCause, isEnoughFor, isExplainedBy, isNew, planRepeatable} from './cause/plan-runs.ts';
 import type {Sample} from './cause/proof.ts';
@@ -29,7 +30,6 @@ import type {ShrunkPlan} from './shrink/shrink-plan.ts';
 import {isStillLarge, shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
 import {causeOf} from './story/cause-of.ts';
-import {listedRequests} from './story/listed-requests.ts';
 import {lostWriteIn} from './story/lost-write.ts';
 import {withSecondFinding} from './story/second-finding.ts';
 import {storyOf} from './story/tell.ts';
@@ -302,6 +302,7 @@ export async function explainRun(
         steps: shown.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,
+      transcript: finding.check === 'program' ? undefined : transcriptOf(record),
       original: sizeOf(run.record, run.plan),
       small: {
         ...sizeOf(record, shown.plan),
@@ -311,9 +312,7 @@ export async function explainRun(
       },
     },
   );
-  const requests = listedRequests(shown.plan.requests ?? []);
-  const listed = requests.length === 0 ? story : {...story, requests};
-  return {story: withSecondFinding(listed, finding, shown.kept), failure, small: record, sample};
+  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, sample};
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
@@ -324,8 +323,10 @@ function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
 }
 
 /** Members that steps add count, too. */
-function sizeOf({statistics, members, operations}: RunRecord, plan: Plan): RunSize {
+function sizeOf(record: RunRecord, plan: Plan): RunSize {
+  const {statistics, members, operations} = record;
   const {faults, steps, requests, traffic, safetyUs} = plan;
+  if (steps.some(({kind}) => kind === 'audit')) return sizeOfAudit(record);
   const drawn = operations.filter(({client, callUs}) => client < traffic.clientCount && callUs < safetyUs);
   return {
     faults: faults.length,
@@ -333,5 +334,22 @@ function sizeOf({statistics, members, operations}: RunRecord, plan: Plan): RunSi
     members: members.length,
     operations: statistics.operationCount,
     ...(requests !== undefined && requests.length > 0 && {requests: requestCountOf(requests) + drawn.length}),
+  };
+}
+
+/** Its plan has one step for all that an audit does. */
+function sizeOfAudit(record: RunRecord): RunSize {
+  const {statistics, members, operations, calls = [], watches = []} = record;
+  const endUs = mainFinding(record)?.atUs ?? statistics.simulatedUs;
+  const steps = operatorSteps(record).filter(
+    ({atUs, isWait, step}) => atUs <= endUs && !isWait && step.kind !== 'audit',
+  );
+  const faults = steps.filter(({step}) => step.kind === 'kill').length;
+  return {
+    faults,
+    steps: steps.length - faults,
+    members: members.length,
+    operations: statistics.operationCount,
+    requests: operations.length + calls.length + watches.length,
   };
 }

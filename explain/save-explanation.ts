@@ -76,7 +76,9 @@ async function explainPlanRun(
     const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
     const experiment = [{...run, ...reduced}, run].find(({plan}) => plan.experiments !== undefined);
     const explained =
-      experiment === undefined ? await explainRun(run, {command, limits}) : explainExperiment(experiment, command);
+      experiment === undefined
+        ? await explainRun(run, {command, limits})
+        : explainExperiment(experiment, command, limits);
     const warning = takeErrorWarning();
     if (warning !== undefined) {
       progress.clear();

@@ -44,6 +44,11 @@ test.runIf(current.size > 0)(
     expect(cause.experiment.text).toMatch(/^While .* stands at \w+\.go:\d+, .* On the baseline that never happens/);
     expect(readFileSync(join(cwd, 'race-out', cause.page), 'utf8')).toContain('HOLD the goroutine of m1');
     const record = join('race-out', cause.small.path);
+    const movesIn = (path) => {
+      const [{past, moves, looks}] = JSON.parse(readFileSync(join(cwd, path), 'utf8')).plan.experiments.list;
+      return past.length + moves.length + looks.length;
+    };
+    expect(movesIn(record)).toBeLessThan(movesIn(record.replace('small.json', 'run.json')));
     expect((await etcdsim('replay', record)).code).toBe(1);
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
     const again = ['healthy', '--for', '1s', '--seeds', '1..1', '--binary', 'race/etcd', '--state', 'race-state'];

@@ -10,7 +10,7 @@ import {Meters} from './meters.ts';
 import {type Hands, Moves} from './moves.ts';
 import type {Observations} from './observations.ts';
 import {type Outcome, Results} from './outcome.ts';
-import {awaitVoters, handOver, reset} from './reset.ts';
+import {aside, awaitVoters, handOver, reset} from './reset.ts';
 import {type ExperimentRun, RECOVERY, Trial} from './trial.ts';
 
 /** Longer than etcd itself waits for a proposal. */
@@ -63,7 +63,7 @@ export class Experimenter {
     port.onMemberEnd((member, {lastWords}) => lastWords !== undefined && observations?.exited(member, lastWords));
     const used = yield* this.makeAll(hands);
     this.hasEnded = true;
-    yield* handOver(hands, `${rpcsIn(this.experiments.opening)} ${used}`);
+    yield* aside(hands, handOver(hands, `${rpcsIn(this.experiments.opening)} ${used}`));
   }
 
   /** Ends early if the cluster cannot be emptied. Returns the RPCs of the last experiment. */
@@ -110,10 +110,11 @@ export class Experimenter {
 
   private *open(hands: Hands, opening: readonly Move[]): Fiber<boolean> {
     const {env, requester} = hands;
-    if ((yield* awaitVoters(hands)).length > 0) return false;
+    if ((yield* aside(hands, awaitVoters(hands))).length > 0) return false;
     // A member has no name in the list before it has published itself.
     for (const deadline = after(env.clock, REQUEST_US); !(requester.known.hasMembers || deadline.ready()); )
-      if ((yield* requester.ask({op: 'call', rpc: 'Cluster/MemberList'}, 'm1')) === undefined) return false;
+      if ((yield* aside(hands, requester.ask({op: 'call', rpc: 'Cluster/MemberList'}, 'm1'))) === undefined)
+        return false;
     const moves = new Moves(hands, 'm1', new Results(0, [], true));
     for (const move of opening) yield* until(moves.begin(move).ended);
     return true;

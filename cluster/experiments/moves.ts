@@ -13,7 +13,7 @@ import {exchange, postToGateway} from './gateway.ts';
 import {METRICS_PATH} from './metrics.ts';
 import type {Observations} from './observations.ts';
 import {INTERRUPTED, type Outcome, type Results} from './outcome.ts';
-import {awaitVoters, type Site, votersOf} from './reset.ts';
+import {aside, awaitVoters, type Site, votersOf} from './reset.ts';
 import {Streams} from './streams.ts';
 
 /** On a quiet cluster, a request that takes longer hangs. etcd repeats a lost ReadIndex after 500 ms. */
@@ -99,6 +99,7 @@ export class Moves {
     if (move.do === 'heal') return yield* this.heal();
     if (move.do === 'requests') return yield* this.request(move);
     if (move.do === 'command') {
+      this.remark(`run ${[move.program, ...move.args].join(' ')}`);
       this.outcome[move.name] = JSON.stringify(yield* this.commands.run(move));
       return;
     }
@@ -111,6 +112,10 @@ export class Moves {
     this.hasFaults = true;
     const targets = members.names.filter((name) => target.who !== 'named' || target.names.includes(name));
     nemesis.begin({...move.fault, durationUs: HOUR_US}, targets);
+  }
+
+  remark(text: string): void {
+    this.hands.transcript?.remarks.push({atUs: this.hands.port.nowUs(), text});
   }
 
   /** Returns why it has failed. Shrinking can have removed the step that adds its member. */
@@ -126,7 +131,7 @@ export class Moves {
   *heal(): Fiber<void> {
     this.hands.nemesis.lift();
     this.hasFaults = false;
-    const late = yield* awaitVoters(this.hands);
+    const late = yield* aside(this.hands, awaitVoters(this.hands));
     this.lost.clear();
     for (const member of late) this.lost.add(member);
   }

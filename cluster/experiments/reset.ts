@@ -5,6 +5,7 @@ import {after, type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {reference} from '../generator/arbitraries.ts';
 import {type Fields, fieldsOf, textOf} from '../generator/bindings.ts';
 import type {Members} from '../members/members.ts';
+import type {Transcript} from '../members/transcript.ts';
 import type {ClusterPort} from '../port.ts';
 import {listIn} from '../requests/known-values.ts';
 import type {Requester} from '../requests/requester.ts';
@@ -22,7 +23,12 @@ export interface Site {
   readonly env: Env;
   readonly requester: Requester;
   readonly members: Members;
+  readonly transcript: Transcript | undefined;
 }
+
+/** For requests that only look or tidy up, which a reader need not repeat. */
+export const aside = <T>({env, transcript}: Site, fiber: Fiber<T>): Fiber<T> =>
+  transcript?.during(env.network.host, 'aside', fiber) ?? fiber;
 
 export const votersOf = ({all}: Members): string[] =>
   all.filter(({isWanted, isForClients}) => isWanted && isForClients).map(({name}) => name);
@@ -127,10 +133,10 @@ function joined<T>({env}: Site, fiber: Fiber<T>): Fiber<T | undefined> {
 
 /** `used`: the RPCs of the last experiment. Returns the oldest revision of the next; undefined: the cluster is of no use. */
 export function* reset(site: Site, used: string): Fiber<number | undefined> {
-  if (!(yield* lead(site))) return undefined;
+  if (!(yield* aside(site, lead(site)))) return undefined;
   // An alarm can forbid the other changes. Without their keys, leases end sooner.
   if (ALARMS.after.test(used) && !(yield* remove(site, ALARMS))) return undefined;
-  if ((yield* ask(site, 'KV/DeleteRange', ALL_KEYS)) === undefined) return undefined;
+  if ((yield* aside(site, ask(site, 'KV/DeleteRange', ALL_KEYS))) === undefined) return undefined;
   for (const leftover of LEFTOVERS) if (leftover.after.test(used) && !(yield* remove(site, leftover))) return undefined;
   const put = yield* ask(site, 'KV/Put', {key: FIRST_KEY, value: 'first'});
   const revision = Number(fieldsOf(put?.['header'])?.['revision']);

@@ -133,6 +133,7 @@ export class Trial {
     const reached = (one: FileCall): boolean => {
       const fails = one.call === failedCall?.call && one.member === failedCall.member && one.hit === failedCall.hit;
       if (listsFileCalls || fails) listed.push(one);
+      if (fails) this.moves.remark(`${one.call} fails with EIO on ${one.member}`);
       return fails;
     };
     for (const {name} of this.hands.members.everyone)

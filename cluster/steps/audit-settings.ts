@@ -7,6 +7,18 @@ const LATER_PARTS = ['http', 'locks', 'maintenance', 'clients'] as const;
 export const AUDIT_PARTS = ['keys', 'watches', 'leases', 'users', 'members', ...LATER_PARTS] as const;
 export type AuditPart = (typeof AUDIT_PARTS)[number];
 
+/** A number, or the place of a text in a list together with that text. */
+export type AuditDraw = number | [number, string];
+
+/** What each part of an audit has drawn, by its path: `audit/round 2/requests/action 14`. */
+export type AuditParts = Record<string, AuditDraw[]>;
+
+/** Parts without a number are made whether they are listed or not. */
+export const isOptionalPart = (path: string): boolean => / \d+$/.test(path);
+
+/** An audit reads it from each member to wait until that one has caught up. */
+export const AUDIT_SYNC_KEY = 'audit';
+
 /** Older releases lack calls that audits use. */
 export const FIRST_AUDITED = '3.3.0';
 

@@ -10,6 +10,9 @@ import {AUDIT_PARTS} from './audit-settings.ts';
 /** A cluster has members m1 to m99, including those that join later. */
 const MEMBER_COUNT_MAX = 99;
 
+const draw = z.int().min(0);
+const auditPartsSchema = z.record(z.string(), z.array(z.union([draw, z.tuple([draw, z.string()])])));
+
 /** A supported release. A `v` in front, as in etcd's tags, is removed. */
 export const releaseSchema = z
   .string()
@@ -170,8 +173,8 @@ export const stepSchema = z.discriminatedUnion('kind', [
   ),
   step(
     'audit',
-    {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100)},
-    'tests a part of the API while other clients pause: each request has one right result. Members restart after each round',
+    {part: z.enum(AUDIT_PARTS), rounds: z.int().min(1).max(100), only: auditPartsSchema.optional()},
+    'tests a part of the API while other clients pause: each request has one right result. Members restart after each round. only: written by the shrinker; the parts of the audit that remain, with what each has drawn',
   ),
   step('wait', {us: z.int().min(1).max(TIME_US_MAX)}, 'waits for a time'),
 ]);

@@ -8,9 +8,9 @@ import {guaranteeOf, isOnlyExpected} from '../../reports/guarantees.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, variableOf} from '../script/script.ts';
-import {listedMoves} from '../story/listed-requests.ts';
 import {type Fact, pathText} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
+import {listedMoves} from './listed-moves.ts';
 import type {Result} from './play-script.ts';
 import {factLike} from './wrong-result.ts';
 
@@ -79,7 +79,7 @@ export const titleOf = (finding: Finding): string =>
     : guaranteeOf(finding).title;
 
 function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): string[] {
-  const steps = ['Do this on a new cluster, one step after the other:', block(listedMoves(experiments, false))];
+  const steps = ['Do this on a new cluster, one step after the other:', block(listedMoves(experiments))];
   const [hold] = experiments.list.flatMap((one) => one.hold ?? []);
   if (hold === undefined) return steps;
   return [

@@ -193,11 +193,6 @@ export function moreChances(findings: readonly Finding[]): Change[] {
   ];
 }
 
-export const withOneRound: Change = (plan) => ({
-  ...plan,
-  steps: plan.steps.map((step) => (step.kind === 'audit' ? {...step, rounds: 1} : step)),
-});
-
 /** With few requests, a fault that counts writes or hits would never come. */
 export const withoutCounting: Change = (plan) => ({
   ...plan,

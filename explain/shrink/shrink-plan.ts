@@ -33,7 +33,6 @@ import {
   withEarlySnapshots,
   withKills,
   withLittleTraffic,
-  withOneRound,
   withoutCounting,
   withoutRestore,
   withoutTheRest,
@@ -42,6 +41,7 @@ import {
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
 import {callsOf, withSilentClients} from './request-changes.ts';
+import {shrinkAudits} from './shrink-audit.ts';
 import {RequestShrinker} from './shrink-requests.ts';
 
 export interface ShrunkPlan extends Witness {
@@ -89,6 +89,7 @@ class Shrinker {
     const {program, findings} = this.record;
     if (program !== undefined && findings.every(({check}) => check === 'program')) this.shrinkForProgram();
     else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
+    else if (this.plan.steps.some(({kind}) => kind === 'audit')) this.shrinkAudited();
     else this.shrinkDrawn();
     return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
   }
@@ -171,6 +172,24 @@ class Shrinker {
     );
   }
 
+  /** An audit has no faults, and no other client matters while it lasts. */
+  private shrinkAudited(): void {
+    const {search} = this;
+    search.withOneSeed(() => {
+      search.attempt(withSilentClients);
+      this.removeLastSteps();
+    });
+    shrinkAudits(search);
+    search.withOneSeed(() => {
+      this.each([[withoutRestore]]);
+      this.removeMembers();
+      this.removeFrom('steps');
+      this.hasNeededSteps ||= !search.isEarly;
+      search.attempt(withSilentClients);
+      this.each(SIMPLER);
+    });
+  }
+
   /** For a plan whose clients draw their requests. */
   private shrinkDrawn(): void {
     const {search} = this;
@@ -179,7 +198,6 @@ class Shrinker {
     if (search.isBinary) search.attempt((plan) => withoutTheRest(plan, this.endUs + REST_US), 'much');
     if (hasSideFinding(this.record)) this.firstOf(WITHOUT_WRITES, 'once');
     if (this.plan.faults.length === 0) this.each([lower('cluster', 'memberCount', [1])], 'once');
-    search.attempt(withOneRound, 'much');
     if (search.isBinary) this.firstOf(singleFaults(this.plan, this.endUs), 'much');
     this.cutTraffic();
     this.cutEnd();

@@ -5,11 +5,10 @@ import {type Plan, parsePlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import {transcriptOf} from '../script/transcript-of.ts';
-import {listedRequests} from '../story/listed-requests.ts';
 import {EARLIER, withoutTheRest} from './plan-changes.ts';
 import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
-import {withSilentClients} from './request-changes.ts';
+import {callsOf, withSilentClients} from './request-changes.ts';
 import {shrinkPlan} from './shrink-plan.ts';
 
 const call = (rpc: string, request: object, options: object = {}) => ({op: 'call', rpc, request, ...options});
@@ -68,12 +67,12 @@ function showsKeyOfLease(plan: Plan, seed: number) {
 
 test('three of many requests remain, on one member and without their options', () => {
   const small = shrinkPlan(PLAN, 1, showsKeyOfLease, {trialsMax: 300, budget: UNLIMITED});
-  expect(listedRequests(small?.plan.requests ?? [])).toEqual([
-    expect.stringMatching(/^at .* s, to m1:$/),
-    '  Lease/LeaseGrant {TTL: 60}, gives <lease 0>',
-    '  KV/Put {key: "a", value: "v", lease: <lease 0>}',
-    '  Lease/LeaseTimeToLive {ID: <lease 0>, keys: true}',
-  ]);
+  const calls = [
+    call('Lease/LeaseGrant', {TTL: 60}, {bind: {kind: 'lease', slot: 0}}),
+    call('KV/Put', {key: 'a', value: 'v', lease: LEASE}),
+    call('Lease/LeaseTimeToLive', {ID: LEASE, keys: true}),
+  ];
+  expect(small?.plan.requests).toEqual([{atUs: expect.any(Number), target: to('m1'), calls}]);
   expect(small?.plan).toMatchObject({faults: [], cluster: {memberCount: 1}});
   // The put, and the write and the read that show progress at the end.
   expect(small?.record.operations).toHaveLength(3);
@@ -92,12 +91,8 @@ test('a run in sequence keeps what a fault and the timing have decided, and its 
   const {record} = runPlan(plan, {seed: 1});
   const [early] = plansInSequence(record, transcriptOf(record), 3_900_000).map((change) => change(plan));
   expect(early).toMatchObject({faults: [], cluster: {memberCount: 1}});
-  expect(listedRequests(early?.requests ?? []).filter((line) => line.includes('KV/'))).toEqual([
-    '  KV/Put {key: "a", value: "1"}',
-    '  KV/DeleteRange {key: "a"}',
-    '  KV/Compact {revision: <newest revision>}',
-    '  KV/Put {key: "a", value: "1"}',
-  ]);
+  const compaction = call('KV/Compact', {revision: {$: 'rev', from: 'head', plus: 0}});
+  expect(callsOf(early ?? plan).filter(({op}) => op === 'call')).toEqual([write, remove, compaction, write]);
 });
 
 const timesOf = (plan: Plan | undefined) => [plan?.faults, plan?.requests].map((moves) => moves?.map(({atUs}) => atUs));

@@ -10,6 +10,7 @@ import type {Cause, RunSize, Story} from '../../reports/story/story.ts';
 import {mainFinding} from '../cause/failure.ts';
 import type {Verdict} from '../cause/proof.ts';
 import {variantsOf} from '../cause/variants.ts';
+import {transcriptOf} from '../script/transcript-of.ts';
 import {isStillLarge} from '../shrink/shrink-plan.ts';
 import {causeOf} from './cause-of.ts';
 import {storyOf} from './tell.ts';
@@ -25,6 +26,8 @@ export interface CaseToExplain {
   readonly missingFile?: string | undefined;
   /** None of its steps can be removed. */
   readonly isMinimal: boolean;
+  /** It costs one more replay. */
+  readonly listsActions?: boolean;
   /** How often the case was run to make it small. */
   readonly trials: number;
   /** The command that makes the original run again. */
@@ -58,6 +61,7 @@ export function caseStory(given: CaseToExplain): Story | undefined {
       // The flags of a case are a part of it, and no run was made without them.
       needed: {flags: {}, steps: isMinimal && finding.check !== 'expectation' && !isRestored},
       command,
+      transcript: given.listsActions && small.excerpt === undefined ? transcriptOf(small, place) : undefined,
       title:
         finding.check === 'expectation'
           ? {title: `The case "${caseTitle(original)}" failed`, emphasis: 'failed'}

@@ -1,4 +1,4 @@
-// explain/story/events.ts: the three to nine events of a run that explain its failure. causality/ makes events of everything that happened, and
+// explain/story/events.ts: the events of a run that explain its failure. causality/ makes events of everything that happened, and
 // follows back what the finding depends on. Nothing is invented: each sentence is filled in from this run.
 
 import {checkNamed} from '../../history/findings/checks.ts';
@@ -35,10 +35,11 @@ import {
 } from './causality/requests.ts';
 import {stepHappenings} from './causality/steps.ts';
 import {subjectOf} from './causality/subject.ts';
+import {touchingHappenings} from './causality/touching.ts';
 import {clientName, type Seen} from './seen.ts';
 
-/** The events in order of time. */
-export function eventsOf(seen: Seen): StoryEvent[] {
+/** The events in order of time. `hasAllTouching`: with each request that touches the subject of the finding. */
+export function eventsOf(seen: Seen, hasAllTouching = false): StoryEvent[] {
   const subject = subjectOf(seen);
   const {lostWrite, topic} = subject;
   const entries = appliedEntries(seen);
@@ -97,7 +98,12 @@ export function eventsOf(seen: Seen): StoryEvent[] {
     ...exits,
     ...(isTold ? [] : [findingHappening(seen, subject)]),
   ];
-  const chosen = followBack(withActsMerged(withoutEchoes(all), acted), failureNeeds(seen, subject, entries));
+  const merged = withActsMerged(withoutEchoes(all), acted);
+  const needed = followBack(merged, failureNeeds(seen, subject, entries));
+  const chosen = [
+    ...(hasAllTouching ? touchingHappenings(seen, subject, entries, {all: merged, told: needed}) : []),
+    ...needed,
+  ].toSorted((a, b) => a.atUs - b.atUs);
   return chosen.map(({touches: _touches, needs: _needs, deed: _deed, action: _action, ...event}) => ({
     ...event,
     text: shortened(event.text, seen.steps),

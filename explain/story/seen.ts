@@ -2,6 +2,7 @@
 import {describeBytes} from '../../base/byte-string.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {KvRequest} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 
 /** Padding that the traffic adds to values. */
@@ -13,6 +14,8 @@ export interface Seen {
   readonly finding: Finding;
   /** The known bugs that are its cause. */
   readonly bugIds?: readonly string[];
+  /** See sentRequests(). */
+  readonly sent?: ReadonlyMap<number, KvRequest> | undefined;
 }
 
 /** A value without the padding that the traffic adds. */

@@ -1,10 +1,13 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isCasePlan} from '../../library/journal/record.ts';
 import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../../reports/story/story.ts';
 import type {Needed} from '../cause/needs.ts';
 import {needsText} from '../cause/needs.ts';
+import {type ActionList, actionList} from './actions/action-list.ts';
 import {appliedTwice} from './causality/applied-twice.ts';
 import {shortened} from './causality/phrases.ts';
 import {subjectOf} from './causality/subject.ts';
@@ -14,6 +17,7 @@ import {pictureOf} from './picture.ts';
 import {programStory} from './program-story.ts';
 import {sayingOf} from './saying.ts';
 import type {Seen} from './seen.ts';
+import {sentRequests} from './sent-requests.ts';
 
 /** What the run alone does not say. */
 export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
@@ -24,15 +28,21 @@ export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' 
   readonly title?: Headline | undefined;
   /** Becomes a part of the title. */
   readonly needed: Needed;
+  /** Of the small run. Absent: the story has no list of actions. */
+  readonly transcript?: Transcript | undefined;
 }
 
 /** `seen`: the small run. */
-export function storyOf(found: Seen, {originalRun, command, title: given, needed, ...rest}: Told): Story {
+export function storyOf(found: Seen, {originalRun, command, title: given, needed, transcript, ...rest}: Told): Story {
   if (found.finding.check === 'program')
     return programStory(found.record, found.finding, {...rest, originalRun, command});
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
-  const events = eventsOf({...found, bugIds: changesOf(rest.cause)});
+  // The requests of steady clients remain because they cannot be removed one by one, and a known bug shows which of them matter.
+  const isNoise = rest.cause.kind === 'known-bug' && rest.small.requests === undefined && !isCasePlan(record.plan);
+  const sent = transcript && sentRequests(record, transcript);
+  const events = eventsOf({...found, bugIds: changesOf(rest.cause), sent}, transcript !== undefined && !isNoise);
+  const actions = transcript && actionList(found, transcript);
   const failedStart = startFailure(record, finding);
   const broken = failedStart === undefined ? brokenGuarantee(found) : {...headline(failedStart), ...UPGRADE};
   const {title, emphasis} = given ?? broken;
@@ -45,10 +55,15 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     why: whyOf(rest.cause, found),
     run: {scenario, seed, releases, command, codeVersion, digest},
     events,
+    ...(actions && {actions: actions.lines, small: counted(rest.small, actions)}),
     guarantee: {text: rule, source, check: found.finding.check},
     picture: pictureOf(seen, events),
   };
 }
+
+/** A size that counts requests has those of the list. */
+const counted = (size: Story['small'], {requestCount}: ActionList): Story['small'] =>
+  size.requests === undefined ? size : {...size, requests: requestCount};
 
 /** The changes of the ledger whose absence is the cause. */
 function changesOf(cause: Cause): readonly string[] {

@@ -91,7 +91,13 @@ export interface ReportedCause {
   readonly command?: string | undefined;
   readonly page?: string | undefined;
   readonly small?:
-    | {readonly path: string; readonly faults?: number | undefined; readonly operations?: number | undefined}
+    | {
+        readonly path: string;
+        readonly faults?: number | undefined;
+        readonly operations?: number | undefined;
+        readonly steps?: number | undefined;
+        readonly requests?: number | undefined;
+      }
     | undefined;
   /** Some of its runs. */
   readonly runs?: readonly ReportedRun[] | undefined;

@@ -206,7 +206,7 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
   return [
     cause.experiment?.text ?? (comparison && comparisonText(comparison)),
     detail,
-    knownBugText(cause),
+    knownBugText(cause) ?? unknownCauseText(cause),
     cause.binary?.model.join(' '),
     !isExplained &&
       ['new', 'open'].includes(tagOf(cause)) &&
@@ -223,6 +223,15 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
   ]
     .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))
     .join(' ');
+}
+
+/** With a baseline, or with what the model shows of a binary's failure, the report says something more exact. */
+function unknownCauseText(cause: ReportedCause): string | undefined {
+  const {isExplained, certainty, comparison, isDifference, experiment} = cause;
+  const isOpen = isExplained && certainty === 'unknown' && ['new', 'open'].includes(tagOf(cause));
+  return isOpen && !(comparison || isDifference || experiment || cause.binary?.model.length)
+    ? 'Root cause: unknown'
+    : undefined;
 }
 
 function knownBugText({knownBug, certainty}: ReportedCause): string | undefined {
@@ -247,10 +256,12 @@ export function shareText(cause: ReportedCause, {scenarios}: CampaignReport): st
 
 /** '1 fault, 18 operations'; empty if that is not known. */
 export function smallText({small}: ReportedCause): string {
-  const {faults, operations} = small ?? {};
+  const {faults, operations, steps = 0, requests} = small ?? {};
   return [
     ...(faults === undefined ? [] : [counted(faults, 'fault')]),
-    ...(operations === undefined ? [] : [counted(operations, 'operation')]),
+    ...(steps === 0 ? [] : [counted(steps, 'step')]),
+    ...(requests === undefined ? [] : [counted(requests, 'request')]),
+    ...(operations === undefined || requests !== undefined ? [] : [counted(operations, 'operation')]),
   ].join(', ');
 }
 

@@ -3,6 +3,7 @@ import {template} from '../bundle.ts';
 import {fillTemplate} from '../page-template.ts';
 import {type PackedStory, packStory} from './picture/packed-story.ts';
 import {plain, type Story} from './story.ts';
+import {actionLines} from './story-text.ts';
 
 /** What the page leads to. Addresses are relative to its folder. */
 export interface StoryLinks {
@@ -34,7 +35,15 @@ export interface StoryPageData {
 /** The page. Equal stories and links give equal pages. */
 export async function renderStoryPage(story: Story, links: StoryLinks): Promise<string> {
   const events = story.events.map(({text}, index) => `${index + 1}. ${plain(text)}`);
-  const text = [story.title, plain(story.why), '', ...events, '', links.replay ?? story.run.command].join('\n');
+  const text = [
+    story.title,
+    plain(story.why),
+    '',
+    ...events,
+    ...actionLines(story),
+    '',
+    links.replay ?? story.run.command,
+  ].join('\n');
   return fillTemplate(await template('story'), {
     title: story.title,
     data: {story: packStory(story), links} satisfies StoryPageData,

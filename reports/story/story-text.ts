@@ -3,6 +3,7 @@
 
 import {counted} from '../format.ts';
 import {isOnlyExpected} from '../guarantees.ts';
+import {shellWord} from '../reproduce.ts';
 import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
@@ -65,10 +66,10 @@ export function eventLines({events, binary}: Story): string[] {
   ];
 }
 
-export const REQUESTS_TITLE = 'The requests of the minimal reproduction';
+export const ACTIONS_TITLE = 'The actions of the minimal reproduction';
 
-export const requestLines = ({requests}: Story): string[] =>
-  requests === undefined ? [] : ['', `${REQUESTS_TITLE}:`, ...requests.map((line) => `  ${line}`)];
+export const actionLines = ({actions}: Story): string[] =>
+  actions === undefined ? [] : ['', `${ACTIONS_TITLE}:`, ...actions.map((line) => `  ${line}`)];
 
 export const WARNING_TITLE = 'A mistake in its requests';
 export const OUTPUT_TITLE = 'The last output of your program';
@@ -105,20 +106,20 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
-  lines.push(...requestLines(story));
+  lines.push(...actionLines(story));
   // A run from which nothing was removed is the smallest one only if the search has tried everything.
   const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
   lines.push(
     '',
     `${isSmall ? 'Minimal reproduction' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
   );
-  if (page !== undefined) lines.push(`  open       ${page}`);
+  if (page !== undefined) lines.push(`  open       ${shellWord(page)}`);
   lines.push(
     `  reproduce  ${reproduce}`,
     `  original   ${run.command}`,
     `  etcd       ${(story.binary?.builds ?? run.releases).join(', ')}`,
   );
-  if (logs.length > 0) lines.push(`  logs       ${logs.join(' ')}`);
+  if (logs.length > 0) lines.push(`  logs       ${logs.map((path) => shellWord(path)).join(' ')}`);
   if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)
     lines.push(`Shrinking stopped at its limit.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);

@@ -75,7 +75,7 @@ export interface StoryFrame {
   readonly isChanged?: boolean | undefined;
 }
 
-/** An event that matters: 3 to 9 in a story. */
+/** An event that matters. */
 export interface StoryEvent {
   readonly atUs: number;
   /** The lane of the picture that it belongs to: a client, a member or the operator. */
@@ -109,7 +109,7 @@ export interface RunSize {
   readonly steps: number;
   readonly members: number;
   readonly operations: number;
-  /** Only if the plan lists requests: those, and what its other clients send before the run ends. */
+  /** Only for listed requests, audits and experiments: those of all services. */
   readonly requests?: number;
 }
 
@@ -153,8 +153,8 @@ export interface Story {
    * events. `isUnfinished`: it is still large or not reduced at all, because a limit ended the search.
    */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
-  /** The requests that the plan of the small run lists, in lines. */
-  readonly requests?: readonly string[] | undefined;
+  /** The cluster of the small run, and its requests, faults and steps in the order of time, in lines. */
+  readonly actions?: readonly string[] | undefined;
   readonly picture: Picture;
   /** The mistakes that the requests of the user's program show, if it is what failed. */
   readonly warnings?: readonly {readonly rule: string; readonly message: string}[] | undefined;

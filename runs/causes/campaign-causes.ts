@@ -406,13 +406,15 @@ export class CampaignCauses {
     }
     if (group.explanation !== undefined) return;
     if (isBetter) group.diagnosis = diagnosis;
-    const {faults, operations} = story.small;
+    const {faults, operations, steps, requests} = story.small;
     group.explanation = {
       folder: this.inside(folder),
       title: story.title,
       lines: [...lines],
       faults,
       operations,
+      steps,
+      requests,
       binary,
     };
     // The state has the small case of a replay already, with the releases that are replaced in it.

@@ -156,6 +156,7 @@ export function reportedCause(
   const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
+  const {faults, operations, steps, requests} = explanation ?? {};
   const explain =
     first?.record === undefined || isReal || isDifference
       ? undefined
@@ -182,8 +183,7 @@ export function reportedCause(
     firstSeen: past?.firstSeen ?? date,
     command: small === undefined ? (explain ?? first?.reproduce) : replayLine({program, record: join(out, small)}),
     page: explanation && `${explanation.folder}/index.html`,
-    small:
-      small === undefined ? undefined : {path: small, faults: explanation?.faults, operations: explanation?.operations},
+    small: small === undefined ? undefined : {path: small, faults, operations, steps, requests},
     runs: runs.map(({scenario, seed, finding, reproduce}) => ({
       scenario,
       seed,

@@ -64,6 +64,9 @@ const explanation = z.object({
   lines: z.array(z.string()),
   faults: count,
   operations: count,
+  /** Absent in older files. `requests`: only if those of all services are counted. */
+  steps: count.optional(),
+  requests: count.optional(),
   /** What the model says about the failure of a binary, its events with their stacks, and the command for git. */
   binary: z.object({model: z.array(z.string()), events: z.array(z.string()), bisect: z.string().optional()}).optional(),
 });

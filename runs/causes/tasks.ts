@@ -18,7 +18,7 @@ import {isCasePlan} from '../../library/journal/record.ts';
 import {modelLines} from '../../reports/story/cause-text.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {isReduced} from '../../reports/story/story.ts';
-import {eventLines, requestLines} from '../../reports/story/story-text.ts';
+import {actionLines, eventLines} from '../../reports/story/story-text.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {textOf} from '../baseline/experiments/part-summary.ts';
 import type {Subject} from '../baseline/experiments/task.ts';
@@ -174,7 +174,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   const story = {title: told.story.title, small: told.story.small};
   const binary = told.story.binary && {
     model: modelLines(told.story),
-    events: [...eventLines(told.story), ...requestLines(told.story)],
+    events: [...eventLines(told.story), ...actionLines(told.story)],
     bisect: told.bisect,
   };
   const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;

@@ -12,8 +12,9 @@ import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
 import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
 import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {OperatedCluster} from '../../cluster/operator/audit-step.ts';
-import {type AuditSettings, requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
+import {AUDIT_SYNC_KEY, type AuditSettings, requestTimeoutUsOf} from '../../cluster/steps/audit-settings.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import {describeRequest} from '../../history/findings/describe-operation.ts';
@@ -39,6 +40,7 @@ import {
   WrongResult,
   wrongResult,
 } from './expect.ts';
+import type {Parts} from './parts.ts';
 
 /** What receive() returns when a stream ends without an error. */
 export const ENDED = 'the stream has ended';
@@ -54,14 +56,15 @@ export const METHODS = Object.fromEntries(
 /** The cluster of an audit. */
 export interface AuditedCluster extends OperatedCluster {
   readonly settings: AuditSettings;
+  readonly transcript: Transcript | undefined;
 }
 
 /** An audit of one part of the API. Each function throws WrongResult. */
 export interface Audit {
   /** Sends drawn requests. Streams end with the round. */
   round(): Fiber<void>;
-  /** Reads everything that the audit has written, after members have restarted. `sinceUs`: a new leader was elected after that time. */
-  review(sinceUs: number): Fiber<void>;
+  /** Reads everything that the audit has written, after members have restarted. `sinceUs`: a new leader was elected after that time; undefined: a shrunk audit has kept its leader. */
+  review(sinceUs: number | undefined): Fiber<void>;
   /** Removes what would disturb later steps and clients. */
   finish(): Fiber<void>;
 }
@@ -83,7 +86,9 @@ export interface Route {
 /** Sends the requests of an audit. They are part of the history, so the checks of all runs judge the keys and values in the responses. */
 export class Auditor {
   readonly env: Env;
+  /** Two views of one object: it draws, and keeps the draws of each part together. */
   readonly random: Random;
+  readonly parts: Parts;
   readonly cluster: AuditedCluster;
   /** By member and token. */
   private readonly clients = new Map<string, Client>();
@@ -94,9 +99,10 @@ export class Auditor {
   private term = 0;
   private readonly durationsUs: number[] = [];
 
-  constructor(env: Env, random: Random, cluster: AuditedCluster) {
+  constructor(env: Env, parts: Parts, cluster: AuditedCluster) {
     this.env = env;
-    this.random = random;
+    this.random = parts;
+    this.parts = parts;
     this.cluster = cluster;
     this.number = 1 + cluster.recorder.operations.reduce((max, {client}) => Math.max(max, client), -1);
   }
@@ -121,7 +127,8 @@ export class Auditor {
   /** Executes `count` actions, drawn by their weights. */
   *draw(count: number, actions: readonly (readonly [weight: number, () => Fiber<unknown>])[]): Fiber<void> {
     const items = actions.map(([weight, item]) => ({weight, item}));
-    for (let done = 0; done < count; done++) yield* this.random.pickWeighted(items)();
+    for (let done = 0; done < count; done++)
+      yield* this.parts.optional('action', () => this.random.pickWeighted(items)());
   }
 
   /** Runs requests while the audit continues. The result waits for their end, and throws their WrongResult. */
@@ -274,7 +281,7 @@ export class Auditor {
   *execute(steps: readonly Step[]): Fiber<void> {
     this.term = 0;
     for (const step of steps) {
-      const failure = yield* this.cluster.perform(step);
+      const failure = yield* this.aside(this.cluster.perform(step));
       if (failure === undefined) continue;
       throw wrongResult(step.kind, 'audit-step-failed', {
         what: describeStepFailure(failure),
@@ -359,9 +366,14 @@ export class Auditor {
     return this.connect(`user ${user.name}`, () => new RecordedClient(this.env, options, recorder, this.number));
   }
 
+  /** The requests with which the operator executes a step are not those of the audit. */
+  private aside<T>(fiber: Fiber<T>): Fiber<T> {
+    return this.cluster.transcript?.during(this.env.network.host, 'aside', fiber) ?? fiber;
+  }
+
   private *missingRead(member: string): Fiber<string | undefined> {
     const timeoutUs = this.cluster.settings.electionUs;
-    const result = yield* this.unrecorded(member).call({...callOf({kind: 'range', key: 'audit'}), timeoutUs});
+    const result = yield* this.unrecorded(member).call({...callOf({kind: 'range', key: AUDIT_SYNC_KEY}), timeoutUs});
     // A member checks permissions after it has caught up. etcd: EtcdServer.Range.
     if (result.kind === 'ok' || result.message.includes(ERR_USER_EMPTY.message)) return undefined;
     return `${member} answers reads with "${result.message}"`;

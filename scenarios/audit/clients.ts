@@ -82,11 +82,9 @@ export class ClientAudit implements Audit {
   *finish(): Fiber<void> {
     const {auditor} = this;
     const client = auditor.program(0, auditor.cluster.running());
-    yield* this.useWatches(client);
-    yield* this.keepAlive(client);
+    yield* auditor.parts.each({watches: () => this.useWatches(client), 'keep-alive': () => this.keepAlive(client)});
     client.close();
-    yield* this.changeMember();
-    yield* this.requireLeader();
+    yield* auditor.parts.each({member: () => this.changeMember(), leader: () => this.requireLeader()});
     yield* auditor.operate({kind: 'delete-range', ...ALL});
   }
 

@@ -93,7 +93,7 @@ export class Hashes {
     const latest = {revision, previous};
     this.kept = [...this.kept, latest].slice(-KEPT_MAX);
     for (const one of [latest, auditor.random.pick(this.kept)])
-      yield* this.compare(one.revision, one.revision, one.previous);
+      yield* auditor.parts.optional('hash', () => this.compare(one.revision, one.revision, one.previous));
   }
 
   /** Members keep the hashes of compactions in memory only. */
@@ -106,15 +106,17 @@ export class Hashes {
     const {auditor, seen, compacted} = this;
     yield* this.follow(current);
     yield* auditor.sync();
-    yield* auditor.call('Maintenance/HashKV', {revision: current + 1}, ERR_FUTURE_REVISION.message);
-    // No compaction was at the first revision.
-    yield* auditor.call('Maintenance/HashKV', {revision: 1}, COMPACTED);
-    yield* this.atCompaction();
+    yield* auditor.parts.each({
+      future: () => auditor.call('Maintenance/HashKV', {revision: current + 1}, ERR_FUTURE_REVISION.message),
+      // No compaction was at the first revision.
+      past: () => auditor.call('Maintenance/HashKV', {revision: 1}, COMPACTED),
+      compaction: () => this.atCompaction(),
+    });
     for (const asked of [...seen.keys(), auditor.random.between(compacted, current), current - 1, current, 0].slice(
       -5,
     )) {
       const revision = asked || current;
-      if (revision <= compacted) continue;
+      if (revision <= compacted || !auditor.parts.keeps('hash')) continue;
       const hash = yield* this.compare(asked, revision, compacted);
       expectEqual('hash-repeats', `the hash of revision ${revision}`, hash, seen.get(revision) ?? hash);
       if (seen.get(revision - 1) === hash)

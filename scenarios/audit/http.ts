@@ -58,42 +58,61 @@ export class HttpAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor, gateway} = this;
-    yield* this.watchWrites();
-    yield* this.useLease();
-    yield* this.elect();
-    yield* this.compact();
-    yield* this.sendByHand();
-    yield* gateway.call('Cluster/MemberRemove', {id: 'f0000000000000aa'}, ERR_MEMBER_NOT_FOUND.message);
-    yield* gateway.ask('Maintenance/Defragment', {});
-    yield* auditCounters(auditor, 'ah/counted');
+    yield* auditor.parts.each({
+      watch: () => this.watchWrites(),
+      lease: () => this.useLease(),
+      election: () => this.elect(),
+      compaction: () => this.compact(),
+    });
+    // It reads the keys that were written for the compaction.
+    if (this.compacted > 0) yield* auditor.parts.optional('by hand', () => this.sendByHand());
+    yield* auditor.parts.each({
+      removal: () => gateway.call('Cluster/MemberRemove', {id: 'f0000000000000aa'}, ERR_MEMBER_NOT_FOUND.message),
+      defragmentation: () => gateway.ask('Maintenance/Defragment', {}),
+      counters: () => auditCounters(auditor, 'ah/counted'),
+    });
   }
 
   *review(): Fiber<void> {
     const {auditor, gateway} = this;
     for (const member of auditor.cluster.running()) {
-      yield* auditProbes(auditor, member);
-      yield* auditMemberPages(auditor, member, this.compacted);
+      yield* auditor.parts.each({
+        probes: () => auditProbes(auditor, member),
+        pages: () => auditMemberPages(auditor, member, this.compacted),
+      });
     }
-    yield* gateway.compare('KV/Range', RANGE);
-    yield* gateway.compare('Cluster/MemberList', {});
-    yield* gateway.compare('Maintenance/Alarm', {});
-    yield* gateway.compare('Maintenance/Status', {}, {}, ['dbSize', 'dbSizeInUse', 'raftIndex', 'raftAppliedIndex']);
+    yield* auditor.parts.each({
+      range: () => gateway.compare('KV/Range', RANGE),
+      members: () => gateway.compare('Cluster/MemberList', {}),
+      alarms: () => gateway.compare('Maintenance/Alarm', {}),
+      status: () =>
+        gateway.compare('Maintenance/Status', {}, {}, ['dbSize', 'dbSizeInUse', 'raftIndex', 'raftAppliedIndex']),
+    });
     if (this.switches.gatewayHidesHash) return;
-    yield* gateway.compare('Maintenance/Hash', {});
-    yield* gateway.compare('Maintenance/HashKV', {});
+    yield* auditor.parts.each({
+      hash: () => gateway.compare('Maintenance/Hash', {}),
+      'hash of keys': () => gateway.compare('Maintenance/HashKV', {}),
+    });
   }
 
   *finish(): Fiber<void> {
     const {auditor, gateway} = this;
-    yield* withTwoUsers(auditor, ALL.key, (tokens) => this.useTokens(tokens));
-    yield* withoutQuorum(auditor, function* (member) {
+    yield* auditor.parts.each({
+      users: () => withTwoUsers(auditor, ALL.key, (tokens) => this.useTokens(tokens)),
+      'no quorum': () => this.askWithoutQuorum(),
+    });
+    yield* gateway.operate({kind: 'delete-range', ...ALL});
+  }
+
+  private askWithoutQuorum(): Fiber<void> {
+    const {auditor, gateway} = this;
+    return withoutQuorum(auditor, function* (member) {
       yield* expectMetrics(auditor, member, {etcd_server_has_leader: 0, etcd_server_is_leader: 0});
       yield* gateway.operate({kind: 'range', ...ALL, serializable: true}, OK, {member});
       const headers = {'grpc-metadata-hasleader': 'true'};
       yield* gateway.operate({kind: 'range', ...ALL}, ERR_NO_LEADER.message, {member, headers});
       yield* auditProbes(auditor, member, {lacksLeader: true});
     });
-    yield* gateway.operate({kind: 'delete-range', ...ALL});
   }
 
   private drawWrite(): KvRequest {

@@ -49,6 +49,7 @@ export class KeyAudit implements Audit {
   /** 0: the audit has not started. */
   private compacted = 0;
   private leases: string[] = [];
+  private hasSorted = false;
   private readonly hashes: Hashes;
 
   constructor(auditor: Auditor) {
@@ -58,9 +59,9 @@ export class KeyAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor} = this;
-    if (this.compacted === 0) yield* this.begin();
-    yield* this.sort();
-    if (auditor.serves('KV/RangeStream')) yield* this.streamRange();
+    if (this.compacted === 0) yield* auditor.parts.opening(() => this.begin());
+    if (yield* auditor.parts.optional('sort', () => this.sort())) this.hasSorted = true;
+    if (auditor.serves('KV/RangeStream')) yield* auditor.parts.optional('stream', () => this.streamRange());
     yield* auditor.draw(REQUESTS, [
       [12, () => this.send(this.step(DEPTH_MAX))],
       [16, () => this.send(this.txn(0))],
@@ -76,17 +77,21 @@ export class KeyAudit implements Audit {
     this.hashes.restarted();
     for (const member of auditor.cluster.running()) {
       for (const revision of [compacted - 1, compacted, this.drawRevision(), this.revision, this.revision + 1]) {
-        yield* auditor.operate({kind: 'range', ...ALL, revision}, this.revisionError(revision) ?? OK, {member});
+        const read = () =>
+          auditor.operate({kind: 'range', ...ALL, revision}, this.revisionError(revision) ?? OK, {member});
+        yield* auditor.parts.optional('read', read);
       }
     }
-    yield* this.hashes.audit(this.revision);
+    yield* auditor.parts.optional('hashes', () => this.hashes.audit(this.revision));
   }
 
   *finish(): Fiber<void> {
-    yield* auditOddRequests(this.auditor, `${SORTED.key}100`);
-    yield* this.auditor.operate({kind: 'delete-range', ...SORTED});
-    if (this.auditor.oneIn(3)) yield* this.compactMany();
-    if (this.auditor.cluster.running().length >= 3) yield* this.readWithoutQuorum();
+    const {parts} = this.auditor;
+    if (this.compacted === 0) yield* parts.opening(() => this.begin());
+    if (this.hasSorted) yield* parts.optional('odd requests', () => auditOddRequests(this.auditor, `${SORTED.key}100`));
+    yield* parts.needed('deletion', () => this.auditor.operate({kind: 'delete-range', ...SORTED}));
+    if (this.auditor.oneIn(3)) yield* parts.optional('long compaction', () => this.compactMany());
+    if (this.auditor.cluster.running().length >= 3) yield* parts.optional('no quorum', () => this.readWithoutQuorum());
     for (const lease of this.leases) yield* this.auditor.operate({kind: 'lease-revoke', lease});
     for (const range of [ALL, SORTED]) yield* this.auditor.operate({kind: 'delete-range', ...range});
   }
@@ -114,14 +119,18 @@ export class KeyAudit implements Audit {
 
   /** Earlier steps may have compacted the store; from here on the compacted revision is known. */
   private *begin(): Fiber<void> {
-    yield* this.hashes.begin();
-    for (const key of KEYS.slice(0, 2)) {
-      const {id} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 3_600});
-      this.leases.push(id);
-      yield* this.send({kind: 'put', key, value: '0', lease: id});
-    }
+    const {parts} = this.auditor;
+    yield* parts.optional('hashes', () => this.hashes.begin());
+    yield* this.putWithLease('ak0');
+    yield* parts.optional('lease', () => this.putWithLease('ak1'));
     yield* this.compact(this.revision);
-    yield* this.readKeysOnly();
+    yield* parts.optional('keys only', () => this.readKeysOnly());
+  }
+
+  private *putWithLease(key: string): Fiber<void> {
+    const {id} = yield* this.auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 3_600});
+    this.leases.push(id);
+    yield* this.send({kind: 'put', key, value: '0', lease: id});
   }
 
   /** A range of keys without values has their leases, unless the member reads only its index. etcd: txn.executeRange. */
@@ -203,7 +212,7 @@ export class KeyAudit implements Audit {
     // Members remove old revisions in the background. Crashes in that time are for the scenario failpoints.
     yield* auditor.sleep(auditor.cluster.settings.delayUsMax);
     yield* this.hashes.compactedAt(revision);
-    yield* this.send({kind: 'range', ...ALL, revision});
+    yield* auditor.parts.optional('read', () => this.send({kind: 'range', ...ALL, revision}));
   }
 
   /** A compaction of several batches removes all that it should: a defragmentation gives the space back. etcd documentation: "Maintenance". */
@@ -275,7 +284,8 @@ export class KeyAudit implements Audit {
     for (const sortBy of [...TARGETS, 'value', 'value'] as const) {
       for (const order of ['ascend', 'descend'] as const) {
         const first = auditor.oneIn(2) ? 0 : random.below(count >> 1);
-        yield* auditor.operate({kind: 'range', key: keyAt(first), end: keyAt(count), sortBy, order});
+        const range = {kind: 'range', key: keyAt(first), end: keyAt(count), sortBy, order} as const;
+        yield* auditor.parts.optional('read', () => auditor.operate(range));
       }
     }
     yield* this.look();
@@ -300,7 +310,7 @@ export class KeyAudit implements Audit {
   }
 
   private maybe<T extends object>(oneIn: number, fields: T): Partial<T> {
-    return this.auditor.oneIn(oneIn) ? fields : {};
+    return this.auditor.oneIn(oneIn) && this.auditor.parts.keeps('option') ? fields : {};
   }
 
   /** Often at the edges of what the store has. */
@@ -367,7 +377,9 @@ export class KeyAudit implements Audit {
   }
 
   private txn(depth: number): TxnRequest {
-    const some = <T>(max: number, draw: () => T) => Array.from({length: this.auditor.random.between(0, max)}, draw);
+    const {random, parts} = this.auditor;
+    const some = <T>(max: number, draw: () => T): T[] =>
+      Array.from({length: random.between(0, max)}, () => parts.piece('operation', draw)).flat();
     const steps = () => some(depth === 0 ? 3 : 2, () => this.step(depth));
     return {kind: 'txn', compare: some(2, () => this.compare()), success: steps(), failure: steps()};
   }

@@ -71,29 +71,41 @@ export class LeaseAudit implements Audit {
   }
 
   /** A new leader gives each lease its TTL again, and an election timeout. */
-  *review(sinceUs: number): Fiber<void> {
-    const {nowUs, cluster} = this.auditor;
+  *review(sinceUs: number | undefined): Fiber<void> {
+    const {nowUs, cluster, parts} = this.auditor;
     for (const lease of this.leases.values()) {
+      if (sinceUs === undefined) break;
       const termUs = lease.ttl * SECOND_US + cluster.settings.electionUs;
       if (lease.earliestUs > nowUs) lease.earliestUs = sinceUs + termUs;
       lease.latestUs = nowUs + termUs;
     }
-    for (const member of cluster.running()) yield* this.compare({member});
-    for (const id of [...this.leases.keys()]) if (this.isAlive(id)) yield* this.timeToLive(id);
+    for (const member of cluster.running()) yield* parts.optional('member', () => this.compare({member}));
+    for (const id of [...this.leases.keys()])
+      if (this.isAlive(id)) yield* parts.optional('time', () => this.timeToLive(id));
   }
 
   *finish(): Fiber<void> {
     const {auditor} = this;
-    const {settings, running} = auditor.cluster;
+    const {parts} = auditor;
+    const {running} = auditor.cluster;
     for (const lease of this.leases.keys()) yield* auditor.operate({kind: 'lease-revoke', lease}, [OK, NOT_FOUND]);
     yield* auditor.operate({kind: 'delete-range', key: 'al', end: 'am'});
-    yield* this.observeElection();
-    yield* auditLocks(auditor);
-    yield* this.expireTogether();
-    yield* this.listInOrder();
-    if (running().length === 1 && !isSince(auditor.cluster.release, '3.4.0')) yield* this.restartWithNegativeId();
-    if (running().length >= 3) yield* askBusyLeader(auditor);
-    if (running().length >= 3) yield* this.renewWithoutQuorum();
+    yield* parts.each({
+      election: () => this.observeElection(),
+      locks: () => auditLocks(auditor),
+      expiry: () => this.expireTogether(),
+      order: () => this.listInOrder(),
+    });
+    if (running().length === 1 && !isSince(auditor.cluster.release, '3.4.0'))
+      yield* parts.optional('negative id', () => this.restartWithNegativeId());
+    if (running().length >= 3) yield* parts.optional('busy leader', () => askBusyLeader(auditor));
+    if (running().length >= 3) yield* parts.optional('no quorum', () => this.renewWithoutQuorum());
+    yield* parts.optional('long', () => this.auditLongLeases());
+  }
+
+  private *auditLongLeases(): Fiber<void> {
+    const {auditor} = this;
+    const {settings, running} = auditor.cluster;
     if (settings.hasCheckpoints && settings.waitUsMax > 2 * CHECKPOINT_S * SECOND_US)
       yield* auditor.oneIn(3) ? auditManyCheckpoints(this.auditor) : this.checkpoints();
     else if (running().length > 1 && auditor.oneIn(4)) yield* auditCrowd(this.auditor);

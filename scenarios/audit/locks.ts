@@ -53,16 +53,14 @@ export class LockAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor} = this;
-    const owner = yield* this.contender(auditor.random.pick(LOCKS), HELD, {place: 0});
-    const waiter = yield* this.contender('Mutex.Lock', HELD, {place: 1});
-    this.held = this.present.splice(0);
-    yield* this.join([], owner, HELD);
-    yield* owner.expectEnd('of a free lock');
-    yield* this.join([owner], waiter, HELD);
+    this.held = [];
+    yield* auditor.parts.optional('held lock', () => this.hold());
     const losing: Fate[] = auditor.maySend('locks-of-ended-sessions') ? ['loses its lease'] : [];
-    yield* this.queue(LOCKS, ['waits', 'cancels', ...losing]);
-    // A candidate does not learn that its lease has ended.
-    yield* this.queue(ELECTIONS, ['waits', 'cancels']);
+    yield* auditor.parts.each({
+      locks: () => this.queue(LOCKS, ['waits', 'cancels', ...losing]),
+      // A candidate does not learn that its lease has ended.
+      elections: () => this.queue(ELECTIONS, ['waits', 'cancels']),
+    });
   }
 
   /** The lock has stayed with its owner, and the client that waits has resumed its watch. */
@@ -78,13 +76,26 @@ export class LockAudit implements Audit {
   }
 
   *finish(): Fiber<void> {
-    for (const way of ELECTIONS) yield* this.lead(way);
-    yield* this.useMutex();
-    yield* this.sendOddRequests();
-    for (let responses = 1; responses <= 4; responses++) yield* this.cancelAfter(responses);
-    yield* this.loseHistory();
-    yield* withTwoUsers(this.auditor, PREFIX, (tokens) => this.useTokens(tokens));
+    const {parts} = this.auditor;
+    for (const way of ELECTIONS) yield* parts.optional('leader', () => this.lead(way));
+    yield* parts.each({mutex: () => this.useMutex(), 'odd requests': () => this.sendOddRequests()});
+    for (let responses = 1; responses <= 4; responses++)
+      yield* parts.optional('cancellation', () => this.cancelAfter(responses));
+    yield* parts.each({
+      compaction: () => this.loseHistory(),
+      users: () => withTwoUsers(this.auditor, PREFIX, (tokens) => this.useTokens(tokens)),
+    });
     yield* this.leaveAll();
+  }
+
+  /** A lock with an owner and a session that waits, which outlast the round. */
+  private *hold(): Fiber<void> {
+    const owner = yield* this.contender(this.auditor.random.pick(LOCKS), HELD, {place: 0});
+    const waiter = yield* this.contender('Mutex.Lock', HELD, {place: 1});
+    this.held = this.present.splice(0);
+    yield* this.join([], owner, HELD);
+    yield* owner.expectEnd('of a free lock');
+    yield* this.join([owner], waiter, HELD);
   }
 
   private *contender(
@@ -152,6 +163,7 @@ export class LockAudit implements Audit {
     yield* this.expectQueue(queue);
     const entered = [];
     for (const [way, fate] of random.shuffle(ways.flatMap((way) => fates.map((fate) => [way, fate] as const)))) {
+      if (!auditor.parts.keeps('session')) continue;
       const [one, cancelled] = [yield* this.contender(way), new Promised<void>()];
       one.enter({cancelled});
       queue.push(one);

@@ -93,11 +93,16 @@ export class Logins {
     if (typeof request.password === 'string') passwords.set(name, request.password);
     if (method === 'Auth/AuthDisable' || method === 'Auth/AuthEnable') this.isEnabled = method === 'Auth/AuthEnable';
     if (!this.isEnabled) return;
-    if (endsUser && old !== request.password) yield* auditor.call('Auth/Authenticate', {name, password: old}, FAILED);
+    if (endsUser && old !== request.password)
+      yield* auditor.parts.optional('old password', () =>
+        auditor.call('Auth/Authenticate', {name, password: old}, FAILED),
+      );
     for (const [user, {token}] of [...tokens]) {
       if (!signsTokens && method !== 'Auth/AuthEnable' && !(endsUser && user === name)) continue;
       tokens.delete(user);
-      yield* this.use({token}, signsTokens ? [...OUTDATED, INVALID] : INVALID);
+      yield* auditor.parts.optional('old token', () =>
+        this.use({token}, signsTokens ? [...OUTDATED, INVALID] : INVALID),
+      );
     }
   }
 

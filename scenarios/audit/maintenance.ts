@@ -59,37 +59,49 @@ export class MaintenanceAudit implements Audit {
     for (const key of ['aa/1', 'aa/2']) yield* auditor.operate({kind: 'put', key, value: VALUE});
     const {revision} = yield* auditor.list(ALL.key, ALL.end);
     yield* auditor.ask('KV/Compact', {revision, physical: true});
-    yield* this.checkHeaders(auditor.random.pick(auditor.cluster.running()));
-    yield* this.saveAndDefragment(auditor.random.pick(auditor.cluster.running()));
-    yield* this.moveLeader();
+    yield* auditor.parts.each({
+      headers: () => this.checkHeaders(auditor.random.pick(auditor.cluster.running())),
+      snapshot: () => this.saveAndDefragment(auditor.random.pick(auditor.cluster.running())),
+      move: () => this.moveLeader(),
+    });
     for (const {id} of auditor.random.shuffle([...members]).slice(0, 2))
-      yield* alarms.raise({memberId: id, alarm: 'nospace'});
+      yield* auditor.parts.optional('alarm', () => alarms.raise({memberId: id, alarm: 'nospace'}));
   }
 
   *review(): Fiber<void> {
     const {auditor, alarms} = this;
     const {running} = auditor.cluster;
-    for (const member of running()) {
-      yield* alarms.check(member);
-      yield* this.checkStatus(member);
-    }
+    for (const member of running())
+      yield* auditor.parts.each({alarms: () => alarms.check(member), status: () => this.checkStatus(member)});
     // In these releases, two types of alarms replace each other.
     if (this.switches.bypassesAuthDuringAlarm) yield* alarms.disarmAll();
-    yield* alarms.raise({memberId: this.idOf(auditor.random.pick(running())), alarm: 'corrupt'});
-    yield* alarms.check(auditor.random.pick(running()));
+    if (auditor.parts.keeps('corruption')) {
+      yield* alarms.raise({memberId: this.idOf(auditor.random.pick(running())), alarm: 'corrupt'});
+      yield* alarms.check(auditor.random.pick(running()));
+    }
     yield* alarms.disarmAll();
   }
 
   *finish(): Fiber<void> {
     const {auditor} = this;
-    yield* this.alarms.fillDatabase();
-    if (this.switches.reportsStorage) {
+    const {parts} = auditor;
+    if (this.members.length === 0) return;
+    yield* parts.optional('quota', () => this.alarms.fillDatabase());
+    if (this.switches.reportsStorage && parts.keeps('downgrade')) {
       const validate = (version: string) => ({action: 'validate', version});
       yield* auditor.call('Maintenance/Downgrade', validate('three'), ERR_WRONG_DOWNGRADE_FORMAT.message);
       for (const version of ['3.0', minorOf(auditor.cluster.release)])
         yield* auditor.call('Maintenance/Downgrade', validate(version), ERR_INVALID_DOWNGRADE_TARGET.message);
     }
-    yield* withTwoUsers(auditor, ALL.key, (tokens) => this.useTokens(tokens));
+    yield* parts.each({
+      users: () => withTwoUsers(auditor, ALL.key, (tokens) => this.useTokens(tokens)),
+      'no quorum': () => this.askWithoutQuorum(),
+    });
+    yield* auditor.operate({kind: 'delete-range', ...ALL});
+  }
+
+  private *askWithoutQuorum(): Fiber<void> {
+    const {auditor} = this;
     const {revision} = yield* auditor.list(ALL.key, ALL.end);
     yield* auditor.sync();
     // An operator needs these most when the cluster is lost.
@@ -98,7 +110,6 @@ export class MaintenanceAudit implements Audit {
       expectEqual('status-errors', `the errors in the status of ${member}`, errors, [ERR_NO_LEADER.message]);
       yield* expectSnapshot(yield* snapshotOf(auditor, {member}), revision);
     });
-    yield* auditor.operate({kind: 'delete-range', ...ALL});
   }
 
   private idOf(member: string): MemberId {

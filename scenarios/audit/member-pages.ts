@@ -31,7 +31,7 @@ function* wrongMetrics(auditor: Auditor, member: string, values: Values): Fiber<
 export const expectMetrics = (auditor: Auditor, member: string, values: Values): Fiber<void> =>
   auditor.settle('metrics', `the metrics of ${member}`, () => wrongMetrics(auditor, member, values), []);
 
-/** `compacted`: the revision of the last compaction. Throws WrongResult. */
+/** `compacted`: the revision of the last compaction; 0: a shrunk audit has made none. Throws WrongResult. */
 export function* auditMemberPages(auditor: Auditor, member: string, compacted: number): Fiber<void> {
   const {release, settings} = auditor.cluster;
   const status = () => auditor.ask<StatusResponse>('Maintenance/Status', {}, {member});
@@ -48,7 +48,7 @@ export function* auditMemberPages(auditor: Auditor, member: string, compacted: n
   const {measuresRevisions, clusterVersionHasPatch} = switchesOf(METRICS_CHANGES, release);
   const revisions = {
     etcd_debugging_mvcc_current_revision: header?.revision ?? 0,
-    etcd_debugging_mvcc_compact_revision: compacted,
+    ...(compacted > 0 && {etcd_debugging_mvcc_compact_revision: compacted}),
   };
   const wrongNow = function* (): Fiber<string[]> {
     const {raftIndex, dbSize, dbSizeInUse} = yield* status();

@@ -56,13 +56,13 @@ export class MemberAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor} = this;
-    if (this.members.length === 0)
-      this.members = (yield* auditor.ask<MembersResponse>('Cluster/MemberList', {})).members;
+    if (this.members.length === 0) yield* auditor.parts.opening(() => this.begin());
     yield* auditor.sleep(CONNECTED_US);
-    const {status} = yield* auditor.ask<{status: string}>('Health/Check', {});
-    expectEqual('grpc-health', 'the gRPC health of a member', status, 'serving');
-    yield* this.moveLeaderToStopped();
-    yield* this.updateTogether();
+    yield* auditor.parts.each({
+      health: () => this.checkHealth(),
+      move: () => this.moveLeaderToStopped(),
+      updates: () => this.updateTogether(),
+    });
     yield* auditor.draw(ACTIONS, [
       [5, () => this.add()],
       [4, () => this.update()],
@@ -81,6 +81,7 @@ export class MemberAudit implements Audit {
     const {auditor} = this;
     yield* auditor.sync();
     for (const member of auditor.cluster.running()) {
+      if (!auditor.parts.keeps('list')) continue;
       const {members} = yield* auditor.ask<MembersResponse>('Cluster/MemberList', {}, {member});
       this.compare('member-list', `the member list of ${member}`, members);
     }
@@ -88,8 +89,17 @@ export class MemberAudit implements Audit {
 
   *finish(): Fiber<void> {
     for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
-    yield* auditLoneMember(this.auditor);
-    yield* auditDowngradeJob(this.auditor);
+    const {auditor} = this;
+    yield* auditor.parts.each({alone: () => auditLoneMember(auditor), downgrade: () => auditDowngradeJob(auditor)});
+  }
+
+  private *begin(): Fiber<void> {
+    this.members = (yield* this.auditor.ask<MembersResponse>('Cluster/MemberList', {})).members;
+  }
+
+  private *checkHealth(): Fiber<void> {
+    const {status} = yield* this.auditor.ask<{status: string}>('Health/Check', {});
+    expectEqual('grpc-health', 'the gRPC health of a member', status, 'serving');
   }
 
   private get voters(): readonly Listed[] {

@@ -18,6 +18,7 @@ import {LockAudit} from './locks.ts';
 import {MaintenanceAudit} from './maintenance.ts';
 import {MemberAudit} from './members.ts';
 import {OldKeyAudit} from './old-keys.ts';
+import {Parts} from './parts.ts';
 import {UserAudit} from './users.ts';
 import {WatchAudit} from './watches.ts';
 
@@ -43,14 +44,13 @@ function withoutBugs(release: string): string {
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */
 export function* runAudit(
   env: Env,
-  {part, rounds}: StepOf<'audit'>,
+  {part, rounds, only}: StepOf<'audit'>,
   cluster: AuditedCluster,
 ): Fiber<WrongResult | undefined> {
   const expected = cluster.recorder.hasExemptions ? cluster.release : withoutBugs(cluster.release);
-  const auditor = new Auditor(env, env.random.stream(`audit of ${part} in ${cluster.release}`), {
-    ...cluster,
-    release: expected,
-  });
+  const random = env.random.stream(`audit of ${part} in ${cluster.release}`);
+  const parts = new Parts(random, only, cluster.transcript?.newAudit());
+  const auditor = new Auditor(env, parts, {...cluster, release: expected});
   const isOld = !isSince(cluster.release, FIRST_AUDITED);
   const audit = isOld ? new OldKeyAudit(auditor) : new AUDITS[part](auditor);
   try {
@@ -58,9 +58,11 @@ export function* runAudit(
     for (let round = 0; round < rounds; round++) {
       // Old releases cannot move the leadership.
       const canMissOne = !isOld && cluster.running().length >= 3;
-      yield* canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit);
+      yield* parts.optional('round', () =>
+        canMissOne && auditor.oneIn(3) ? withoutFollower(auditor, audit) : beforeRestart(auditor, audit),
+      );
     }
-    yield* audit.finish();
+    yield* parts.needed('finish', () => audit.finish());
     auditor.checkSpeed();
     yield* auditor.sync();
     yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
@@ -75,20 +77,22 @@ export function* runAudit(
 
 /** A follower gets the changes of the round later, as entries or as a snapshot. Then it becomes the leader. */
 function* withoutFollower(auditor: Auditor, audit: Audit): Fiber<void> {
+  const {parts} = auditor;
   const all = auditor.cluster.running();
-  yield* auditor.perform({kind: 'stop', member: 'follower'});
+  const isAbsent = yield* parts.optional('absence', () => auditor.perform({kind: 'stop', member: 'follower'}));
   const [member = ''] = all.filter((name) => !auditor.cluster.running().includes(name));
-  yield* audit.round();
+  yield* parts.needed('requests', () => audit.round());
   const sinceUs = auditor.nowUs;
-  yield* auditor.perform({kind: 'start', member});
-  yield* auditor.perform({kind: 'move-leader', to: member});
-  yield* audit.review(sinceUs);
+  if (isAbsent) yield* auditor.perform({kind: 'start', member});
+  const leads = isAbsent && (yield* parts.optional('move', () => auditor.perform({kind: 'move-leader', to: member})));
+  yield* parts.needed('review', () => audit.review(leads ? sinceUs : undefined));
 }
 
 /** All members read the changes of the round from their disks. */
 function* beforeRestart(auditor: Auditor, audit: Audit): Fiber<void> {
-  yield* audit.round();
+  const {parts} = auditor;
+  yield* parts.needed('requests', () => audit.round());
   const sinceUs = auditor.nowUs;
-  yield* auditor.restartAll();
-  yield* audit.review(sinceUs);
+  const hasRestarted = yield* parts.optional('restart', () => auditor.restartAll());
+  yield* parts.needed('review', () => audit.review(hasRestarted ? sinceUs : undefined));
 }

@@ -62,72 +62,102 @@ export class UserAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor, logins} = this;
-    if (!this.state.isEnabled) yield* this.begin();
-    for (let count = 0; count < CHANGES; count++) {
-      yield* this.change(this.drawChange());
-      const user = auditor.random.pick([...this.state.users.keys()]);
-      yield* auditor.draw(REQUESTS_PER_CHANGE, [
-        [12, () => this.operate(user, this.drawRequest())],
-        [2, () => this.watch(user)],
-        [3, () => this.manage(user)],
-        [1, () => this.useLease(user)],
-        [1, () => this.withoutUser()],
-      ]);
-    }
-    yield* this.writeDuringChange();
-    yield* logins.tryWrongOnes();
-    yield* this.changePasswordOfActive();
-    if (this.switches.checksPermissionRange) yield* this.grantNoKeys();
-    if (auditor.oneIn(3)) {
-      yield* this.change(['Auth/AuthDisable', {}]);
-      yield* auditor.operate(this.drawRequest());
-      yield* this.change(['Auth/AuthEnable', {}]);
-    }
+    const {parts} = auditor;
+    if (!this.state.isEnabled) yield* parts.opening(() => this.begin());
+    for (let count = 0; count < CHANGES; count++) yield* parts.optional('turn', () => this.changeAndUse());
+    yield* parts.each({
+      'early write': () => this.writeDuringChange(),
+      'wrong logins': () => logins.tryWrongOnes(),
+      password: () => this.changePasswordOfActive(),
+    });
+    if (this.switches.checksPermissionRange) yield* parts.optional('no keys', () => this.grantNoKeys());
+    if (auditor.oneIn(3)) yield* parts.optional('disable', () => this.disableAndEnable());
   }
 
   *review(): Fiber<void> {
     const {auditor, logins, state} = this;
     logins.forget();
     for (const member of auditor.cluster.running()) {
-      yield* auditor.operate({kind: 'range', key: END}, NO_USER, {member});
+      yield* auditor.parts.optional('read', () => auditor.operate({kind: 'range', key: END}, NO_USER, {member}));
     }
-    for (const user of state.users.keys()) {
-      yield* auditor.draw(REQUESTS_PER_CHANGE, [[1, () => this.operate(user, this.drawRequest())]]);
-      yield* auditor.ask('Auth/UserGet', {name: user}, yield* logins.of(ROOT));
-    }
-    for (const role of ROLES) yield* this.comparePermissions(role);
+    for (const user of state.users.keys()) yield* auditor.parts.optional(`user ${user}`, () => this.reviewUser(user));
+    for (const role of ROLES) yield* auditor.parts.optional('role', () => this.comparePermissions(role));
   }
 
   *finish(): Fiber<void> {
     const {auditor, logins} = this;
-    // The leader revokes a lease although no user has requested it.
-    const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, yield* logins.of(ROOT));
-    yield* this.operate(ROOT, {kind: 'put', key: END, value: '', lease: id});
-    yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
-    const {keys} = yield* auditor.list(END, `${END}0`, yield* logins.of(ROOT));
-    expectEqual('keys-of-expired-lease', 'the keys of an expired lease', keys, []);
-    yield* auditPasswordClient(auditor, logins, (call) => this.change(call));
+    if (!this.state.isEnabled) yield* auditor.parts.opening(() => this.begin());
+    yield* auditor.parts.each({
+      expiry: () => this.expireLease(),
+      client: () => auditPasswordClient(auditor, logins, (call) => this.change(call)),
+    });
     yield* this.change(['Auth/AuthDisable', {}]);
     for (const name of this.state.users.keys()) yield* this.change(['Auth/UserDelete', {name}]);
     for (const role of this.state.roles.keys()) yield* this.change(['Auth/RoleDelete', {role}]);
     yield* auditor.operate({kind: 'delete-range', key: 'au', end: END});
   }
 
+  private *changeAndUse(): Fiber<void> {
+    const {auditor} = this;
+    yield* auditor.parts.optional('change', () => this.change(this.drawChange()));
+    const user = auditor.random.pick([...this.state.users.keys()]);
+    yield* auditor.draw(REQUESTS_PER_CHANGE, [
+      [12, () => this.operate(user, this.drawRequest())],
+      [2, () => this.watch(user)],
+      [3, () => this.manage(user)],
+      [1, () => this.useLease(user)],
+      [1, () => this.withoutUser()],
+    ]);
+  }
+
+  private *disableAndEnable(): Fiber<void> {
+    yield* this.change(['Auth/AuthDisable', {}]);
+    yield* this.auditor.operate(this.drawRequest());
+    yield* this.change(['Auth/AuthEnable', {}]);
+  }
+
+  private *reviewUser(user: string): Fiber<void> {
+    const {auditor, logins} = this;
+    yield* auditor.draw(REQUESTS_PER_CHANGE, [[1, () => this.operate(user, this.drawRequest())]]);
+    yield* auditor.ask('Auth/UserGet', {name: user}, yield* logins.of(ROOT));
+  }
+
+  /** The leader revokes a lease although no user has requested it. */
+  private *expireLease(): Fiber<void> {
+    const {auditor, logins} = this;
+    const {id, ttl} = yield* auditor.ask<LeaseGrantResponse>('Lease/LeaseGrant', {ttl: 1}, yield* logins.of(ROOT));
+    yield* this.operate(ROOT, {kind: 'put', key: END, value: '', lease: id});
+    yield* auditor.sleep((ttl + 1) * SECOND_US + auditor.cluster.settings.delayUsMax);
+    const {keys} = yield* auditor.list(END, `${END}0`, yield* logins.of(ROOT));
+    expectEqual('keys-of-expired-lease', 'the keys of an expired lease', keys, []);
+  }
+
   private *begin(): Fiber<void> {
     const {auditor} = this;
-    yield* auditor.call('Auth/AuthEnable', {}, ERR_ROOT_USER_NOT_EXIST.message);
-    for (const name of [ROOT, ...USERS]) yield* this.change(this.addUser(name));
-    yield* auditor.call('Auth/AuthEnable', {}, ERR_ROOT_ROLE_NOT_EXIST.message);
-    yield* auditor.call('Auth/Authenticate', {name: ROOT, password: 'any'}, ERR_AUTH_NOT_ENABLED.message);
-    yield* auditor.call('Auth/UserAdd', this.addUser('')[1], NO_USER);
-    if (this.switches.refusesEmptyRole) yield* auditor.call('Auth/RoleAdd', {name: ''}, ERR_ROLE_EMPTY.message);
+    const {parts} = auditor;
+    yield* parts.optional('no root', () => auditor.call('Auth/AuthEnable', {}, ERR_ROOT_USER_NOT_EXIST.message));
+    yield* this.change(this.addUser(ROOT));
+    for (const name of USERS) yield* parts.optional('user', () => this.change(this.addUser(name)));
+    yield* parts.each({
+      'no role': () => auditor.call('Auth/AuthEnable', {}, ERR_ROOT_ROLE_NOT_EXIST.message),
+      login: () => auditor.call('Auth/Authenticate', {name: ROOT, password: 'any'}, ERR_AUTH_NOT_ENABLED.message),
+      'empty user': () => auditor.call('Auth/UserAdd', this.addUser('')[1], NO_USER),
+    });
+    if (this.switches.refusesEmptyRole)
+      yield* parts.optional('empty role', () => auditor.call('Auth/RoleAdd', {name: ''}, ERR_ROLE_EMPTY.message));
     yield* this.change(['Auth/UserGrantRole', {user: ROOT, role: ROOT}]);
-    for (const role of ROLES) {
-      yield* this.change(['Auth/RoleAdd', {name: role}]);
-      for (let count = auditor.random.between(2, 7); count > 0; count--) yield* this.change(this.grant(role));
-      for (const user of USERS) if (!auditor.oneIn(3)) yield* this.change(['Auth/UserGrantRole', {user, role}]);
-    }
+    for (const role of ROLES) yield* parts.optional('role', () => this.addRole(role));
     yield* this.change(['Auth/AuthEnable', {}]);
+  }
+
+  private *addRole(role: string): Fiber<void> {
+    const {auditor} = this;
+    const {parts} = auditor;
+    yield* this.change(['Auth/RoleAdd', {name: role}]);
+    for (let count = auditor.random.between(2, 7); count > 0; count--)
+      yield* parts.optional('permission', () => this.change(this.grant(role)));
+    for (const user of USERS)
+      if (!auditor.oneIn(3)) yield* parts.optional('user', () => this.change(['Auth/UserGrantRole', {user, role}]));
   }
 
   /** Root changes users or roles, or tries to. */
@@ -140,7 +170,8 @@ export class UserAudit implements Audit {
     if (state.isEnabled || this.state.isEnabled) yield* auditor.sync();
     const hasNoEffect = method === 'Auth/UserGrantRole' && this.state === state;
     if (!hasNoEffect) yield* logins.changed(method, request);
-    if (auditor.serves('Auth/AuthStatus')) yield* this.compareStatus(hasNoEffect || method === 'Auth/AuthEnable');
+    if (!auditor.serves('Auth/AuthStatus')) return;
+    yield* auditor.parts.optional('status', () => this.compareStatus(hasNoEffect || method === 'Auth/AuthEnable'));
   }
 
   /** The user has a token, which must end. */

@@ -34,7 +34,7 @@ export class WatchAudit implements Audit {
 
   *round(): Fiber<void> {
     const {auditor, written} = this;
-    if (written.revision === 0) yield* this.forgetPast();
+    if (written.revision === 0) yield* auditor.parts.opening(() => this.forgetPast());
     const stream = yield* AuditedStream.open(auditor, written);
     const settled = function* (action: Fiber<void>): Fiber<void> {
       yield* action;
@@ -59,6 +59,7 @@ export class WatchAudit implements Audit {
 
   *review(): Fiber<void> {
     for (const member of this.auditor.cluster.running()) {
+      if (!this.auditor.parts.keeps('member')) continue;
       const stream = yield* AuditedStream.open(this.auditor, this.written, {member});
       yield* stream.create({...ALL, startRevision: this.written.compacted + 1, prevKv: true});
       yield* this.change();
@@ -68,8 +69,9 @@ export class WatchAudit implements Audit {
   }
 
   *finish(): Fiber<void> {
-    yield* this.busy();
-    yield* this.manyRanges();
+    const {parts} = this.auditor;
+    if (this.written.revision === 0) yield* parts.opening(() => this.forgetPast());
+    yield* parts.each({busy: () => this.busy(), ranges: () => this.manyRanges()});
     yield* this.deleteAll();
   }
 
@@ -115,18 +117,23 @@ export class WatchAudit implements Audit {
       expectEqual('watch-metrics', 'the metrics of streams, watches and slow watches', more, counts);
     };
     const stream = yield* AuditedStream.open(auditor, this.written, {member});
-    for (let count = 0; count < 2 * RANGE_COUNT; count++) {
-      const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
-      const adds = count < RANGE_COUNT || auditor.oneIn(4);
-      if (adds) yield* stream.create({key, rangeEnd: auditor.oneIn(8) ? '\0' : `${later}${random.below(3)}`});
-      else yield* stream.cancel(random.pick(stream.ids));
-      if (!auditor.oneIn(4)) continue;
-      yield* this.write([this.put()]);
-      yield* stream.settle();
-    }
+    for (let count = 0; count < 2 * RANGE_COUNT; count++)
+      yield* auditor.parts.optional('action', () => this.changeRanges(stream, count < RANGE_COUNT));
     yield* expectMore(1, stream.ids.length, 0);
     stream.close();
     yield* expectMore(0, 0, 0);
+  }
+
+  private *changeRanges(stream: AuditedStream, grows: boolean): Fiber<void> {
+    const {auditor} = this;
+    const {random} = auditor;
+    const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
+    const adds = grows || auditor.oneIn(4) || stream.ids.length === 0;
+    if (adds) yield* stream.create({key, rangeEnd: auditor.oneIn(8) ? '\0' : `${later}${random.below(3)}`});
+    else yield* stream.cancel(random.pick(stream.ids));
+    if (!auditor.oneIn(4)) return;
+    yield* this.write([this.put()]);
+    yield* stream.settle();
   }
 
   private put(key = this.auditor.random.pick(KEYS), size = 0): KvStep {
@@ -160,7 +167,7 @@ export class WatchAudit implements Audit {
 
   private *create(stream: AuditedStream): Fiber<void> {
     const {auditor} = this;
-    const {random, cluster} = auditor;
+    const {random, cluster, parts} = auditor;
     const {revision, compacted} = this.written;
     const [key = '', later = ''] = [random.pick(KEYS), random.pick(KEYS)].sort();
     const oldest = auditor.maySend('compacted-deletions') ? compacted : compacted + 1;
@@ -172,10 +179,10 @@ export class WatchAudit implements Audit {
       rangeEnd: random.pick(['', '', later, later, later, later, '\0']),
       startRevision: random.pick([0, 0, 0, compacted - 1, oldest, past, Math.max(oldest, revision), revision + 2]),
       watchId: auditor.oneIn(3) && takesWatchId ? random.below(12) : 0,
-      prevKv: auditor.oneIn(2),
-      fragment: auditor.oneIn(3),
-      progressNotify: auditor.oneIn(3),
-      filters: auditor.oneIn(3) ? [random.pick(['no-put', 'no-delete'] as const)] : [],
+      prevKv: auditor.oneIn(2) && parts.keeps('option'),
+      fragment: auditor.oneIn(3) && parts.keeps('option'),
+      progressNotify: auditor.oneIn(3) && parts.keeps('option'),
+      filters: auditor.oneIn(3) ? parts.piece('filter', () => random.pick(['no-put', 'no-delete'] as const)) : [],
     });
   }
 

@@ -129,7 +129,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
 }
 
 function begin(port: SimulatedCluster, plan: Plan, options: RunOptions) {
-  const run = new Run(plan, port, options.comparison, options.experiments);
+  const run = new Run(plan, port, options.comparison, options.experiments, options.transcript);
   // The discovery service is a member of the model, which a binary cannot reach.
   const bootstrap = port.model === undefined ? 'static' : plan.cluster.bootstrap;
   if (bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);

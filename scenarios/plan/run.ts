@@ -14,6 +14,7 @@ import {Nemesis} from '../../cluster/faults/nemesis.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import {Members} from '../../cluster/members/members.ts';
 import {TesterPrograms} from '../../cluster/members/process-failure.ts';
+import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
@@ -62,7 +63,13 @@ export class Run implements EndingRun {
   /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
   private readonly startUsMax: number;
 
-  constructor(plan: Plan, port: ClusterPort, comparison?: StepComparison, observer?: ExperimentsObserver) {
+  constructor(
+    plan: Plan,
+    port: ClusterPort,
+    comparison?: StepComparison,
+    observer?: ExperimentsObserver,
+    transcript?: Transcript,
+  ) {
     this.plan = plan;
     this.isPaused = plan.experiments !== undefined;
     this.port = port;
@@ -136,13 +143,17 @@ export class Run implements EndingRun {
       },
       onHealthy: () => port.inside?.recording.look(this.running()),
       onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),
-      runAudit: (env, step, cluster) =>
-        runAudit(env, step, {...cluster, settings: auditSettingsOf(plan, cluster.release, port.engine.clock)}),
+      runAudit: (env, step, cluster) => {
+        const settings = auditSettingsOf(plan, cluster.release, port.engine.clock);
+        const audit = runAudit(env, step, {...cluster, settings, transcript});
+        return transcript?.during(env.network.host, 'test', audit) ?? audit;
+      },
       comparison,
     });
     const {experiments} = plan;
     const {members, nemesis, operator} = this;
-    this.experimenter = experiments && new Experimenter(experiments, {port, members, nemesis, operator}, observer);
+    this.experimenter =
+      experiments && new Experimenter(experiments, {port, members, nemesis, operator, transcript}, observer);
   }
 
   private specOf(member: Member, names: readonly string[]): StartSpec {

@@ -58,7 +58,11 @@ export function operationHappenings(
     const entry = entryOf.get(operation);
     const lane = clientName(client);
     const isNamed = subject.operations.includes(operation);
-    const sent: Text = [`${who(operation, subject)} `, ...requestText(request), through(memberOf(operation), seen)];
+    const sent: Text = [
+      `${who(operation, subject)} `,
+      ...requestText(seen.sent?.get(id) ?? request),
+      through(memberOf(operation), seen),
+    ];
     // Without a recording of the members, the response says what a write has made.
     const made =
       seen.steps.changes.all.length === 0 && outcome.kind === 'ok' && !isReadOnly(request)
@@ -96,27 +100,30 @@ export function operationHappenings(
 
 /** Calls that change something are shown by their entries, unless the finding is about their response. */
 export function callHappenings(seen: Seen, subject: Subject): Happening[] {
-  return (seen.record.calls ?? []).flatMap((call) => {
-    const {client, method, request, callUs, returnUs = callUs} = call;
-    const isNamed = call === subject.call;
-
-    if (!isNamed && !/^(Lease|Lock|Election|V2)\//.test(method)) return [];
-    const name = `${method.startsWith('V2/') ? method : method.replace(/^.*\//, '')} ${fieldsText(request)}`.trim();
-    const member = call.outcome.kind === 'ok' ? call.outcome.member : undefined;
-    const text: Text = [
-      `${who(call, subject)} calls `,
-      code(name),
-      isNamed ? passwordText(seen, call) : '',
-      through(member, seen),
-      `: ${resultText(call)}`,
-    ];
-    const touches: Thing[] = [isNamed ? 'failure' : 'request'];
-    return [happening({atUs: returnUs, lane: clientName(client), text, touches})];
-  });
+  return (seen.record.calls ?? [])
+    .filter((call) => call === subject.call || /^(Lease|Lock|Election|V2)\//.test(call.method))
+    .map((call) => callHappening(seen, subject, call));
 }
 
-function resultText({outcome}: LoggedCall): string {
-  if (outcome.kind === 'ok') return fieldsText(outcome.response) || 'ok';
+export function callHappening(seen: Seen, subject: Subject, call: LoggedCall): Happening {
+  const {client, method, request, callUs, returnUs = callUs} = call;
+  const isNamed = call === subject.call;
+  const name = `${method.startsWith('V2/') ? method : method.replace(/^.*\//, '')} ${fieldsText(request)}`.trim();
+  const member = call.outcome.kind === 'ok' ? call.outcome.member : undefined;
+  const text: Text = [
+    `${who(call, subject)} calls `,
+    code(name),
+    isNamed ? passwordText(seen, call) : '',
+    through(member, seen),
+    `: ${resultText(call, isNamed)}`,
+  ];
+  const touches: Thing[] = [isNamed ? 'failure' : 'request'];
+  return happening({atUs: returnUs, lane: clientName(client), text, touches});
+}
+
+/** Each change of members returns all of them, which matters only if the finding is about that response. */
+function resultText({outcome}: LoggedCall, isNamed: boolean): string {
+  if (outcome.kind === 'ok') return fieldsText({...outcome.response, ...(!isNamed && {members: undefined})}) || 'ok';
   return outcome.kind === 'open' ? 'no response' : errorText(outcome.error);
 }
 
@@ -154,14 +161,18 @@ function receivedText(entry: WatchLogEntry): string | undefined {
   return `${entry.events.length > 1 ? `${entry.events.length} events, up to ` : ''}${describeEvent(last)}`;
 }
 
+export function watchOpening(seen: Seen, subject: Subject, watch: WatchLog): Happening {
+  const text: Text = [`${who(watch, subject)} watches `, ...watchText(watch), through(watch.endpoint, seen)];
+  return happening({atUs: watch.openedUs, lane: clientName(watch.client), text, touches: ['failure']});
+}
+
 /** The request of the watch, its last new stream, and the last response before the finding. */
 export function watchHappenings(seen: Seen, subject: Subject): Happening[] {
   const {watch, untilUs} = subject;
   if (watch === undefined) return [];
-  const {client, openedUs, endpoint, entries} = watch;
+  const {client, endpoint, entries} = watch;
   const lane = clientName(client);
-  const text: Text = [`${who(watch, subject)} watches `, ...watchText(watch), through(endpoint, seen)];
-  const events = [happening({atUs: openedUs, lane, text, touches: ['failure']})];
+  const events = [watchOpening(seen, subject, watch)];
   const resumed = entries.findLast(({kind, atUs}) => kind === 'resumed' && atUs <= untilUs);
   if (resumed?.kind === 'resumed') {
     const continues = `the watch of ${lane} continues${through(resumed.endpoint, seen)} from revision ${resumed.startRevision}`;

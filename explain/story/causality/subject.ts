@@ -137,6 +137,8 @@ function answeredThen(seen: Seen): Operation | LoggedCall | WatchLog | undefined
   const {record, finding} = seen;
   const {atUs, atEvent, check} = finding;
   if (atUs === undefined || (INNER.includes(topicOf(seen, undefined)) && atEvent !== undefined)) return undefined;
+  // An outcome is judged when its experiment has ended, whichever request follows.
+  if (finding.rule.includes('outcome')) return undefined;
   const isOwnTest = check === 'audit' || check === 'expectation';
   const fromUs = isOwnTest ? atUs - JUDGED_WITHIN_US : atUs;
   const requests = [...record.operations, ...(record.calls ?? [])];

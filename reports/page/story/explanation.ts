@@ -4,7 +4,7 @@ import {isOnlyExpected} from '../../guarantees.ts';
 import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
 import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
-import {OUTPUT_TITLE, OWN_ASSERTION, REQUESTS_TITLE, WARNING_TITLE} from '../../story/story-text.ts';
+import {ACTIONS_TITLE, OUTPUT_TITLE, OWN_ASSERTION, WARNING_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
@@ -69,10 +69,10 @@ export function programOutput({output = []}: Story): HTMLElement | undefined {
   return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, OUTPUT_TITLE), text));
 }
 
-export function requestList({requests}: Story): HTMLElement | undefined {
-  if (requests === undefined) return undefined;
-  const text = h('pre', {tabindex: 0}, requests.join('\n'));
-  return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, REQUESTS_TITLE), text));
+export function actionList({actions}: Story): HTMLElement | undefined {
+  if (actions === undefined) return undefined;
+  const text = h('pre', {}, ...actions.map((line) => h('span', {}, `${line}\n`)));
+  return h('section', {class: 'card logs actions'}, h('details', {open: ''}, h('summary', {}, ACTIONS_TITLE), text));
 }
 
 /** The same run with one change. */

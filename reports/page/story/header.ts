@@ -57,11 +57,12 @@ export function issueLink(id: string): Node {
 
 /** 'shrunk in 104 runs: 7 faults → 1, 5 members → 3'; without trials only the size. */
 function sizeFact(original: RunSize, small: Story['small']): Fact {
-  const parts = (['faults', 'steps', 'members', 'operations'] as const).flatMap((part): Fact[] => {
-    const noun = part.slice(0, -1);
-    if (original[part] === 0 && small[part] === 0) return [];
-    if (small.trials === 0 || original[part] === small[part]) return [[counted(small[part], noun)]];
-    return [[`${counted(original[part], noun)} → `, strong(grouped(small[part]))]];
+  const sent = small.requests === undefined || original.requests === undefined ? 'operations' : 'requests';
+  const parts = (['faults', 'steps', 'members', sent] as const).flatMap((part): Fact[] => {
+    const [noun, before = 0, after = 0] = [part.slice(0, -1), original[part], small[part]];
+    if (before === 0 && after === 0) return [];
+    if (small.trials === 0 || before === after) return [[counted(after, noun)]];
+    return [[`${counted(before, noun)} → `, strong(grouped(after))]];
   });
   const outcome = isReduced({original, small}) ? 'shrunk' : 'not reduced';
   const start = small.trials === 0 ? '' : `${outcome} in ${counted(small.trials, 'run')}: `;

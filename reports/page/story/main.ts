@@ -5,7 +5,7 @@ import type {StoryPageData} from '../../story/story-page.ts';
 import {appElement, h, readData} from '../dom.ts';
 import {changedList, logList} from './binary.ts';
 import {eventList} from './events.ts';
-import {guarantee, programOutput, requestList, storyFooter, variantTable} from './explanation.ts';
+import {actionList, guarantee, programOutput, storyFooter, variantTable} from './explanation.ts';
 import {storyHeader} from './header.ts';
 import {listenToKeys, spokenLook} from './keyboard.ts';
 import {memberTable} from './members.ts';
@@ -24,7 +24,7 @@ appElement().append(
     picture.element,
     h('div', {class: 'side'}, eventList(view), changedList(story), guarantee(story)),
     programOutput(story),
-    requestList(story),
+    actionList(story),
     memberTable(view),
     variantTable(story),
     logList(links),

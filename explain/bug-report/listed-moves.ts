@@ -1,14 +1,11 @@
-// explain/story/listed-requests.ts: the requests that a plan lists, in lines for people.
+// explain/bug-report/listed-moves.ts: the moves of an experiment, in lines for people.
 
 import type {Experiments, Move} from '../../cluster/experiments/experiment-schema.ts';
 import {fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Reference} from '../../cluster/generator/call-sequence.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
-import type {ApiCall, PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
-import {counted, listed} from '../../reports/format.ts';
+import type {ApiCall, PlannedCall} from '../../cluster/requests/request-schema.ts';
 
-const LINES_MAX = 40;
-const NAMES_MAX = 4;
 const TEXT_LENGTH_MAX = 60;
 
 const msText = (us: number): string => `${us / 1_000} ms`;
@@ -77,30 +74,6 @@ function callText(call: PlannedCall): string {
   }
 }
 
-function targetText({target}: RequestGroup): string {
-  switch (target.who) {
-    case 'named':
-      return target.names.join(' and ');
-    case 'followers':
-      return counted(target.count, 'follower');
-    case 'members':
-      return counted(target.count, 'member');
-    default:
-      return {all: 'each member', leader: 'the leader', 'next-leader': 'the next leader', same: 'that member'}[
-        target.who
-      ];
-  }
-}
-
-function momentText({atUs, when, repeats}: RequestGroup): string {
-  const time = `${(atUs / 1_000_000).toFixed(3)} s`;
-  if (when === undefined) return `at ${time}`;
-  const {step, label = step, state, afterUs = 0} = when;
-  const awaited = [label && `the step ${label}`, state && `${repeats ? 'each' : 'the first'} "${state}"`];
-  const what = awaited.filter((one) => one !== undefined).join(' and ');
-  return `from ${time} on, ${afterUs > 0 ? `${msText(afterUs)} after` : 'at'} ${what}`;
-}
-
 function moveLines(move: Move, to: string): string[] {
   if (move.do === 'command') return [`${move.name}: ${[move.program, ...move.args].join(' ')}`];
   if (move.do !== 'requests') return [move.name];
@@ -109,18 +82,12 @@ function moveLines(move: Move, to: string): string[] {
   return [`${move.name}, to ${member}${repeated}:`, ...move.calls.map((call) => `  ${callText(call)}`)];
 }
 
-/** All that an experiment does, in its order. `isShort`: the past and the final reads only by their names. */
-export function listedMoves({opening, list}: Experiments, isShort: boolean): string[] {
+/** All that an experiment does, in its order. */
+export function listedMoves({opening, list}: Experiments): string[] {
   return list.flatMap(({member, past, moves, looks, hold, failedCall}) => {
     const linesOf = (some: readonly Move[]): string[] => some.flatMap((move) => moveLines(move, member));
-    const around = (title: string, some: readonly Move[]): string[] => {
-      if (some.length === 0) return [];
-      const names = some.filter((move) => move.do !== 'wait').map(({name}) => name);
-      const more = names.length > NAMES_MAX ? [`${names.length - NAMES_MAX} more`] : [];
-      return isShort
-        ? [`${title}: ${listed([...names.slice(0, NAMES_MAX), ...more])}`]
-        : [`${title}:`, ...linesOf(some).map((line) => `  ${line}`)];
-    };
+    const around = (title: string, some: readonly Move[]): string[] =>
+      some.length === 0 ? [] : [`${title}:`, ...linesOf(some).map((line) => `  ${line}`)];
     const own = moves.flatMap((move, at) => [
       ...linesOf([move]),
       ...(at === failedCall?.move
@@ -135,14 +102,4 @@ export function listedMoves({opening, list}: Experiments, isShort: boolean): str
     ]);
     return [...around('before', [...opening, ...past]), ...own, ...around('afterwards', looks)];
   });
-}
-
-/** A line for each group, and below it an indented one for each call. */
-export function listedRequests(groups: readonly RequestGroup[]): string[] {
-  const lines = groups.flatMap((group) => [
-    `${momentText(group)}, to ${targetText(group)}:`,
-    ...group.calls.map((call) => `  ${callText(call)}`),
-  ]);
-  const rest = lines.length - LINES_MAX;
-  return rest <= 0 ? lines : [...lines.slice(0, LINES_MAX), `and ${counted(rest, 'more line')}; the plan has them all`];
 }
