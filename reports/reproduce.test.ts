@@ -1,7 +1,7 @@
 // Printed commands work on another computer, and never repeat the seed of another version.
 import {expect, test} from 'vitest';
 import {CODE_VERSION} from '../base/code-version.ts';
-import {buildOverride} from '../history/overrides.ts';
+import {buildOverride, planFileOverride} from '../history/overrides.ts';
 import {ANYWHERE, repeatLine, reproduceLine} from './reproduce.ts';
 
 test.each([
@@ -23,4 +23,10 @@ test.each([
 test('a shipped case is named without the place of the package', () => {
   const scenario = '../../usr/lib/node_modules/etcdsim/scenarios/cases/a.case.ts';
   expect(reproduceLine({scenario, seed: 1})).toBe('etcdsim run scenarios/cases/a.case.ts --seed 1');
+});
+
+test('an experiment is repeated from its record, wherever that is', () => {
+  const overrides = [planFileOverride('run.json', {})];
+  const record = {scenario: 'experiments', seed: 1, plan: {}, codeVersion: CODE_VERSION, overrides};
+  expect(repeatLine(record, {...ANYWHERE, record: 'out/run.json'})).toBe('etcdsim replay out/run.json');
 });

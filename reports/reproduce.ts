@@ -55,7 +55,9 @@ export function reproduceLine(
 /** For a stored run. Its seed draws another plan in another version of etcdsim, and no seed gives the requests of real clients again. */
 export function repeatLine(record: RunRecord, place: CommandPlace): string {
   const hasSeed = isThisVersion(record.codeVersion) && record.plan['served'] === undefined;
-  return hasSeed ? reproduceLine(record, place.program) : replayLine(place);
+  // The record of an experiment is its own plan file, and was made before its folder was known.
+  const isOwnPlan = planFileIn(record.overrides ?? [])?.file === RECORD_FILE;
+  return hasSeed && !isOwnPlan ? reproduceLine(record, place.program) : replayLine(place);
 }
 
 /** `code`: a version, perhaps with its commit. */

@@ -14,6 +14,8 @@ export interface Seen {
   readonly finding: Finding;
   /** The known bugs that are its cause. */
   readonly bugIds?: readonly string[];
+  /** The times of the requests with which etcdsim has only waited or looked. */
+  readonly asideUs?: ReadonlySet<number> | undefined;
   /** See sentRequests(). */
   readonly sent?: ReadonlyMap<number, KvRequest> | undefined;
 }

@@ -1,10 +1,10 @@
-// explain/story/sent-requests.ts: the history has no negative revision, because it means the newest one. If a member
-// thinks otherwise, the story must show it.
+// explain/story/sent-requests.ts: what a transcript adds to the requests in the history. That has no negative
+// revision, because it means the newest one. If a member thinks otherwise, the story must show it.
 
 import {isDeepStrictEqual} from 'node:util';
 import {kvRequestOf} from '../../cluster/evidence/translate.ts';
 import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
-import type {Transcript} from '../../cluster/members/transcript.ts';
+import type {Purpose, Transcript} from '../../cluster/members/transcript.ts';
 import type {KvRequest, KvStep} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {messagesAt, plainRequest} from '../script/messages.ts';
@@ -33,4 +33,12 @@ export function sentRequests({operations}: RunRecord, {calls}: Transcript): Map<
     }
   }
   return found;
+}
+
+/** See Seen.asideUs. */
+export function timesAside({calls}: Transcript): Set<number> {
+  const timesOf = (wanted: Purpose): number[] =>
+    calls.flatMap(({purpose, requests}) => (purpose === wanted ? requests.map(({atUs}) => atUs) : []));
+  const tested = new Set(timesOf('test'));
+  return new Set(timesOf('aside').filter((atUs) => !tested.has(atUs)));
 }

@@ -17,7 +17,7 @@ import {pictureOf} from './picture.ts';
 import {programStory} from './program-story.ts';
 import {sayingOf} from './saying.ts';
 import type {Seen} from './seen.ts';
-import {sentRequests} from './sent-requests.ts';
+import {sentRequests, timesAside} from './sent-requests.ts';
 
 /** What the run alone does not say. */
 export interface Told extends Pick<Story, 'cause' | 'variants' | 'harmsClients' | 'original' | 'small'> {
@@ -40,8 +40,8 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
   const {record, finding} = seen;
   // The requests of steady clients remain because they cannot be removed one by one, and a known bug shows which of them matter.
   const isNoise = rest.cause.kind === 'known-bug' && rest.small.requests === undefined && !isCasePlan(record.plan);
-  const sent = transcript && sentRequests(record, transcript);
-  const events = eventsOf({...found, bugIds: changesOf(rest.cause), sent}, transcript !== undefined && !isNoise);
+  const known = transcript && {sent: sentRequests(record, transcript), asideUs: timesAside(transcript)};
+  const events = eventsOf({...found, bugIds: changesOf(rest.cause), ...known}, transcript !== undefined && !isNoise);
   const actions = transcript && actionList(found, transcript);
   const failedStart = startFailure(record, finding);
   const broken = failedStart === undefined ? brokenGuarantee(found) : {...headline(failedStart), ...UPGRADE};

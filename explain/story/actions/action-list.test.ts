@@ -63,7 +63,7 @@ test('the story of a case has the compaction and the revisions as they were sent
     'KV/Compact {revision: 3} -> ok',
     'KV/Range {key: "a", revision: -1} -> 1 key, at revision 3',
     'kill m1',
-    'start m1',
+    'start m1 (3.6.14)',
     expect.stringMatching(
       /^KV\/Txn \{success: \[\{request_range: \{key: "a", revision: -1\}\}\]\} -> error .*compacted/,
     ),

@@ -62,7 +62,8 @@ const isDefragmentation = ({kind, action, method}: OperatorStep): boolean =>
 
 /** The steps, and the promotions that the databases do not have. Changes of users are shown by their entries. */
 export function stepHappenings(seen: Seen): Happening[] {
-  const all = operatorSteps(seen.record).filter(({atUs, isWait}) => !isWait && atUs <= endOf(seen));
+  const isAside = ({atUs, step}: NotedStep): boolean => step.kind === 'call' && seen.asideUs?.has(atUs) === true;
+  const all = operatorSteps(seen.record).filter((one) => !one.isWait && !isAside(one) && one.atUs <= endOf(seen));
   const promotions = forgottenPromotions(seen);
   const isPromotion = (step: NotedStep): boolean =>
     isOneOf(step, 'add', 'promote') && promotions.some(({lane}) => lane === step.member);

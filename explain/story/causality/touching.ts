@@ -25,16 +25,19 @@ const isUnanswered = ({outcome}: Operation): boolean =>
   outcome.kind === 'open' ||
   (outcome.kind === 'error' && /^(?:DeadlineExceeded|Canceled|Unavailable)/.test(outcome.error));
 
+const isAboutUser = ({topic, users}: Subject): boolean =>
+  topic === 'auth' || (topic === 'other' && users.some((user) => user !== 'root'));
+
 function touchesKeys({ranges}: Subject, others: readonly KeyRange[]): boolean {
   return ranges.some((range) => others.some((other) => overlaps(range, other)));
 }
 
 function isTouchedBy(subject: Subject, {request, user}: Operation): boolean {
-  const {leases, users, topic} = subject;
+  const {leases, users} = subject;
   return (
     touchesKeys(subject, rangesOf(request)) ||
     leasesOf(request).some((id) => leases.includes(id)) ||
-    (topic === 'auth' && user !== undefined && user !== 'root' && users.includes(user))
+    (isAboutUser(subject) && user !== undefined && user !== 'root' && users.includes(user))
   );
 }
 
@@ -49,7 +52,7 @@ function isTouchedByCall(subject: Subject, roles: readonly unknown[], {method, r
     return [request['id'], request['lease'], response['id']].some((id) => leases.some((lease) => lease === id));
   // Root takes part in every run with users.
   const own: readonly unknown[] = users.filter((user) => user !== 'root' || users.length === 1);
-  if (topic !== 'auth' || !CHANGES_USERS.test(method)) return false;
+  if (!isAboutUser(subject) || !CHANGES_USERS.test(method)) return false;
   if (/Auth(?:En|Dis)able$/.test(method)) return true;
   return method.startsWith('Auth/Role')
     ? roles.includes(request['role'] ?? request['name'])
@@ -74,23 +77,27 @@ export function touchingHappenings(
   {all, told}: {readonly all: readonly Happening[]; readonly told: readonly Happening[]},
 ): Happening[] {
   const {operations, calls = [], watches = []} = seen.record;
-  const isEarlier = ({callUs}: {readonly callUs: number}): boolean => callUs <= subject.untilUs;
+  const isEarlier = ({callUs}: {readonly callUs: number}): boolean =>
+    callUs <= subject.untilUs && seen.asideUs?.has(callUs) !== true;
   // If the finding names nothing, any request that has remained can be its cause.
   const isAboutAll =
     namesNothing(subject) &&
-    (isDifference(seen.finding) || seen.finding.check === 'audit' || (['other', 'exit'].includes(subject.topic) && subject.call === undefined));
+    (isDifference(seen.finding) ||
+      seen.finding.check === 'audit' ||
+      (['other', 'exit'].includes(subject.topic) && subject.call === undefined));
   const roles = calls.flatMap(({method, request}) =>
     method === 'Auth/UserGrantRole' && subject.users.some((user) => user === request['user']) ? [request['role']] : [],
   );
-  // The story can have a call as its entry in the log, or as a step.
-  const isTold = ({callUs, returnUs = callUs}: LoggedCall): boolean =>
-    told.some(
-      ({atUs, touches}) =>
-        (atUs === returnUs && touches.some((thing) => thing === 'request' || thing === 'failure')) ||
-        (callUs <= atUs &&
-          atUs <= returnUs &&
-          touches.some((thing) => thing === 'step' || thing.startsWith('entry ')) &&
-          !touches.includes('request')),
+  const isDuring = (atUs: number, {callUs, returnUs = callUs}: LoggedCall): boolean =>
+    callUs <= atUs && atUs <= returnUs;
+  // The story can have a call as its entry in the log, or as a step. Of overlapping calls, the time does not say which.
+  const isTold = (call: LoggedCall): boolean =>
+    told.some(({atUs, touches}) =>
+      touches.includes('request') || touches.includes('failure')
+        ? atUs === call.returnUs
+        : touches.some((thing) => thing === 'step' || thing.startsWith('entry ')) &&
+          isDuring(atUs, call) &&
+          !calls.some((other) => other !== call && other.callUs < atUs && isDuring(atUs, other)),
     );
   const ofCalls = calls
     .filter(
