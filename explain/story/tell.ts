@@ -38,8 +38,9 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     return programStory(found.record, found.finding, {...rest, originalRun, command});
   const seen = {...found, finding: asLostWrite(found)};
   const {record, finding} = seen;
-  // The requests of steady clients remain because they cannot be removed one by one, and a known bug shows which of them matter.
-  const isNoise = rest.cause.kind === 'known-bug' && rest.small.requests === undefined && !isCasePlan(record.plan);
+  // The requests of steady clients remain because they cannot be removed one by one, and a known cause shows which of them matter.
+  const isNoise =
+    ['known-bug', 'defect'].includes(rest.cause.kind) && rest.small.requests === undefined && !isCasePlan(record.plan);
   const known = transcript && {sent: sentRequests(record, transcript), asideUs: timesAside(transcript)};
   const events = eventsOf({...found, bugIds: changesOf(rest.cause), ...known}, transcript !== undefined && !isNoise);
   const actions = transcript && actionList(found, transcript);
