@@ -207,3 +207,10 @@ describe("users' text stays text", () => {
     expect(spawnSync('sh', ['-c', lines[4]], {encoding: 'utf8'}).stdout).toBe(path);
   });
 });
+
+test('a cause that nothing explains has the label of the guide, and its size counts all that it does', () => {
+  const small = {path: 'small.json', faults: 4, steps: 1, operations: 0, requests: 8};
+  const cause = {...LOST_WRITE, knownBug: undefined, certainty: 'unknown', isExplained: true, small};
+  const text = finalLines({...NIGHT, causes: [cause]}).join('\n');
+  expect(text).toMatch(/Root cause: unknown\..*# 4 faults, 1 step, 8 requests/s);
+});

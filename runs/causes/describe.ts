@@ -83,7 +83,7 @@ function knownBugOf(cure: Cure | undefined, releases: readonly string[]): Report
 }
 
 /** Sentences, without the last full stop. */
-function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, date: string): string {
+function detailOf(entry: Entry, {cure, certainty, releases}: ReturnType<typeof factsOf>, date: string): string {
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
@@ -101,7 +101,9 @@ function detailOf(entry: Entry, {cure, releases}: ReturnType<typeof factsOf>, da
     releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
     said && `Message: ${cut(said, lengthMax)}`,
     cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
-    cure?.kind === 'later-release' && cure.change === undefined && `It passes on ${cure.release}`,
+    cure?.kind === 'later-release' &&
+      cure.change === undefined &&
+      `${certainty === 'proven' ? 'Fixed' : 'Possibly fixed'} in ${cure.release}`,
     status === 'new' &&
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,

@@ -2,6 +2,7 @@
 // faults and steps. It is made from what was really sent, so it is the same for plans, audits, experiments and cases.
 
 import {groupBy} from '../../../base/group-by.ts';
+import {printable} from '../../../base/printable.ts';
 import type {Transcript} from '../../../cluster/members/transcript.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {counted, listed} from '../../../reports/format.ts';
@@ -57,10 +58,6 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
 }
 
 const secondsText = (us: number): string => `${(us / 1_000_000).toFixed(3)} s`;
-
-/** Errors and names can contain what a client has sent. */
-const printable = (line: string): string =>
-  line.replaceAll(/\p{Cc}/gu, (char) => `\\x${char.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 /** Equal requests in a row are one line. */
 function withoutRepeats(actions: readonly ListedAction[]): ListedAction[] {
