@@ -13,7 +13,7 @@ import type {RunRecord} from '../history/run-record.ts';
 import {isNamedCase} from '../library/file/named-case.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
-import {optionsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
+import {debugLineFor, optionsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story/story-text.ts';
@@ -52,6 +52,7 @@ export async function explainCase(
       readonly failure: Diagnosis;
       readonly lines: readonly string[];
       readonly page: string;
+      readonly debug: string | undefined;
       readonly bisect: string | undefined;
     }
   | undefined
@@ -106,15 +107,20 @@ export async function explainCase(
   const {paths: logs, shown} = saveLogs(parts, folder);
   const page = join(folder, 'index.html');
   const replay = replayLine({program, record: runPath});
+  const debug = debugLineFor(run, {program, record: runPath});
   const places = isVerified ? [{label: 'minimal reproduction', href: SMALL_CASE}] : [];
-  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, bisect, logs: shown}));
+  writeText(
+    page,
+    await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, debug, bisect, logs: shown}),
+  );
   const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
   return {
     story,
     failure,
     page,
+    debug,
     bisect,
-    lines: [...storyLines(story, {page, reproduce, bisect, logs}), ...noteOn(small, file)],
+    lines: [...storyLines(story, {page, reproduce, debug, bisect, logs}), ...noteOn(small, file)],
   };
 }
 

@@ -13,7 +13,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
-import {repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
+import {debugLineFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {storyLines} from '../reports/story/story-text.ts';
@@ -47,7 +47,8 @@ export interface ExplainedRun {
   readonly lines: readonly string[];
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;
-  /** Of binaries: the command for `git bisect run`. */
+  /** Of binaries: the commands for Delve and for `git bisect run`. */
+  readonly debug?: string | undefined;
   readonly bisect?: string | undefined;
 }
 
@@ -102,12 +103,20 @@ async function explainPlanRun(
         {label: 'original run', href: RUN_PAGE_FILE},
       ];
       const bisect = bisectLine(program, ['--plan', record], binary);
+      const debug = debugLineFor(run.record, {program, record});
       const {paths: logs, shown} = saveLogs(parts, folder);
-      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, bisect, logs: shown};
+      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, debug, bisect, logs: shown};
       writeText(page, await renderStoryPage(story, links));
       await writeRunPage(run.record, folder, program);
       const shrink = `${program} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
-      return {story, failure, lines: storyLines(story, {page, reproduce, shrink, bisect, logs}), page, bisect};
+      return {
+        story,
+        failure,
+        lines: storyLines(story, {page, reproduce, shrink, debug, bisect, logs}),
+        page,
+        debug,
+        bisect,
+      };
     } catch (error) {
       progress.clear();
       warn(`warning: ${reasonOf(error)}: the explanation is printed, but not saved`);

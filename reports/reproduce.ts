@@ -1,6 +1,7 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
 import {CODE_VERSION} from '../base/code-version.ts';
 import {RECORD_FILE} from '../base/run-files.ts';
+import {engineOf, offers} from '../history/engine.ts';
 import type {GoProgram} from '../history/go-program.ts';
 import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
@@ -114,6 +115,10 @@ export function replayLine({program, record}: CommandPlace): string {
 
 /** The command that opens the record of a run of binaries in Delve. */
 export const debugLine = ({program, record}: CommandPlace): string => `${program} debug ${shellWord(record)}`;
+
+/** Undefined: the run has no Go code that can be replayed. */
+export const debugLineFor = (run: Parameters<typeof engineOf>[0], place: CommandPlace): string | undefined =>
+  offers(engineOf(run), 'functions') ? debugLine(place) : undefined;
 
 /** The command that lets real clients read the members at a moment of the run, without that moment. */
 export const serveLine = ({program, record}: CommandPlace): string => `${program} serve ${shellWord(record)} --at`;

@@ -12,7 +12,7 @@ import {isCasePath} from '../../library/file/run-file.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
-import {shellWord} from '../../reports/reproduce.ts';
+import {debugLineFor, shellWord} from '../../reports/reproduce.ts';
 import {skippedLines} from '../../runs/all.ts';
 import {inOrder} from '../../runs/causes/describe.ts';
 import type {Job, JobResult} from '../../runs/jobs/job.ts';
@@ -118,6 +118,11 @@ export function runLines(result: JobResult, job: Job, saved: SavedRun | undefine
     lines.push(`reproduce: ${reproduceLine(job, job)}`);
     if (verdict === 'violation' && !isReal && !isExplained && isCasePath(scenario) && saved?.record !== undefined)
       lines.push(`explain:   ${programName()} explain ${shellWord(saved.record)}`);
+    const debug =
+      saved?.record === undefined || isExplained
+        ? undefined
+        : debugLineFor(job, {program: programName(), record: saved.record});
+    if (verdict === 'violation' && debug !== undefined) lines.push(`debug:     ${debug}`);
     const atEvent = result.findings[0]?.atEvent;
     if (saved?.record !== undefined && atEvent !== undefined) {
       lines.push(`           ${replayLine(saved.record, atEvent)}`);

@@ -101,9 +101,14 @@ export interface ReportedCause {
     | undefined;
   /** Some of its runs. */
   readonly runs?: readonly ReportedRun[] | undefined;
-  /** Of a binary that is explained: sentences about the model, its events as a terminal prints them, and the command for `git bisect run`. */
+  /** Of a binary that is explained: sentences about the model, its events as a terminal prints them, and the commands for Delve and for `git bisect run`. */
   readonly binary?:
-    | {readonly model: readonly string[]; readonly events: readonly string[]; readonly bisect?: string | undefined}
+    | {
+        readonly model: readonly string[];
+        readonly events: readonly string[];
+        readonly debug?: string | undefined;
+        readonly bisect?: string | undefined;
+      }
     | undefined;
   /** The explanation as the terminal prints it, for JUnit. */
   readonly lines?: readonly string[] | undefined;

@@ -78,8 +78,8 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
     share && `Failed runs: ${share}.`,
     small && `Minimal reproduction: ${small}.`,
   ];
-  const {events = [], bisect} = cause.binary ?? {};
-  const commands = [cause.command, bisect].filter((one) => one !== undefined);
+  const {events = [], debug, bisect} = cause.binary ?? {};
+  const commands = [cause.command, debug, bisect].filter((one) => one !== undefined);
   const command = `${codeBlock(events, 'text')}${codeBlock(commands, 'sh')}`;
   return `\n### ${statusWord(cause, report)} · ${text(cause.title)}\n\n${facts.filter(Boolean).map(text).join(' ')}\n${command}`;
 }

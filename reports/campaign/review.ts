@@ -71,6 +71,7 @@ function causeEntry(cause: ReportedCause, report: CampaignReport): string[] {
     `  ${statusWord(cause, report)}  ${cause.title}${at(cause.experiment?.line)}`,
     ...[event, text].filter((line) => line !== undefined && line !== '').map((line) => `    ${cut(line as string)}`),
     ...(cause.command === undefined ? [] : [`    ${logCommand(cause.command)}`]),
+    ...(cause.binary?.debug === undefined ? [] : [`    ${logCommand(cause.binary.debug)}`]),
     ...(cause.binary?.bisect === undefined ? [] : [`    ${logCommand(cause.binary.bisect)}   # for git bisect run`]),
   ];
 }

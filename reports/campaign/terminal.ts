@@ -73,7 +73,7 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
   const runs = cause.status === 'resolved' ? '' : counted(runCountOf(cause), 'run');
   const text = causeText(cause, report);
   const small = smallText(cause);
-  const {events = [], bisect} = cause.binary ?? {};
+  const {events = [], debug, bisect} = cause.binary ?? {};
   return [
     `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
     ...(text === '' ? [] : [`${indent}${text}`]),
@@ -81,6 +81,7 @@ function causeLines(cause: ReportedCause, report: CampaignReport, margin: number
     ...baselinePageLines(cause.bothBuilds, folder, indent),
     // The size is a comment, so that the whole line can be pasted.
     ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
+    ...(debug === undefined ? [] : [`${indent}${logCommand(debug)}`]),
     ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
   ];
 }

@@ -112,6 +112,7 @@ function causeRow(cause: ReportedCause): HTMLElement {
         {class: 'more'},
         binary && h('pre', {tabindex: 0}, binary.events.join('\n')),
         command !== undefined && commandLine(command),
+        binary?.debug !== undefined && commandLine(binary.debug),
         binary?.bisect !== undefined && commandLine(binary.bisect),
         runs.length > 0 && runList(runs),
       ),

@@ -1,4 +1,4 @@
-// reports/page/serve-command.ts: the command that lets etcdctl read the members at the moment under the pointer, or else at that of the selection.
+// reports/page/serve-command.ts: the command that lets etcdctl or Delve look at the members at the moment under the pointer, or else at that of the selection.
 import {exactSeconds} from '../format.ts';
 import {commandLine, h} from './dom.ts';
 import {operationFacts} from './operation-facts.ts';
@@ -13,12 +13,13 @@ interface Pointed {
 /** None if the run cannot be replayed. */
 export function serveCommand(page: RunPage, chart: Pointed): HTMLElement[] {
   const {head, store} = page;
-  if (head.serve === undefined) return [];
+  const {atMoment} = head;
+  if (atMoment === undefined) return [];
   const line = commandLine('');
   const show = (us: number | undefined): void => {
     if (us === undefined) return;
-    const time = exactSeconds(Math.round(Math.min(Math.max(0, us), head.simulatedUs))).replace(' ', '');
-    line.querySelector('code')?.replaceChildren(`${head.serve} ${time}`);
+    const time = exactSeconds(Math.round(Math.min(Math.max(1, us), head.simulatedUs))).replace(' ', '');
+    line.querySelector('code')?.replaceChildren(`${atMoment.command} ${time}`);
   };
   const showSelected = () => show(selectedUs(page, store.choice.selection));
   chart.element.addEventListener('pointermove', ({clientX}) => show(chart.timeAt(clientX)));
@@ -28,7 +29,7 @@ export function serveCommand(page: RunPage, chart: Pointed): HTMLElement[] {
     if (choice.selection !== before.selection) showSelected();
   });
   show(head.simulatedUs);
-  const label = h('span', {class: 'muted'}, 'Read the members at this moment with etcdctl (a click keeps it):');
+  const label = h('span', {class: 'muted'}, `${atMoment.purpose} (a click keeps it):`);
   return [h('div', {class: 'serve-command'}, label, line)];
 }
 

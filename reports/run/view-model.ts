@@ -11,7 +11,7 @@ import {describeAction} from '../../history/operator-step.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {describeOutcome, describeRequest, FULL_TEXT, KINDS, kindOf, type TextLimits} from '../describe.ts';
-import {ANYWHERE, type CommandPlace, repeatLine, replayLine, serveLine} from '../reproduce.ts';
+import {ANYWHERE, type CommandPlace, debugLineFor, repeatLine, replayLine, serveLine} from '../reproduce.ts';
 import {findingViews} from './finding-view.ts';
 import {KeyIndex} from './key-index.ts';
 import {packRows} from './lanes.ts';
@@ -70,7 +70,7 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     releases: namesOfReleases(record.releases, record.overrides),
     reproduce: repeatLine(record, place),
     replay: replayLine(place),
-    serve: engineOf(record).view === 'inside' ? serveLine(place) : undefined,
+    atMoment: commandAtMoment(record, place),
     planSummary: [...summarizePlan(record.plan), ...(record.excerpt === undefined ? [] : [ONLY_AN_EXCERPT])],
     plan: shownPlan(record.plan),
     endUs,
@@ -188,4 +188,11 @@ function patchesByMinor(operations: readonly Operation[], sources: ColumnSources
 function outcomeOf({outcome}: Operation): (typeof OUTCOMES)[number] {
   if (outcome.kind !== 'error') return outcome.kind;
   return outcome.effect === 'none' ? 'error' : 'unknown';
+}
+
+function commandAtMoment(record: RunRecord, place: CommandPlace): RunHead['atMoment'] {
+  if (engineOf(record).view === 'inside')
+    return {purpose: 'Read the members at this moment with etcdctl', command: serveLine(place)};
+  const debug = debugLineFor(record, place);
+  return debug === undefined ? undefined : {purpose: 'Open this moment in Delve', command: `${debug} --at`};
 }

@@ -226,8 +226,8 @@ export interface RunHead {
   readonly reproduce: string;
   /** The command that replays the record; options may follow. */
   readonly replay: string;
-  /** The command that serves a moment of the record; the time follows. Undefined: real members made the run. */
-  readonly serve: string | undefined;
+  /** The command that looks into a moment of the record; the time follows. Undefined: there is none for its engine. */
+  readonly atMoment: {readonly purpose: string; readonly command: string} | undefined;
   readonly planSummary: readonly string[];
   readonly plan: Readonly<Record<string, unknown>>;
   readonly endUs: number;

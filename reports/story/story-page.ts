@@ -13,7 +13,8 @@ export interface StoryLinks {
   readonly places: readonly {readonly label: string; readonly href: string}[];
   /** The command that prints the trace of the small case. */
   readonly trace?: string | undefined;
-  /** The command for `git bisect run`. */
+  /** Of binaries: the commands for Delve and for `git bisect run`. */
+  readonly debug?: string | undefined;
   readonly bisect?: string | undefined;
   /** Of binaries in the small case: the last lines, and the file with all. */
   readonly logs?:

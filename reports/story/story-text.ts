@@ -15,7 +15,8 @@ export interface StoryPlaces {
   readonly reproduce: string;
   /** The command that explains the small run, and so makes it smaller. */
   readonly shrink?: string | undefined;
-  /** Of binaries: the command for `git bisect run`, and the logs of the small run. */
+  /** Of binaries: the commands for Delve and for `git bisect run`, and the logs of the small run. */
+  readonly debug?: string | undefined;
   readonly bisect?: string | undefined;
   readonly logs?: readonly string[] | undefined;
 }
@@ -84,7 +85,7 @@ export function programLines(story: Story): string[] {
 }
 
 /** The story in lines without line ends. */
-export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs = []}: StoryPlaces): string[] {
+export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect, logs = []}: StoryPlaces): string[] {
   const {guarantee, variants, cause, harmsClients, original, small, run} = story;
   const lines =
     cause.kind === 'program'
@@ -120,6 +121,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, bisect, logs 
     `  etcd       ${(story.binary?.builds ?? run.releases).join(', ')}`,
   );
   if (logs.length > 0) lines.push(`  logs       ${logs.map((path) => shellWord(path)).join(' ')}`);
+  if (debug !== undefined) lines.push(`  debug      ${debug}`);
   if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)
     lines.push(`Shrinking stopped at its limit.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);

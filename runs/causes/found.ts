@@ -67,8 +67,15 @@ const explanation = z.object({
   /** Absent in older files. `requests`: only if those of all services are counted. */
   steps: count.optional(),
   requests: count.optional(),
-  /** What the model says about the failure of a binary, its events with their stacks, and the command for git. */
-  binary: z.object({model: z.array(z.string()), events: z.array(z.string()), bisect: z.string().optional()}).optional(),
+  /** What the model says about the failure of a binary, its events with their stacks, and the commands for Delve and git. */
+  binary: z
+    .object({
+      model: z.array(z.string()),
+      events: z.array(z.string()),
+      debug: z.string().optional(),
+      bisect: z.string().optional(),
+    })
+    .optional(),
 });
 
 /** What a later night needs to run a failure again. */

@@ -175,6 +175,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
   const binary = told.story.binary && {
     model: modelLines(told.story),
     events: [...eventLines(told.story), ...actionLines(told.story)],
+    debug: told.debug,
     bisect: told.bisect,
   };
   const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;

@@ -8,7 +8,8 @@ import type {ShardFiles} from './shard-files.ts';
 
 function movedExplanation({lines, binary, ...rest}: SavedExplanation, {moved}: ShardFiles): SavedExplanation {
   const bisect = binary?.bisect === undefined ? {} : {bisect: moved(binary.bisect)};
-  return {...rest, lines: lines.map(moved), ...(binary && {binary: {...binary, ...bisect}})};
+  const debug = binary?.debug === undefined ? {} : {debug: moved(binary.debug)};
+  return {...rest, lines: lines.map(moved), ...(binary && {binary: {...binary, ...debug, ...bisect}})};
 }
 
 /**

@@ -114,13 +114,14 @@ function variantRow({change, failed, runs, note: proof}: Variant): HTMLElement {
   );
 }
 
-export function storyFooter({run}: Story, {places, trace, bisect}: StoryLinks): HTMLElement {
+export function storyFooter({run}: Story, {places, trace, debug, bisect}: StoryLinks): HTMLElement {
   return h(
     'footer',
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
     trace !== undefined && h('div', {class: 'again'}, 'Trace of the minimal reproduction:', commandLine(trace)),
+    debug !== undefined && h('div', {class: 'again'}, 'Open it in Delve:', commandLine(debug)),
     bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),
   );

@@ -102,7 +102,9 @@ export class DebugSession {
         // Nothing has changed in it since it last ran.
         const [first] = process.threads;
         const wasDue = candidate !== undefined && this.isDue(candidate, 'time') && first !== undefined;
-        if (candidate && wasDue && machine.kernel.nowUs > this.place.fromUs) this.begin(candidate, first.tid);
+        // The moment of a restart belongs to the next process.
+        const hasPassed = end === undefined || machine.kernel.nowUs > this.place.fromUs;
+        if (candidate && wasDue && hasPassed) this.begin(candidate, first.tid);
         Object.assign(lifetime, {untilUs: machine.kernel.nowUs, how: end?.how});
         if (candidate !== undefined) this.candidates.delete(candidate);
         if (this.connected !== undefined && this.connected.debuggee === candidate) this.connected.status = status;
