@@ -74,7 +74,7 @@ test('all commands of a merged report lead to its own files, also those on pages
     fillTemplate(TEMPLATE, {title: 'A write was lost', data: {links: lines}, text: lines.join('\n')});
   const record = (plan: string) => JSON.stringify({overrides: [{path: `plan:${plan}`}]});
   const found = readFound(folder);
-  const binary = {model: [], events: [], bisect: `etcdsim run --plan ${shellWord(small)} --bisect`};
+  const binary = {model: [], events: [], debug: `etcdsim debug ${shellWord(small)}`, bisect: `etcdsim run --plan ${shellWord(small)} --bisect`};
   found.causes[0].explanation = {folder: 'causes/14370', title: '', lines: [], faults: 1, operations: 2, binary};
   found.causes[0].runs[0].reproduce = commands(small, run)[1];
   writeFound(folder, found);
@@ -86,6 +86,7 @@ test('all commands of a merged report lead to its own files, also those on pages
   expect(readFileSync(at('out/causes/14370/index.html'), 'utf8')).toBe(page(commands(newSmall, newRun)));
   expect([newSmall, newRun].map((path) => readFileSync(path, 'utf8'))).toEqual([record(newSmall), record(newRun)]);
   expect(JSON.parse(stdout).causes[0].binary.bisect).toBe(`etcdsim run --plan ${newSmall} --bisect`);
+  expect(JSON.parse(stdout).causes[0].binary.debug).toBe(`etcdsim debug ${newSmall}`);
   for (const name of ['index.html', 'summary.md', 'junit.xml', 'causes.json'])
     expect(readFileSync(at('out', name), 'utf8')).not.toMatch(/s\/1\/(causes|runs)/);
 });

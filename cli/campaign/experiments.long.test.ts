@@ -44,6 +44,8 @@ test.runIf(current.size > 0)(
     expect(cause.experiment.text).toMatch(/^While .* stands at \w+\.go:\d+, .* On the baseline that never happens/);
     expect(readFileSync(join(cwd, 'race-out', cause.page), 'utf8')).toContain('HOLD the goroutine of m1');
     const record = join('race-out', cause.small.path);
+    expect(cause.binary.debug).toBe(cause.command.replace(' replay ', ' debug '));
+    expect(readFileSync(join(cwd, 'race-out', cause.page), 'utf8')).toContain(' debug ');
     const movesIn = (path) => {
       const [{past, moves, looks}] = JSON.parse(readFileSync(join(cwd, path), 'utf8')).plan.experiments.list;
       return past.length + moves.length + looks.length;
