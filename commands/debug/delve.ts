@@ -25,7 +25,7 @@ def command_call(args):
     "Not available: a recorded run cannot be changed."
     refuse()
 
-PASSING = ("runtime.", "internal/", "syscall.", "os.", "log.", "testing.", "go.uber.org/zap", "github.com/stretchr/")
+PASSING = ("runtime.", "internal/", "sync.", "syscall.", "os.", "log.", "testing.", "go.uber.org/zap", "github.com/stretchr/")
 
 def main():
     if state().State.SelectedGoroutine == None:
