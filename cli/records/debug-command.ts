@@ -2,9 +2,11 @@
 import {parseArgs} from 'node:util';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
 import {debugRecord} from '../../commands/debug/debug.ts';
 import {delveOptionsOf, findDelve} from '../../commands/debug/delve.ts';
 import type {WantedStop} from '../../commands/debug/first-stop.ts';
+import {timeText} from '../../commands/debug/wording.ts';
 import {codeName, isChanged, isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import {differenceText} from '../../explain/repeat/repeat-record.ts';
 import {engineOf} from '../../history/engine.ts';
@@ -34,7 +36,8 @@ const wantedBy = ({member, at}: DebugArguments): WantedStop => ({
 function wantedByRestart(args: readonly string[]): WantedStop {
   const options = {member: {type: 'string'}, at: {type: 'string'}} as const;
   try {
-    return wantedBy(parseArgs({args: [...args], options}).values);
+    const {values, positionals} = parseArgs({args: [...args], options, allowPositionals: true});
+    return wantedBy({at: positionals[0], ...values});
   } catch (error) {
     if (error instanceof InputError) throw error;
     throw new InputError(`${args.join(' ')}: it takes only --member NAME and --at TIME`);
@@ -74,15 +77,28 @@ function requireDwarf(binary: string, record: RunRecord, path: string): void {
   );
 }
 
+/** What the record alone shows need not wait for a replay. */
+function requirePlace({members, program, plan, statistics}: RunRecord, {member, atUs = 0}: WantedStop): void {
+  const endUs = statistics.simulatedUs;
+  if (atUs > endUs)
+    throw new InputError(`--at ${timeText(atUs)}: the run ends at ${timeText(endUs)}; choose an earlier time`);
+  const hasOnlyMembers = program === undefined && !isCasePlan(plan) && plan['experiments'] === undefined;
+  if (member !== undefined && hasOnlyMembers && !members.includes(member))
+    throw new InputError(printable(`--member ${member}: the members of this run are ${members.join(', ')}`));
+}
+
 /** Returns the exit code. Throws InputError. */
 export async function debugCommand(path: string, given: DebugArguments): Promise<number> {
   const recorded = decodeRunRecord(readText(path), path);
   const wanted = wantedBy(given);
   const options = delveOptionsOf(userCommand() ?? []);
   requireBinaries(recorded, path);
+  requirePlace(recorded, wanted);
   const delve = findDelve();
   // Other code can make another run, in which the times of the record mean nothing.
   const isLikelySame = recorded.codeVersion === codeName() && !isChanged(recorded);
+  if (!isLikelySame)
+    printNotice(path, `it is replayed once first, because etcdsim ${recorded.codeVersion} has made it.`);
   const repetition = isLikelySame ? undefined : await repeatAndTell(recorded, path);
   const record = repetition?.record ?? recorded;
   const digest = await debugRecord({

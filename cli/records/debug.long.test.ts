@@ -6,10 +6,12 @@ import {buildGo} from '../../base/testing/go-build.ts';
 import {findCurrentBinaries, findDelve, findGo, findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {inspectProgram} from '../../cluster/binary/program-file.ts';
+import {findSources} from '../../commands/debug/sources.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {MODEL, onBuilds, overridesFor} from '../../history/engine.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import {runStored} from '../../scenarios/testing/plans.ts';
+import {tableOf} from '../../sim/linux/go-table.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 import {dapClient} from './testing/dap-client.ts';
 import {randomCommands} from './testing/random-commands.ts';
@@ -188,6 +190,13 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
     child.kill('SIGKILL');
     await end();
     await vi.waitFor(() => expect(leftBehind()).toEqual([]), {timeout: 60_000});
+  });
+
+  test('a checkout with other lines is noticed', () => {
+    const warning = () => findSources(tableOf(join(cwd, 'tally')), [cwd]).warning;
+    expect(warning()).toBeUndefined();
+    writeFileSync(join(cwd, 'main.go'), `\n${readFileSync(SOURCE, 'utf8')}`);
+    expect(warning()).toMatch(/wrong lines of .*main\.go\.$/);
   });
 
   test.each([

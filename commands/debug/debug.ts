@@ -17,11 +17,11 @@ import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isOn, type Lifetime} from '../../sim/linux/debugger/debug-session.ts';
 import {type GoTable, tableOf} from '../../sim/linux/go-table.ts';
-import {type DelveOptions, delveArguments} from './delve.ts';
+import {type DelveOptions, delveArguments, writeCommands} from './delve.ts';
 import {type FirstStop, firstStopOf, stopAtTime, type WantedStop} from './first-stop.ts';
 import {Replay} from './replay.ts';
-import {findSources, type SourceRule} from './sources.ts';
-import {firstLine, stopOptions, whyDown} from './wording.ts';
+import {findSources} from './sources.ts';
+import {clientLines, firstLine, stopOptions, whyDown} from './wording.ts';
 
 export interface DebugRequest {
   /** This code repeats it exactly. */
@@ -53,10 +53,6 @@ function nearestTimeUs(lifetimes: readonly Lifetime[], atUs: number): number | u
   return times.toSorted((a, b) => Math.abs(a - atUs) - Math.abs(b - atUs))[0];
 }
 
-/** The setting of VS Code and other clients of DAP. */
-const editorLine = (rules: readonly SourceRule[]): string =>
-  `For the launch configuration of an editor:\n"substitutePath": ${JSON.stringify(rules.map(({inBinary, here}) => ({from: here, to: inBinary})))}`;
-
 class Debugging {
   private readonly request: DebugRequest;
   private readonly folder = folderOnDisk('etcdsim-debug-');
@@ -77,8 +73,9 @@ class Debugging {
       const {rules, warning} = findSources(tableOf(path) as GoTable, [process.cwd(), dirname(path)]);
       console.log(firstLine(first.process, first.nowUs, first.why));
       if (warning !== undefined) console.log(printable(warning));
-      if (options.isHeadless && rules.length > 0) console.log(editorLine(rules));
-      const {replay} = await this.serveDelve(first, delveArguments(path, options, rules, this.folder));
+      const commands = writeCommands(rules, options.init, this.folder);
+      if (options.isHeadless) console.log(clientLines(rules, commands).join('\n'));
+      const {replay} = await this.serveDelve(first, delveArguments(path, options, commands));
       replay.connect();
       const end = await replay.next();
       return end.kind === 'ended' ? end.digest : undefined;
@@ -112,7 +109,12 @@ class Debugging {
     // With a terminal as its input, a headless Delve would put its server into the foreground, and miss Ctrl-C.
     const child: ChildProcess = spawn(delve, args, {
       stdio: [options.isHeadless ? 'ignore' : 'inherit', 'inherit', 'inherit', 'pipe'],
-      env: {...process.env, DELVE_DEBUGSERVER_PATH: fileURLToPath(new URL('bin/debugserver', ROOT))},
+      // Only with this does Delve leave out its colours.
+      env: {
+        ...process.env,
+        ...(!process.stdout.isTTY && {TERM: 'dumb'}),
+        DELVE_DEBUGSERVER_PATH: fileURLToPath(new URL('bin/debugserver', ROOT)),
+      },
     });
     this.watchdog.guard(child);
     const endInterrupts = this.watchdog.divertInterrupts(() => options.isHeadless && child.kill('SIGINT'));
@@ -160,7 +162,7 @@ class Debugging {
       );
     } catch (error) {
       if (!(error instanceof InputError)) throw error;
-      console.log(`restart: ${error.message}`);
+      console.log(`restart: ${error.message}. Delve has left its process already, so this is the first stop:`);
       return undefined;
     }
   }

@@ -101,13 +101,8 @@ function requireLoopback(address: string): string {
 
 const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
 
-/** Writes the first commands into `folder`. */
-export function delveArguments(
-  binary: string,
-  {isHeadless, init, others}: DelveOptions,
-  rules: readonly SourceRule[],
-  folder: string,
-): string[] {
+/** Writes Delve's first commands into `folder`, and returns their path. `init`: the user's, which follow. */
+export function writeCommands(rules: readonly SourceRule[], init: string | undefined, folder: string): string {
   const [script, commands] = [join(folder, 'etcdsim.star'), join(folder, 'init')];
   const lines = [
     ...rules.map(({inBinary, here}) => `config substitute-path ${quoted(inBinary)} ${quoted(here)}`),
@@ -117,6 +112,10 @@ export function delveArguments(
   writeText(script, SCRIPT);
   // A line break in the name of a folder would begin another command.
   writeText(commands, lines.flatMap((line) => (/[\n\r]/.test(line) ? [] : `${line}\n`)).join(''));
+  return commands;
+}
+
+export function delveArguments(binary: string, {isHeadless, others}: DelveOptions, commands: string): string[] {
   return [
     ...['exec', binary, '--backend=lldb', '--allow-non-terminal-interactive'],
     // Old releases of etcd have an old Go, of which Delve then only warns.

@@ -57,6 +57,11 @@ test.each([
     {findings: [violation({check: 'program', rule: 'user-program-failed'})], program: {output: '--- FAIL: TestA (1s)'}},
     {...calling('testing.(*common).Fail'), machines: 'programs', fromUs: 0},
   ],
+  [
+    'the watch before a wrong event',
+    {findings: [violation({atUs: 700})], watches: [{openedUs: 650}, {openedUs: 750}]},
+    {at: 'time', fromUs: 650},
+  ],
   ['the time of any other finding', {findings: [violation({member: 'm2', atUs: 700})]}, {at: 'time', fromUs: 699}],
   ['the start of a run without one', {}, {at: 'start', machines: ['m1']}],
 ])('it stops at %s', (_, fields, place) => {

@@ -26,6 +26,8 @@ const ENDS = String.raw`^(runtime\.(fatalpanic|throw|fatal)|os\.Exit)$`;
 const FAILED_ASSERTION = String.raw`^testing\.\(\*common\)\.Fail$`;
 /** Printing the stacks of a panic takes a microsecond for each word. */
 const LAST_WORDS_US = 500_000;
+/** A request that was sent longer before a finding is hardly its reason. */
+const RECENT_US = 200_000;
 /** Among more holds, none is special. */
 const HOLDS_MAX = 3;
 
@@ -74,7 +76,7 @@ function usualStop(record: RunRecord): FirstStop {
   const atFinding = stopAtTime(machines, Math.max(0, atUs - 1), 'just before the finding');
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);
-  return atHold(record, atUs) ?? atRequest(record, found, members) ?? atFinding;
+  return atHold(record, atUs) ?? atRequest(record, found, members) ?? atLastRequest(record, atFinding);
 }
 
 const atCall = ({place: {machines}, momentUs}: FirstStop, functions: string, fromUs: number): FirstStop => ({
@@ -158,6 +160,16 @@ function failedRequest({operations, calls = []}: RunRecord, found: Finding): Req
     .filter(({member}) => member === undefined || member === (found.member ?? member))
     .toSorted((a, b) => endOf(a) - endOf(b));
   return open.find(({method}) => expectation.startsWith(method)) ?? open[0];
+}
+
+/** A wrong event of a watch, for example, is found when the member has long made it. */
+function atLastRequest({operations, calls = [], watches = []}: RunRecord, atFinding: FirstStop): FirstStop {
+  const {place, momentUs} = atFinding;
+  const times = [...[...operations, ...calls].map(({callUs}) => callUs), ...watches.map(({openedUs}) => openedUs)];
+  const lastUs = times.reduce((last, us) => (us <= momentUs ? Math.max(last, us) : last), Number.NEGATIVE_INFINITY);
+  return momentUs - lastUs > RECENT_US
+    ? atFinding
+    : stopAtTime(place.machines, lastUs, 'when the last request before the finding is sent');
 }
 
 function atRequest(record: RunRecord, found: Finding, members: readonly string[]): FirstStop | undefined {

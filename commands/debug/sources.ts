@@ -3,10 +3,11 @@
 import {spawnSync} from 'node:child_process';
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {homedir} from 'node:os';
-import {dirname, join, posix} from 'node:path';
-import {askGit} from '../../base/host/git.ts';
-import {type BuildInfo, buildInfoOf, buildSetting, type GoModule} from '../../sim/linux/go-build.ts';
+import {dirname, join, posix, relative} from 'node:path';
+import {someOf} from '../../reports/format.ts';
+import {type BuildInfo, buildInfoOf, type GoModule} from '../../sim/linux/go-build.ts';
 import type {GoTable} from '../../sim/linux/go-table.ts';
+import {movedFiles} from './other-source.ts';
 
 /** The beginning of paths in the binary, and the folder that it stands for. An empty one stands for any relative path. */
 export interface SourceRule {
@@ -116,14 +117,13 @@ function ruleForGo(table: GoTable, info: BuildInfo, go: GoPlaces): SourceRule[] 
   return inBinary === undefined || here === undefined || inBinary === here ? [] : [{inBinary, here}];
 }
 
-function warningFor(table: GoTable, main: GoModule, folder: string | undefined): string | undefined {
-  if (folder === undefined)
-    return `The source of ${main.path} is not here. To see it, run this command in its checkout.`;
-  const built = buildSetting(table.file.bytes, 'vcs.revision');
-  const present = built && askGit(folder, ['rev-parse', 'HEAD'])?.trim();
-  return present === undefined || present === built
+function warningFor(missing: GoModule | undefined, moved: readonly string[]): string | undefined {
+  if (missing !== undefined)
+    return `The source of ${missing.path} is not here. To see it, run this command in its checkout.`;
+  const files = moved.map((path) => relative('', path));
+  return files.length === 0
     ? undefined
-    : `The binary was built from commit ${built?.slice(0, 9)}, but ${folder} is at ${present.slice(0, 9)}, so lines may differ.`;
+    : `The binary was built from other source, so Delve shows wrong lines of ${someOf(files, 3)}.`;
 }
 
 /** It looks in the checkouts around these folders, in their vendor folders, and in Go's cache. */
@@ -141,8 +141,13 @@ export function findSources(table: GoTable, near: readonly string[]): Sources {
     const vendored = checkouts.map((folder) => join(folder, 'vendor', path));
     const cached = download === undefined ? [] : [inCache(go, download)];
     const asBuilt = inBinary?.startsWith('/') === true ? [inBinary] : [];
-    const here = [...asBuilt, ...cached, ...checkedOut, ...vendored].find(existsSync);
-    return {module, inBinary, here, isCached: cached.some((one) => one === here)};
+    const candidates = [...asBuilt, ...cached, ...checkedOut, ...vendored].filter(existsSync).map((here) => {
+      // Nobody edits the cache.
+      const isTrusted = download !== undefined && here.includes('@');
+      return {here, moved: isTrusted || inBinary === undefined ? [] : movedFiles(table, path, inBinary, here)};
+    });
+    const {here, moved = []} = candidates.toSorted((a, b) => a.moved.length - b.moved.length)[0] ?? {};
+    return {module, inBinary, here, moved, isCached: cached.some((one) => one === here)};
   });
   const rules = found.flatMap(({inBinary, here, isCached}) => {
     if (inBinary === undefined || inBinary === here) return [];
@@ -153,6 +158,9 @@ export function findSources(table: GoTable, near: readonly string[]): Sources {
   const main = found.find(({module}) => `${info.mainPackage.replace(/\.test$/, '')}/`.startsWith(`${module.path}/`));
   return {
     rules: [...needed.values()].sort((a, b) => b.inBinary.length - a.inBinary.length),
-    warning: main && warningFor(table, main.module, main.here),
+    warning: warningFor(
+      main?.here === undefined ? main?.module : undefined,
+      found.flatMap(({moved}) => moved),
+    ),
   };
 }

@@ -3,6 +3,7 @@ import {printable} from '../../base/printable.ts';
 import {exactSeconds, listed, someOf} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {isOn, type Lifetime, type Machines} from '../../sim/linux/debugger/debug-session.ts';
+import type {SourceRule} from './sources.ts';
 
 /** As `--at` takes it. */
 export const timeText = (us: number): string => exactSeconds(us).replace(' ', '');
@@ -11,6 +12,17 @@ export const timeLine = ({machine}: Lifetime, nowUs: number): string => `[${prin
 
 export const firstLine = ({machine}: Lifetime, nowUs: number, why: string): string =>
   printable(`${machine} is stopped at ${timeText(nowUs)}${why === '' ? '' : `, ${why}`}. The whole cluster waits.`);
+
+/** What the clients of a headless Delve need to find the source. `commands`: the path of our first commands. */
+export function clientLines(rules: readonly SourceRule[], commands: string): string[] {
+  const paths = rules.map(({inBinary, here}) => ({from: here, to: inBinary}));
+  return [
+    `In another terminal: dlv connect ADDRESS --init ${shellWord(commands)}`,
+    ...(paths.length === 0
+      ? []
+      : [`In the launch configuration of an editor: "substitutePath": ${JSON.stringify(paths)}`]),
+  ];
+}
 
 export const stopOptions = ({machine, fromUs}: Lifetime): string =>
   `--member ${shellWord(machine)} --at ${timeText(Math.max(fromUs, 1))}`;

@@ -12,8 +12,17 @@ export type {GoFunction};
 
 /** The first word of the table, by the first release of Go that has its layout. */
 const LAYOUT = {go2: 0xfffffffb, go16: 0xfffffffa, go18: 0xfffffff0, go20: 0xfffffff1} as const;
-/** Offsets in the entry of a function. Those from `funcdataCount` on are for Go 1.20 and later. */
-const ENTRY = {name: 0, files: 16, lines: 20, pcdataCount: 24, unit: 28, funcdataCount: 39, pcdata: 40} as const;
+/** Offsets in the entry of a function. Those from `firstLine` on are for Go 1.20 and later. */
+const ENTRY = {
+  name: 0,
+  files: 16,
+  lines: 20,
+  pcdataCount: 24,
+  unit: 28,
+  firstLine: 32,
+  funcdataCount: 39,
+  pcdata: 40,
+} as const;
 /** Go 1.20 has added a field before `pcdata`. */
 const PCDATA_OF_GO18 = 36;
 /** The first table of a function marks unsafe points. All other instructions have this value. */
@@ -146,6 +155,11 @@ export class GoTable implements FunctionTable {
       }
       return frames;
     };
+  }
+
+  /** That of its declaration. Undefined before Go 1.20. */
+  firstLineOf({entry}: GoFunction): number | undefined {
+    return this.layout === LAYOUT.go20 ? this.file.bytes.readInt32LE(entry + ENTRY.firstLine) : undefined;
   }
 
   /** The files from which a function has code: its own, and those of inlined functions. */

@@ -17,7 +17,9 @@ export const cut = (text: string, sizeMax: number): string =>
 /** A message names its request first, and says at its end what is wrong with it. */
 export function cutInside(text: string, sizeMax: number): string {
   const head = Math.floor(sizeMax / 3);
-  return text.length > sizeMax ? `${text.slice(0, head)} … ${text.slice(head - sizeMax)}` : text;
+  if (text.length <= sizeMax) return text;
+  const [start, end] = [text.slice(0, head + 1), text.slice(head - sizeMax - 1)];
+  return `${start.replace(/ \S*$/, '')} … ${end.replace(/^\S* /, '')}`;
 }
 
 /** Ids are too long for a story. Those of leases begin with the member that made them, and end with its count. */
