@@ -127,12 +127,12 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
     );
     expect(stdout).toMatch(/^program is stopped at [\d.]+s, where it fails\./);
     expect(stdout).toMatch(
-      /=> *\d+:\t\ttotal \+= amounts\[index\]\n[^]*\n3\n(A recorded run cannot be changed.*\n){2}3\n/,
+      /=> *\d+:\t\ttotal \+= amounts\[index\]\n[\s\S]*\n3\n(A recorded run cannot be changed.*\n){2}3\n/,
     );
     expect(stdout).toMatch(
       /restart: --at 3600\.000000s: program is down at that time; it runs from .*\n.*where it fails/,
     );
-    expect(stdout).toMatch(/> watchpoint on \[total\] [^]*\(dlv\) 3\n/);
+    expect(stdout).toMatch(/> watchpoint on \[total\] [\s\S]*\(dlv\) 3\n/);
     expect(stdout.match(/total: \d+/g)).toEqual(['total: 3', 'total: 8', 'total: 15']);
     expect(stdout).toMatch(/program has exited with an error at [\d.]+s, and does not start again/);
     expect([code, stdout.split('\n').at(-2)]).toEqual([0, `digest ${panic.digest}, as recorded`]);
@@ -141,7 +141,10 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
   test('an editor attaches, can change nothing, and pauses the run', async () => {
     const session = start(['busy.json', '--at', `${panic.program.endedUs - 350_000}us`, '--', '--headless']);
     let printed = '';
-    await session.until(({stdout}) => /listening at: .*\n/.test((printed = stdout)));
+    await session.until(({stdout}) => {
+      printed = stdout;
+      return /listening at: .*\n/.test(stdout);
+    });
     const editor = dapClient(Number(/listening at: 127\.0\.0\.1:(\d+)/.exec(printed)[1]));
     const substitutePath = JSON.parse(/"substitutePath": (.*)/.exec(printed)[1]);
     const path = join(cwd, 'main.go');
@@ -174,7 +177,7 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
     await editor.request('disconnect');
     editor.close();
     const {code, stdout} = await session.end();
-    expect([code, stdout]).toEqual([0, expect.stringMatching(/\[program at [\d.]+s\]\n[^]*, as recorded\n$/)]);
+    expect([code, stdout]).toEqual([0, expect.stringMatching(/\[program at [\d.]+s\]\n[\s\S]*, as recorded\n$/)]);
   });
 
   test('Ctrl-C stops the run, and kill -9 leaves nothing behind', async () => {
