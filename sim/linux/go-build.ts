@@ -38,11 +38,22 @@ export interface BuildInfo {
   readonly modules: readonly GoModule[];
 }
 
+function buildTextOf(file: ProgramFile): string {
+  const {offset = 0, size = 0} = file.section('.go.buildinfo') ?? {};
+  return file.bytes.toString('latin1', offset, offset + size);
+}
+
+/** As in go1.26.8. Undefined: the program was built before Go 1.18. */
+export const goVersionOf = (file: ProgramFile): string | undefined =>
+  /go1\.\d+(?:\.\d+|(?:rc|beta)\d+)?/.exec(buildTextOf(file))?.[0];
+
+/** 26 for Go 1.26.8, and 0 before Go 1.18. */
+export const goMinorOf = (file: ProgramFile): number => Number.parseInt(goVersionOf(file)?.split('.')[1] ?? '0', 10);
+
 /** What `go version -m` prints. Undefined: the program was built before Go 1.18, or without modules. */
 export function buildInfoOf(file: ProgramFile): BuildInfo | undefined {
-  const {offset = 0, size = 0} = file.section('.go.buildinfo') ?? {};
-  const text = file.bytes.toString('latin1', offset, offset + size);
-  const [goVersion] = /go1\.\d+(?:\.\d+|(?:rc|beta)\d+)?/.exec(text) ?? [];
+  const text = buildTextOf(file);
+  const goVersion = goVersionOf(file);
   const [, mainPackage] = /path\t(\S+)\n/.exec(text) ?? [];
   if (goVersion === undefined || mainPackage === undefined) return undefined;
   // A module that was downloaded has a checksum, unless it was vendored.

@@ -3,8 +3,13 @@
 // same thing in both builds.
 import {groupBy} from '../../base/group-by.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
+import type {Step} from './processor.ts';
 
 const COPY_ROUTINE = /^runtime\.duff(?:copy|zero)$/;
+/** Since Go 1.27, small objects have an allocator for each size. go: newObject in cmd/compile/internal/ssagen. */
+const SIZED_ALLOCATOR = /^runtime\.mallocgc\w+SC\d+$/;
+/** The size, the type, and whether to clear the object. */
+const ALLOCATOR_ARGUMENTS = 3;
 
 /** One use of a variable, a constant or a type, at its address in each build. */
 interface DataUse {
@@ -81,11 +86,26 @@ function stepsOf(table: GoTable, one: GoFunction): string | undefined {
   const framesAt = table.sourceOf(one);
   const lineAt = (offset: number): number => framesAt(one.address + offset).at(-1)?.line ?? 0;
   const firstLine = lineAt(0);
-  return table.file.processor.code
-    .stepsOf(table.codeOf(one), (offset) => table.at(one.address + offset)?.fullName)
-    ?.flatMap(({at, text}) => (COPY_ROUTINE.test(text) ? [] : [`${lineAt(at) - firstLine} ${text}`]))
+  const {code} = table.file.processor;
+  const steps = code.stepsOf(table.codeOf(one), (offset) => table.at(one.address + offset)?.fullName);
+  if (steps === undefined) return undefined;
+  return withPlainAllocations(steps)
+    .flatMap(({at, text}) => (COPY_ROUTINE.test(text) ? [] : [`${lineAt(at) - firstLine} ${text}`]))
     .sort()
     .join('\n');
+}
+
+/** As if each object came from runtime.newobject, which gets only its type. */
+function withPlainAllocations(steps: readonly Step[]): Step[] {
+  const plain: Step[] = [];
+  for (const step of steps) {
+    const types = SIZED_ALLOCATOR.test(step.text)
+      ? plain.slice(-ALLOCATOR_ARGUMENTS).filter(({text}) => text === 'global')
+      : [];
+    if (types.length !== 1) plain.push(step);
+    else plain.splice(-ALLOCATOR_ARGUMENTS, ALLOCATOR_ARGUMENTS, ...types, {...step, text: 'runtime.newobject'});
+  }
+  return plain;
 }
 
 /** Undefined: the code differs in more than references. */

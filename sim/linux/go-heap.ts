@@ -5,6 +5,7 @@ import {MissingProgram} from '../../base/input-error.ts';
 import type {GoFrame} from '../function-traps.ts';
 import type {Heap, HeapReading, HeapSite} from '../meter.ts';
 import {get64, PAGE_BYTES, words} from './abi.ts';
+import {goMinorOf} from './go-build.ts';
 import type {GoTable} from './go-table.ts';
 import {HOST} from './processors.ts';
 import {TRANSFER_BYTES_MAX, type Tracee} from './tracee.ts';
@@ -14,10 +15,34 @@ const WORD = 8;
 const BUCKET = {older: 8, type: 16, objectBytes: 32, depth: 40, bytes: 48} as const;
 const OF_MEMORY = 1;
 const DEPTH_MAX = 1_100;
-/** Go spreads the counts over the collections in which they were made. */
-const CYCLE = {allocated: 0, freed: 8, allocatedBytes: 16, bytes: 32, count: 4} as const;
+/** Go spreads the counts over the collections in which they were made. The first cycle has those that it has published. */
+const CYCLE = {allocated: 0, freed: 8, allocatedBytes: 16, count: 4} as const;
+
+interface CycleLayout {
+  readonly bytes: number;
+  readonly hasAllocatedBytes: boolean;
+  /** How many cycles count for the freed objects. */
+  readonly withFreed: number;
+}
+
+/**
+ * Go 1.27 has dropped the bytes from a cycle. Go 1.28 keeps freed objects in their cycle after it has published them
+ * (go: mProf_PublishLocked). Only runtime.GC frees any here, and it publishes all before it returns.
+ */
+const cycleLayoutOf = (minor: number): CycleLayout =>
+  minor < 27
+    ? {bytes: 32, hasAllocatedBytes: true, withFreed: CYCLE.count}
+    : {bytes: 16, hasAllocatedBytes: false, withFreed: 1};
+/** So many buckets are enough to find two that are neighbours in memory. */
+const BUCKETS_MEASURED = 16;
+
 /** They walk the list of buckets. */
-const WALKERS = ['runtime.mProf_FlushLocked', 'runtime.MemProfile', 'runtime.memProfileInternal'];
+const WALKERS = [
+  'runtime.mProf_FlushLocked',
+  'runtime.mProf_PublishLocked',
+  'runtime.MemProfile',
+  'runtime.memProfileInternal',
+];
 
 /** They decide whether an allocation is recorded. */
 const SAMPLERS = ['runtime.profilealloc', 'runtime.nextSample'];
@@ -64,6 +89,7 @@ const unknownLayout = (): Error =>
 export class GoHeap implements Heap {
   private readonly tracee: Tracee;
   private readonly table: GoTable;
+  private readonly cycle: CycleLayout;
   private readonly sites: HeapSite[] = [];
   private readonly spans: Span[] = [];
   private listAddress: number | undefined;
@@ -75,6 +101,7 @@ export class GoHeap implements Heap {
   constructor(tracee: Tracee, table: GoTable) {
     this.tracee = tracee;
     this.table = table;
+    this.cycle = cycleLayoutOf(goMinorOf(table.file));
     const [handler, collect] = ['net/http/pprof.Cmdline', 'runtime.GC'].map((name) => table.named(name));
     if (handler !== undefined && collect !== undefined)
       tracee.writeCode(handler.address, HOST.code.jump(handler.address, collect.address));
@@ -92,7 +119,7 @@ export class GoHeap implements Heap {
   }
 
   read(): HeapReading {
-    const {sites, tracee} = this;
+    const {cycle, sites, tracee} = this;
     this.addBuckets();
     const [allocated, freed] = [new Float64Array(sites.length), new Float64Array(sites.length)];
     let index = 0;
@@ -100,9 +127,9 @@ export class GoHeap implements Heap {
       const bytes = tracee.peek(start, end - start);
       for (const address of counts) {
         let [made, gone] = [0, 0];
-        for (let at = address - start, left: number = CYCLE.count; left > 0; left--, at += CYCLE.bytes) {
+        for (let at = address - start, number = 0; number < CYCLE.count; number++, at += cycle.bytes) {
           made += get64(bytes, at + CYCLE.allocated);
-          gone += get64(bytes, at + CYCLE.freed);
+          if (number < cycle.withFreed) gone += get64(bytes, at + CYCLE.freed);
         }
         allocated[index] = made;
         freed[index++] = gone;
@@ -122,7 +149,7 @@ export class GoHeap implements Heap {
     return found;
   }
 
-  /** The bytes that it has allocated must fit its objects, which also shows that the counts have the known layout. */
+  /** Its counts must have the known layout: the bytes that it has allocated fit its objects, or else its size is right. */
   private isBucket(address: number): boolean {
     if (address <= 0) return false;
     const isMapped = this.tracee.mappings().some(({start, end}) => address >= start && address + BUCKET.bytes <= end);
@@ -131,11 +158,25 @@ export class GoHeap implements Heap {
     if (this.wordAt(address + BUCKET.type) !== OF_MEMORY || depth > DEPTH_MAX) return false;
     const cycles = Array.from(
       {length: CYCLE.count},
-      (_, at) => address + BUCKET.bytes + depth * WORD + at * CYCLE.bytes,
+      (_, at) => address + BUCKET.bytes + depth * WORD + at * this.cycle.bytes,
     );
     const sumOf = (offset: number): number => cycles.reduce((sum, at) => sum + this.wordAt(at + offset), 0);
     const count = sumOf(CYCLE.allocated);
-    return count > 0 && sumOf(CYCLE.allocatedBytes) === count * this.wordAt(address + BUCKET.objectBytes);
+    if (count <= 0) return false;
+    if (!this.cycle.hasAllocatedBytes) return this.hasKnownSize(address);
+    return sumOf(CYCLE.allocatedBytes) === count * this.wordAt(address + BUCKET.objectBytes);
+  }
+
+  /** Go puts most buckets right after the one before (go: newBucket, persistentalloc). A short list may have no such pair. */
+  private hasKnownSize(newest: number): boolean {
+    for (let address = newest, left = BUCKETS_MEASURED; left > 0; left--) {
+      const older = this.wordAt(address + BUCKET.older);
+      if (older === 0) return true;
+      const end = older + BUCKET.bytes + this.wordAt(older + BUCKET.depth) * WORD + CYCLE.count * this.cycle.bytes;
+      if (address > older && address <= end) return address === end;
+      address = older;
+    }
+    return false;
   }
 
   /** The list begins with the newest. */
@@ -154,7 +195,7 @@ export class GoHeap implements Heap {
     }
     this.newest = newest;
     for (const {counts, site} of added.reverse()) {
-      const end = counts + CYCLE.count * CYCLE.bytes;
+      const end = counts + CYCLE.count * this.cycle.bytes;
       const last = spans.at(-1);
       const isNear = last !== undefined && counts >= last.end && counts - last.end < PAGE_BYTES;
       if (isNear && end - last.start <= TRANSFER_BYTES_MAX) {

@@ -28,12 +28,18 @@ export const calleeOf = (table: GoTable, one: GoFunction, {kind, target = 0}: In
 
 /** Undefined: the program was built before Go 1.18. */
 export function preemptionOf(table: GoTable): Preemption | undefined {
-  const names = ['asyncPreempt', 'asyncPreempt2', 'entersyscallblock', 'exitsyscall'];
-  const [preempt, inner, enter, exit] = names.map((name) => table.named(`runtime.${name}`));
-  if (!(table.knowsSafePoints && preempt && inner && enter && exit)) return undefined;
-  const yields = (table.instructionsOf(inner) ?? []).filter((one) => calleeOf(table, inner, one) === 'runtime.mcall');
-  if (yields.length === 0) return undefined;
-  const resumes = yields.map(({end}) => inner.address + end);
+  const names = ['asyncPreempt', 'entersyscallblock', 'exitsyscall'];
+  const [preempt, enter, exit] = names.map((name) => table.named(`runtime.${name}`));
+  if (!(table.knowsSafePoints && preempt && enter && exit)) return undefined;
+  // Its wrapper for assembly has the same name, and since Go 1.28 it is not the smaller one.
+  const resumes = table.functions
+    .filter(({fullName}) => fullName === 'runtime.asyncPreempt2')
+    .flatMap((inner) =>
+      (table.instructionsOf(inner) ?? [])
+        .filter((one) => calleeOf(table, inner, one) === 'runtime.mcall')
+        .map(({end}) => inner.address + end),
+    );
+  if (resumes.length === 0) return undefined;
   return {preempt: preempt.address, resumes, enterSyscall: enter.address, exitSyscall: exit.address};
 }
 

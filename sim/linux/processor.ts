@@ -128,6 +128,8 @@ export interface Instruction {
   readonly target?: number | undefined;
   /** `target` may be a variable that it reads. */
   readonly readsGlobal?: boolean | undefined;
+  /** It sets a register to this number. Only those from 1 to 65535 are sure to be found. */
+  readonly constant?: number | undefined;
   /** An atomic change of memory begins here. */
   readonly isAtomic?: boolean | undefined;
 }
@@ -165,7 +167,7 @@ export interface Changes {
   }[];
   /** A new page of code. */
   readonly page?: Code;
-  /** These replace code of the program. */
+  /** These replace code of the program, or the first value of a variable. */
   readonly patches?: readonly Code[];
 }
 
@@ -189,6 +191,8 @@ export interface SteadyCode {
   randOfMaps(places: SteadyPlaces): Buffer;
   hash64(places: SteadyPlaces): Buffer;
   hashPatches(memhash64: Code, places: SteadyPlaces): Code[];
+  /** From a hash that gets the key itself, and not its address, into `hash64`. */
+  jumpWithKey(from: number, keyBits: 32 | 64, places: SteadyPlaces): Buffer;
   selectPatches(selectgo: Code, places: SteadyPlaces): Code[];
   heapPatches(init: Code, usualShift: number, shift: number): Code[];
 }
@@ -214,6 +218,8 @@ export interface RuntimeCode {
   readonly firstCalls: NonNullable<Changes['calls']>;
   /** Keeps the counter, and all else that differs between such processors, out of a run. */
   hideHost(program: StartingProgram): Changes;
+  /** Can `hideHost` give bbolt pages of 4 kB? Absent: the processor has no others. */
+  canSetPageSize?(table: FunctionTable): boolean;
   /** Why a processor with this /proc/cpuinfo cannot execute the file, if the program would not say so itself. */
   whyNotExecutable?(file: Buffer, cpuInfo: string): string | undefined;
   readonly steady: SteadyCode;
@@ -221,6 +227,8 @@ export interface RuntimeCode {
   selectGuard(selectgo: Code, address: number): (Changes & {readonly breakpoint: number}) | undefined;
   /** For prepared-calls.ts and mailbox.ts. Absent or undefined: each call stops, and is read from the registers. */
   callDetours?(table: FunctionTable): Changes | undefined;
+  /** Is all code recognised with which `callDetours` and `hideHost` save time? Absent: they save none. */
+  hasAllShortcuts?(table: FunctionTable): boolean;
   /** Undefined: this function has none. Absent: no function has, and a goroutine is preempted at the entry instead. */
   stallPointOf?(table: FunctionTable, one: GoFunction): StallPoint | undefined;
 }

@@ -40,8 +40,9 @@ export const compareNumber = (register: number, number: number): Bytes =>
 
 export const load = (to: number, base: number, offset = 0): Bytes => withNumber(0xf940_0000)(to, base, offset / 8);
 export const store = (from: number, base: number, offset = 0): Bytes => withNumber(0xf900_0000)(from, base, offset / 8);
-export const load32 = (to: number, base: number): Bytes => withNumber(0xb940_0000)(to, base, 0);
-export const store32 = (from: number, base: number): Bytes => withNumber(0xb900_0000)(from, base, 0);
+export const load32 = (to: number, base: number, offset = 0): Bytes => withNumber(0xb940_0000)(to, base, offset / 4);
+export const store32 = (from: number, base: number, offset = 0): Bytes =>
+  withNumber(0xb900_0000)(from, base, offset / 4);
 
 /** UBFX. */
 export const bitsOf = (to: number, from: number, lowest: number, count: number = 64 - lowest): Bytes =>

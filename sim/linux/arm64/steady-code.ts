@@ -12,6 +12,7 @@ import {
   exclusiveOr,
   INSTRUCTION_BYTES,
   JUMP,
+  jumpTo,
   jumpToPage,
   load,
   load32,
@@ -23,6 +24,7 @@ import {
   shiftLeft,
   store,
   store32,
+  TEMPORARY,
   word,
 } from './encode.ts';
 import {firstSourceOf, targetRegisterOf, wordsOf} from './instructions.ts';
@@ -96,10 +98,18 @@ const SEED_FROM_REGISTER = 0x4e08_1c20;
 const hashPatches = ({address, bytes}: Code, {code}: SteadyPlaces): Code[] =>
   wordsOf(bytes).includes(SEED_FROM_REGISTER) ? [{address, bytes: jumpToPage(address, code)}] : [];
 
+/** It skips the first instruction of `hash64`, which loads the key. */
+const jumpWithKey = (from: number, keyBits: 32 | 64, {code}: SteadyPlaces): Buffer =>
+  assemble(from, [
+    setPageOf(TEMPORARY, from, code),
+    addNumber(TEMPORARY, TEMPORARY, INSTRUCTION_BYTES),
+    bitsOf(VALUE, VALUE, 0, keyBits),
+    jumpTo(TEMPORARY),
+  ]);
+
 const OPERATION = 0xffc0_0000;
 const OFFSET = 0x003f_fc00;
-const [LOAD, STORE] = [0xf940_0000 | 0, 0xf900_0000 | 0];
-/** The state is at most so many instructions away from the constant. */
+/** The state is at most so many instructions away from the one that was found. */
 const REACH = 12;
 
 const at = ({address}: Code, index: number, bytes: readonly number[]): Code => ({
@@ -107,24 +117,53 @@ const at = ({address}: Code, index: number, bytes: readonly number[]): Code => (
   bytes: Buffer.from(bytes),
 });
 
+const wordOf = (bytes: readonly number[]): number => Buffer.from(bytes).readInt32LE();
+
+const indexOfQuarter = (all: readonly number[], bits: number, quarter: number): number => {
+  const wanted = wordOf(changeQuarter(0, bits, quarter));
+  return all.findIndex((one) => one - targetRegisterOf(one) === wanted);
+};
+/** UMULL. */
+const isShortProduct = (one: number): boolean => (one & 0xffe0_fc00) === (0x9ba0_7c00 | 0);
+const TOP_OF_SHORT_MIXER = 0x7474;
+
+/**
+ * The generator of `select` has 64 bits, and since Go 1.27 it has 32 (go: cheaprand). `find` gives the index of one of its
+ * instructions, or -1. The constants of the short one can be set far before it.
+ */
+const GENERATORS = [
+  {find: (all: readonly number[]) => indexOfQuarter(all, Number(MIXER >> 48n), 3), loadState: load, storeState: store},
+  {
+    find: (all: readonly number[]) =>
+      indexOfQuarter(all, TOP_OF_SHORT_MIXER, 1) < 0 ? -1 : all.findIndex(isShortProduct),
+    loadState: load32,
+    storeState: store32,
+  },
+] as const;
+
+const selectPatches = (code: Code, places: SteadyPlaces): Code[] =>
+  GENERATORS.flatMap((generator) => statePatches(code, places, generator));
+
 /** The code loads the thread from the goroutine, and then loads and stores a field of it. A page stands in for the thread. */
-function selectPatches(code: Code, {select}: SteadyPlaces): Code[] {
+function statePatches(code: Code, {select}: SteadyPlaces, generator: (typeof GENERATORS)[number]): Code[] {
+  const {loadState, storeState} = generator;
   const all = wordsOf(code.bytes);
-  const topOfMixer = Buffer.from(changeQuarter(0, Number(MIXER >> 48n), 3)).readInt32LE();
-  const mixer = all.findIndex((one) => one - targetRegisterOf(one) === topOfMixer);
+  const found = generator.find(all);
   const near = (fits: (one: number, index: number) => boolean): number =>
-    mixer < 0 ? -1 : all.findIndex((one, index) => Math.abs(index - mixer) <= REACH && fits(one, index));
-  const ofThread = near((one) => (one & OPERATION) === LOAD && firstSourceOf(one) === GOROUTINE);
+    found < 0 ? -1 : all.findIndex((one, index) => Math.abs(index - found) <= REACH && fits(one, index));
+  const ofThread = near((one) => (one & OPERATION) === wordOf(load(0, 0)) && firstSourceOf(one) === GOROUTINE);
   const thread = targetRegisterOf(all[ofThread] ?? 0);
-  const [read, written] = [LOAD, STORE].map((operation) =>
-    near((one, index) => index > ofThread && (one & OPERATION) === operation && firstSourceOf(one) === thread),
-  ) as [number, number];
+  const [read, written] = [loadState(0, 0), storeState(0, 0)]
+    .map(wordOf)
+    .map((operation) =>
+      near((one, index) => index > ofThread && (one & OPERATION) === operation && firstSourceOf(one) === thread),
+    ) as [number, number];
   const [reading = 0, writing = 0] = [all[read], all[written]];
   if (ofThread < 0 || read < 0 || written < read || (reading & OFFSET) !== (writing & OFFSET)) return [];
   return [
     at(code, ofThread, setPageOf(thread, code.address + ofThread * INSTRUCTION_BYTES, select)),
-    at(code, read, load(targetRegisterOf(reading), thread, select % ADRP_BYTES)),
-    at(code, written, store(targetRegisterOf(writing), thread, select % ADRP_BYTES)),
+    at(code, read, loadState(targetRegisterOf(reading), thread, select % ADRP_BYTES)),
+    at(code, written, storeState(targetRegisterOf(writing), thread, select % ADRP_BYTES)),
   ];
 }
 
@@ -138,4 +177,4 @@ function heapPatches(code: Code, usualShift: number, shift: number): Code[] {
   return index < 0 ? [] : [at(code, index, word(shiftOf(shift) | ((all[index] ?? 0) & REGISTERS)))];
 }
 
-export const STEADY_CODE: SteadyCode = {rand, randOfMaps, hash64, hashPatches, selectPatches, heapPatches};
+export const STEADY_CODE: SteadyCode = {rand, randOfMaps, hash64, hashPatches, jumpWithKey, selectPatches, heapPatches};

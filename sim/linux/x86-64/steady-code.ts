@@ -3,11 +3,14 @@ import {int32s, words} from '../abi.ts';
 import {POINTER_NUMBERS} from '../layout.ts';
 import type {SteadyCode, SteadyPlaces} from '../processor.ts';
 import type {Code} from '../program.ts';
+import {type Decoded, decode} from './instructions.ts';
 import {jump} from './jumps.ts';
 
 /** What Go's generator wyrand adds to its state, and what it mixes in. */
 const INCREMENT = Buffer.from('2f64bd78641d76a0', 'hex');
 const MIXER = Buffer.from('db28b4a0d17e03e7', 'hex');
+/** Since Go 1.27, `select` has a generator of 32 bits. go: cheaprand. */
+const SHORT_INCREMENT = Buffer.from('59cac553', 'hex');
 /** `mov REGISTER, [REGISTER + offset]`, and the same as a store. */
 const MOVE_BYTES = 7;
 
@@ -70,13 +73,53 @@ const hash64 = ({pointer}: SteadyPlaces): Buffer => Buffer.from([
 const hashPatches = ({address, bytes}: Code, {code}: SteadyPlaces): Code[] =>
   bytes.includes(Buffer.from('66480f6ec3', 'hex')) ? [{address, bytes: jump(address, code)}] : [];
 
-function selectPatches({address: start, bytes: code}: Code, {select}: SteadyPlaces): Code[] {
+/** The first instruction of `hash64` loads the key. */
+const LOAD_OF_KEY_BYTES = 3;
+
+function jumpWithKey(from: number, keyBits: 32 | 64, {code}: SteadyPlaces): Buffer {
+  // mov eax, eax
+  const widening = keyBits === 32 ? [0x89, 0xc0] : [];
+  return Buffer.from([...widening, ...jump(from + widening.length, code + LOAD_OF_KEY_BYTES)]);
+}
+
+const [LOAD, STORE, NOP] = [0x8b, 0x89, 0x90];
+/** The store of the state is at most so many instructions after the constant. */
+const REACH = 24;
+
+/** Moves of 32 bits have a prefix only for some registers, so their lengths vary. */
+function shortSelectPatches(code: Code, {select}: SteadyPlaces): Code[] {
+  const {bytes} = code;
+  const constant = bytes.indexOf(SHORT_INCREMENT);
+  const all = decode(code) ?? [];
+  const sum = all.findIndex(({end}) => end > constant);
+  const fieldOf = (one: Decoded | undefined, opcode: number): number | undefined =>
+    one?.opcode === opcode && one.operand === 'memory' && one.end - one.at >= MOVE_BYTES - 1
+      ? bytes.readInt32LE(one.end - 4)
+      : undefined;
+  const load = all[sum - 1];
+  const field = fieldOf(load, LOAD);
+  const store = all.slice(sum, sum + REACH).find((one) => fieldOf(one, STORE) === field);
+  if (load === undefined || field === undefined || store === undefined) return [];
+  return [load, store].map(({at, end, opcode, extension}) => {
+    const prefix = bytes[at] === opcode ? [] : [bytes.readUInt8(at) & 0xfc];
+    const start = [...prefix, opcode, (extension << 3) | 5];
+    const address = code.address + at;
+    const patch = Buffer.alloc(end - at, NOP);
+    patch.set([...start, ...int32s(select - address - start.length - 4)]);
+    return {address, bytes: patch};
+  });
+}
+
+const selectPatches = (code: Code, places: SteadyPlaces): Code[] =>
+  code.bytes.includes(SHORT_INCREMENT) ? shortSelectPatches(code, places) : longSelectPatches(code, places);
+
+function longSelectPatches({address: start, bytes: code}: Code, {select}: SteadyPlaces): Code[] {
   const load = code.indexOf(INCREMENT) - 2 - MOVE_BYTES;
   if (load < 0) return [];
   const store = code.indexOf(code.subarray(load + 3, load + MOVE_BYTES), load + MOVE_BYTES) - 3;
   const isMove = (at: number, opcode: number): boolean =>
     at > 0 && (code.readUInt8(at) & 0xfa) === 0x48 && code[at + 1] === opcode && code.readUInt8(at + 2) >> 6 === 2;
-  if (!isMove(load, 0x8b) || !isMove(store, 0x89)) return [];
+  if (!isMove(load, LOAD) || !isMove(store, STORE)) return [];
   return [load, store].map((at) => {
     const address = start + at;
     const fromRip = Buffer.of(code.readUInt8(at) & 0xfc, code.readUInt8(at + 1), (code.readUInt8(at + 2) & 0x38) | 5);
@@ -90,4 +133,4 @@ function heapPatches({address, bytes}: Code, usualShift: number, shift: number):
   return at < 0 ? [] : [{address: address + at / 3 + 3, bytes: Buffer.of(shift)}];
 }
 
-export const STEADY_CODE: SteadyCode = {rand, randOfMaps, hash64, hashPatches, selectPatches, heapPatches};
+export const STEADY_CODE: SteadyCode = {rand, randOfMaps, hash64, hashPatches, jumpWithKey, selectPatches, heapPatches};
