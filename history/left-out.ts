@@ -1,14 +1,15 @@
 // history/left-out.ts: what a verdict does not cover: checks that did not apply, faults that these members cannot have,
-// traffic that was not sent because of a known bug of etcd, and known bugs that a check let pass. The code that skips
-// something gives its name; this file has the words.
+// traffic that was not sent because of a known bug of etcd, known bugs that a check let pass, and parts of a Go program
+// that the supervisor did not recognise. The code that skips something gives its name; this file has the words.
 import {z} from 'zod';
+import {groupBy} from '../base/group-by.ts';
 
-type Kind = 'check' | 'fault' | 'traffic' | 'excuse';
+type Kind = 'check' | 'fault' | 'traffic' | 'excuse' | 'go';
 
 interface Entry {
   readonly kind: Kind;
   readonly what: string;
-  /** For a check or a fault: why it did not apply. */
+  /** For a check or a fault: why it did not apply. For a part of a Go program: what follows for the user. */
   readonly why?: string;
   /** Issues, advisories or commits of etcd. */
   readonly bugs?: readonly string[];
@@ -18,6 +19,7 @@ const check = (what: string, why: string): Entry => ({kind: 'check', what, why})
 const fault = (what: string, why: string): Entry => ({kind: 'fault', what, why});
 const traffic = (what: string, ...bugs: string[]): Entry => ({kind: 'traffic', what, bugs});
 const excuse = (what: string, ...bugs: string[]): Entry => ({kind: 'excuse', what, bugs});
+const go = (what: string, why: string): Entry => ({kind: 'go', what, why});
 
 const NOT_SEEN = 'not visible in these members';
 const NOT_IDLE = 'the cluster was not idle at the end';
@@ -97,7 +99,26 @@ const EXCUSES = {
   'endless-ttl': excuse('a lease had 292 years left during a change of the leader', '#17506'),
 };
 
-const ENTRIES = {...CHECKS, ...FAULTS, ...TRAFFIC, ...EXCUSES};
+const DIVERGES = 'two builds diverge sooner';
+
+/** sim/linux/go-support.ts finds them. */
+const GO_PARTS = {
+  'go-release': go('this release of Go', 'it is newer than etcdsim, so check a surprising result with an older Go'),
+  'go-functions': go('the table of functions', `there are no stalls, coverage, costs or stacks, and ${DIVERGES}`),
+  'go-random-numbers': go('the generator of random numbers', DIVERGES),
+  'go-map-seeds': go('the seeds of maps', DIVERGES),
+  'go-pointer-keys': go('the hash of pointers', DIVERGES),
+  'go-select-order': go('the order of cases in select', DIVERGES),
+  'go-heap-minimum': go('the minimum size of the heap', DIVERGES),
+  'go-select-loops': go('the entry of select', 'a program that loops around a select without blocking cannot run'),
+  'go-stalls': go('the preemption of goroutines', 'stalls are left out, or hold more than one goroutine'),
+  'go-instructions': go('some instructions', 'their functions get no stalls inside, and no coverage of lines'),
+  'go-inlined-calls': go('the table of inlined calls', 'stacks and changed lines miss inlined functions'),
+  'go-page-size': go('the size of pages', 'databases have larger pages than usual'),
+  'go-shortcuts': go('the code that sleeps, reads the counter or makes system calls', 'runs are slower'),
+};
+
+const ENTRIES = {...CHECKS, ...FAULTS, ...TRAFFIC, ...EXCUSES, ...GO_PARTS};
 
 export type TrafficName = keyof typeof TRAFFIC;
 export type LeaseExcuse = keyof typeof EXCUSES;
@@ -107,9 +128,9 @@ export type LeftOutName = keyof typeof ENTRIES;
 const NAMES = Object.keys(ENTRIES) as LeftOutName[];
 
 export const leftOutSchema = z.strictObject({
-  kind: z.enum(['check', 'fault', 'traffic', 'excuse']),
+  kind: z.enum(['check', 'fault', 'traffic', 'excuse', 'go']),
   name: z.enum(NAMES),
-  /** Issues, advisories or commits of etcd; absent for a check or a fault. */
+  /** Issues, advisories or commits of etcd; absent for a check, a fault or a part of a Go program. */
   bugs: z.array(z.string()).optional(),
 });
 
@@ -139,6 +160,7 @@ const HEADS: readonly (readonly [Kind, string])[] = [
   ['fault', 'not injected'],
   ['traffic', 'not sent, to avoid known bugs'],
   ['excuse', 'tolerated as a known bug'],
+  ['go', 'not recognised in a Go binary'],
 ];
 
 /** A short clause about all parts; undefined if nothing was omitted. */
@@ -158,9 +180,17 @@ export function leftOutSummary(parts: readonly LeftOut[]): string | undefined {
       'kinds of request were left out to avoid known bugs',
     ),
     ...clause(namesOf('excuse'), 'known bug was tolerated', 'known bugs were tolerated'),
+    ...clause(namesOf('go'), 'part of a Go binary was not recognised', 'parts of a Go binary were not recognised'),
   ];
   return clauses.length === 0 ? undefined : clauses.join('; ');
 }
+
+/** For parts of a Go program: what they are, grouped by what follows from them. */
+export const consequencesOf = (names: readonly (keyof typeof GO_PARTS)[]): [why: string, what: string[]][] =>
+  [...groupBy(names, (name) => GO_PARTS[name].why ?? '')].map(([why, own]) => [
+    why,
+    own.map((name) => GO_PARTS[name].what),
+  ]);
 
 /** One line for each kind of omission. */
 export function leftOutLines(parts: readonly (LeftOut & {readonly runCount?: number})[] = []): string[] {

@@ -13,6 +13,7 @@ import {
   sha256Of,
 } from '../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
 import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
 import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
@@ -62,6 +63,8 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
   for (const [release, build] of builds)
     if (isNewerThanTables(release))
       console.error(`etcd ${nameOfBuild(build)} is expected to behave like ${modelOf(release)}, the nearest model.`);
+  const files = new Set([...builds.map(([, {file}]) => file), ...(baseline === undefined ? [] : [baseline.file])]);
+  for (const file of files) for (const notice of goNoticesOf(file, file)) console.error(notice);
   announce(builds.map(([, {file}]) => file));
   return builds.map(([release, build]) => buildOverride(release, build));
 }

@@ -1,5 +1,6 @@
 // cli/options/program-option.ts: the Go program after `--` of `etcdsim run` and `etcdsim campaign`, with its options.
 import {InputError} from '../../base/input-error.ts';
+import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {inspectProgram, needsBinary} from '../../cluster/binary/program-file.ts';
 import {type GoProgram, nameOfProgram, REPLICAS_MAX} from '../../history/go-program.ts';
 import {buildsIn, type PlanOverride, programIn, programOverride} from '../../history/overrides.ts';
@@ -50,6 +51,7 @@ export function programOverrides(given: ProgramGiven): PlanOverride[] {
     files: [...usualFiles(name), ...file],
     directory: '.',
   });
+  for (const notice of goNoticesOf(inspected.file)) console.error(notice);
   const tls = programTlsOf(given, Object.values(inspected.files));
   const program: GoProgram = {
     ...inspected,

@@ -81,6 +81,18 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
     expect(seeds.some(fails)).toBe(true);
   });
 
+  test('a Go that is newer than etcdsim is named once in the terminal, and in the record', () => {
+    const text = readFileSync(join(cwd, 'needs'), 'latin1').replaceAll(/go1\.\d\d\b/g, 'go1.99');
+    writeFileSync(join(cwd, 'future'), text, {encoding: 'latin1', mode: 0o755});
+    const given = ['--env', 'VALUE_FILE=value.txt', '--file', 'value.txt', '--', './future', 'works'];
+    const {stdout, stderr} = etcdsim('run', ...QUIET, '--out', 'newer', ...given);
+    const notices = `${stdout}${stderr}`.match(/^In future \(go1\.99.*does not recognise this release of Go: .*/gm);
+    expect(notices).toHaveLength(1);
+    const {leftOut, timeline} = recordAt('newer/quiet-1/run.json');
+    expect(leftOut).toContainEqual({kind: 'go', name: 'go-release'});
+    expect(timeline.filter((event) => event.text === notices[0])).toHaveLength(1);
+  });
+
   test('its late write replays with the file of its hash, and passes with fencing', () => {
     const plan = {...PLAN, safetyUs: 10_000_000, faults: [LATE_WRITE]};
     writeFileSync(join(cwd, 'late.json'), planText(plan));

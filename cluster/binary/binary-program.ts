@@ -7,12 +7,14 @@ import {Promised} from '../../base/env/sync.ts';
 import {InputError, MissingProgram, SetupProblem} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {finding} from '../../history/findings/finding.ts';
+import {nameOfProgram} from '../../history/go-program.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {Build} from '../../history/overrides.ts';
 import {FAILPOINT_NAMES} from '../../server-core/release/failpoints.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS} from '../../server-core/server/listeners.ts';
-import {framesOf} from '../../sim/linux/go-table.ts';
+import {unrecognisedParts} from '../../sim/linux/go-support.ts';
+import {framesOf, tableOf} from '../../sim/linux/go-table.ts';
 import {integersOf} from '../../sim/linux/go-variables.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {LinuxSpec} from '../../sim/linux/supervision.ts';
@@ -31,6 +33,7 @@ import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
 import {flagsOfBinary, unsupportedPlatform} from './binary-flags.ts';
 import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
+import {goNoticesOf} from './go-notices.ts';
 import {GuestPrograms} from './guest-programs.ts';
 import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
@@ -74,6 +77,8 @@ export class BinaryProgram implements MemberProgram {
   private readonly users = new Map<string, UserProcess>();
   /** The binaries for which the timeline says which Go variables they have. */
   private readonly noted = new Set<string>();
+  /** The same for what is not recognised in them, and in the user's programs. */
+  private readonly examined = new Set<string>();
   private hasDumped = false;
   private founder: {readonly atUs: number; readonly servesPeers: Promised<void>} | undefined;
 
@@ -119,6 +124,7 @@ export class BinaryProgram implements MemberProgram {
     const servesPeers = new Promised<void>();
     const {args, variables, files} = this.launchOf(name, given);
     this.noteVariables(name, path);
+    this.noteUnrecognised(name, path, `etcd ${release}`);
     const spec: LinuxSpec = {
       path,
       argv: ['etcd', ...args],
@@ -151,6 +157,16 @@ export class BinaryProgram implements MemberProgram {
     const process = startLinuxProcess(machine, `etcd ${release}`, spec, this.turnOf(name, given, servesPeers));
     const etcd: RunningEtcd = {release, flags, path, process, output, accepting, hasDiskFailed: false};
     this.running.set(name, etcd);
+  }
+
+  private noteUnrecognised(member: string, path: string, program: string): void {
+    const {cluster, examined} = this;
+    // Schedule 1 patches nothing.
+    if (cluster.sim.kernel.version === 1 || examined.has(path)) return;
+    examined.add(path);
+    for (const part of unrecognisedParts(tableOf(path))) cluster.recorder.leftOut.add(part);
+    for (const text of goNoticesOf(path, program))
+      cluster.recorder.event({kind: 'note', atUs: cluster.nowUs(), member, text});
   }
 
   private noteVariables(member: string, path: string): void {
@@ -271,6 +287,7 @@ export class BinaryProgram implements MemberProgram {
       beforeRun: stacks && (() => this.dumpIfDue()),
     });
     this.users.set(name, process);
+    this.noteUnrecognised(name, process.path, nameOfProgram(spec.program));
     return process;
   }
 

@@ -74,7 +74,7 @@ export class UserProcess {
   private unreachable: string | undefined;
   private isExcused = false;
   private readonly spec: UserProcessSpec;
-  private readonly path: string;
+  readonly path: string;
 
   /** Throws InputError if its file is missing. */
   constructor(machine: Machine, spec: UserProcessSpec) {

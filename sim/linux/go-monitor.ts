@@ -7,7 +7,7 @@ import {removeItem} from '../../base/remove-item.ts';
 import type {Kernel, KernelEvent} from '../kernel.ts';
 
 /** The first sleep of sysmon. No other thread sleeps for exactly that long before it. */
-const POLL_US = 20;
+export const POLL_US = 20;
 const IDLE_SLEEP_US = 1_000_000;
 const BUSY_SLEEP_US = 10_000;
 /** A call that takes longer lets the other goroutines run meanwhile. */

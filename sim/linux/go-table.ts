@@ -177,6 +177,13 @@ export class GoTable implements FunctionTable {
     return Array.from({length: count}, (_, index) => this.inlined(tree.offset, index).fullName);
   }
 
+  /** False: frames have only the name of the outermost function, as before Go 1.20. */
+  get knowsInlinedCalls(): boolean {
+    if (this.layout !== LAYOUT.go20) return false;
+    this.inlineTrees ??= this.findInlineTrees();
+    return this.inlineTrees >= 0;
+  }
+
   get knowsSafePoints(): boolean {
     return this.layout === LAYOUT.go18 || this.layout === LAYOUT.go20;
   }

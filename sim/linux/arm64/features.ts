@@ -26,9 +26,11 @@ const ADDRESS_KEYS = 0xf;
  */
 export const NO_POINTER_AUTHENTICATION = [NR.prctl, PR_PAC_SET_ENABLED_KEYS, ADDRESS_KEYS, 0] as const;
 
+const PAGE_SIZE_GETTER = 'syscall.Getpagesize';
+
 /** bbolt takes the size of its own pages from there, and maps only whole files. */
 function smallPagePatches(table: FunctionTable | undefined): Code[] {
-  const getter = table?.named('syscall.Getpagesize');
+  const getter = table?.named(PAGE_SIZE_GETTER);
   const code = getter && table?.codeOf(getter);
   const reading = code && decode(code)?.find(({readsGlobal}) => readsGlobal);
   if (code === undefined || reading === undefined) return [];
@@ -38,6 +40,9 @@ function smallPagePatches(table: FunctionTable | undefined): Code[] {
   if (at === undefined) return [];
   return [{address: code.address + at, bytes: Buffer.from(setQuarter(code.bytes.readUInt8(at) & 0x1f, PAGE_BYTES))}];
 }
+
+export const canSetPageSize = (table: FunctionTable): boolean =>
+  table.named(PAGE_SIZE_GETTER) === undefined || smallPagePatches(table).length > 0;
 
 export function hideHost(program: StartingProgram): Changes {
   if (program.isBrief) return {};

@@ -32,6 +32,8 @@ export const IS = {
   noOperation: matching(0xffff_ffff, 0xd503_201f),
   page: matching(0x9f00_0000, 0x9000_0000),
   nearAddress: matching(0x9f00_0000, 0x1000_0000),
+  /** MOVZ into the lowest quarter. */
+  setNumber: matching(0x7fe0_0000, 0x5280_0000),
   addNumber: matching(0xffc0_0000, 0x9100_0000),
   loadOrStore: matching(0x0a00_0000, 0x0800_0000),
   loadOrStoreAtOffset: matching(0x3b00_0000, 0x3900_0000),
@@ -110,7 +112,8 @@ function instructionAt(address: number, words: readonly number[], index: number)
   const kind = kindOf(word);
   if (kind === 'branch' || kind === 'jump' || kind === 'call')
     return {at, end, kind, word, target: at + distanceOf(word)};
-  return {at, end, kind, word, isAtomic: isSingleAtomic(word) || IS.releasingStore(word)};
+  const constant = IS.setNumber(word) ? (word >> 5) & 0xffff : undefined;
+  return {at, end, kind, word, constant, isAtomic: isSingleAtomic(word) || IS.releasingStore(word)};
 }
 
 /**

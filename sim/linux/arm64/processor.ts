@@ -2,9 +2,9 @@
 import type {Processor} from '../processor.ts';
 import {ABI} from './abi.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
-import {BREAKPOINT, jump, SYSTEM_CALL} from './encode.ts';
-import {FEATURES, hideHost, NO_POINTER_AUTHENTICATION, whyNotExecutable} from './features.ts';
 import {DEBUGGING} from './debugging.ts';
+import {BREAKPOINT, jump, SYSTEM_CALL} from './encode.ts';
+import {canSetPageSize, FEATURES, hideHost, NO_POINTER_AUTHENTICATION, whyNotExecutable} from './features.ts';
 import {decode} from './instructions.ts';
 import {LAYOUT} from './layout.ts';
 import {differsOnlyInReferences} from './references.ts';
@@ -39,6 +39,7 @@ export const ARM64: Processor = {
     features: FEATURES,
     firstCalls: [NO_POINTER_AUTHENTICATION],
     hideHost,
+    canSetPageSize,
     whyNotExecutable,
     steady: STEADY_CODE,
     selectGuard,

@@ -49,6 +49,9 @@ function addressOf(table: FunctionTable, {names, before}: Site): number | undefi
   return found === undefined || at === undefined || at < 0 ? undefined : found.address + at;
 }
 
+export const hasAllDetours = (table: FunctionTable): boolean =>
+  SITES.every((site) => addressOf(table, site) !== undefined);
+
 function detoursOf(table: FunctionTable): Changes | undefined {
   const page = LAYOUT.near(table.functions[0]?.address ?? 0, 'callDetours');
   const jumps: Code[] = [];

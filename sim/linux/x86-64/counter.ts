@@ -42,12 +42,16 @@ function mayReadElsewhere(table: FunctionTable, known: GoFunction): boolean {
   return false;
 }
 
-function onlyReaderIn(table: FunctionTable): GoFunction | undefined {
+/** Undefined: its code is not recognised. */
+export function counterReaderIn(table: FunctionTable): GoFunction | undefined {
   const reader = table.named('runtime.cputicks');
   if (reader === undefined || reader.size < CPU_TICKS.length) return undefined;
-  return table.codeOf(reader).bytes.includes(Buffer.from(RETURN)) && !mayReadElsewhere(table, reader)
-    ? reader
-    : undefined;
+  return table.codeOf(reader).bytes.includes(Buffer.from(RETURN)) ? reader : undefined;
+}
+
+function onlyReaderIn(table: FunctionTable): GoFunction | undefined {
+  const reader = counterReaderIn(table);
+  return reader === undefined || mayReadElsewhere(table, reader) ? undefined : reader;
 }
 
 /** Old releases of Go seed their random numbers with the counter. If other code may read it too, it is trapped. */

@@ -31,6 +31,8 @@ const VEX = {short: 0xc5, long: 0xc4} as const;
 const FILLERS = [0x90, 0x0f1f];
 const PADDING = 0xcc;
 const LOAD = 0x8b;
+/** Its lowest three bits are the register. */
+const SET_REGISTER = 0xb8;
 const LOCK_PREFIX = 0xf0;
 /** With an operand in memory, XCHG is atomic without the prefix. Go uses it for atomic stores. */
 const EXCHANGES = [0x86, 0x87];
@@ -105,7 +107,8 @@ function instructionAt(code: Buffer, at: number): Decoded | undefined {
   const immediate = bytes === 0 ? undefined : value;
   const readsGlobal = opcode === LOAD && operand === 'global';
   const isAtomic = code[at] === LOCK_PREFIX || (EXCHANGES.includes(opcode) && operand !== 'register');
-  return {at, end, kind, opcode, extension, operand, register, immediate, target, readsGlobal, isAtomic};
+  const constant = opcode >> 3 === SET_REGISTER >> 3 ? immediate : undefined;
+  return {at, end, kind, opcode, extension, operand, register, immediate, constant, target, readsGlobal, isAtomic};
 }
 
 /** Undefined: an instruction is not known, or a branch does not lead to the start of one. */

@@ -1,11 +1,11 @@
 // sim/linux/x86-64/processor.ts: the processors of Intel and AMD.
 import type {Processor} from '../processor.ts';
 import {ABI, BREAKPOINT, SYSTEM_CALL_CODE} from './abi.ts';
-import {callDetours} from './call-detours.ts';
+import {callDetours, hasAllDetours} from './call-detours.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
-import {hideCounter} from './counter.ts';
-import {stallPointOf} from './goroutine-stall.ts';
+import {counterReaderIn, hideCounter} from './counter.ts';
 import {DEBUGGING} from './debugging.ts';
+import {stallPointOf} from './goroutine-stall.ts';
 import {decode} from './instructions.ts';
 import {jump} from './jumps.ts';
 import {LAYOUT} from './layout.ts';
@@ -42,6 +42,7 @@ export const X86_64: Processor = {
     steady: STEADY_CODE,
     selectGuard,
     callDetours,
+    hasAllShortcuts: (table) => hasAllDetours(table) && counterReaderIn(table) !== undefined,
     stallPointOf,
   },
   debugging: DEBUGGING,
