@@ -87,6 +87,13 @@ export function findGo(environment: Environment = process.env): string | undefin
   return found({what: 'Go', paths, remedy: 'install it, so that `go` is on the PATH'}, environment);
 }
 
+/** The compiler of the newest release of Go. */
+export function findNewestGo(environment: Environment = process.env): string | undefined {
+  const folder = environment['ETCDSIM_NEWEST_GO'] ?? join(homedir(), '.cache/etcdsim-newest-go');
+  const remedy = 'run .ci/install-newest-go';
+  return found({what: 'the newest Go', paths: [join(folder, 'bin/go')], remedy}, environment);
+}
+
 /** Delve's program. */
 export function findDelve(environment: Environment = process.env): string | undefined {
   const folder = environment['ETCDSIM_DELVE'] ?? join(homedir(), '.cache/etcdsim-delve');

@@ -42,6 +42,8 @@ export interface ProgramResult {
   ran?: string[];
   /** With `isMetered`: the functions on the stacks of its allocations. */
   allocators?: string[];
+  /** The same, with the objects of each. */
+  objects?: Record<string, {allocated: number; freed: number}>;
   /** By `function@block`, from 1. */
   calls?: Record<string, number>;
   seen?: Seen;
@@ -87,9 +89,16 @@ function armFaults({traps}: Machine, {trap, stall}: ProgramRun, result: ProgramR
     });
 }
 
-function allocatorsOf({meter}: Machine): string[] {
+function allocationsOf({meter}: Machine): Pick<ProgramResult, 'allocators' | 'objects'> {
   meter.record(false);
-  return [...new Set(meter.heap?.read().sites.flatMap((site) => site.stack().map(({name}) => name)))];
+  const heap = meter.heap?.read();
+  const objects: ProgramResult['objects'] = {};
+  for (const [at, site] of heap?.sites.entries() ?? [])
+    for (const name of new Set(site.stack().map((frame) => frame.name))) {
+      const {allocated = 0, freed = 0} = objects[name] ?? {};
+      objects[name] = {allocated: allocated + (heap?.allocated[at] ?? 0), freed: freed + (heap?.freed[at] ?? 0)};
+    }
+  return {allocators: Object.keys(objects), objects};
 }
 
 /** `prepare`: for what is no plain data. */
@@ -117,7 +126,7 @@ export function runProgram(run: ProgramRun, prepare?: (world: World, machine: Ma
     argv,
     coverage,
     functions: () => functions,
-    exited: () => void Object.assign(result, run.isMetered && {allocators: allocatorsOf(machine)}),
+    exited: () => void Object.assign(result, run.isMetered && allocationsOf(machine)),
     beforeRun: () => result.stopCount++,
     unsupported: (what) => result.unsupported.push(what),
     output: (text) => {
