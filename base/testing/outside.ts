@@ -94,6 +94,12 @@ export function findNewestGo(environment: Environment = process.env): string | u
   return found({what: 'the newest Go', paths: [join(folder, 'bin/go')], remedy}, environment);
 }
 
+/** The C compiler, without which Go builds nothing with -race. */
+export function findCompiler(environment: Environment = process.env): string | undefined {
+  const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'gcc'));
+  return found({what: 'a C compiler', paths, remedy: 'install gcc'}, environment);
+}
+
 /** Delve's program. */
 export function findDelve(environment: Environment = process.env): string | undefined {
   const folder = environment['ETCDSIM_DELVE'] ?? join(homedir(), '.cache/etcdsim-delve');

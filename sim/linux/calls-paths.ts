@@ -11,6 +11,7 @@ import {E, get64, PAGE_BYTES, set64, words} from './abi.ts';
 import {answer, give, type Handlers, on, onDisk, unknownOption, unsupported} from './call-support.ts';
 import {Descriptor, RandomDevice} from './descriptor.ts';
 import {GivenFile, O, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
+import {hasRaceDetector} from './go-build.ts';
 import {inodeOf, modeOf, setMode} from './inodes.ts';
 import {RESOLVER_FILES} from './name-server.ts';
 import {HOST} from './processors.ts';
@@ -200,7 +201,9 @@ function setTimes(thread: Thread, node: DiskNode | undefined, address: number): 
 
 /** Nothing is a link, but programs find their own file through one. */
 function readLink(thread: Thread, path: string, into: number, bytesMax: number): number | Fiber<number> {
-  if (path !== '/proc/self/exe' || thread.process.spec.isFullMachine !== true)
+  const {spec} = thread.process;
+  // Without this link, the race detector prints warnings.
+  if (path !== '/proc/self/exe' || !(spec.isFullMachine === true || hasRaceDetector(spec.path)))
     return existing(thread, path, () => E.INVAL);
   return give(thread, into, Buffer.from(ownFile(thread)).subarray(0, bytesMax));
 }

@@ -4,6 +4,7 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {removeItem} from '../../base/remove-item.ts';
 import {E, getWord, SIG, words} from './abi.ts';
 import {answer, give, type Handlers, unknownOption, unsupported} from './call-support.ts';
+import {hasRaceDetector} from './go-build.ts';
 import {HOST} from './processors.ts';
 import {ANOTHER_PROCESS, type OtherThread, type Supervision, USER_ID, VIRTUAL_PID} from './supervision.ts';
 import {ENDED, type Handler, type Thread} from './thread.ts';
@@ -65,6 +66,14 @@ function* readClock(thread: Thread, clockId: number, into: number): Fiber<number
   return answer(thread, into, thread.process.clock.timespec(clockId === CLOCK_REALTIME));
 }
 
+/** The race detector reads the time for each report. Stored runs of other programs have got an error. */
+const gettimeofday: Handler = (thread, [into]) => {
+  const {clock, spec} = thread.process;
+  if (!hasRaceDetector(spec.path)) return unsupported(thread, 'system call gettimeofday');
+  const us = clock.readUs(true);
+  return answer(thread, into, words(Math.floor(us / 1_000_000), us % 1_000_000));
+};
+
 function sendSignal({process}: Thread, target: OtherThread | undefined, signal: number): number {
   if (target === undefined) return E.SRCH;
   if (signal === SIG.KILL) process.end({signal});
@@ -83,6 +92,7 @@ export const PROCESS_CALLS: Handlers = {
   sched_yield: (thread) => letOthersRun(thread, YIELD_US),
   // Only the vDSO makes this call, when a thread has reached its limit.
   clock_gettime: (thread, [clockId, into]) => readClock(thread, clockId | 0, into),
+  gettimeofday,
   // The filter lets new threads pass, so this is a new process.
   clone: (thread) => unsupported(thread, ANOTHER_PROCESS),
   exit: (thread) => {

@@ -1,5 +1,6 @@
 // sim/linux/effects.ts: the instructions of a Go function whose moment another goroutine can notice, unless it has a data race.
 import type {GoFunction, GoTable} from './go-table.ts';
+import {isAtomicCall} from './preemption.ts';
 
 export interface Effect {
   readonly address: number;
@@ -25,7 +26,8 @@ export function effectsIn(table: GoTable, one: GoFunction): readonly Effect[] {
       if (isAtomic === true) return [{address, synchronizes: true, callee: undefined}];
       if (kind === 'indirect call') return [{address, synchronizes: false, callee: undefined}];
       const callee = kind === 'call' ? table.at(one.address + target) : undefined;
-      const synchronizes = SYNCHRONIZING.test(callee?.fullName ?? '');
+      const {fullName = ''} = callee ?? {};
+      const synchronizes = SYNCHRONIZING.test(fullName) || isAtomicCall(table, fullName);
       return callee !== undefined && (synchronizes || !PURE.test(callee.fullName))
         ? [{address, synchronizes, callee: callee.name}]
         : [];

@@ -83,7 +83,7 @@ function factsOf(path: string): BuildFacts | undefined {
   return known.get(key);
 }
 
-/** The race detector has a runtime of its own, which makes calls that are not emulated. */
+/** Was it built with -race? */
 export const hasRaceDetector = (path: string): boolean => factsOf(path)?.hasRaceDetector === true;
 
 export const hasCgo = (path: string): boolean => factsOf(path)?.hasCgo === true;

@@ -10,6 +10,7 @@ import {toldPageBytes} from './page-size.ts';
 import type {Changes} from './processor.ts';
 import {HOST, NR} from './processors.ts';
 import type {Code} from './program.ts';
+import {mappingsBaseOf} from './race-detector.ts';
 import {REG} from './registers.ts';
 import {seccompFilter} from './seccomp.ts';
 import {EVENT, stopEvent, stopSignal, Tracee, TraceeEnded} from './tracee.ts';
@@ -106,7 +107,7 @@ function prepare(tracee: Tracee, spec: LaunchSpec): void {
   setWord(regs, REG.stackPointer, top);
   tracee.setRegs(pid, regs);
 
-  const filter = seccompFilter(spec.isFullMachine === true, pageBytes !== undefined);
+  const filter = seccompFilter(spec.isFullMachine === true, pageBytes !== undefined, mappingsBaseOf(spec.path));
   tracee.poke(STACK, Buffer.concat([words(filter.length / 8, STACK + 16), filter]));
   // With this, a filter needs no privileges.
   inject(tracee, NR.prctl, PR_SET_NO_NEW_PRIVS, 1);

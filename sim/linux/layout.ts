@@ -6,6 +6,8 @@ export const EXECUTABLE_BASE = 0x1000_0000_0000;
 
 /** Each mapping of a virtual file gets one slot from here on. */
 export const MAPPINGS_BASE = 0x2000_0000_0000;
+/** The same in a build with -race. The detector takes the usual range for its shadow memory, and maps that without looking. */
+export const RACE_MAPPINGS_BASE = 0x4400_0000_0000;
 export const MAPPING_SLOT_BYTES = 2 ** 38;
 export const MAPPING_SLOTS = 64;
 
@@ -26,7 +28,7 @@ export const VIRTUAL_TIME = 0x7000_0000_0000;
 export const SHARED_FD = 9;
 
 /** The numbers of the pages near the program. */
-const NEAR = {selectGuard: 0, steadyCode: 1, clockPage: 2, callDetours: 16} as const;
+const NEAR = {selectGuard: 0, steadyCode: 1, clockPage: 2, timerCode: 3, timerContexts: 4, callDetours: 16} as const;
 
 /** The addresses that depend on the processor. */
 export interface Layout {

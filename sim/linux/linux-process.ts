@@ -44,6 +44,7 @@ import {PreparedCalls} from './prepared-calls.ts';
 import {ProcessClock} from './process-clock.ts';
 import type {StartingProgram} from './processor.ts';
 import {HOST, NR, nameOfCall, numbersOf} from './processors.ts';
+import {mappingsBaseOf, separateTimers, withRaceSettings} from './race-detector.ts';
 import {guardSelects} from './select-guard.ts';
 import {SharedMemory} from './shared-memory.ts';
 import {OPTION_CALLS} from './socket-options.ts';
@@ -100,7 +101,7 @@ export function startLinuxProcess(
   let running: SupervisedProcess | undefined;
   const process = machine.start(label, function* (env): Fiber<void> {
     if (delay !== undefined) yield* delay(env);
-    running = new SupervisedProcess(machine, process, env, spec);
+    running = new SupervisedProcess(machine, process, env, withRaceSettings(spec));
     for (;;) yield NEVER;
   });
   const release = (): void => running?.release();
@@ -147,7 +148,7 @@ class SupervisedProcess implements Supervision {
   readonly names: HostNames;
   readonly digest: Digest;
   readonly tracee: Tracee;
-  readonly memory = new SharedMemory();
+  readonly memory: SharedMemory;
   readonly clock: ProcessClock;
   readonly monitor: GoMonitor;
   readonly descriptors: (Descriptor | undefined)[];
@@ -181,6 +182,7 @@ class SupervisedProcess implements Supervision {
     this.env = env;
     this.disk = env.disk;
     this.spec = spec;
+    this.memory = new SharedMemory(mappingsBaseOf(spec.path));
     this.names = machine.names;
     this.digest = machine.kernel.digest;
     // Go's entropy source for FIPS needs a clock that moves between two readings.
@@ -214,6 +216,7 @@ class SupervisedProcess implements Supervision {
     const isPatched = isSteady && spec.isBrief !== true;
     const table = isPatched ? tableOf(spec.path) : undefined;
     if (table !== undefined) change(this.tracee, steadyRuntime(table, spec.isOneOfMany === true));
+    if (table !== undefined && hasRaceDetector(spec.path)) change(this.tracee, separateTimers(table));
     // The guard of `select` counts anew after each call, so it needs their stops.
     const mayDetour = table !== undefined && spec.guardsSelects !== true && this.memory.hasRoomForCalls;
     const detours = mayDetour ? HOST.runtime.callDetours?.(table) : undefined;
@@ -280,7 +283,7 @@ class SupervisedProcess implements Supervision {
       if (isVisible) spec.onOutput?.(this.machine.kernel.nowUs, call);
       const outcome = isFailedCall(thread, call)
         ? E.IO
-        : (HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, this.describe(call)));
+        : (HANDLERS[call]?.(thread, thread.args) ?? unsupported(thread, `system call ${nameOfCall(call)}`));
       // A call that waits can change its descriptor both before and after other threads run.
       if (typeof outcome !== 'number') prepared?.outdate(fd);
       result = typeof outcome === 'number' ? outcome : yield* outcome;
@@ -303,10 +306,6 @@ class SupervisedProcess implements Supervision {
     digest.u32(thread.id * HANDLERS.length + call);
     digest.u32(result);
     if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
-  }
-
-  private describe(call: number): string {
-    return `system call ${nameOfCall(call)}${hasRaceDetector(this.spec.path) ? ' in a build with -race' : ''}`;
   }
 
   install(descriptor: Descriptor): number {

@@ -19,6 +19,8 @@ export interface Preemption {
 
 const LOCK_OR_CHANNEL =
   /^(?:sync\.\(\*(?:RW)?Mutex\)\.R?Lock|runtime\.(?:chansend1|chanrecv[12]|selectgo|selectnb\w+|closechan))$/;
+/** What the compiler inlines as an atomic instruction, unless it builds with -race. */
+const CALLED_WITH_RACE = /^(?:sync\.\(\*(?:RW)?Mutex\)\.R?Unlock|sync\/atomic\..*)$/;
 /** For the saved registers and the calls of the runtime, none of which can grow the stack. */
 const STACK_BYTES_MIN = 1_000;
 
@@ -43,10 +45,17 @@ export function preemptionOf(table: GoTable): Preemption | undefined {
   return {preempt: preempt.address, resumes, enterSyscall: enter.address, exitSyscall: exit.address};
 }
 
+/** `callee`: a full name. Does the call stand for an atomic instruction of a build without -race? */
+export const isAtomicCall = (table: GoTable, callee: string): boolean =>
+  CALLED_WITH_RACE.test(callee) && table.named('runtime.raceinit') !== undefined;
+
 /** The addresses of a function's operations on locks and channels. An inlined lock is an atomic instruction. */
 export function synchronizationsIn(table: GoTable, one: GoFunction): number[] {
   return (table.instructionsOf(one) ?? [])
-    .filter((instruction) => instruction.isAtomic === true || LOCK_OR_CHANNEL.test(calleeOf(table, one, instruction)))
+    .filter((instruction) => {
+      const callee = calleeOf(table, one, instruction);
+      return instruction.isAtomic === true || LOCK_OR_CHANNEL.test(callee) || isAtomicCall(table, callee);
+    })
     .map(({at}) => one.address + at);
 }
 

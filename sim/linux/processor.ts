@@ -225,6 +225,11 @@ export interface RuntimeCode {
   readonly steady: SteadyCode;
   /** For select-guard.ts: counts down at `address`, with a breakpoint at zero. Undefined: the code is not recognised. */
   selectGuard(selectgo: Code, address: number): (Changes & {readonly breakpoint: number}) | undefined;
+  /**
+   * For race-detector.ts: before each timer, the P swaps its context with the next of `count`, a power of two, in the zeros at
+   * `table`. Absent or undefined: it keeps its one context.
+   */
+  timerContexts?(run: Code, places: Readonly<Record<'code' | 'table' | 'count', number>>): Changes | undefined;
   /** For prepared-calls.ts and mailbox.ts. Absent or undefined: each call stops, and is read from the registers. */
   callDetours?(table: FunctionTable): Changes | undefined;
   /** Is all code recognised with which `callDetours` and `hideHost` save time? Absent: they save none. */

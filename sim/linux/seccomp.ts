@@ -2,7 +2,7 @@
 // does, so nothing reaches the host by accident.
 
 import {E, int32s} from './abi.ts';
-import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
+import {MAPPING_SLOT_BYTES, MAPPING_SLOTS} from './layout.ts';
 import {HOST, NR, numbersOf} from './processors.ts';
 
 /** Code, instructions to skip if true and if false, and operand. */
@@ -37,10 +37,10 @@ const when = (index: number, test: number, operand: number, action: number): Ins
 ];
 
 /** How often glibc unmaps other memory depends on random addresses, so that must not stop. */
-const STOP_AT_MAPPED_FILES: readonly Instruction[] = [
+const stopAtMappedFiles = (base: number): Instruction[] => [
   load(argument(0) + 4),
-  [OP.IF_AT_LEAST, 0, 2, MAPPINGS_BASE / 2 ** 32],
-  [OP.IF_AT_LEAST, 1, 0, (MAPPINGS_BASE + MAPPING_SLOTS * MAPPING_SLOT_BYTES) / 2 ** 32],
+  [OP.IF_AT_LEAST, 0, 2, base / 2 ** 32],
+  [OP.IF_AT_LEAST, 1, 0, (base + MAPPING_SLOTS * MAPPING_SLOT_BYTES) / 2 ** 32],
   end(ACTION.STOP),
   end(ACTION.ALLOW),
 ];
@@ -61,7 +61,7 @@ const SHORTCUTS: readonly Instruction[] = [
 ];
 
 /** `placesMappings`: see page-size.ts. */
-export function seccompFilter(isFullMachine: boolean, placesMappings: boolean): Buffer {
+export function seccompFilter(isFullMachine: boolean, placesMappings: boolean, mappingsBase: number): Buffer {
   const program: readonly Instruction[] = [
     load(4),
     [OP.IF_EQUAL, 1, 0, HOST.abi.audit],
@@ -69,7 +69,7 @@ export function seccompFilter(isFullMachine: boolean, placesMappings: boolean): 
     load(0),
     ...(isFullMachine ? [] : SHORTCUTS),
     ...on(NR.mmap, ...(placesMappings ? STOP_WITHOUT_ADDRESS : []), ...when(3, OP.IF_SET, MAP_ANONYMOUS, ACTION.ALLOW)),
-    ...on(NR.munmap, ...STOP_AT_MAPPED_FILES),
+    ...on(NR.munmap, ...stopAtMappedFiles(mappingsBase)),
     // ptrace reports the new thread. A signal can restart the call, so a stop before it would not be repeatable.
     ...on(NR.clone, ...when(0, OP.IF_SET, CLONE_THREAD, ACTION.ALLOW)),
     // glibc then uses clone. Docker's filter gives this answer before ours is asked, so it must not cost a stop.

@@ -6,7 +6,7 @@ import {writeSync} from 'node:fs';
 import type {FileMirror} from '../disk-content.ts';
 import {CALL_MEMORY_BYTES} from './call-memory.ts';
 import {exceeded, limitOf} from './host-limits.ts';
-import {MAPPING_SLOT_BYTES, MAPPING_SLOTS, MAPPINGS_BASE} from './layout.ts';
+import {MAPPING_SLOT_BYTES, MAPPING_SLOTS} from './layout.ts';
 import {mapNative, type NativeMemory, scratch, sys} from './native.ts';
 import {HOST, NR} from './processors.ts';
 
@@ -18,8 +18,6 @@ export interface MappingPlace {
   readonly fileOffset: number;
   readonly address: number;
 }
-
-const addressOf = (slot: number): number => MAPPINGS_BASE + slot * MAPPING_SLOT_BYTES;
 
 export class SharedMemory {
   readonly fd: number;
@@ -33,7 +31,11 @@ export class SharedMemory {
    */
   private readonly slotBytes: number;
 
-  constructor() {
+  /** The address of the first slot in the process. */
+  private readonly base: number;
+
+  constructor(base: number) {
+    this.base = base;
     const {pageBytes} = HOST.layout;
     const pages = Math.floor(limitOf('fileSize') / (MAPPING_SLOTS + 1) / pageBytes);
     this.slotBytes = Math.min(MAPPING_SLOT_BYTES, pages * pageBytes);
@@ -53,6 +55,7 @@ export class SharedMemory {
    * where a mapping at this address would be. Undefined: no slot is free.
    */
   map(follow: (mirror: FileMirror) => () => void, isTaken: (address: number) => boolean): MappingPlace | undefined {
+    const addressOf = (slot: number): number => this.base + slot * MAPPING_SLOT_BYTES;
     let slot = 0;
     while (slot < MAPPING_SLOTS && (this.slots.has(slot) || isTaken(addressOf(slot)))) slot++;
     if (slot === MAPPING_SLOTS) return undefined;
@@ -69,7 +72,7 @@ export class SharedMemory {
   }
 
   unmap(address: number): void {
-    const slot = (address - MAPPINGS_BASE) / MAPPING_SLOT_BYTES;
+    const slot = (address - this.base) / MAPPING_SLOT_BYTES;
     this.slots.get(slot)?.();
     if (this.slots.delete(slot)) this.clear(slot, 0);
   }

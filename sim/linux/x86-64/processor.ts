@@ -14,6 +14,7 @@ import {REGISTERS} from './registers.ts';
 import {selectGuard} from './select-code.ts';
 import {STEADY_CODE} from './steady-code.ts';
 import {stepsOf} from './steps.ts';
+import {timerContexts} from './timer-code.ts';
 
 export const X86_64: Processor = {
   name: 'x86-64',
@@ -41,6 +42,7 @@ export const X86_64: Processor = {
     hideHost: hideCounter,
     steady: STEADY_CODE,
     selectGuard,
+    timerContexts,
     callDetours,
     hasAllShortcuts: (table) => hasAllDetours(table) && counterReaderIn(table) !== undefined,
     stallPointOf,
