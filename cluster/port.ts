@@ -281,6 +281,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly unsupported?: readonly string[];
   /** After the end of a run: where binaries have behaved differently from the model. */
   differences?(): readonly Finding[];
+  /** The data races that programs with Go's race detector have reported so far, each once. */
+  races?(): readonly Finding[];
   /** Why this computer may keep a correct cluster from making progress; undefined: it does not. */
   readonly slowness: string | undefined;
 }

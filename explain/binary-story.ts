@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {writeText} from '../base/host/files.ts';
 import {changedPlaces, withCoverage} from '../cluster/binary/etcd-functions.ts';
 import {overridesFor, virtualEngineOf} from '../history/engine.ts';
-import {isDifference} from '../history/findings/same-failure.ts';
+import {isDifference, isRace} from '../history/findings/same-failure.ts';
 import {namesOfReleases} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {optionsFor, shellWord} from '../reports/reproduce.ts';
@@ -51,11 +51,12 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
   const places = Object.values(engine.binaries)
     .slice(-1)
     .flatMap((build) => changedPlaces(build, changed ?? [], ran));
-  // The model cannot run the user's program.
+  // The model cannot run the user's program, and has no data races.
   const isTried =
     changed === undefined &&
     story.cause.kind === 'new' &&
     small.program === undefined &&
+    !isRace(story.guarantee) &&
     !small.findings.some(isDifference);
   const {runCount = 0, diagnosis = undefined} = isTried ? await tryOnModel([small, original]) : {};
   const binary = {

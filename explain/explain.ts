@@ -4,6 +4,8 @@
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {requestCountOf} from '../cluster/requests/request-schema.ts';
+import {isRaceOfProgram} from '../history/counted-race.ts';
+import {isRace} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {operatorSteps} from '../reports/run/operator-steps.ts';
 import type {RunSize, Story} from '../reports/story/story.ts';
@@ -208,7 +210,8 @@ const REPAIR_TRIALS = 80;
 function finished(small: Small, failure: Diagnosis, search: Search): Small {
   const budget = search.budget.until(REPAIR);
   if (failure.cure === undefined || failure.cure.kind === 'later-release') {
-    const isHarmless = isHidden(small.finding) && small.kept === undefined;
+    // A data race has not ended the run, so its harm would have shown already.
+    const isHarmless = isHidden(small.finding) && !isRace(small.finding) && small.kept === undefined;
     const harmful = isHarmless ? withLaterHarm(small, budget) : small;
     if (failure.cure === undefined || isRegressionTest(harmful, failure)) return {...small, ...harmful};
   }
@@ -302,7 +305,7 @@ export async function explainRun(
         steps: shown.hasNeededSteps || variants.some(({change, failed}) => change === WITHOUT_LEARNERS && failed === 0),
       },
       command,
-      transcript: finding.check === 'program' ? undefined : transcriptOf(record),
+      transcript: finding.check === 'program' || isRaceOfProgram(finding, record) ? undefined : transcriptOf(record),
       original: sizeOf(run.record, run.plan),
       small: {
         ...sizeOf(record, shown.plan),

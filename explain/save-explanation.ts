@@ -7,6 +7,7 @@ import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
 import {RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../base/run-files.ts';
+import {isRaceOfProgram} from '../history/counted-race.ts';
 import {engineOf, isRepeatable, overridesFor} from '../history/engine.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
@@ -167,7 +168,7 @@ export async function explainRecord(
   }
   const claim = (failure: Diagnosis): string => claimedFolder(folderFor(failure), record);
   const finding = mainFinding(record);
-  if (finding?.check === 'program' && isServedPlan(record.plan)) {
+  if (finding && (finding.check === 'program' || isRaceOfProgram(finding, record)) && isServedPlan(record.plan)) {
     const failure = {plant: record.plant, cure: undefined, certainty: 'unknown'} as const;
     const place = {program: output.program, record: path};
     return {...(await explainServedProgram(record, finding, claim(failure), place)), failure};

@@ -15,6 +15,8 @@ import {
   type PlanOverride,
   programIn,
   programOverride,
+  raceIn,
+  raceOverride,
   scheduleIn,
   scheduleOverride,
   type WarningChoice,
@@ -42,6 +44,8 @@ export type Engine =
       readonly binaries: Readonly<Record<string, Build>>;
       /** A difference from the model that counts as a violation, so that it can be shrunk, replayed and bisected. */
       readonly difference?: string | undefined;
+      /** The only data race that counts, for the same purposes. */
+      readonly race?: string | undefined;
       /** The user's program, which is a client in the runs of plans. */
       readonly client?: GoProgram | undefined;
       readonly warnings?: WarningChoice;
@@ -69,6 +73,7 @@ export const onBuilds = (
   binaries: Readonly<Record<string, Build>>,
   difference?: string,
   client?: GoProgram,
+  race?: string,
 ): VirtualEngine => ({
   clock: 'virtual',
   program: 'binary',
@@ -76,6 +81,7 @@ export const onBuilds = (
   binaries,
   ...(difference === undefined ? {} : {difference}),
   ...(client === undefined ? {} : {client}),
+  ...(race === undefined ? {} : {race}),
 });
 
 /** Real processes in real time. */
@@ -115,7 +121,8 @@ export function virtualEngineOf(run: WithOverrides): VirtualEngine {
   const {overrides = []} = run;
   const builds = buildsIn(overrides);
   const ofModel = isBlackBox(overrides) ? BLACK_BOX : MODEL;
-  const plain = builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides));
+  const plain =
+    builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides), raceIn(overrides));
   const warnings = warningChoiceIn(overrides);
   const engine = warnings === undefined ? plain : {...plain, warnings};
   const schedule = scheduleOf(run);
@@ -130,11 +137,12 @@ export function overridesFor(engine: VirtualEngine): PlanOverride[] {
   ];
   if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE, ...ofAll] : ofAll;
   const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
-  const {difference, client} = engine;
+  const {difference, race, client} = engine;
   return [
     ...builds,
     ...ofAll,
     ...(difference === undefined ? [] : [differenceOverride(difference)]),
+    ...(race === undefined ? [] : [raceOverride(race)]),
     ...(client === undefined ? [] : [programOverride(client)]),
   ];
 }

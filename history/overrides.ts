@@ -64,6 +64,7 @@ export type Choice =
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
   | {readonly kind: 'program'; readonly program: GoProgram}
   | {readonly kind: 'difference'; readonly about: string}
+  | {readonly kind: 'race'; readonly about: string}
   | ({readonly kind: 'warnings'} & WarningChoice)
   | {readonly kind: 'schedule'; readonly version: ScheduleVersion}
   | {readonly kind: 'black-box'};
@@ -72,6 +73,7 @@ const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
 const DIFFERENCE = 'engine:difference';
+const RACE = 'engine:race';
 const PROGRAM = 'engine:program';
 const WARNINGS = 'engine:warnings';
 const SCHEDULE = 'engine:schedule';
@@ -140,6 +142,12 @@ export const differenceOverride = (about: string): PlanOverride => ({path: DIFFE
 export const differenceIn = (overrides: readonly PlanOverride[]): string | undefined =>
   overrides.map(choiceOf).find((choice) => choice.kind === 'difference')?.about;
 
+/** Of the data races, only the one with this `expectation` is a violation. */
+export const raceOverride = (about: string): PlanOverride => ({path: RACE, value: about});
+
+export const raceIn = (overrides: readonly PlanOverride[]): string | undefined =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'race')?.about;
+
 /** The run has the schedule of an earlier etcdsim. */
 export const scheduleOverride = (version: ScheduleVersion): PlanOverride => ({path: SCHEDULE, value: version});
 
@@ -151,6 +159,7 @@ export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: 
 
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
+  if (path === RACE) return {kind: 'race', about: String(value)};
   if (path === SCHEDULE) return {kind: 'schedule', version: value === 1 ? 1 : SCHEDULE_VERSION};
   if (path === WARNINGS) return {kind: 'warnings', ...warningChoiceOf(value)};
   if (path === PROGRAM) return {kind: 'program', program: programOf(value)};
@@ -168,9 +177,11 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
-/** The same as overrides, with the difference and the warnings that count in their runs, and their schedule. */
+/** The same as overrides, with the difference, the race and the warnings that count in their runs, and their schedule. */
 export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
-  overrides.filter((override) => ['build', 'difference', 'warnings', 'schedule'].includes(choiceOf(override).kind));
+  overrides.filter((override) =>
+    ['build', 'difference', 'race', 'warnings', 'schedule'].includes(choiceOf(override).kind),
+  );
 
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {

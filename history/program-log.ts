@@ -24,6 +24,8 @@ export const programLogSchema = z.strictObject({
   /** It has at most one of these two. It has neither if it did not end by itself. */
   exitCode: z.int().optional(),
   signal: z.string().optional(),
+  /** Present: it has reported a data race. True: that is the only reason for its exit code. */
+  hasOnlyRaced: z.boolean().optional(),
   /** The calls and options that it has used, and that are not emulated. Absent: none. */
   unsupported: z.array(z.string()).optional(),
   /** The end of its standard output and standard error, in the order in which they came. */

@@ -14,7 +14,7 @@ import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {programLogSchema} from './program-log.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
-import {timelineEventSchema} from './timeline-schema.ts';
+import {stackSchema, timelineEventSchema} from './timeline-schema.ts';
 import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch-log.ts';
 
 export const RUN_RECORD_FORMAT = 'etcdsim-run';
@@ -145,6 +145,7 @@ const finding = z.strictObject({
   detail: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
+  accesses: optional(z.array(z.strictObject({kind: z.enum(['read', 'write']), stack: stackSchema}))),
   source: optional(z.string()),
 });
 

@@ -7,7 +7,7 @@ const atUs = z.int().min(0);
 const member = z.string();
 const role = z.enum(['follower', 'pre-candidate', 'candidate', 'leader', 'learner']);
 
-const stack = z.array(z.strictObject({name: z.string(), file: z.string(), line: z.int()}));
+export const stackSchema = z.array(z.strictObject({name: z.string(), file: z.string(), line: z.int()}));
 
 const noteAbout = z.discriminatedUnion('kind', [
   z.strictObject({kind: z.literal('step'), step: operatorStepSchema, isInner: z.boolean().optional()}),
@@ -22,7 +22,7 @@ const noteAbout = z.discriminatedUnion('kind', [
   z.strictObject({
     kind: z.literal('stalls'),
     at: z.enum(['locks', 'lines']),
-    places: z.array(z.strictObject({name: z.string(), stack})),
+    places: z.array(z.strictObject({name: z.string(), stack: stackSchema})),
     stalls: z.array(z.tuple([atUs, count, count])),
   }),
   z.strictObject({kind: z.literal('go-variables'), set: z.array(z.string()), missing: z.array(z.string())}),
@@ -59,6 +59,6 @@ export const timelineEventSchema = z.discriminatedUnion('kind', [
     member,
     text: z.string(),
     about: noteAbout.optional(),
-    stack: stack.optional(),
+    stack: stackSchema.optional(),
   }),
 ]);

@@ -38,5 +38,8 @@ export function guaranteeOf({check, rule, error}: Pick<Finding, 'check' | 'rule'
   };
 }
 
+/** The words before the guarantee of a check. */
+export const promiseOf = (check: string): string => (check === 'data-race' ? 'Go demands' : 'etcd guarantees');
+
 /** The model and the baseline only show what etcd does; neither is a promise. */
 export const isOnlyExpected = (check: string): boolean => check === 'model' || check === 'baseline-outcomes';

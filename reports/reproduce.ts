@@ -71,9 +71,9 @@ export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): stri
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
 
-/** Without it, the plan of a record that has failed by a difference from the model passes on every build. */
+/** Without it, the plan of a record that has failed by a difference from the model passes on every build, and any data race fails it. */
 export const differenceOption = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
-  optionsFor({overrides: overrides.filter((one) => choiceOf(one).kind === 'difference')});
+  optionsFor({overrides: overrides.filter((one) => ['difference', 'race'].includes(choiceOf(one).kind))});
 
 function programOptions({file, args, variables, files, replicas, keys = {}, localPorts, tls}: GoProgram): string {
   const words = [
@@ -100,6 +100,7 @@ function optionFor(choice: Choice): string {
     ].join(' ');
   if (choice.kind === 'black-box') return '--black-box';
   if (choice.kind === 'difference') return `--fail-on ${shellWord(`difference=${choice.about}`)}`;
+  if (choice.kind === 'race') return `--fail-on ${shellWord(`race=${choice.about}`)}`;
   const {path, value} = choice;
   if (path === NO_EXEMPTIONS_OVERRIDE.path && value === false) return '--no-exemptions';
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;

@@ -1,6 +1,8 @@
 // cli/campaign/campaign-baseline.ts: `campaign --baseline PATH`: the build before the change, and how the tested build differs from it.
 
 import {must} from '../../base/assert.ts';
+import {InputError} from '../../base/input-error.ts';
+import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {hashOfBuild} from '../../commands/pull-request/kept-builds.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
@@ -9,6 +11,7 @@ import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline
 import type {FileDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
 import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
+import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 
 export interface Baseline {
   readonly inSpec: NonNullable<CampaignSpec['baseline']>;
@@ -30,6 +33,7 @@ export function baselineOf(
   // Older binaries are only the start of upgrades.
   const replaces = release in builds ? release : must(Object.keys(builds).at(-1), 'there is a build');
   const tested = must(builds[replaces], 'it is one of the builds');
+  requireSameDetector(tested, build);
   const compared = compareBuilds(tested, build);
   const change = changeOf({build: tested, baseline: build}, compared, diff);
   const hasOtherTools = compared.kind === 'same-file' && hashOfBuild(tested.file) !== hashOfBuild(build.file);
@@ -45,6 +49,16 @@ export function baselineOf(
   const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
   const difference = `${named(tested)}; ${hasOtherTools ? 'only its tools differ from the baseline' : differenceText(compared, build, change)}`;
   return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool]};
+}
+
+/** The detector changes the code of every function and the order of goroutines, and only one build could have a data race. */
+function requireSameDetector(tested: Build, baseline: Build): void {
+  const [own, other] = [tested, baseline].map((one) => hasRaceDetector(locateBuild(one)));
+  if (own === other) return;
+  const which = own
+    ? "your build has Go's race detector, and the baseline has not"
+    : "the baseline has Go's race detector, and your build has not";
+  throw new InputError(`${which}; build both with -race, or both without it`);
 }
 
 function differenceText(compared: BuildComparison, baseline: Build, change: Change): string {

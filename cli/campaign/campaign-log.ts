@@ -78,7 +78,11 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
 
 function progressText(report: CampaignReport): string {
   const causes = report.causes.filter(isViolation);
-  const failedCount = causes.reduce((sum, cause) => sum + runCountOf(cause), 0);
+  // A run counts under each of its data races.
+  const failedCount = Math.min(
+    totalOf(report, 'violationCount'),
+    causes.reduce((sum, cause) => sum + runCountOf(cause), 0),
+  );
   const waitingCount = totalOf(report, 'violationCount') - failedCount;
   const errorCount = totalOf(report, 'errorCount');
   const differenceCount = report.causes.filter((cause) => isActive(cause) && cause.isDifference === true).length;

@@ -10,7 +10,8 @@ import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
 import {isRepeatable} from '../../history/engine.ts';
-import {isSameFailure} from '../../history/findings/same-failure.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {isRace, isSameFailure} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
@@ -46,10 +47,12 @@ async function linesFor(path: string, hash: boolean): Promise<string[]> {
   // The record of an earlier release lacks the details, but its repetition has them.
   const again = namingFindings(repeated ?? record).filter((one) => isSameFailure(finding, one));
   const naming = finding.detail === undefined && again.length > 0 ? again : namingFindings(record);
-  const names = cure === undefined ? naming.map((one) => nameOfFinding(one, record.scenario)) : [cure];
+  const nameOf = (one: Finding): string => nameOfFinding(one, record.scenario);
+  const names = cure === undefined ? naming.filter((one) => !isRace(one)).map(nameOf) : [cure];
   const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
   const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
-  return names.map((name) => `${name}  # ${printable(comment)}`);
+  const races = record.findings.filter(isRace).map((one) => `${nameOf(one)}  # ${printable(one.message)}`);
+  return [...names.map((name) => `${name}  # ${printable(comment)}`), ...races];
 }
 
 interface Cause {

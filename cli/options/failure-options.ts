@@ -45,6 +45,7 @@ const FAIL_ON = {
     field: 'failOnDifference',
     old: '--fail-on-difference <what>',
   },
+  race: {form: 'race=FUNCTIONS', meaning: 'this data race, and no other one', field: 'failOnRace'},
 } as const satisfies Record<string, Value>;
 
 const FILE = 'FILE';

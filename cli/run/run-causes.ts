@@ -1,7 +1,9 @@
 // cli/run/run-causes.ts: the causes of a campaign in the form in which `etcdsim run` prints them, as text and as JSON.
+
 import {join, relative} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {isRace} from '../../history/findings/same-failure.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import type {CampaignReport, ReportedRun} from '../../reports/campaign/campaign-report.ts';
 import {counted} from '../../reports/format.ts';
@@ -41,7 +43,11 @@ export function listedCauses(
 ): ListedCause[] {
   const {found} = causes;
   const confirmed = new Set(found.decided.flatMap(([key, , hasOther]) => (hasOther ? [] : [key])));
-  const named = tally.failures.map((run) => ({run, group: causes.nameFor(run.line)}));
+  const named = tally.failures.flatMap((run) =>
+    causes
+      .failuresOf(run.line)
+      .map(({name, finding}) => ({run: isRace(finding) ? {...run, finding} : run, group: name})),
+  );
   const rankOf = (run: FailedRun): number => (explained.has(keyOfRun(run)) ? 0 : 1);
   return entriesOf({...options, id: options.spec.id, found})
     .flatMap((entry): ListedCause[] => {

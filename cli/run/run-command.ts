@@ -18,6 +18,7 @@ import {
   differenceOverride,
   planFileIn,
   programIn,
+  raceOverride,
   scheduleOverride,
 } from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
@@ -83,6 +84,7 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   /** No option: what the words after `--` have given. */
   readonly program?: readonly PlanOverride[];
   readonly failOnDifference?: string;
+  readonly failOnRace?: string;
   readonly schedule?: '1' | '2';
   readonly compare?: boolean;
   readonly shrink?: boolean;
@@ -121,6 +123,7 @@ export async function runCommand(names: readonly string[], typed: RunArguments):
     ...(await useBinaries(typed.binary ?? [])),
     ...schedule,
     ...countedDifference(typed),
+    ...countedRace(typed),
     ...chosenWarnings(typed),
   ];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
@@ -142,6 +145,12 @@ function countedDifference({failOnDifference, binary = []}: RunArguments): PlanO
   if (binary.length === 0)
     throw new InputError('--fail-on difference: only a binary can differ from the model; add --binary PATH');
   return [differenceOverride(failOnDifference)];
+}
+
+function countedRace({failOnRace, binary = []}: RunArguments): PlanOverride[] {
+  if (failOnRace === undefined) return [];
+  if (binary.length === 0) throw new InputError('--fail-on race: only a binary has data races; add --binary PATH');
+  return [raceOverride(failOnRace)];
 }
 
 /** `given` has whole releases, and a path in the form of `--path`. */

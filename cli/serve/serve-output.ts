@@ -9,7 +9,9 @@ import {statusLines} from '../../commands/serve/control/control.ts';
 import type {CommandEnd} from '../../commands/serve/control/user-command.ts';
 import {type Conclusion, conclude, type Evidence} from '../../history/conclusion.ts';
 import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
+import {isRace} from '../../history/findings/same-failure.ts';
 import type {LeftOut} from '../../history/left-out.ts';
+import {PROGRAM} from '../../history/program-log.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
@@ -48,7 +50,7 @@ interface Ready extends Status {
 
 /** The verdict and the findings that `serve` prints are about etcd. It reports the failure of the command next to them. */
 export function aboutEtcd(run: ServedRun): ServedRun {
-  const findings = run.findings.filter(({check}) => check !== 'program');
+  const findings = run.findings.filter((one) => one.check !== 'program' && !(isRace(one) && one.member === PROGRAM));
   if (findings.length === run.findings.length) return run;
   const mistakes = run.findings.filter(({rule}) => TRAFFIC_RULE_NAMES.some((name) => name === rule));
   return {...run, findings, warnings: [...run.warnings, ...mistakes], verdict: verdictOf(findings)};

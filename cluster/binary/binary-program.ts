@@ -39,6 +39,7 @@ import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
 import {tlsFiles, withTlsListener} from './program-tls.ts';
+import {RaceLog} from './race-log.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
 import {UserProcess, type UserProcessSpec} from './user-process.ts';
@@ -72,6 +73,7 @@ export class BinaryProgram implements MemberProgram {
   private readonly files: ReadonlyMap<string, Uint8Array>;
   readonly tools: SupervisedTools;
   readonly guests: GuestPrograms;
+  readonly races: RaceLog;
   private readonly running = new Map<string, RunningEtcd>();
   /** The user's programs, by machine. */
   private readonly users = new Map<string, UserProcess>();
@@ -94,8 +96,9 @@ export class BinaryProgram implements MemberProgram {
     this.options = options;
     const files = [...(options.keyFiles ?? []), ...tlsFiles(options.programTls)];
     this.files = new Map(files.map(([path, bytes]) => [posix.resolve('/', path), bytes]));
-    this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), options.wallOffsetUs);
-    this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release));
+    this.races = new RaceLog(() => cluster.nowUs());
+    this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), this.races, options.wallOffsetUs);
+    this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release), this.races);
   }
 
   private buildOf(release: string): Build {
@@ -115,7 +118,9 @@ export class BinaryProgram implements MemberProgram {
     const path = locateBuild(build);
     const machine = cluster.sim.machine(name);
     const {log, runView} = options;
+    const watchRaces = this.races.watch(name, path);
     const output = new ProcessOutput((line) => {
+      watchRaces?.(line);
       cluster.historyOf(name).recorder.roles.logged(name, line);
       this.noteSituation(name, line);
       log?.({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
@@ -273,13 +278,14 @@ export class BinaryProgram implements MemberProgram {
   }
 
   /** Starts a Go program of the user on such a machine, which has no process. Throws InputError. */
-  startUser(name: string, spec: Omit<UserProcessSpec, 'beforeRun'>): UserProcess {
+  startUser(name: string, spec: Omit<UserProcessSpec, 'beforeRun' | 'races'>): UserProcess {
     const {cluster, options} = this;
     const {log, stacks} = options;
     const machine = cluster.sim.machine(name);
     const source = {member: name, release: '', flags: {}};
     const process = new UserProcess(machine, {
       ...spec,
+      races: this.races,
       printed: (line) => {
         spec.printed(line);
         log?.({...source, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});

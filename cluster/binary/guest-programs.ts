@@ -1,5 +1,6 @@
-// cluster/binary/guest-programs.ts: etcd and its tools with any command line, on machines beside the members. No check knows
-// of them, and an exit is a result and no finding.
+// cluster/binary/guest-programs.ts: etcd and its tools with any command line, on machines beside the members. An exit is a result,
+// and only a data race is a finding.
+
 import {posix} from 'node:path';
 import {Promised} from '../../base/env/sync.ts';
 import type {Build} from '../../history/overrides.ts';
@@ -15,6 +16,7 @@ import {unsupportedPlatform} from './binary-flags.ts';
 import {locateBuild, requireGoProgram} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {ProcessOutput} from './process-output.ts';
+import type {RaceLog} from './race-log.ts';
 import {toolNextTo} from './tool-commands.ts';
 
 const FILES = new Map([...KEY_FILES, ...CERTIFICATE_FILES].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
@@ -32,13 +34,15 @@ function exitOf(end: ProcessEnd): string {
 export class GuestPrograms implements Guests {
   private readonly world: World;
   private readonly buildOf: (release: string) => Build;
+  private readonly races: RaceLog;
   private readonly machines = new Map<string, Machine>();
   private readonly running = new Map<string, Running>();
 
   /** `buildOf` throws InputError. */
-  constructor(world: World, buildOf: (release: string) => Build) {
+  constructor(world: World, buildOf: (release: string) => Build, races: RaceLog) {
     this.world = world;
     this.buildOf = buildOf;
+    this.races = races;
   }
 
   machine(host: string): Machine {
@@ -53,7 +57,11 @@ export class GuestPrograms implements Guests {
       program === 'etcd' ? etcd : requireGoProgram(toolNextTo(etcd, {name: 'a command', release, tools: [program]}));
     const machine = this.machine(host);
     const [serves, ended] = [new Promised<void>(), new Promised<string>()];
-    const output = new ProcessOutput(printed);
+    const watchRaces = this.races.watch(host, path);
+    const output = new ProcessOutput((line) => {
+      watchRaces?.(line);
+      printed?.(line);
+    });
     machine.kill();
     const process = startLinuxProcess(machine, program, {
       path,

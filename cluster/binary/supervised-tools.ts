@@ -1,5 +1,6 @@
 // cluster/binary/supervised-tools.ts: etcdctl and etcdutl as real processes in the virtual world. A command that changes a
 // member's files runs on its machine, so the faults of that machine act on it.
+
 import {basename} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {Promised, resolved} from '../../base/env/sync.ts';
@@ -13,6 +14,8 @@ import {type BackupSpec, type MigrateSpec, type RestoreSpec, ToolInterrupted} fr
 import type {Launch} from '../setup/deployment.ts';
 import {locateBuild, requireGoProgram, supervisedOutput} from './build-file.ts';
 import {isDiskExit} from './last-words.ts';
+import {ProcessOutput} from './process-output.ts';
+import type {RaceLog} from './race-log.ts';
 import {
   backupCommand,
   migrateCommand,
@@ -46,6 +49,7 @@ interface RunningTool {
 export class SupervisedTools {
   private readonly cluster: ProgramPlace;
   private readonly buildOf: (release: string) => Build;
+  private readonly races: RaceLog;
   private readonly wallOffsetUs: number;
   /** By machine. */
   private readonly running = new Map<string, RunningTool>();
@@ -54,10 +58,11 @@ export class SupervisedTools {
   private clientCount = 0;
 
   /** `buildOf` throws InputError. */
-  constructor(cluster: ProgramPlace, buildOf: (release: string) => Build, wallOffsetUs = 0) {
+  constructor(cluster: ProgramPlace, buildOf: (release: string) => Build, races: RaceLog, wallOffsetUs = 0) {
     this.wallOffsetUs = wallOffsetUs;
     this.cluster = cluster;
     this.buildOf = buildOf;
+    this.races = races;
   }
 
   restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<ToolResult> {
@@ -121,6 +126,7 @@ export class SupervisedTools {
     }
     let output = '';
     let hasDiskFailed = false;
+    const lines = new ProcessOutput(this.races.watch(machine.name, path));
     const process = startLinuxProcess(machine, basename(path), {
       path,
       argv: [basename(path), ...command.args],
@@ -128,6 +134,7 @@ export class SupervisedTools {
       files,
       output: (text) => {
         output += text;
+        lines.write(text);
       },
       diskFailed: () => {
         hasDiskFailed = true;

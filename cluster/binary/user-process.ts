@@ -4,11 +4,11 @@ import {posix} from 'node:path';
 import type {Connection} from '../../base/env/network.ts';
 import {Promised} from '../../base/env/sync.ts';
 import type {InputError} from '../../base/input-error.ts';
+import {hasOnlyRaced} from '../../history/findings/race-report.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
 import {SIG} from '../../sim/linux/abi.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
-import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 import {framesOf} from '../../sim/linux/go-table.ts';
 import {type LinuxProcess, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {CannotSupervise} from '../../sim/linux/native.ts';
@@ -19,6 +19,7 @@ import type {ProcessEnd} from '../../sim/process.ts';
 import {ProcessOutput} from './process-output.ts';
 import {cannotRunProgram, locateProgram, withoutEtcd} from './program-file.ts';
 import {TLS_PORT} from './program-tls.ts';
+import type {RaceLog} from './race-log.ts';
 
 const USUAL_VARIABLES = {HOME: '/tmp', PATH: PROGRAMS_FOLDER};
 const TEMPORARY_FOLDER = {path: '/tmp', permissions: 0o777};
@@ -27,6 +28,7 @@ export interface UserProcessSpec extends Pick<LinuxSpec, 'beforeRun'> {
   readonly program: GoProgram;
   /** The client URLs of the members. */
   readonly endpoints: readonly string[];
+  readonly races: RaceLog;
   printed(line: string): void;
   /** Returns what the program uses in place of a connection that it has dialled. */
   dialled(connection: Connection): Connection;
@@ -73,6 +75,8 @@ export class UserProcess {
   /** The first address or name that it could not reach. */
   private unreachable: string | undefined;
   private isExcused = false;
+  /** See ProgramLog. */
+  private hasOnlyRaced: boolean | undefined;
   private readonly spec: UserProcessSpec;
   readonly path: string;
 
@@ -83,7 +87,11 @@ export class UserProcess {
     this.program = program;
     this.spec = spec;
     this.path = locateProgram(program);
-    this.output = new ProcessOutput(spec.printed);
+    const watchRaces = spec.races.watch(machine.name, this.path);
+    this.output = new ProcessOutput((line) => {
+      if (watchRaces?.(line) === true) this.hasOnlyRaced ??= false;
+      spec.printed(line);
+    });
     const name = nameOfProgram(program);
     const urls = program.tls === undefined ? endpoints : TLS_ENDPOINTS.slice(0, endpoints.length);
     this.process = startLinuxProcess(machine, name, {
@@ -119,8 +127,10 @@ export class UserProcess {
     });
   }
 
+  /** A data race is a finding of its own. */
   get hasFailed(): boolean {
-    return !this.isExcused && this.status !== undefined && !('code' in this.status && this.status.code === 0);
+    if (this.isExcused || this.hasOnlyRaced === true) return false;
+    return this.status !== undefined && !('code' in this.status && this.status.code === 0);
   }
 
   get hasPanicked(): boolean {
@@ -133,10 +143,10 @@ export class UserProcess {
   }
 
   /** Its status as a record has it. */
-  get exit(): Pick<ProgramLog, 'exitCode' | 'signal'> {
-    const {status} = this;
+  get exit(): Pick<ProgramLog, 'exitCode' | 'signal' | 'hasOnlyRaced'> {
+    const {status, hasOnlyRaced} = this;
     if (status === undefined || this.isExcused) return {};
-    if ('code' in status) return {exitCode: status.code};
+    if ('code' in status) return {exitCode: status.code, ...(hasOnlyRaced !== undefined && {hasOnlyRaced})};
     const [name] = Object.entries(constants.signals).find(([, number]) => number === status.signal) ?? [];
     return {signal: name ?? `signal ${status.signal}`};
   }
@@ -171,15 +181,15 @@ export class UserProcess {
     const error = end.how === 'panic' && this.status === undefined ? end.error : undefined;
     const lacked = [...this.unsupported].find((what) => this.program.profile?.unsupported.includes(what) !== true);
     this.output.end();
+    if (this.hasOnlyRaced !== undefined && this.status !== undefined && 'code' in this.status)
+      this.hasOnlyRaced = hasOnlyRaced(this.status.code, this.output.text.split('\n'));
     this.isExcused = this.status !== undefined && this.spec.isExcused();
     if (error instanceof ThreadSpins) {
       const [innermost] = framesOf(this.path, error.addresses);
       this.refuse(`${innermost?.name} loops without a system call, so no other goroutine gets a turn`);
     } else if (error instanceof CannotSupervise) this.refuse(error.message);
-    else if (this.hasFailed && lacked !== undefined) {
-      const advice = hasRaceDetector(this.path) ? '; build it without -race' : '';
-      this.refuse(`it failed, and ${lacked} is not supported${advice}`);
-    } else if (this.hasFailed && this.unreachable !== undefined && !this.spec.hasReachedEtcd())
+    else if (this.hasFailed && lacked !== undefined) this.refuse(`it failed, and ${lacked} is not supported`);
+    else if (this.hasFailed && this.unreachable !== undefined && !this.spec.hasReachedEtcd())
       this.obstacle ??= withoutEtcd(nameOfProgram(this.program), this.unreachable);
     this.spec.ended();
     this.ended.resolve();

@@ -7,6 +7,7 @@ import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/ru
 import {checkKindsAnswered} from '../../checkers/unanswered-kinds.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
 import {withDifference} from '../../history/counted-difference.ts';
+import {withRaces} from '../../history/counted-race.ts';
 import {hasServed} from '../../history/failed-start.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
@@ -66,13 +67,18 @@ export function judgeRun(run: FinishedRun): Judgement {
   const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed]).map((one) =>
     excused(one, excuse),
   );
-  const findings = inDoubt(found, run.port.unsupported ?? []);
+  const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine : undefined;
+  // A race is one whatever else has happened in its run.
+  const findings = withRaces(inDoubt(found, run.port.unsupported ?? []), run.port.races?.() ?? [], counted?.race);
   const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
   const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
-  const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine.difference : undefined;
   if (differences.length > 0)
-    return {findings: withDifference({findings, differences}, counted), evidence: {...evidence, differences}, leftOut};
+    return {
+      findings: withDifference({findings, differences}, counted?.difference),
+      evidence: {...evidence, differences},
+      leftOut,
+    };
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
     leftOut,

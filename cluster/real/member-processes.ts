@@ -7,9 +7,13 @@ import {join} from 'node:path';
 import {setTimeout as sleepMs} from 'node:timers/promises';
 import {must} from '../../base/assert.ts';
 import {InputError, MissingProgram} from '../../base/input-error.ts';
-import {finding} from '../../history/findings/finding.ts';
+import {distinctRaces, raceFinding} from '../../history/findings/data-race.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {raceReportsIn} from '../../history/findings/race-report.ts';
 import type {ListenerName} from '../../server-core/server/listeners.ts';
 import {LISTENER_FLAGS, LISTENER_PORTS, otherPortsOf, PAGES_PORT} from '../../server-core/server/listeners.ts';
+import {hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {raceVariables} from '../../sim/linux/race-detector.ts';
 import type {EtcdBinary} from '../binary/etcd-binary.ts';
 import {lastWordsIn, reasonIn} from '../binary/last-words.ts';
 import {stackIn} from '../binary/process-output.ts';
@@ -73,6 +77,8 @@ export class MemberProcesses {
   private readonly setup: ProcessSetup;
   private readonly members = new Map<string, RealMember>();
   private otherCount = 0;
+  /** Of all processes that were built with -race. */
+  private readonly raceLogs: {readonly member: string; readonly path: string}[] = [];
   private isClosed = false;
 
   constructor(setup: ProcessSetup) {
@@ -171,7 +177,9 @@ export class MemberProcesses {
     member.release = spec.release;
     member.logPath = join(this.setup.folder, `${name}.${++member.startCount}.log`);
     const {directory: cwd, watchdog} = this.setup;
-    const {variables} = splitEnvironment(spec.flags);
+    const {variables: ofFlags} = splitEnvironment(spec.flags);
+    const variables = {...ofFlags, ...raceVariables(binary.path, ofFlags['GORACE'])};
+    if (hasRaceDetector(binary.path)) this.raceLogs.push({member: name, path: member.logPath});
     const child = startEtcd(binary.path, flags, {cwd, variables, log: {path: member.logPath}, watchdog});
     this.setup.network.processIs(name, child.pid);
     member.process = child;
@@ -241,6 +249,15 @@ export class MemberProcesses {
   /** The log of the process that a member runs or ran last. */
   logOf(name: string): string {
     return readFileSync(must(this.members.get(name), 'no such member', {name}).logPath, 'utf8');
+  }
+
+  /** The reports have no time. */
+  races(): Finding[] {
+    return distinctRaces(
+      this.raceLogs.flatMap(({member, path}) =>
+        raceReportsIn(readFileSync(path, 'utf8').split('\n')).map((report) => raceFinding(report, {member})),
+      ),
+    );
   }
 
   /** Ends all processes and removes their files. */

@@ -11,6 +11,7 @@ import {Promised} from '../../base/env/sync.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {type Engine, onRealMembers} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS} from '../../server-core/server/listeners.ts';
@@ -227,6 +228,7 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
   pidOf = (name: string): number | undefined => this.processes.member(name).process?.pid;
   /** The log of the process that a member runs or ran last. */
   logOf = (name: string): string => this.processes.logOf(name);
+  races = (): Finding[] => this.processes.races();
 
   restore(name: string, snapshot: Uint8Array, spec: RestoreSpec): Promised<string | InputError | undefined> {
     return settled(restoreReal({name, ...this.urls(name)}, this.folder, {...spec, snapshot}, this.binaries));

@@ -363,6 +363,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return this.view instanceof BinaryView ? this.view.differences() : [];
   }
 
+  races(): readonly Finding[] {
+    return this.binaries?.races.findings ?? [];
+  }
+
   get guests(): ClusterPort['guests'] {
     return this.binaries?.guests;
   }

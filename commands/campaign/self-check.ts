@@ -1,7 +1,7 @@
 // commands/campaign/self-check.ts: before a campaign says that it found nothing, it shows that it can find something: a
 // deliberate defect, through the same threads, clients and checks.
 import type {Finding} from '../../history/findings/finding.ts';
-import {isWrongData} from '../../history/findings/same-failure.ts';
+import {isRace, isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
 import {decidingFinding, type Job} from '../../runs/jobs/job.ts';
 import {type BlocksOptions, runJobs} from '../../runs/jobs/run-jobs.ts';
@@ -73,7 +73,8 @@ export async function selfCheck(
     onResult: (result) => {
       runCount++;
       isFound ||= result.verdict === 'violation' && result.findings.some(showsDefect);
-      if (release !== undefined && ['violation', 'unknown'].includes(result.verdict))
+      // A data race does not keep a build from showing the defect.
+      if (release !== undefined && ['violation', 'unknown'].includes(result.verdict) && !result.findings.every(isRace))
         failures.push({...decidingFinding(result), atUs: result.findings[0]?.atUs});
     },
   });

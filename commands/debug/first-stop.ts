@@ -2,7 +2,7 @@
 // finding is about, or where the user says.
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isExit} from '../../history/findings/same-failure.ts';
+import {isExit, isRace} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isServedPlan} from '../../library/journal/record.ts';
@@ -75,6 +75,7 @@ function usualStop(record: RunRecord): FirstStop {
   const atUs = found.atUs ?? record.statistics.simulatedUs;
   const atFinding = stopAtTime(machines, Math.max(0, atUs - 1), 'just before the finding');
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
+  if (isRace(found)) return atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);
   return atHold(record, atUs) ?? atRequest(record, found, members) ?? atLastRequest(record, atFinding);
 }

@@ -6,6 +6,7 @@ import {heldStacksOf} from '../../cluster/experiments/line-traps.ts';
 import {Transcript} from '../../cluster/members/transcript.ts';
 import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isRace} from '../../history/findings/same-failure.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {counted, listed} from '../../reports/format.ts';
@@ -87,6 +88,7 @@ function environmentOf(record: RunRecord, {starts}: Transcript, engine: VirtualE
 function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Finding): string | undefined {
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
+  if (isRace(finding)) return 'a data race shows in no response';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
     return 'the run has too many requests';
   if (new Set(starts.map(({spec}) => spec.release)).size > 1) return 'the members run more than one release';

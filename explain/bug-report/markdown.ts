@@ -4,7 +4,8 @@
 import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {guaranteeOf, isOnlyExpected} from '../../reports/guarantees.ts';
+import {isRace} from '../../history/findings/same-failure.ts';
+import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, variableOf} from '../script/script.ts';
@@ -92,8 +93,9 @@ function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): s
 export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
   const {rule, source} = guaranteeOf(finding);
   const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
-  const guarantee = isPromised ? [`etcd guarantees: ${rule} (${source}).`] : [];
-  const found = ['etcdsim has found it in this form:', block([finding.message])];
+  const guarantee = isPromised ? [`${promiseOf(finding.check)}: ${rule} (${source}).`] : [];
+  const report = isRace(finding) ? ['', ...(finding.stack ?? '').split('\n')] : [];
+  const found = ['etcdsim has found it in this form:', block([finding.message, ...report])];
   const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];
   const sections = (happened: readonly string[], expected: readonly string[], steps: readonly string[]): string =>
     `${[

@@ -4,7 +4,7 @@ import type {BugAct} from '../../history/acts.ts';
 import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
+import {isAlike, isRace, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
@@ -61,7 +61,12 @@ export interface Diagnosis {
 
 /** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */
 export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
-  return findings.filter(({kind}) => kind === 'violation').toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
+  const violations = findings.filter(({kind}) => kind === 'violation');
+  const [first] = violations;
+  // A data race comes before other findings only if the user has asked for it.
+  return first !== undefined && isRace(first)
+    ? first
+    : violations.toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
 }
 
 /** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */

@@ -3,7 +3,7 @@
 
 import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
-import {isAlike, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
+import {isAlike, isRace, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -140,7 +140,8 @@ export class FailureTrials {
 
   /**
    * Does the trial have an exit or a finding that the original run lacks? In a run that continues, further broken rules
-   * of raft are tolerated: many follow from the first one, and they differ with each seed.
+   * of raft are tolerated: many follow from the first one, and they differ with each seed. So are data races, which
+   * change nothing in a run.
    */
   private hasOtherFailure(record: RunRecord): boolean {
     const {original, demands} = this;
@@ -152,6 +153,7 @@ export class FailureTrials {
     const known = violationsIn(original.record);
     return violationsIn(record).some(
       (one) =>
+        !isRace(one) &&
         !((continues || isAnyRule) && isHidden(one)) &&
         !known.some((like) => isAlike(like, one) || (isWrongData(one) && like.check === one.check)),
     );

@@ -3,6 +3,8 @@
 // Guarantee: the result was run, and failed for the same reason. It is the smallest plan that was tried, not the smallest possible one.
 
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
+import {isRaceOfProgram} from '../../history/counted-race.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -87,7 +89,8 @@ class Shrinker {
   run(): ShrunkPlan {
     const {search} = this;
     const {program, findings} = this.record;
-    if (program !== undefined && findings.every(({check}) => check === 'program')) this.shrinkForProgram();
+    const isOfProgram = (one: Finding): boolean => one.check === 'program' || isRaceOfProgram(one, this.record);
+    if (program !== undefined && findings.every(isOfProgram)) this.shrinkForProgram();
     else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
     else if (this.plan.steps.some(({kind}) => kind === 'audit')) this.shrinkAudited();
     else this.shrinkDrawn();

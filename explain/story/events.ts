@@ -25,6 +25,7 @@ import {
   restartsOf,
   storageHappenings,
 } from './causality/processes.ts';
+import {raceHappenings} from './causality/races.ts';
 import {appendHappenings, breakingMessage, earlyAnswers, electionHappenings, readHappenings} from './causality/raft.ts';
 import {
   callHappenings,
@@ -61,7 +62,9 @@ export function eventsOf(seen: Seen, hasAllTouching = false): StoryEvent[] {
         step.atUs >= (before?.atUs ?? 0) - STOP_US_MAX,
     );
   const exits = exitHappenings(seen, subject);
+  const races = raceHappenings(seen);
   const isTold =
+    races.length > 0 ||
     contradicted.length > 0 ||
     (topic === 'exit' && exits.length > 0) ||
     (seen.finding.check === 'state-agreement' && blamed.size > 0);
@@ -96,6 +99,7 @@ export function eventsOf(seen: Seen, hasAllTouching = false): StoryEvent[] {
     ...renewalHappenings(seen),
     ...watchHappenings(seen, subject),
     ...exits,
+    ...races,
     ...(isTold ? [] : [findingHappening(seen, subject)]),
   ];
   const merged = withActsMerged(withoutEchoes(all), acted);

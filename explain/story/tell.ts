@@ -1,6 +1,7 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
 import type {Transcript} from '../../cluster/members/transcript.ts';
+import {isRaceOfProgram} from '../../history/counted-race.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
@@ -58,6 +59,7 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     events,
     ...(actions && {actions: actions.lines, small: counted(rest.small, actions)}),
     guarantee: {text: rule, source, check: found.finding.check},
+    ...(isRaceOfProgram(finding, record) && {isInProgram: true}),
     picture: pictureOf(seen, events),
   };
 }

@@ -49,6 +49,14 @@ const CHECKS = {
     group: 'case',
     isBroad: true,
   } satisfies Check,
+  'data-race': {
+    ...NO_GUARANTEE,
+    title: 'Two goroutines have a *data race*',
+    guarantee: 'accesses to the same memory are synchronized if one of them writes',
+    source: 'The Go Memory Model',
+    harm: 'hidden',
+    isBroad: true,
+  } satisfies Check,
   // These say why a run has no verdict about etcd, or repeat the verdict of another program.
   simulator: NO_GUARANTEE,
   determinism: NO_GUARANTEE,
@@ -77,5 +85,9 @@ const RANKS: Readonly<Record<Harm, number>> = {
   hidden: 5,
 };
 
-/** Users care most about the findings with the lowest rank. Any violation by etcd may be why their program has failed. */
-export const rankOf = (name: string): number => (name === 'program' ? RANKS.hidden + 1 : RANKS[checkNamed(name).harm]);
+/** Any violation by etcd may be why the user's program has failed. A data race may have done no harm in its run. */
+const LAST_CHECKS: readonly string[] = ['program', 'data-race'];
+
+/** Users care most about the findings with the lowest rank. */
+export const rankOf = (name: string): number =>
+  LAST_CHECKS.includes(name) ? RANKS.hidden + 1 + LAST_CHECKS.indexOf(name) : RANKS[checkNamed(name).harm];

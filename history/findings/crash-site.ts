@@ -14,6 +14,9 @@ export function crashSiteOf(error: string, stack: string | undefined): string | 
   // Deferred functions that recover and panic again are above the first panic.
   const calls = lines.slice(lines.findLastIndex((line) => line.startsWith('panic(')) + 1);
   const [name] = calls.flatMap((line) => CALL.exec(line)?.[1] ?? []);
-  // Closures are numbered in the order of the source.
-  return name?.replaceAll(/\[\.\.\.\]|[(*)]/g, '').replace(/\.(?:func|gowrap|deferwrap)\d.*$/, '');
+  return name && plainFunctionName(name);
 }
+
+/** Closures are numbered in the order of the source, so each has the name of the function that contains it. */
+export const plainFunctionName = (name: string): string =>
+  name.replaceAll(/\[\.\.\.\]|[(*)]/g, '').replace(/\.(?:func|gowrap|deferwrap)\d.*$/, '');

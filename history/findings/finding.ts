@@ -37,6 +37,7 @@ const KEPT = [
   'detail',
   'linearizations',
   'stack',
+  'accesses',
   'source',
 ] as const satisfies readonly (keyof (Subject & Evidence))[];
 

@@ -1,5 +1,6 @@
 // history/findings/rule.ts: what a rule is: one way in which a check can fail, with the facts that show it and the sentence for them.
 import type {CheckName} from './checks.ts';
+import type {RaceAccess} from './race-report.ts';
 
 /** What a finding is about. Code reads these fields and the name of the rule, never the sentence. */
 export interface Subject {
@@ -17,7 +18,7 @@ export interface Subject {
   readonly step?: string | undefined;
   /** The release of the member. */
   readonly release?: string | undefined;
-  /** The id of the expectation of an audit, or how the user's program has ended. */
+  /** The id of the expectation of an audit, how the user's program has ended, or the two functions of a data race. */
   readonly expectation?: string | undefined;
   /** What etcd itself said: the error of a request, or the last message of a member. */
   readonly error?: string | undefined;
@@ -44,8 +45,10 @@ export interface Evidence {
   readonly operations?: readonly number[] | undefined;
   /** For linearizability: the longest partial linearizations, as operation ids in order. */
   readonly linearizations?: readonly (readonly number[])[] | undefined;
-  /** For kind 'error': the stack trace. */
+  /** For kind 'error': the stack trace. For a data race: the report of the detector. */
   readonly stack?: string | undefined;
+  /** For a data race: the later access, and the earlier one. */
+  readonly accesses?: readonly RaceAccess[] | undefined;
   /** For a failure of a case: the name of its file and the line, as in `lease.case.ts:14`. */
   readonly source?: string | undefined;
 }

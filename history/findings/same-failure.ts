@@ -10,8 +10,20 @@ import type {RuleName} from './rules.ts';
 /** The part of a finding that says which failure it is. */
 export type Identity = Pick<
   Finding,
-  'rule' | 'check' | 'message' | 'step' | 'expectation' | 'error' | 'detail' | 'watch' | 'excuse' | 'member'
+  | 'rule'
+  | 'check'
+  | 'message'
+  | 'step'
+  | 'expectation'
+  | 'error'
+  | 'detail'
+  | 'watch'
+  | 'excuse'
+  | 'member'
+  | 'accesses'
 >;
+
+const LISTED_FRAMES_MAX = 12;
 
 /** For lists of many runs, which do not keep the evidence. */
 export function identityOf({
@@ -25,11 +37,13 @@ export function identityOf({
   watch,
   excuse,
   member,
+  accesses,
 }: Identity): Identity {
   const known = Object.entries({step, expectation, error, detail, watch, excuse, member}).filter(
     ([, value]) => value !== undefined,
   );
-  return {rule, check, message, ...Object.fromEntries(known)};
+  const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));
+  return {rule, check, message, ...Object.fromEntries(known), ...(innermost && {accesses: innermost})};
 }
 
 /** What the code of a case threw: the user's own text, with its place. Undefined: the finding is one of a general check. */
@@ -63,6 +77,8 @@ export const isSameFailure = (like: Identity, other: Identity): boolean =>
 
 /** Does it only say that a binary differs from the model? */
 export const isDifference = ({check}: Pick<Finding, 'check'>): boolean => check === 'model';
+
+export const isRace = ({check}: {readonly check: string}): boolean => check === 'data-race';
 
 /** Did a member exit, whether a general check or the code of a case noticed it? `error` has its last message. */
 export const isExit = ({rule, error}: Identity): boolean =>

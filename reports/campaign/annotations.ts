@@ -1,5 +1,6 @@
 // reports/campaign/annotations.ts: a campaign as workflow commands of GitHub Actions: one annotation for each cause,
 // new ones first, and then those for changed lines that never ran.
+
 import {groupBy} from '../../base/group-by.ts';
 import {printable} from '../../base/printable.ts';
 import type {ReportedCost} from '../baseline/cost-summary.ts';
@@ -8,6 +9,7 @@ import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
+import {changedLineOfRace} from './race-line.ts';
 import {causeText, firstLine, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
@@ -93,7 +95,7 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
     level: isFailing(cause, report) ? 'error' : ['open', 'undecided'].includes(tagOf(cause)) ? 'warning' : 'notice',
     title: `${statusWord(cause, report)} ${cause.name}`,
     lines: lines.filter((line) => line !== ''),
-    range: rangeOf(cause.experiment?.line, report),
+    range: rangeOf(changedLineOfRace(cause, report) ?? cause.experiment?.line, report),
   };
 }
 

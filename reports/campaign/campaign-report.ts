@@ -1,6 +1,7 @@
 // reports/campaign/campaign-report.ts: the result of a campaign as one document. The terminal, the page, JUnit, the job summary and the annotations are made from it
 // alone (reports/campaign/), so they say the same. Plain data; all texts are plain, and paths are relative to the output folder, with `/`.
 
+import type {RaceAccess} from '../../history/findings/race-report.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
 
@@ -79,6 +80,8 @@ export interface ReportedCause {
   readonly comparison?: BaselineComparison | undefined;
   /** If an experiment has found it. */
   readonly experiment?: ExperimentComment | undefined;
+  /** Of a data race: the later access and the earlier one, with their innermost frames. */
+  readonly accesses?: readonly RaceAccess[] | undefined;
   /** Of one that the baseline is not shown to have: the page with one of its runs on both builds. */
   readonly bothBuilds?: string | undefined;
   /** Real members failed. Their runs cannot be repeated, so no explanation will come. */

@@ -2,7 +2,7 @@
 // guarantees, what makes it pass, the cause, what to do, where to continue.
 
 import {counted} from '../format.ts';
-import {isOnlyExpected} from '../guarantees.ts';
+import {isOnlyExpected, promiseOf} from '../guarantees.ts';
 import {shellWord} from '../reproduce.ts';
 import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
@@ -100,10 +100,10 @@ export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect
             ? OWN_ASSERTION
             : isOnlyExpected(guarantee.check)
               ? `Expected, although etcd does not promise it: ${guarantee.text}.`
-              : `etcd guarantees: ${guarantee.text} (${guarantee.source}).`,
+              : `${promiseOf(guarantee.check)}: ${guarantee.text} (${guarantee.source}).`,
         ];
   if (story.second !== undefined) lines.push(secondNote(story.second).join(': '));
-  if (!harmsClients) lines.push('No client was harmed in the runs that were tried.');
+  if (!harmsClients && story.isInProgram !== true) lines.push('No client was harmed in the runs that were tried.');
   // The unchanged run alone says nothing about what makes it pass.
   if (variants.length > 1) lines.push(variantsText(variants));
   if (cause.kind === 'known-bug') lines.push(`Affected: ${cause.affects}`, `What to do: ${cause.workaround}`);
@@ -135,7 +135,7 @@ function verdictLines(story: Story): string[] {
   const isOwnAssertion = guarantee.check === 'expectation';
   if (binary !== undefined) {
     const isPublic = ['known-bug', 'later-release'].includes(binary.model?.cause?.kind ?? '');
-    const isForEtcd = binary.changed === undefined && !isOwnAssertion && !isPublic;
+    const isForEtcd = binary.changed === undefined && !isOwnAssertion && !isPublic && story.isInProgram !== true;
     return [...modelLines(story), ...(isForEtcd ? [REPORT_PRIVATELY] : [])];
   }
   return isOwnAssertion ? [`${unknownText(cause)} Check what the case expects.`] : causeLines(cause, variants);

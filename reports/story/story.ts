@@ -139,6 +139,8 @@ export interface Story {
   };
   /** In order of time. */
   readonly events: readonly StoryEvent[];
+  /** It is about a data race in the user's program. */
+  readonly isInProgram?: boolean | undefined;
   /** What etcd guarantees, with the source of the rule; `check` is the check that found it. */
   readonly guarantee: {readonly text: string; readonly source: string; readonly check: string};
   /** The unchanged run first; empty: none was tried. */

@@ -1,5 +1,5 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
-// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits.
+// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its data races.
 
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
@@ -8,7 +8,8 @@ import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
-import {assertionOf, isDifference, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {failedByRace} from '../../history/counted-race.ts';
+import {assertionOf, isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
@@ -40,7 +41,7 @@ import {
   findingNamesOf,
   isOfDifference,
   keepIn,
-  keyOfRun,
+  keyOfFailure,
   onlyDiffers,
   removeFrom,
   symptomsOf,
@@ -152,10 +153,11 @@ export class CampaignCauses {
     for (const run of keptRunsOf(line, this.context)) this.place(run);
   }
 
-  /** The name under which add() counts the line for now. */
-  nameFor(line: ResultLine): string | undefined {
-    const [run] = keptRunsOf(line, this.context);
-    return run && (this.decided.get(keyOfRun(run))?.[0] ?? run.findingName);
+  /** The failures of the line, each with the name under which add() counts it for now. */
+  failuresOf(line: ResultLine): {readonly name: string; readonly finding: KeptRun['finding']}[] {
+    return keptRunsOf(line, this.context)
+      .filter((run, at) => at === 0 || run.isFurther === true)
+      .map((run) => ({name: this.decided.get(keyOfFailure(run))?.[0] ?? run.findingName, finding: run.finding}));
   }
 
   /**
@@ -228,7 +230,8 @@ export class CampaignCauses {
     const path = join(this.options.out, run.record);
     try {
       const record = decodeRunRecord(readText(path), path);
-      return smallCaseOf(record, run.scenario);
+      const {expectation = ''} = run.finding;
+      return smallCaseOf(isRace(run.finding) ? failedByRace(record, expectation) : record, run.scenario);
     } catch (error) {
       // The report says so if a cause has nothing to replay.
       if (error instanceof InputError) return undefined;
@@ -257,7 +260,7 @@ export class CampaignCauses {
   private place(run: KeptRun, {isQuiet = false} = {}): void {
     const {binaries, baseline} = this.options.spec;
     const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || onlyDiffers(run);
-    const decision = this.decided.get(keyOfRun(run));
+    const decision = this.decided.get(keyOfFailure(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
     else if (isNamed) this.join(run.findingName, run, {isQuiet});
     else {
@@ -280,7 +283,7 @@ export class CampaignCauses {
   private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
     const group = groupIn(this.causes, nameOfCure(diagnosis) ?? run.findingName);
     if (group.diagnosis === undefined || group.diagnosis.isUndecided === true) group.diagnosis = diagnosis;
-    this.decided.set(keyOfRun(run), [group.name, hasOther]);
+    this.decided.set(keyOfFailure(run), [group.name, hasOther]);
     this.join(group.name, {...run, hasOther});
     return group;
   }
@@ -296,7 +299,8 @@ export class CampaignCauses {
     const difference = isDifference(run.finding) ? run.finding.expectation : undefined;
     const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
     const again = job && {...job, baseline: undefined};
-    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, difference, about};
+    const race = isRace(run.finding) ? run.finding.expectation : undefined;
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, difference, race, about};
   }
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */

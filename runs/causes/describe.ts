@@ -3,7 +3,7 @@ import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
-import {assertionOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, isRace} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -87,12 +87,13 @@ function detailOf(entry: Entry, {cure, certainty, releases}: ReturnType<typeof f
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
+  const hasWholeMessage = isDifferenceEntry(entry) || (finding !== undefined && isRace(finding));
   const said =
     cure === undefined &&
     likes.every(({experiment}) => experiment === undefined) &&
     finding &&
-    (isDifferenceEntry(entry) ? finding.message : (assertionOf(finding) ?? finding.error));
-  const lengthMax = isDifferenceEntry(entry) ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
+    (hasWholeMessage ? finding.message : (assertionOf(finding) ?? finding.error));
+  const lengthMax = hasWholeMessage ? DIFFERENCE_LENGTH_MAX : ERROR_LENGTH_MAX;
   const unsure = runCountOf(resembling.filter((one) => one.name !== name).flatMap(({counts}) => counts));
   const withOther = own?.counts.filter(({like}) => like.hasOther === true) ?? [];
   const example = withOther[0]?.like;
@@ -179,6 +180,7 @@ export function reportedCause(
     ...(isDifference ? {isDifference} : {}),
     comparison,
     ...(experiment && {experiment}),
+    ...(first?.finding.accesses && {accesses: first.finding.accesses}),
     ...(isShown && {bothBuilds: baselinePagePath(name)}),
     isReal,
     scenarios,

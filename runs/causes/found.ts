@@ -45,6 +45,8 @@ const keptRun = z.object({
   isAccepted: z.boolean(),
   /** Its finding is a difference from the model, which --fail-on difference has made a violation. */
   failsOnDifference: z.boolean().optional(),
+  /** Its run has several failures, and another one stands for it in the totals. */
+  isFurther: z.boolean().optional(),
   /** One of its violations remains without the cause. */
   hasOther: z.boolean().optional(),
   /** What the same seed has shown on the baseline. Absent: nothing yet, or nothing that decides. */

@@ -1,5 +1,5 @@
 // runs/causes/groups.ts: failed runs under one name. All are counted, and only the shortest are kept, so a group does not grow with a campaign.
-import {isDifference, symptomOf} from '../../history/findings/same-failure.ts';
+import {isDifference, isRace, symptomOf} from '../../history/findings/same-failure.ts';
 import type {Alike, Group, KeptRun} from './found.ts';
 
 /** Seeds that are kept for each cause. */
@@ -12,6 +12,10 @@ export const keyOfRun = ({
   replayOf = '',
 }: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
   `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
+
+/** A run counts under each of its data races, and under its other failure. */
+export const keyOfFailure = (run: KeptRun): string =>
+  isRace(run.finding) ? `${keyOfRun(run)} ${run.findingName}` : keyOfRun(run);
 
 /** Its runs have passed, and only differ from the model. */
 export const isOfDifference = ({counts}: Group): boolean => counts.some(({like}) => onlyDiffers(like));
@@ -35,7 +39,16 @@ export const shortestFirst = (a: KeptRun, b: KeptRun): number =>
   a.seed - b.seed ||
   (keyOfRun(a) < keyOfRun(b) ? -1 : 1);
 
-const ALIKE = ['scenario', 'release', 'findingName', 'isAccepted', 'hasOther', 'replayOf', 'twinVerdict'] as const;
+const ALIKE = [
+  'scenario',
+  'release',
+  'findingName',
+  'isAccepted',
+  'hasOther',
+  'replayOf',
+  'twinVerdict',
+  'isFurther',
+] as const;
 
 /** `count` can be negative. */
 export function countIn(group: Group, {like, count}: Alike): void {

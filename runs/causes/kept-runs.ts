@@ -1,12 +1,13 @@
-// runs/causes/kept-runs.ts: under which findings the line of a run counts. A failed run counts once. What the
-// baseline has too never stands for it, and what only follows from its first difference is no further cause.
+// runs/causes/kept-runs.ts: under which findings the line of a run counts. A failed run counts once, and once more for each
+// data race. What the baseline has too never stands for it, and what only follows from its first difference is no further cause.
 import {must} from '../../base/assert.ts';
-import {type Identity, isDifference, signatureOf} from '../../history/findings/same-failure.ts';
+import {type Identity, isDifference, isRace, signatureOf} from '../../history/findings/same-failure.ts';
 import {differenceOverride} from '../../history/overrides.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {type AcceptedFailures, namingFindings} from '../results/accepted-failures.ts';
 import type {KeptRun} from './found.ts';
+import {onlyDiffers} from './groups.ts';
 import {nameOfFinding} from './names.ts';
 
 interface Context {
@@ -55,6 +56,23 @@ export function keptRunsOf(line: ResultLine, context: Context): KeptRun[] {
   const differing = ofDifferences(line, context);
   if (line.verdict !== 'violation') return differing;
   const all = line.findings ?? [line as Identity];
+  const others = all.filter((one) => !isRace(one));
+  const ofOthers = others.length === 0 ? differing : ofViolations(line, others, differing, context);
+  const races = all.filter(isRace).map((one) => keptRunOf(line, [one], context));
+  if (races.length === 0) return ofOthers;
+  // The run is accepted only if each of its failures is.
+  const failures = [...ofOthers.filter((one) => !onlyDiffers(one)), ...races]
+    .toSorted((a, b) => Number(a.isAccepted) - Number(b.isAccepted))
+    .map((one, at) => (at === 0 ? one : {...one, isFurther: true}));
+  return [...failures, ...ofOthers.filter(onlyDiffers)];
+}
+
+function ofViolations(
+  line: ResultLine,
+  all: readonly Identity[],
+  differing: readonly KeptRun[],
+  context: Context,
+): KeptRun[] {
   const own = all.filter((one) => verdictIn(line, one) !== 'old');
   const kept = keptRunOf(line, own.length > 0 ? own : all, context);
   const failed = isDifference(kept.finding) ? {...kept, failsOnDifference: true} : kept;

@@ -5,7 +5,7 @@ import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
-import {assertionOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, isRace, signatureOf} from '../../history/findings/same-failure.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../server-core/release/released.ts';
@@ -21,6 +21,7 @@ const OF_CASE = 'case-';
 const OF_CHANGE = 'changed-';
 const OF_COST = 'cost-';
 const NAME_LENGTH_MAX = 200;
+const RACE_LENGTH_MAX = 120;
 const WORDS_MAX = 10;
 const WORD_LENGTH_MAX = 16;
 
@@ -39,6 +40,13 @@ function withDetail(name: string, detail = ''): string {
   return whole.length <= NAME_LENGTH_MAX ? whole : `${name}${DETAIL}${fingerprintOf(slug).slice(0, 4)}`;
 }
 
+/** Its functions are the detail, so `data-race` stands for all. Go tells `Compact` from `compact`, and only the digits do here. */
+function nameOfRace({rule, expectation = ''}: Identity): string {
+  const words = expectation.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+  const shown = words.join('-').slice(0, RACE_LENGTH_MAX).replace(/-?$/, '-');
+  return `${rule}${DETAIL}${shown}${fingerprintOf(expectation).slice(0, 4)}`;
+}
+
 /** The name of a failure that no known bug explains: its rule, then the step, etcd's own error and its detail. A failed assertion has the name of its case. */
 export function nameOfFinding(finding: Identity, scenario: string): string {
   const {check, rule} = finding;
@@ -50,6 +58,7 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
     const place = line === undefined ? step && `step-${step}` : `line-${line}`;
     return `${OF_CASE}${file}-${place ?? slugOf(masked(assertion))}`.replace(/-$/, '');
   }
+  if (isRace(finding)) return nameOfRace(finding);
   const rest = slugOf(signatureOf(finding).slice(`${check}: ${rule}`.length));
   return withDetail(rest === '' ? rule : `${rule}-${rest}`, finding.detail);
 }

@@ -11,6 +11,7 @@ import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import {CAUSES_FOLDER, explainRecord, type Known} from '../../explain/save-explanation.ts';
 import {failedByDifference} from '../../history/counted-difference.ts';
+import {failedByRace} from '../../history/counted-race.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -41,6 +42,8 @@ export interface RunSource {
   readonly job: Job | undefined;
   /** The run has passed, and this difference from the model is what counts. */
   readonly difference?: string | undefined;
+  /** Of its findings, this data race is what counts. */
+  readonly race?: string | undefined;
   /** The signature of the violation that counts, if the run has several. */
   readonly about?: string | undefined;
 }
@@ -150,7 +153,8 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
   const text = path !== undefined && existsSync(path) ? readText(path) : job && (await runJob(job)).record;
   if (text === undefined) return undefined;
   const decoded = decodeRunRecord(text, placeOf(run));
-  const record = run.difference === undefined ? decoded : failedByDifference(decoded, run.difference);
+  const counted = run.race === undefined ? decoded : failedByRace(decoded, run.race);
+  const record = run.difference === undefined ? counted : failedByDifference(counted, run.difference);
   // The record of another machine names the file of its case as it was there.
   return job !== undefined && isCasePlan(record.plan) ? {...record, scenario: job.caseFile ?? job.scenario} : record;
 }

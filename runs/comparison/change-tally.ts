@@ -2,6 +2,7 @@
 // order in which they arrive.
 
 import {groupBy} from '../../base/group-by.ts';
+import {passesButForRaces} from '../../history/counted-race.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import {type BehaviourChange, rpcOf} from '../../reports/baseline/differential-summary.ts';
@@ -43,7 +44,8 @@ export class ChangeTally {
       return;
     }
     // A run that differs from the model is made on the baseline even if it has not executed the change.
-    if (verdict !== 'ok' || !(executesChange === true || effect === 'behaviour')) return;
+    if (!passesButForRaces({verdict, findings: line.findings}) || !(executesChange === true || effect === 'behaviour'))
+      return;
     this.counts.executedCount++;
     if (effect === 'identical' || effect === 'timing') this.counts[`${effect}Count`]++;
     if (effect !== 'behaviour' || difference === undefined) return;

@@ -7,7 +7,7 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {assertionOf, exactSignatureOf, signatureOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, exactSignatureOf, isRace, signatureOf} from '../../history/findings/same-failure.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -39,14 +39,25 @@ function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf
 const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
   findings.filter(({kind}) => kind === 'violation');
 
-/** The violations that name a run: its main finding, and those that differ from it only in their detail. Accepting one must not hide another. */
-export function namingFindings(run: Pick<RunRecord, 'findings'>): Finding[] {
-  const main = mainFinding(run);
-  return main === undefined ? [] : violationsIn(run).filter((one) => signatureOf(one) === signatureOf(main));
+/** Each data race is a failure of its own, and all other violations together are one. */
+function failuresIn(run: Pick<RunRecord, 'findings'>): (readonly Finding[])[] {
+  const violations = violationsIn(run);
+  const others = violations.filter((one) => !isRace(one));
+  return [...(others.length === 0 ? [] : [others]), ...violations.filter(isRace).map((one) => [one])];
 }
 
 /**
- * The hashes that accept the failure of a run, one for each minor release. A line stands for all violations together:
+ * The violations that name a run: the main finding of each failure, and those that differ from it only in their detail. Accepting
+ * one must not hide another.
+ */
+export const namingFindings = (run: Pick<RunRecord, 'findings'>): Finding[] =>
+  failuresIn(run).flatMap((findings) => {
+    const main = mainFinding({findings});
+    return findings.filter((one) => main !== undefined && signatureOf(one) === signatureOf(main));
+  });
+
+/**
+ * The hashes that accept the failures of a run, one for each minor release. A line stands for all violations of one together:
  * one of them alone, such as a timeout, can have many other causes. A record of format 1 or 2 lacks some fields of a
  * signature, so it gives the lines of its time.
  */
@@ -54,9 +65,8 @@ export function acceptedLines(
   record: Pick<RunRecord, 'findings' | 'releases'> & Partial<Pick<RunRecord, 'formatVersion'>>,
 ): string[] {
   const minors = [...new Set(record.releases.map(minorOf))];
-  const violations = violationsIn(record);
   const text = record.formatVersion !== undefined && record.formatVersion <= 2 ? oldAcceptedText : textOf;
-  return violations.length === 0 ? [] : minors.map((minor) => hashOf(violations, minor, text));
+  return failuresIn(record).flatMap((violations) => minors.map((minor) => hashOf(violations, minor, text)));
 }
 
 const HASH = /^[0-9a-f]{64}$/;
@@ -89,13 +99,15 @@ export class AcceptedFailures {
       Partial<Pick<JobResult, 'scenario'>>,
   ): boolean {
     const {verdict, findings, releases = [], plant, scenario = '', cause} = run;
-    const naming = namingFindings(run);
-    if (verdict !== 'violation' || plant !== undefined || naming.length === 0) return false;
-    if (this.names.length > 0 && naming.every((one) => this.hasCause(nameOfFinding(one, scenario)))) return true;
-    if (cause !== undefined && this.hasCause(cause)) return true;
+    const failures = failuresIn({findings});
+    if (verdict !== 'violation' || plant !== undefined || failures.length === 0) return false;
     const isListed = (some: readonly Finding[]) => this.listedHashes(some, releases).length > 0;
-    const violations = violationsIn({findings});
-    return isListed(violations) || violations.every((finding) => isListed([finding]));
+    return failures.every((violations) => {
+      const naming = namingFindings({findings: violations});
+      if (this.names.length > 0 && naming.every((one) => this.hasCause(nameOfFinding(one, scenario)))) return true;
+      if (cause !== undefined && this.hasCause(cause) && !violations.some(isRace)) return true;
+      return isListed(violations) || violations.every((finding) => isListed([finding]));
+    });
   }
 
   /** The lines that accept these violations whatever their details are, each with one that would accept only theirs. */

@@ -134,7 +134,7 @@ const hasRun = (name: string, tally: Tally): boolean =>
 function withAccepted(row: ReportedScenario, entries: readonly Entry[]): ReportedScenario {
   const {scenario, runCount, violationCount, acceptedCount, errorCount, unknownCount, seconds} = row;
   const accepted = entries.flatMap((entry) => (isDifferenceEntry(entry) ? [] : entry.accepted));
-  const count = runCountOf(accepted.filter(({like}) => like.scenario === scenario));
+  const count = runCountOf(accepted.filter(({like}) => like.scenario === scenario && like.isFurther !== true));
   const counts = {violationCount: violationCount - count, acceptedCount: acceptedCount + count};
   return {scenario, runCount, ...counts, errorCount, unknownCount, seconds};
 }

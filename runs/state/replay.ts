@@ -3,18 +3,22 @@
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
-import {symptomOf} from '../../history/findings/same-failure.ts';
-import {buildOverridesIn, buildsIn, planFileOverride} from '../../history/overrides.ts';
+import {isRace, symptomOf} from '../../history/findings/same-failure.ts';
+import {binariesIn, buildOverridesIn, buildsIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {verdictOf} from '../../history/verdict.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
+import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 import type {SmallCase} from '../causes/found.ts';
+import {shortNameOf} from '../causes/names.ts';
 import type {Job, JobResult} from '../jobs/job.ts';
 import {runJob} from '../jobs/job.ts';
 import type {LocalFiles} from '../local-files.ts';
@@ -116,14 +120,28 @@ function trialsOf(task: ReplayTask): Trial[] {
   });
 }
 
+function findsRaces({overrides}: Job): boolean {
+  const supervised = Object.values(buildsIn(overrides) ?? {}).map((build) => locateBuild(build));
+  return [...supervised, ...Object.values(binariesIn(overrides) ?? {})].some(hasRaceDetector);
+}
+
+/** A race that the build has always had would keep every cause open. */
+function withoutOtherRaces(run: JobResult, {symptom}: SmallCase): JobResult {
+  const findings = run.findings.filter((one) => !isRace(one) || symptomOf(one) === symptom);
+  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
+}
+
 /** Throws InputError if this campaign cannot run the case. */
 export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   const isReal = task.spec.binaries.length > 0;
   const seedCount = task.isResolved || isReal ? FEW_SEEDS : SEEDS;
   let why: string | undefined;
   for (const {job, release} of trialsOf(task)) {
+    if (shortNameOf(task.name) === 'data-race' && !findsRaces(job))
+      throw new InputError('it is a data race, and no binary of this campaign was built with -race');
     for (let at = 0, eventCount = 0; at < seedCount && eventCount < EVENT_COUNT_MAX; at++) {
-      const run = await runJob({...job, baseline: undefined, seed: (job.seed + at) % Number.MAX_SAFE_INTEGER});
+      const seed = (job.seed + at) % Number.MAX_SAFE_INTEGER;
+      const run = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), task.small);
       if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
       if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
       if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)

@@ -141,7 +141,7 @@ export class PlanProgram {
     programs.record();
     const {timeline, program} = port.recorder;
     const atUs = program?.endedUs;
-    if (atUs === undefined || programs.hasFailure) return [];
+    if (atUs === undefined || programs.hasFailure || program?.hasOnlyRaced === true) return [];
     const facts = {name: nameOfProgram(this.program), atUs};
     if (programs.callCount === 0) return [finding('program-without-requests', facts)];
     const wasFaulted = timeline.some(

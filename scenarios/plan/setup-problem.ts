@@ -6,6 +6,7 @@ import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {restoreTools, toolNextTo} from '../../cluster/binary/tool-commands.ts';
 import type {Engine} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
+import {hasRaceDetector} from '../../sim/linux/go-build.ts';
 import {requireFlags} from './binary-flags.ts';
 import type {Plan} from './plan-schema.ts';
 
@@ -30,5 +31,8 @@ export function missingTool({steps}: Plan, builds: Readonly<Record<string, Build
 
 export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undefined {
   if (engine.program === 'model' || engine.clock === 'real') return undefined;
+  const hasDetector = (): boolean => Object.values(engine.binaries).some((one) => hasRaceDetector(locateBuild(one)));
+  if (engine.race !== undefined && engine.client === undefined && !hasDetector())
+    return new SetupProblem('--fail-on race: no binary was built with -race, so none can show a data race');
   return missingTool(plan, engine.binaries) ?? problemIn(() => requireFlags(plan, engine.binaries));
 }

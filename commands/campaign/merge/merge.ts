@@ -81,10 +81,12 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
     const line = read.reproduce === undefined ? read : {...read, reproduce: files.moved(read.reproduce)};
     const {folder, ...rest} = line;
     if (folder === undefined) return line;
-    const name = results.causes.nameFor(line) ?? line.verdict;
-    const count = copied.get(name) ?? 0;
-    if (!folders.has(folder) && (count >= KEPT_MAX || !files.copy(folder))) return rest;
-    copied.set(name, count + 1);
+    const failures = results.causes.failuresOf(line);
+    const names = failures.length === 0 ? [line.verdict] : failures.map(({name}) => name);
+    const countOf = (name: string): number => copied.get(name) ?? 0;
+    const hasEnough = names.every((name) => countOf(name) >= KEPT_MAX);
+    if (!folders.has(folder) && (hasEnough || !files.copy(folder))) return rest;
+    for (const name of names) copied.set(name, countOf(name) + 1);
     return line;
   };
   const add = (read: ResultLine, shard: Shard): void => {

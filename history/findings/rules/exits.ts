@@ -1,6 +1,6 @@
-// history/findings/rules/exits.ts: the rules for processes that ended on their own: members, and programs of the tester.
+// history/findings/rules/exits.ts: the rules for processes that ended on their own, members or programs of the tester, and for their data races.
 import {crashSiteOf} from '../crash-site.ts';
-import {rule, withDetail} from '../rule.ts';
+import {type Names, rule, withDetail} from '../rule.ts';
 
 interface Exit {
   readonly member: string;
@@ -24,6 +24,11 @@ export const EXIT_RULES = {
         `${member} exited unexpectedly: ${said}`,
     ),
     ({error, stack}) => crashSiteOf(error, stack),
+  ),
+  'data-race': rule(
+    'data-race',
+    ({member, later, earlier}: Names<'member' | 'later' | 'earlier'>) =>
+      `${member} has a data race: nothing orders a ${later} after a ${earlier}`,
   ),
   'store-unreadable': rule(
     'panic',

@@ -1,6 +1,6 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
-import {isOnlyExpected} from '../../guarantees.ts';
+import {isOnlyExpected, promiseOf} from '../../guarantees.ts';
 import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
 import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
@@ -17,7 +17,7 @@ export function guarantee(story: Story): HTMLElement | undefined {
     rule.check === 'expectation'
       ? note('What was expected', OWN_ASSERTION)
       : note(
-          isOnlyExpected(rule.check) ? 'What was expected' : 'What etcd guarantees',
+          isOnlyExpected(rule.check) ? 'What was expected' : `What ${promiseOf(rule.check)}`,
           rule.text,
           h('span', {class: 'muted'}, `${rule.source}. Check: `, h('code', {}, rule.check)),
         ),

@@ -1,9 +1,11 @@
 // runs/baseline/runs/judge-pair.ts: what one run of the baseline, with the same seed, says about a run of the tested build.
 // Guarantee: a finding is called new only if the builds were in step until it, or until its own request was sent.
+
 import {must} from '../../../base/assert.ts';
 import type {RunView} from '../../../cluster/specification/run-view.ts';
+import {racingFunctionsOf} from '../../../history/findings/data-race.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {isRace, signatureOf} from '../../../history/findings/same-failure.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
@@ -72,9 +74,22 @@ function isAbout(finding: Finding, record: RunRecord, {sinceUs, atUs}: PairDiffe
   return isOfOperation || (atUs <= foundUs && foundUs <= atUs + RECORDING_US);
 }
 
+/** Also if the change has renamed or split one of its functions: then the baseline has, in the same moment, a race that the build lacks. */
+function hasSameRace(race: Finding, own: RunRecord, baseline: RunRecord): boolean {
+  const functions = racingFunctionsOf(race.accesses ?? []);
+  const isRenamed = (one: Finding): boolean =>
+    one.member === race.member &&
+    one.atUs === race.atUs &&
+    racingFunctionsOf(one.accesses ?? []).some((name) => functions.includes(name)) &&
+    !own.findings.some((kept) => signatureOf(kept) === signatureOf(one));
+  return baseline.findings.filter(isRace).some((one) => signatureOf(one) === signatureOf(race) || isRenamed(one));
+}
+
 /** Undefined: this pair cannot tell, because a harmless change can tip an old race. */
 export function verdictOfPair(finding: Finding, pair: Pair): 'old' | 'new' | undefined {
   const [{record}, {record: other}] = pair;
+  // Whether the detector notices a race depends on locks and pools that no output shows, so one pass proves nothing.
+  if (isRace(finding)) return hasSameRace(finding, record, other) ? 'old' : undefined;
   const foundUs = timeOf(finding, record);
   const partedUs = partingOf(viewsOf(pair))?.atUs ?? Number.POSITIVE_INFINITY;
   const isOfDifference = differencesOf(viewsOf(pair)).some((difference) => isAbout(finding, record, difference));

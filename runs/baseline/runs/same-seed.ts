@@ -1,9 +1,11 @@
 // runs/baseline/runs/same-seed.ts: makes a run of a campaign on the baseline too, with the same seed: every run with a
 // failure or a difference from the model, and a share of the others that execute the change.
+
 import {hashText} from '../../../base/digest.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {passesButForRaces} from '../../../history/counted-race.ts';
 import {hasFailedAtStart} from '../../../history/failed-start.ts';
-import {signatureOf} from '../../../history/findings/same-failure.ts';
+import {isRace, signatureOf} from '../../../history/findings/same-failure.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
 import {
   type Effect,
@@ -28,11 +30,11 @@ export interface BaselineChoice extends Baseline {
 export interface SameSeedResult {
   /** By the signatures of the run's violations and differences. Absent: this pair cannot tell. */
   readonly verdicts?: Readonly<Record<string, 'old' | 'new'>>;
-  /** Of those that are not old, the one that showed first. */
+  /** Of those that are neither old nor a data race, the one that showed first. */
   readonly first?: string;
   /** Until then both builds were in step. */
   readonly partedUs?: number;
-  /** Of a run without a violation. */
+  /** Of a run without a violation, apart from data races. */
   readonly effect?: Effect['kind'];
   /** The first result that differs: its kind, such as `KV/Range kvs.lease`, a sentence, and its time. */
   readonly difference?: {readonly kind: string; readonly text: string; readonly atUs?: number};
@@ -53,7 +55,7 @@ export async function onBaselineToo(
     const runs = new PairedRuns(record, choice);
     const pair: Pair = [own, wholeRun(await runs.onBaseline())];
     if (pair.every((run) => hasFailedAtStart(run.record))) return 'both-fail-at-start';
-    const effect = record.verdict === 'ok' ? await effectOf(pair, runs) : undefined;
+    const effect = passesButForRaces(record) ? await effectOf(pair, runs) : undefined;
     const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
     return {
       ...(problems.length > 0 && verdictsOf(pair)),
@@ -73,7 +75,7 @@ function verdictsOf(pair: Pair): SameSeedResult {
   const [{record}] = pair;
   const judged = problemsOf(record)
     .toSorted((a, b) => timeOf(a, record) - timeOf(b, record))
-    .map((finding) => ({signature: signatureOf(finding), verdict: verdictOfPair(finding, pair)}));
+    .map((finding) => ({finding, signature: signatureOf(finding), verdict: verdictOfPair(finding, pair)}));
   const open = judged.filter(({verdict}) => verdict !== 'old');
   const verdicts: Record<string, 'old' | 'new'> = {};
   // A signature is old only if each of its findings is.
@@ -82,5 +84,6 @@ function verdictsOf(pair: Pair): SameSeedResult {
     if (verdict !== undefined && !isHidden) verdicts[signature] ??= verdict;
   }
   const partedUs = partingOf(viewsOf(pair))?.atUs ?? record.statistics.simulatedUs;
-  return {verdicts, partedUs, ...(open[0] !== undefined && {first: open[0].signature})};
+  const first = open.find(({finding}) => !isRace(finding));
+  return {verdicts, partedUs, ...(first !== undefined && {first: first.signature})};
 }
