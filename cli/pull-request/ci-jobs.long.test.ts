@@ -94,6 +94,18 @@ test.runIf(binary)(
   600_000,
 );
 
+test.for(['github-binary.yml', 'github-binary-pull-request.yml'])(
+  'GitHub: the second job of %s builds with the race detector',
+  {timeout: 120_000},
+  async (file, {onTestFinished}) => {
+    const refusing = (text) => ({'build.sh': `echo "${text} with $GOFLAGS and cgo $CGO_ENABLED"; exit 1\n`});
+    const ci = new CiSystem(ON_BINARY, refusing('built'), refusing('built before'));
+    onTestFinished(() => ci.remove());
+    expect(exampleFile(file).jobs.campaign.strategy.matrix.build).toEqual(['binary', 'race']);
+    expect((await ci.github(file, 'campaign', {build: 'race'})).output).toContain('with -race and cgo 1');
+  },
+);
+
 const older = findRealBinaries().get('3.4.23');
 
 test.runIf(binary && older)(

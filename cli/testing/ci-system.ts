@@ -60,14 +60,19 @@ export class CiSystem {
     rmSync(this.root, {recursive: true, force: true});
   }
 
-  /** One job of a GitHub workflow; `shard`: its value in the matrix. */
-  async github(file: string, name: string, {id = 1, attempt = 1, shard = 0} = {}): Promise<JobResult> {
+  /** One job of a GitHub workflow; `shard` and `build`: its values in the matrix. */
+  async github(
+    file: string,
+    name: string,
+    {id = 1, attempt = 1, shard = 0, build = 'binary'} = {},
+  ): Promise<JobResult> {
     const workflow = exampleFile(file);
     const context: Readonly<Record<string, unknown>> = {
       'github.run_id': id,
       'github.run_attempt': attempt,
       'matrix.shard': shard,
-      'strategy.job-total': workflow.jobs[name].strategy?.matrix.shard.length,
+      'matrix.build': build,
+      'strategy.job-total': workflow.jobs[name].strategy?.matrix.shard?.length,
     };
     const text = JSON.stringify({...workflow.jobs[name], if: undefined});
     const job = JSON.parse(text.replace(/\$\{\{ (.*?) \}\}/g, (_, key) => String(must(context[key], key))));

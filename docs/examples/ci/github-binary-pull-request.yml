@@ -25,7 +25,14 @@ jobs:
   campaign:
     runs-on: ubuntu-24.04
     container: node:24
-    timeout-minutes: 30
+    timeout-minutes: 40
+    # The second job builds etcd with Go's race detector. Remove `race` if you do not want it.
+    strategy:
+      fail-fast: false
+      matrix:
+        build: [binary, race]
+    env:
+      VARIANT: ${{ matrix.build }}
     steps:
       # With the history, so that every commit message of the pull request can accept an intended change.
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
@@ -42,17 +49,18 @@ jobs:
       - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
-          key: etcdsim-binary-${{ github.run_id }}
-          restore-keys: etcdsim-binary-
+          key: etcdsim-${{ matrix.build }}-${{ github.run_id }}
+          restore-keys: etcdsim-${{ matrix.build }}-
       # etcdsim writes the job summary and the annotations itself.
       - run: |
+          if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           # shellcheck disable=SC2086
           npx etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --out report
       # If a run has failed, the report contains both builds, because a replay needs the very same binary.
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: always()
         with:
-          name: etcdsim-report
+          name: etcdsim-report-${{ matrix.build }}
           path: report
           if-no-files-found: ignore
           overwrite: true

@@ -21,6 +21,13 @@ jobs:
     runs-on: ubuntu-24.04
     container: node:24
     timeout-minutes: 150
+    # The second job builds etcd with Go's race detector. Remove `race` if you do not want it.
+    strategy:
+      fail-fast: false
+      matrix:
+        build: [binary, race]
+    env:
+      VARIANT: ${{ matrix.build }}
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
@@ -28,13 +35,15 @@ jobs:
           go-version-file: go.mod
       # The checkout belongs to another user than that of the container, and a build may ask git for the commit.
       - run: git config --global --add safe.directory "$PWD"
-      - run: sh -ec "${BUILD:?set it to your command that builds etcd}"
+      - run: |
+          if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
+          sh -ec "${BUILD:?set it to your command that builds etcd}"
       - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
       - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
-          key: etcdsim-binary-${{ github.run_id }}-${{ github.run_attempt }}
-          restore-keys: etcdsim-binary-
+          key: etcdsim-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: etcdsim-${{ matrix.build }}-
       - run: |
           # shellcheck disable=SC2086
           npx etcdsim campaign $SCENARIOS --binary "$BUILT" --time "$TIME" --state .etcdsim --fail-on new --out report
@@ -43,11 +52,11 @@ jobs:
         if: always()
         with:
           path: .etcdsim
-          key: etcdsim-binary-${{ github.run_id }}-${{ github.run_attempt }}
+          key: etcdsim-${{ matrix.build }}-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: always()
         with:
-          name: etcdsim-report
+          name: etcdsim-report-${{ matrix.build }}
           path: report
           overwrite: true
       # A replay needs the very same binary.
@@ -56,7 +65,7 @@ jobs:
       - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
         if: failure()
         with:
-          name: etcdsim-binaries
+          name: etcdsim-binaries-${{ matrix.build }}
           path: etcdsim-binaries
           overwrite: true
           retention-days: 7

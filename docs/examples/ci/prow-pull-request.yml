@@ -31,6 +31,11 @@ presubmits:
                 value: all
               - name: TIME
                 value: 10m
+              # To find data races too, add a second job with another name, and with these two variables.
+              # - name: CGO_ENABLED
+              #   value: "1"
+              # - name: GOFLAGS
+              #   value: -race
             # One core for each of --jobs.
             resources:
               requests:
