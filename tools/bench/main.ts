@@ -2,7 +2,7 @@
 // Options: --json, --quick (shorter runs, for a look), --only <part of a name>.
 // The goals of speed are ratios against real members: --etcd RELEASE=PATH adds them, and with --only real nothing else runs.
 // Those of whole campaigns, served clusters and large inputs (campaigns.ts) run only by their whole name, as in --only threads.
-// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and first-stage, first-prompt, experiments and recover, which need --binary PATH.
+// So do kubeadm-route, large-databases and release-costs, which need --releases FOLDER with FOLDER/RELEASE/etcd, and first-stage, first-prompt, experiments, race-detector and recover, which need --binary PATH.
 // So does installed, which takes --node PATH, and --against FOLDER with another installed etcdsim.
 
 import {execFileSync} from 'node:child_process';
@@ -27,6 +27,7 @@ import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
 import {runLargeBench} from './large.ts';
 import {idlePlan, saturatedPlan, swarmPlan, tenSecondPlan} from './plans.ts';
+import {raceBenches} from './race-detector.ts';
 import {runRaftBench} from './raft.ts';
 import {recoveryBenches} from './recovery.ts';
 import {releaseCosts} from './release-costs.ts';
@@ -151,7 +152,10 @@ function memory(quick: boolean): Figure[] {
   ];
 }
 
-const OF_BINARY: Readonly<Record<string, (path: string, quick: boolean) => Figure[] | Promise<Figure[]>>> = {
+const OF_BINARY: Readonly<
+  Record<string, (path: string, quick: boolean, against?: string) => Figure[] | Promise<Figure[]>>
+> = {
+  'race-detector': (path, quick, plain) => raceBenches(path, must(plain, 'add --against PATH'), quick),
   'first-stage': firstStageBenches,
   'first-prompt': firstPromptBenches,
   experiments: experimentBenches,
@@ -200,7 +204,8 @@ async function main(): Promise<void> {
     process.exitCode = 2;
   }
   const benchesOfBinary = OF_BINARY[values.only] ?? binaryBenches;
-  const ofBinary = values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick);
+  const ofBinary =
+    values.binary === undefined ? [] : await benchesOfBinary(values.binary, values.quick, values.against);
   const ofUpgrade = await upgradeBenches(values.only, values.releases, values.quick);
   const ofReleases =
     values.only === 'release-costs' ? releaseCosts(must(values.releases, 'add --releases FOLDER')) : [];
