@@ -71,6 +71,10 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
     'npx etcdsim run --plan': notExecuted(OF_PULL_REQUEST),
   },
+  'docs/data-races.md': {
+    CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
+    'npx etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
+  },
   'docs/debug.md': {
     'go install': notExecuted('.ci/install-delve does that'),
     'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
