@@ -69,9 +69,9 @@ const ON_BINARY = [
   },
 ];
 
-/** They list, convert or explain. `demo` ends with `run`, and the verdict of a `worker` is that of its campaign. */
+/** They list, convert or explain. `stress` needs Go, and has its rows in its own test. `demo` ends with `run`, and the verdict of a `worker` is that of its campaign. */
 const WITHOUT_VERDICT =
-  /^(demo|init|new|worker|scenarios|explain|bug-report|logs|debug|report|data-dir|diagnose|completion|known-bugs( show| cause| accept)?$)/;
+  /^(demo|init|new|worker|scenarios|explain|bug-report|logs|debug|stress|report|data-dir|diagnose|completion|known-bugs( show| cause| accept)?$)/;
 
 test('every command that gives a verdict has a row', () => {
   const names = makeProgram().commands.flatMap((one) => [

@@ -39,6 +39,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefin
     run: 'run scenarios or your own cases',
     campaign: 'search for failures, as in a nightly job',
     'pull-request': 'test a change of etcd against the build before it',
+    stress: 'find the delays with which a Go test fails',
     bisect: 'find the releases in which a case fails',
     scenarios: 'list the scenarios',
     'known-bugs': 'list and show the known bugs of etcd',

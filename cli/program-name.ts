@@ -16,6 +16,7 @@ const COMMANDS = [
   'replay',
   'logs',
   'debug',
+  'stress',
   'check',
   'report',
   'compare',

@@ -30,6 +30,7 @@ import {addRun} from './run/run-program.ts';
 import {recordArgument, recordsForJournals} from './serve/journal-argument.ts';
 import {addPorts} from './serve/ports-option.ts';
 import {addServe} from './serve/serve-program.ts';
+import {addStress} from './stress/stress-program.ts';
 import {addUpgrade} from './upgrade/upgrade-program.ts';
 
 /** Aliases are only for old scripts, and the empty default of a repeatable option is not the real default. */
@@ -72,6 +73,7 @@ export function makeProgram(): Command {
   addCampaign(program, exits);
   addPullRequest(program, exits);
   addWorker(program, exits);
+  addStress(program);
   addUpgrade(program, exits);
   addRecover(program, exits);
   addServe(program, exits);

@@ -9,9 +9,11 @@ import {sha256Of} from '../../cluster/binary/build-file.ts';
 const BUILT_BY_GO = /\/go-build\d+\/b\d+\/(?:exe\/)?[^/]+$/;
 const TEST_DATA = 'testdata';
 
+export const isBuiltByGoTest = (program: string): boolean => BUILT_BY_GO.test(program);
+
 /** The path under which a later command finds this program. `out`: the folder for results. Throws InputError. */
 export function lastingPath(program: string, out: string): string {
-  const sha256 = BUILT_BY_GO.test(program) ? sha256Of(program) : undefined;
+  const sha256 = isBuiltByGoTest(program) ? sha256Of(program) : undefined;
   if (sha256 === undefined) return program;
   const kept = resolve(join(out, 'programs', sha256.slice(0, 16), basename(program)));
   if (sha256Of(kept) === sha256) return kept;
@@ -26,4 +28,4 @@ export function lastingPath(program: string, out: string): string {
 
 /** The files that a program gets without `--file`. */
 export const usualFiles = (program: string): string[] =>
-  BUILT_BY_GO.test(program) && existsSync(TEST_DATA) ? [TEST_DATA] : [];
+  isBuiltByGoTest(program) && existsSync(TEST_DATA) ? [TEST_DATA] : [];

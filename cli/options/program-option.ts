@@ -89,7 +89,7 @@ function keyOf(text: string): [key: string, value: string] {
   return [key, value];
 }
 
-function variableOf(text: string): [name: string, value: string] {
+export function variableOf(text: string): [name: string, value: string] {
   const [, name, value = process.env[text]] = /^([^=]+)(?:=(.*))?$/s.exec(text) ?? [];
   if (name === undefined || value === undefined)
     throw new InputError(`--env ${text}: write NAME=VALUE, or the name of a variable that is set`);

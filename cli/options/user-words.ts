@@ -1,4 +1,4 @@
-// cli/options/user-words.ts: the user's own command after `--`, for `serve`, `run` and `campaign`, and the arguments for Delve.
+// cli/options/user-words.ts: the user's own command after `--`, for `serve`, `run`, `campaign` and `stress`, and the arguments for Delve.
 
 let command: readonly string[] | undefined;
 
@@ -7,12 +7,20 @@ let command: readonly string[] | undefined;
  * passwords in arguments are hidden.
  */
 export function withoutUserCommand(argv: readonly string[]): readonly string[] {
-  const end = argv.indexOf('--');
   // Tools run several command lines in one process.
   command = undefined;
-  if (end < 0 || !['serve', 'run', 'campaign', 'debug'].includes(argv[2] ?? '')) return argv;
-  command = argv.slice(end + 1);
+  const [start, end] = argv[2] === 'stress' ? placeOfTest(argv) : [argv.indexOf('--') + 1, argv.indexOf('--')];
+  if (end < 0 || !['serve', 'run', 'campaign', 'debug', 'stress'].includes(argv[2] ?? '')) return argv;
+  command = argv.slice(start);
   return argv.slice(0, end);
+}
+
+/** `go test -exec` adds the test binary without `--`. Each option of `stress` has a value. */
+function placeOfTest(argv: readonly string[]): [start: number, endOfOptions: number] {
+  let index = 3;
+  for (; index < argv.length && /^-./.test(argv[index] ?? '') && argv[index] !== '--'; index++)
+    if (/^--(?!help)[^=]+$/.test(argv[index] ?? '')) index++;
+  return index >= argv.length ? [0, -1] : [argv[index] === '--' ? index + 1 : index, index];
 }
 
 /** Undefined: there was no `--`. */

@@ -1,4 +1,5 @@
 // cli/records/debug-command.ts: `etcdsim debug <run.json>`: a recorded run of binaries in Delve.
+import {resolve} from 'node:path';
 import {parseArgs} from 'node:util';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -15,6 +16,7 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {debugLine, differenceOption, optionsFor, shellWord} from '../../reports/reproduce.ts';
+import {isTestPlan} from '../../scenarios/go-test/test-plan.ts';
 import {tableOf} from '../../sim/linux/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
 import {userCommand} from '../options/user-words.ts';
@@ -53,7 +55,7 @@ function searchLine(record: RunRecord, path: string): string {
 
 function requireBinaries(record: RunRecord, path: string): void {
   const {clock, program} = engineOf(record);
-  if (clock === 'virtual' && program === 'binary') return;
+  if ((clock === 'virtual' && program === 'binary') || isTestPlan(record.plan)) return;
   const what = program === 'model' ? 'the model, which has no Go code' : 'real time, which cannot be replayed';
   const plant = record.plant === undefined ? '' : ` Without the deliberate defect ${record.plant}, it may well pass.`;
   throw new InputError(
@@ -65,6 +67,12 @@ function requireBinaries(record: RunRecord, path: string): void {
 /** etcd's releases and the packages of distributions are stripped, and so are the tests that `go test` runs itself. */
 function requireDwarf(binary: string, record: RunRecord, path: string): void {
   if (tableOf(binary)?.file.section('debug_info') !== undefined) return;
+  if (isTestPlan(record.plan)) {
+    const stress = shellWord(`${programName()} stress --plan ${shellWord(resolve(path))}`);
+    throw new InputError(
+      `${binary} has no DWARF, which Delve needs. Debug the record of: go test -o /dev/null -exec ${stress}`,
+    );
+  }
   const program = programIn(record.overrides ?? []);
   const again =
     program?.file === binary

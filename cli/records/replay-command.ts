@@ -97,6 +97,7 @@ export function differenceLines({scenario, seed, plant, overrides}: Job): string
 }
 
 function print({scenario, seed, verdict, findings, releases}: RunRecord): void {
-  console.log(`${scenario} seed ${seed}: ${verdictWords({verdict, findings})}, etcd ${releases.join(', ')}`);
+  const etcd = releases.length === 0 ? '' : `, etcd ${releases.join(', ')}`;
+  console.log(`${scenario} seed ${seed}: ${verdictWords({verdict, findings})}${etcd}`);
   for (const {check, message} of findings) console.log(`${check}: ${message}`);
 }

@@ -4,6 +4,7 @@ import {spawnSync} from 'node:child_process';
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {homedir} from 'node:os';
 import {dirname, join, posix, relative} from 'node:path';
+import {checkoutAround} from '../../base/host/checkout.ts';
 import {someOf} from '../../reports/format.ts';
 import {type BuildInfo, buildInfoOf, type GoModule} from '../../sim/linux/go-build.ts';
 import type {GoTable} from '../../sim/linux/go-table.ts';
@@ -24,17 +25,6 @@ export interface Sources {
 
 /** etcd has a module at client/pkg. */
 const MODULE_DEPTH_MAX = 3;
-
-function ancestorsOf(folder: string): string[] {
-  return dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
-}
-
-/** A source archive has no .git. */
-function checkoutAround(folder: string): string | undefined {
-  const all = ancestorsOf(folder);
-  const repository = all.findIndex((one) => existsSync(join(one, '.git')));
-  return all[repository] ?? all.findLast((one) => existsSync(join(one, 'go.mod')));
-}
 
 /** The paths of the modules, each with its folder. */
 function modulesIn(folder: string, depth = 0): [string, string][] {

@@ -6,7 +6,8 @@ import {findPlant} from '../../cluster/plants.ts';
 import {isRepeatable, overridesFor, repeatingOverrides, virtualEngineOf} from '../../history/engine.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {describeAbsence, describeNotFound} from '../../history/findings/rules/end-of-run.ts';
-import {planFileOverride, withoutBinaries} from '../../history/overrides.ts';
+import {planFileOverride, programIn, withoutBinaries} from '../../history/overrides.ts';
+import {PROGRAM} from '../../history/program-log.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {isNamedCase} from '../../library/file/named-case.ts';
@@ -14,6 +15,8 @@ import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import type {ReplayOptions} from '../../library/journal/replay.ts';
 import {replayCase} from '../../library/journal/replay.ts';
+import {runTest} from '../../scenarios/go-test/run-test.ts';
+import {isTestPlan, readTestPlan} from '../../scenarios/go-test/test-plan.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import type {RunOptions, RunOutcome} from '../../scenarios/plan/run-plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
@@ -61,6 +64,7 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
   const {seed, plant} = record;
   if (plant !== undefined) findPlant(plant);
   requireSameProcessor(record, place);
+  if (isTestPlan(record.plan)) return playTest(record, place, observers);
   if (!isCasePlan(record.plan)) {
     const overrides = withoutBinaries(repeatingOverrides(record));
     const outcome = runPlan(parseRecordedPlan(record.plan, place), {...observers, seed, plant, overrides});
@@ -77,6 +81,20 @@ export function playRecord(record: RunRecord, place: string, observers: Observer
     if (isOfThisCode(record) || isOfInput) throw error;
     return {record, digest: undefined, trace: []};
   }
+}
+
+function playTest(
+  {plan, seed, overrides = []}: RunRecord,
+  place: string,
+  {log, traced, untilEvent}: Observers,
+): Played {
+  const program = programIn(overrides);
+  if (program === undefined) throw new InputError(`${place}: the record names no test binary; run stress again`);
+  const run = {program, plan: readTestPlan(plan, place), seed};
+  const printed = (line: string, atUs: number): void =>
+    log?.({member: PROGRAM, release: '', flags: {}, atUs, wallUs: run.plan.wallUs + atUs, line});
+  const {record, trace} = runTest(run, {printed, traced, untilEvent});
+  return {record, digest: record.digest, trace};
 }
 
 /** Is this the recorded run, with the recorded verdict? */
@@ -125,10 +143,10 @@ const planRunner = (recorded: RunRecord, place: string): Runner => ({
 });
 
 /** Another seed or version draws another plan, so commands that repeat this run must name the file. */
-const withPlanFile = (run: RunRecord, place: string): RunRecord => ({
-  ...run,
-  overrides: [planFileOverride(place, run.plan), ...overridesFor(virtualEngineOf(run))],
-});
+const withPlanFile = (run: RunRecord, place: string): RunRecord =>
+  isTestPlan(run.plan)
+    ? run
+    : {...run, overrides: [planFileOverride(place, run.plan), ...overridesFor(virtualEngineOf(run))]};
 
 /** The file of a case has its expectations. Without it, the general checks judge the recorded inputs. */
 async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}: RepeatOptions): Promise<Runner> {

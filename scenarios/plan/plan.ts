@@ -1,5 +1,6 @@
 // scenarios/plan/plan.ts: reads a plan. Defaults are filled in, and all mistakes are reported at once, each with its place.
 import {InputError} from '../../base/input-error.ts';
+import {isTestPlan} from '../go-test/test-plan.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
 import {newPlanProblems, settingProblems} from './plan-checks.ts';
@@ -29,6 +30,8 @@ function parse(json: unknown, place: string, check: (plan: Partial<Plan>) => Pro
 function checkVersion(json: unknown, place: string): void {
   const isObject = typeof json === 'object' && json !== null && !Array.isArray(json);
   if (!isObject) throw new InputError(`${place}: not an etcdsim plan: it must be an object {…}`);
+  if (isTestPlan(json))
+    throw new InputError(`${place}: this run is a Go test without a cluster; use replay, logs, debug or stress --plan`);
   if (!('planVersion' in json)) throw new InputError(`${place}: not an etcdsim plan: "planVersion" is missing`);
   if (json.planVersion === PLAN_VERSION) return;
   const version = JSON.stringify(json.planVersion);

@@ -100,12 +100,12 @@ export class Breakpoints implements CoveredCode, ThreadTraps {
     if (!this.isWanted(address)) return 'foreign';
     setWord(regs, REG.programCounter, address);
     tracee.setRegs(thread.tid, regs);
-    spec.coverage?.reached(address, machine.name, machine.kernel.nowUs);
+    const stack = () => framesOf(spec.path, thread.stack('at entry'));
+    spec.coverage?.reached(address, machine.name, machine.kernel.nowUs, stack);
     const entering = this.entering.get(thread);
     if (entering?.point.afterCall === address) return this.stall(thread, entering);
     const inside = this.inner.reached(thread, address);
     if (inside !== undefined) return inside;
-    const stack = () => framesOf(spec.path, thread.stack('at entry'));
     for (const site of this.sites.get(address) ?? []) {
       const action = machine.traps.reached([site.trap], site.function.name, stack);
       if (action !== undefined) return this.begin(thread, site, action);

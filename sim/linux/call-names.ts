@@ -5,7 +5,7 @@
 type CommonCall =
   | 'accept4' | 'bind' | 'brk' | 'chdir' | 'clock_gettime' | 'clone' | 'clone3' | 'close' | 'connect'
   | 'copy_file_range' | 'dup' | 'dup3' | 'epoll_create1' | 'epoll_ctl' | 'epoll_pwait' | 'eventfd2' | 'execve'
-  | 'exit' | 'exit_group' | 'faccessat' | 'faccessat2' | 'fallocate' | 'fchmod' | 'fchmodat' | 'fchown'
+  | 'exit' | 'exit_group' | 'faccessat' | 'faccessat2' | 'fallocate' | 'fchdir' | 'fchmod' | 'fchmodat' | 'fchown'
   | 'fcntl' | 'fdatasync' | 'flock' | 'fstat' | 'fstatfs' | 'fsync' | 'ftruncate' | 'futex' | 'getcpu'
   | 'getcwd' | 'getdents64' | 'getegid' | 'geteuid' | 'getgid' | 'getpeername' | 'getpid' | 'getppid'
   | 'getrandom' | 'getrlimit' | 'getrusage' | 'getsockname' | 'getsockopt' | 'gettid' | 'gettimeofday'

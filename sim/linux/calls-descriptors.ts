@@ -10,8 +10,10 @@ import {requireRoomToMap} from './host-limits.ts';
 import {setMode} from './inodes.ts';
 import {MAPPING_SLOT_BYTES, SHARED_FD} from './layout.ts';
 import {freeAddress} from './page-size.ts';
+import {Socket} from './socket.ts';
 import {type Arguments, NATIVE, type Thread} from './thread.ts';
 import {TRANSFER_BYTES_MAX} from './tracee.ts';
+import {UnixSocket} from './unix-socket.ts';
 
 const FCNTL = {GETFD: 1, SETFD: 2, GETFL: 3, SETFL: 4} as const;
 /** O_APPEND, O_NONBLOCK, and hints. F_SETFL ignores the other flags. */
@@ -45,7 +47,15 @@ const bytesFor = (to: Descriptor, thread: Thread, address: number, length: numbe
     ? Buffer.from(thread.process.tracee.peek(address, Math.min(length, TRANSFER_BYTES_MAX)))
     : take(thread, address, length);
 
+function* writeSlowly(to: Socket | UnixSocket, thread: Thread, bytes: Uint8Array, us: number): Fiber<number> {
+  yield* thread.process.monitor.during(thread.block(us));
+  return to.write(bytes);
+}
+
 function write(to: Descriptor, thread: Thread, bytes: Uint8Array): number | Fiber<number> {
+  const {socketWriteUs = 0} = thread.process.spec;
+  if (socketWriteUs > 0 && (to instanceof Socket || to instanceof UnixSocket))
+    return writeSlowly(to, thread, bytes, socketWriteUs);
   const result = to.write(bytes);
   return typeof result === 'number' ? result : onDisk(thread, result);
 }

@@ -12,10 +12,11 @@ import {answer, give, type Handlers, on, onDisk, unknownOption, unsupported} fro
 import {Descriptor, RandomDevice} from './descriptor.ts';
 import {GivenFile, O, OnDisk, OpenDirectory, OpenFile, Seekable} from './files.ts';
 import {hasRaceDetector} from './go-build.ts';
+import {tableOf} from './go-table.ts';
 import {inodeOf, modeOf, setMode} from './inodes.ts';
 import {RESOLVER_FILES} from './name-server.ts';
 import {HOST} from './processors.ts';
-import {PROGRAMS_FOLDER, USER_ID} from './supervision.ts';
+import {PROGRAMS_FOLDER, RUNNING, type Supervision, USER_ID} from './supervision.ts';
 import type {Thread} from './thread.ts';
 import {timeZoneFile} from './time-zones.ts';
 
@@ -34,13 +35,22 @@ const UTIME = {NOW: 2 ** 30 - 1, OMIT: 2 ** 30 - 2} as const;
 /** The operating system's own folders are not on the disk, so that its faults do not affect them. */
 export const SYSTEM_PATH = /^\/(?:proc|sys|dev|etc|usr|run)(?:\/|$)/;
 
-/** The working directory is the root. */
+export function absolutePath({spec, directory}: Supervision, name: string, base = directory): string {
+  const path = posix.resolve(base, name);
+  spec.beforePath?.(path, 'name');
+  return path;
+}
+
 function pathOf({process}: Thread, directoryFd: number, address: number): string {
   const base = process.descriptors[directoryFd | 0];
-  return posix.resolve(
-    base instanceof OpenDirectory ? (base.currentPath ?? base.path) : '/',
-    process.tracee.peekString(address),
-  );
+  const name = process.tracee.peekString(address);
+  return absolutePath(process, name, base instanceof OpenDirectory ? (base.currentPath ?? base.path) : undefined);
+}
+
+function changeDirectory({process}: Thread, path: string, {kind}: Pick<FileStat, 'kind'>): number {
+  if (kind !== 'directory') return E.NOTDIR;
+  process.directory = path;
+  return 0;
 }
 
 function givenFile(thread: Thread, path: string): Uint8Array | undefined {
@@ -51,7 +61,8 @@ function givenFile(thread: Thread, path: string): Uint8Array | undefined {
   const given = files?.get(path);
   if (given !== undefined || isFullMachine !== true) return given;
   // Go's protobuf reads a few bytes of it, in every program.
-  return path === ownFile(thread) ? readFileSync(process.spec.path) : timeZoneFile(path);
+  if (path !== ownFile(thread)) return timeZoneFile(path);
+  return tableOf(process.spec.path)?.file.bytes ?? readFileSync(process.spec.path);
 }
 
 /** What /proc/self/exe leads to. */
@@ -60,7 +71,7 @@ const ownFile = ({process}: Thread): string => posix.join('/usr/local/bin', posi
 function* lookUp(thread: Thread, path: string): Fiber<FileStat | undefined> {
   const given = givenFile(thread, path);
   if (given !== undefined) return {kind: 'file', sizeBytes: given.length};
-  if (posix.dirname(path) === PROGRAMS_FOLDER) unsupported(thread, `running ${posix.basename(path)}`);
+  if (posix.dirname(path) === PROGRAMS_FOLDER) unsupported(thread, RUNNING + posix.basename(path));
   return SYSTEM_PATH.test(path) ? undefined : yield* thread.process.disk.stat(path);
 }
 
@@ -137,6 +148,7 @@ function* openOnDisk(thread: Thread, path: string, flags: number, mode: number):
 function* listDirectory(directory: OpenDirectory, thread: Thread, into: number, bytesMax: number): Fiber<number> {
   const path = directory.currentPath;
   if (path === undefined) return E.NOENT;
+  if (directory.position === 0) thread.process.spec.beforePath?.(path, 'list');
   if (directory.position === 0) directory.names = yield* thread.process.disk.list(path);
   const records: Buffer[] = [];
   let room = bytesMax;
@@ -243,7 +255,16 @@ export const PATH_CALLS: Handlers = {
     const path = pathOf(thread, AT_FDCWD, address);
     return SYSTEM_PATH.test(path) || nodeAt(thread, path) === undefined ? E.NOENT : answer(thread, into, FILE_SYSTEM);
   },
-  getcwd: (thread, [into]) => give(thread, into, Buffer.from('/\0')),
+  getcwd: (thread, [into]) => give(thread, into, Buffer.from(`${thread.process.directory}\0`)),
+  chdir: (thread, [address]) => {
+    const path = pathOf(thread, AT_FDCWD, address);
+    return existing(thread, path, (found) => changeDirectory(thread, path, found));
+  },
+  fchdir: on(Descriptor, (target, thread) =>
+    target instanceof OpenDirectory
+      ? changeDirectory(thread, target.currentPath ?? target.path, {kind: 'directory'})
+      : E.NOTDIR,
+  ),
   getdents64: on(Seekable, (target, thread, [, into, bytesMax]) =>
     target instanceof OpenDirectory ? onDisk(thread, listDirectory(target, thread, into, bytesMax >>> 0)) : E.NOTDIR,
   ),

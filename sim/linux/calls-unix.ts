@@ -1,9 +1,8 @@
 // sim/linux/calls-unix.ts: the addresses of Unix sockets. One with a path has a file there, as long as nobody removes it.
-import {posix} from 'node:path';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {AF, E, int32s} from './abi.ts';
 import {answer, onDisk, unsupported} from './call-support.ts';
-import {SYSTEM_PATH} from './calls-paths.ts';
+import {absolutePath, SYSTEM_PATH} from './calls-paths.ts';
 import type {Thread} from './thread.ts';
 import type {UnixSocket} from './unix-socket.ts';
 
@@ -25,7 +24,7 @@ export function writeName(thread: Thread, {name}: UnixSocket, at: number, length
 }
 
 function* bindToPath(socket: UnixSocket, {process}: Thread, name: string): Fiber<number> {
-  const path = posix.resolve('/', name);
+  const path = absolutePath(process, name);
   if (SYSTEM_PATH.test(path)) return E.ACCES;
   if ((yield* process.disk.stat(path)) !== undefined) return E.ADDRINUSE;
   (yield* process.disk.open(path, {create: true, exclusive: true})).close();
@@ -53,7 +52,7 @@ export function bindUnix(socket: UnixSocket, thread: Thread, at: number, length:
 export function connectUnix(socket: UnixSocket, thread: Thread, at: number, length: number): number {
   const {unixSockets, machine, spec} = thread.process;
   const name = readName(thread, at, length);
-  const place = name.startsWith('\0') ? name : machine.disk.nodeAt(posix.resolve('/', name));
+  const place = name.startsWith('\0') ? name : machine.disk.nodeAt(absolutePath(thread.process, name));
   const result = place === undefined ? E.NOENT : socket.connectTo(unixSockets.get(place));
   // Libraries look for daemons such as journald and nscd, and do without them.
   if (result < 0 && !/^(\/var)?\/run\/(systemd|nscd)\//.test(name))

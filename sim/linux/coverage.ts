@@ -2,6 +2,7 @@
 // breakpoint that is removed at its first hit, in all processes, or later if its hits are counted. That takes no virtual
 // time, so a run is the same with and without it.
 
+import type {GoFrame} from '../function-traps.ts';
 import type {GoFunction, GoTable} from './go-table.ts';
 import {HOST} from './processors.ts';
 
@@ -26,7 +27,7 @@ export interface CodeObserver {
   beforeRun?(nowUs: number): void;
   awaits(address: number): boolean;
   /** For each breakpoint that is hit, also one that it does not await. */
-  reached(address: number, machine: string, nowUs: number): void;
+  reached(address: number, machine: string, nowUs: number, stack: () => GoFrame[]): void;
 }
 
 /** Code whose executions are counted, such as a function or a line. */

@@ -158,6 +158,7 @@ class SupervisedProcess implements Supervision {
   readonly locks = new FileLocks();
   readonly unixSockets: Supervision['unixSockets'] = new Map();
   umask = USUAL_UMASK;
+  directory: string;
   breakpoints: Breakpoints | undefined;
   readonly selectGuard: ThreadTraps | undefined;
   readonly debugger: ProcessDebugger | undefined;
@@ -183,6 +184,7 @@ class SupervisedProcess implements Supervision {
     this.disk = env.disk;
     this.spec = spec;
     this.memory = new SharedMemory(mappingsBaseOf(spec.path));
+    this.directory = spec.directory ?? '/';
     this.names = machine.names;
     this.digest = machine.kernel.digest;
     // Go's entropy source for FIPS needs a clock that moves between two readings.
@@ -351,6 +353,7 @@ class SupervisedProcess implements Supervision {
 
   usedCpuSecond(): void {
     requireCpuSecond(++this.cpuSeconds);
+    this.spec.usedCpu?.(this.cpuSeconds);
   }
 
   end(status: ExitStatus): void {

@@ -27,6 +27,9 @@ export const USER_ID = 1_000;
 /** What `unsupported` is told when a program forks. */
 export const ANOTHER_PROCESS = 'starting another process';
 
+/** What it is told when a program looks for another one, before the name of that. */
+export const RUNNING = 'running ';
+
 /** The folder for PATH. It has no programs. */
 export const PROGRAMS_FOLDER = '/usr/bin';
 
@@ -47,6 +50,12 @@ export interface LinuxSpec {
   readonly path: string;
   readonly argv: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
+  /** Its first working directory. Default: the root. */
+  readonly directory?: string;
+  /** A call is about to use this absolute path, or to list that folder. The owner may put files on the disk first. */
+  beforePath?(path: string, use: 'name' | 'list'): void;
+  /** Each write to a socket takes this long before it sends anything. */
+  readonly socketWriteUs?: number;
   /** Global variables of Go to set before the first instruction (go-variables.ts). */
   readonly integers?: Readonly<Record<string, number>> | undefined;
   /** Files that are not on the virtual disk, by absolute path. They are read-only, and the owner may replace them. */
@@ -93,6 +102,8 @@ export interface LinuxSpec {
   readonly isMetered?: boolean | undefined;
   /** It only prints something and exits, so reading its table of functions to steady it would be wasted. */
   readonly isBrief?: boolean;
+  /** It has used that much CPU time of this computer, which no run may depend on. */
+  usedCpu?(seconds: number): void;
   /** It is about to end on its own. */
   exited?(status: ExitStatus): void;
   /** A thread is about to run. */
@@ -155,6 +166,8 @@ export interface Supervision extends SocketPlace {
   /** By their file, or by their abstract name. */
   readonly unixSockets: Map<DiskNode | string, UnixSocket>;
   umask: number;
+  /** The working directory. */
+  directory: string;
   /** The threads that wait, by address. */
   readonly futexes: Map<number, OtherThread[]>;
   /** Undefined: none has been needed yet, or the functions of the program are not known. */

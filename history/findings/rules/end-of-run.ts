@@ -127,6 +127,14 @@ export const END_OF_RUN_RULES = {
   'case-mistake': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'case-needs-simulation': rule('expectation', ({thrown}: Thrown) => thrown, 'unknown'),
   'user-program-failed': rule('program', describeProgramEnd),
+  'test-failed': rule('program', ({test, source, error}: Readonly<Record<'test' | 'source' | 'error', string>>) =>
+    printable(`${test} failed${source === '' ? '' : ` at ${source}`}: ${error}`),
+  ),
+  'test-not-run': rule(
+    'program',
+    ({test, why}: Readonly<Record<'test' | 'why', string>>) => printable(`${test} was not tested: ${why}`),
+    'unknown',
+  ),
   'program-without-requests': rule(
     'program',
     ({name}: Pick<ProgramEnd, 'name'>) =>

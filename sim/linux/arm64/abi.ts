@@ -7,7 +7,7 @@ export const NR = {
   getcwd: 17, eventfd2: 19, epoll_create1: 20, epoll_ctl: 21, epoll_pwait: 22, dup: 23, dup3: 24, fcntl: 25,
   inotify_init1: 26, inotify_add_watch: 27, inotify_rm_watch: 28, ioctl: 29, flock: 32, mkdirat: 34, unlinkat: 35,
   symlinkat: 36, linkat: 37, renameat: 38, statfs: 43, fstatfs: 44, ftruncate: 46, fallocate: 47, faccessat: 48,
-  chdir: 49, fchmod: 52, fchmodat: 53, fchown: 55, openat: 56, close: 57, pipe2: 59, getdents64: 61, lseek: 62,
+  chdir: 49, fchdir: 50, fchmod: 52, fchmodat: 53, fchown: 55, openat: 56, close: 57, pipe2: 59, getdents64: 61, lseek: 62,
   read: 63, write: 64, readv: 65, writev: 66, pread64: 67, pwrite64: 68, sendfile: 71, splice: 76, readlinkat: 78,
   newfstatat: 79, fstat: 80, sync: 81, fsync: 82, fdatasync: 83, sync_file_range: 84, utimensat: 88, exit: 93,
   exit_group: 94, waitid: 95, set_tid_address: 96, futex: 98, set_robust_list: 99, nanosleep: 101, setitimer: 103,

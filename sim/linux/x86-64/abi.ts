@@ -9,7 +9,7 @@ export const NR = {
   setitimer: 38, getpid: 39, sendfile: 40, socket: 41, connect: 42, sendto: 44, recvfrom: 45, sendmsg: 46, recvmsg: 47,
   shutdown: 48, bind: 49, listen: 50, getsockname: 51, getpeername: 52, socketpair: 53, setsockopt: 54, getsockopt: 55,
   clone: 56, fork: 57, vfork: 58, execve: 59, exit: 60, wait4: 61, kill: 62, uname: 63, fcntl: 72, flock: 73, fsync: 74,
-  fdatasync: 75, ftruncate: 77, getcwd: 79, chdir: 80, fchmod: 91, fchown: 93, umask: 95, gettimeofday: 96,
+  fdatasync: 75, ftruncate: 77, getcwd: 79, chdir: 80, fchdir: 81, fchmod: 91, fchown: 93, umask: 95, gettimeofday: 96,
   getrlimit: 97, getrusage: 98, sysinfo: 99, ptrace: 101, getuid: 102, getgid: 104, geteuid: 107, getegid: 108,
   getppid: 110, sigaltstack: 131, statfs: 137, fstatfs: 138, mlock: 149, munlock: 150, prctl: 157, arch_prctl: 158,
   setrlimit: 160, sync: 162, gettid: 186, futex: 202, sched_setaffinity: 203, sched_getaffinity: 204, getdents64: 217,

@@ -55,6 +55,7 @@ const GO = [
 ];
 
 const OF_PULL_REQUEST = 'it needs a failed campaign on two builds of etcd, which takes minutes';
+const OF_GO_TESTS = 'it needs the tests of etcd; cli/stress/stress.long.test.ts tests it on a small package';
 const OF_OWN_CLUSTER = 'it needs the manifest and the data of a cluster, and tries upgrades for minutes';
 
 /** By page, and by how the command begins. The first entry that fits applies. */
@@ -78,6 +79,10 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
   'docs/debug.md': {
     'go install': notExecuted('.ci/install-delve does that'),
     'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
+  },
+  'docs/stress.md': {
+    'go test': notExecuted(OF_GO_TESTS),
+    'npx etcdsim stress': notExecuted(OF_GO_TESTS),
   },
   'docs/upgrade-guide.md': {
     'npx etcdsim upgrade --to 3.6.18 --config': notExecuted(OF_OWN_CLUSTER),

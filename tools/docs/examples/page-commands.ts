@@ -14,6 +14,7 @@ export const GUIDES: readonly string[] = [
     'serve',
     'programs',
     'debug',
+    'stress',
   ].map((name) => `docs/${name}.md`),
 ];
 

@@ -1,0 +1,191 @@
+// cli/stress/stress-command.ts: `etcdsim stress`, also as `go test -exec 'etcdsim stress'`.
+import {join, resolve} from 'node:path';
+import {onEndSignals} from '../../base/host/end-signals.ts';
+import {explained} from '../../base/host/file-failure.ts';
+import {readText, requireFolder, writeText} from '../../base/host/files.ts';
+import {InputError} from '../../base/input-error.ts';
+import {printable} from '../../base/printable.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
+import {rememberProgram} from '../../cluster/binary/build-file.ts';
+import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
+import {inspectProgram} from '../../cluster/binary/program-file.ts';
+import {type StressRequest, stressTests} from '../../commands/stress/stress.ts';
+import {patternFor, type TestArguments, testArgumentsOf} from '../../commands/stress/test-arguments.ts';
+import type {Flake, TestSearch} from '../../commands/stress/test-search.ts';
+import {flakeLines, INDENT, summaryLines, untestedLines} from '../../commands/stress/wording.ts';
+import {withCommit} from '../../explain/repeat/code-commit.ts';
+import {claimFolder, runFolder} from '../../explain/repeat/run-folder.ts';
+import {conclude, type Evidence} from '../../history/conclusion.ts';
+import type {GoProgram} from '../../history/go-program.ts';
+import {programIn, programOverride} from '../../history/overrides.ts';
+import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
+import {debugLine, replayLine, shellWord} from '../../reports/reproduce.ts';
+import {isTestPlan, readTestPlan} from '../../scenarios/go-test/test-plan.ts';
+import {buildSetting, hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {tableOf} from '../../sim/linux/go-table.ts';
+import {tellExitCode} from '../exit-code.ts';
+import {isBuiltByGoTest, lastingPath} from '../options/go-test-exec.ts';
+import {parseJobs} from '../options/jobs.ts';
+import {variableOf} from '../options/program-option.ts';
+import {userCommand} from '../options/user-words.ts';
+import {parseSeeds, parseTimeLimitMs} from '../options/values.ts';
+import {Progress} from '../output/progress.ts';
+import {programName} from '../program-name.ts';
+
+export interface StressArguments {
+  readonly time?: string;
+  readonly seeds?: string;
+  readonly jobs?: string;
+  readonly plan?: string;
+  readonly env?: readonly string[];
+  readonly out?: string;
+}
+
+const USUAL_TIME = '1m';
+/** Without --time and --seeds, a quick test need not use up the time. */
+const USUAL_SEEDS = {count: 1_000, afterFailure: 100, ofRecord: 100} as const;
+/** They change what tests do, and hold no secret. A record contains all variables of its test. */
+const PASSED_ON = ['GODEBUG', 'GORACE', 'GOFAIL_FAILPOINTS', 'ETCD_VERIFY'];
+
+/** Throws InputError. */
+function testBinary({env = []}: StressArguments): GoProgram {
+  const command = userCommand() ?? [];
+  if (command.length === 0)
+    throw new InputError(`stress needs a test binary: go test -exec 'etcdsim stress', or etcdsim stress -- ./my.test`);
+  const variables = Object.fromEntries([...PASSED_ON.filter((name) => name in process.env), ...env].map(variableOf));
+  const program = inspectProgram({command, variables, files: [], directory: process.cwd()});
+  if (tableOf(program.file)?.named('testing.MainStart') === undefined)
+    throw new InputError(`${command[0]} is no test binary; build one with \`go test -c\``);
+  for (const line of goNoticesOf(program.file)) console.error(line);
+  return program;
+}
+
+/** Throws InputError. */
+function withRecord(path: string, program: GoProgram): Pick<StressRequest, 'program' | 'args' | 'recorded'> {
+  const {plan, seed, findings, overrides = []} = decodeRunRecord(readText(path), path);
+  if (!isTestPlan(plan))
+    throw new InputError(`--plan ${path}: this is no record of stress; use it with \`etcdsim run\``);
+  const {wallUs, delays, syncUs, socketUs} = readTestPlan(plan, path);
+  const {args = [], variables} = programIn(overrides) ?? {};
+  const [found] = findings;
+  const failure = found?.error === undefined ? undefined : {source: found.source ?? '', message: found.error};
+  return {
+    program: {...program, variables: {...variables, ...program.variables}},
+    args: testArgumentsOf(args),
+    recorded: {slowness: {delays, syncUs, socketUs}, seed, failure, wallUs},
+  };
+}
+
+function limitsOf(
+  {time, seeds}: StressArguments,
+  recordedSeed: number | undefined,
+): Pick<StressRequest, 'timeMs' | 'seeds' | 'seedsAfterFailure'> {
+  const isOpen = time === undefined && seeds === undefined;
+  const first = recordedSeed ?? 1;
+  const count = recordedSeed === undefined ? USUAL_SEEDS.count : USUAL_SEEDS.ofRecord;
+  return {
+    timeMs: time === undefined && !isOpen ? Number.POSITIVE_INFINITY : parseTimeLimitMs(time ?? USUAL_TIME, '--time'),
+    seeds:
+      seeds === undefined ? {first, last: isOpen ? first + count - 1 : Number.MAX_SAFE_INTEGER} : parseSeeds(seeds),
+    seedsAfterFailure: !isOpen ? Number.POSITIVE_INFINITY : recordedSeed === undefined ? USUAL_SEEDS.afterFailure : 0,
+  };
+}
+
+/** Those that change what a test does, each with a space after it. */
+function buildFlagsOf(file: string): string {
+  const bytes = tableOf(file)?.file.bytes;
+  const tags = bytes && buildSetting(bytes, '-tags');
+  return `${hasRaceDetector(file) ? '-race ' : ''}${tags === undefined ? '' : `-tags ${shellWord(tags)} `}`;
+}
+
+/** Writes the record, and returns the commands for it. */
+function save(
+  test: string,
+  {trial}: Flake,
+  {program, args}: {program: GoProgram; args: TestArguments},
+  out: string,
+): string[] {
+  const file = lastingPath(program.file, out);
+  rememberProgram(file);
+  const made = programIn(trial.record.overrides ?? []) ?? program;
+  const record = withCommit({...trial.record, overrides: [programOverride({...made, file})]});
+  const folder = explained(out, 'write', () => claimFolder({wanted: runFolder(out, record)}, record));
+  // `go test` runs each package in its own folder, which need not be the user's.
+  const place = {program: programName(), record: resolve(join(folder, RECORD_FILE))};
+  writeText(place.record, encodeRunRecord(record));
+  const stress = `${place.program} stress --plan ${shellWord(place.record)}`;
+  const byGo = (flags: string): string =>
+    `go test ${buildFlagsOf(file)}${flags}-run ${shellWord(patternFor(test, args))} -exec ${shellWord(stress)}`;
+  const hasDwarf = tableOf(file)?.file.section('debug_info') !== undefined;
+  const rebuilt = isBuiltByGoTest(program.file) ? byGo('-o /dev/null ') : `${stress} -- BUILD_WITH_DWARF`;
+  return [
+    `replay     ${replayLine(place)}`,
+    `debug      ${hasDwarf ? debugLine(place) : `${rebuilt}  # for a build with DWARF`}`,
+    `try a fix  ${isBuiltByGoTest(program.file) ? byGo('') : `${stress} -- ${shellWord(userCommand()?.[0] ?? '')}`}`,
+  ];
+}
+
+function evidenceOf(
+  searches: readonly TestSearch[],
+  {args, recorded}: Pick<StressRequest, 'args' | 'recorded'>,
+): [Evidence, ...Evidence[]] {
+  const countOf = (holds: (one: TestSearch) => boolean): number => searches.filter(holds).length;
+  const isWaiting = ({calm, runCount}: TestSearch): boolean =>
+    calm === undefined || (calm.kind === 'passed' && runCount === 0);
+  return [
+    {count: searches.length, lack: `no test matches ${printable(args.tests || '.')}`, advice: 'check -run'},
+    {
+      count: Number(countOf(isWaiting) === 0),
+      lack: 'the time ended before each test had run with delays',
+      advice: 'give more with --time, or choose fewer tests with -run',
+    },
+    {
+      count: countOf(({runCount}) => runCount > 0),
+      lack: 'all tests were skipped, or could not be tested',
+      advice: 'see above',
+    },
+    {
+      count: recorded === undefined ? 1 : countOf(({completeCount}) => completeCount > 0),
+      lack: 'no run has reached the functions of all recorded delays',
+      advice: 'search again without --plan',
+    },
+  ];
+}
+
+/** Returns the exit code. Throws InputError. */
+export async function stressCommand(given: StressArguments): Promise<number> {
+  const {plan, out = 'etcdsim-out'} = given;
+  const binary = testBinary(given);
+  const tests = plan === undefined ? {program: binary, args: testArgumentsOf(binary.args)} : withRecord(plan, binary);
+  const limits = limitsOf(given, 'recorded' in tests ? tests.recorded?.seed : undefined);
+  const threadCount = parseJobs(given.jobs);
+  requireFolder(out, '--out');
+  const interruption = new AbortController();
+  const endSignals = onEndSignals(() => {
+    endSignals();
+    interruption.abort();
+  });
+  const progress = new Progress(undefined);
+  let isFound = false;
+  const searches = await stressTests({
+    ...{...tests, ...limits, directory: process.cwd(), threadCount, signal: interruption.signal},
+    ran() {
+      progress.add(isFound);
+      isFound = false;
+    },
+    found(test, flake) {
+      isFound = true;
+      progress.clear();
+      const commands = save(test, flake, tests, out).map((line) => INDENT + line);
+      console.log([...flakeLines(test, flake), ...commands, ''].join('\n'));
+    },
+  }).finally(() => {
+    progress.stop();
+    endSignals();
+  });
+  const hasFailed = searches.some(({failedCounts}) => failedCounts.size > 0);
+  const conclusion = conclude(hasFailed ? 'violation' : 'ok', ...evidenceOf(searches, tests));
+  const summary = conclusion.verdict === 'unknown' ? [] : summaryLines(searches, plan !== undefined);
+  for (const line of [...untestedLines(searches), ...summary]) console.log(line);
+  return tellExitCode(conclusion);
+}

@@ -1,0 +1,100 @@
+// scenarios/go-test/test-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
+import {masked} from '../../history/findings/masked.ts';
+
+export interface TestFailure {
+  /** `periodic_test.go:54`; empty if that is not known. */
+  readonly source: string;
+  /** One line. */
+  readonly message: string;
+}
+
+const ENTRY = /^ +([^\s:]+\.go:\d+): ?(.*)/;
+const NEXT_LINE_OF_ENTRY = /^ {8}/;
+const RESULT = /^( *)--- (PASS|SKIP): /;
+const CRASH = /^(?:panic|fatal error): .*?(?= \[recovered.*\]$|$)/;
+const FRAME = /^\t(\S+\/)?([^\s/]+\.go:\d+)/;
+/** A panic passes through these on its way. */
+const NOT_THE_PLACE = /^(?:panic\(|runtime\.|testing\.|internal\/|sync\.|go\.uber\.org\/zap|log\.)/;
+/** Of testify, whose other lines say what is wrong. */
+const USELESS = /^(?:Error Trace:|Test:|\S+\.go:\d+$)/;
+const MESSAGE_LENGTH_MAX = 300;
+/** The rest is often a dump, which differs in each run. */
+const KIND_LENGTH_MAX = 80;
+
+function oneLine(lines: readonly string[]): string {
+  const trimmed = lines.map((line) => line.trim());
+  const diff = trimmed.indexOf('Diff:');
+  const text = trimmed
+    .slice(0, diff < 0 ? undefined : diff)
+    .filter((line) => !USELESS.test(line))
+    .join(' ')
+    .replace(/\s+/g, ' ')
+    .replace(/^ ?Error: /, '')
+    .trim();
+  return text.length > MESSAGE_LENGTH_MAX ? `${text.slice(0, MESSAGE_LENGTH_MAX)}…` : text;
+}
+
+/** Equal for two runs that fail in the same way. */
+export const kindOf = ({source, message}: TestFailure): string =>
+  `${source} ${masked(message.replaceAll(/0x[0-9a-f]+/g, '0')).slice(0, KIND_LENGTH_MAX)}`;
+
+/** The same in another build, whose lines may have moved. */
+export const kindInAnyBuild = (failure: TestFailure): string =>
+  kindOf({...failure, source: failure.source.replace(/\d+$/, '')});
+
+export class TestOutput {
+  private entry: {readonly source: string; readonly lines: string[]} | undefined;
+  private failure: TestFailure | undefined;
+  private crash: {readonly message: string; source: string; caller: string} | undefined;
+  private readonly results = {test: '', subtests: new Set<string>()};
+  private skipReason = '';
+  /** What TestMain prints after the tests, such as goroutines that have leaked. */
+  private afterTests: string[] | undefined;
+
+  add(line: string): void {
+    const [, source, text = ''] = ENTRY.exec(line) ?? [];
+    const [, indent, result] = RESULT.exec(line) ?? [];
+    if (result === 'SKIP') this.skipReason ||= oneLine(this.entry?.lines ?? []);
+    if (NEXT_LINE_OF_ENTRY.test(line) && this.entry !== undefined) this.entry.lines.push(line);
+    else this.entry = source === undefined ? undefined : {source, lines: [text]};
+    if (result !== undefined && indent === '') this.results.test = result;
+    else if (result !== undefined) this.results.subtests.add(result);
+    if (line === 'PASS') this.afterTests = [];
+    else if (line !== '' && (this.afterTests?.length ?? 3) < 3) this.afterTests?.push(line);
+    this.followCrash(line);
+  }
+
+  private followCrash(line: string): void {
+    const [message] = CRASH.exec(line) ?? [];
+    if (message !== undefined) this.crash ??= {message, source: '', caller: ''};
+    const {crash} = this;
+    // After a timeout, the first goroutine is that of the timer.
+    if (crash === undefined || crash.source !== '' || crash.message.includes('test timed out')) return;
+    const [, , source] = FRAME.exec(line) ?? [];
+    if (source === undefined) crash.caller = line;
+    else if (!NOT_THE_PLACE.test(crash.caller)) crash.source = source;
+  }
+
+  /** The test is marked as failed. `t.Error` prints its message right before that, and `t.Log` looks the same. */
+  markFailed(isPanicking: boolean): void {
+    if (isPanicking) return;
+    const {source = '', lines = ['the test has failed without a message']} = this.entry ?? {};
+    this.failure ??= {source, message: oneLine(lines)};
+  }
+
+  /** For a run that has not ended with exit code 0. `end`: how it has. */
+  failureOf(end: string): TestFailure {
+    const {failure, crash, afterTests = []} = this;
+    if (failure !== undefined) return failure;
+    if (crash !== undefined) return {source: crash.source, message: oneLine([crash.message])};
+    return {source: '', message: oneLine([`${end}${afterTests.length > 0 ? ' after the test:' : ''}`, ...afterTests])};
+  }
+
+  /** For a run with exit code 0: why it has tested nothing. */
+  get whySkipped(): string | undefined {
+    const {test, subtests} = this.results;
+    if (test === '') return 'the arguments exclude it';
+    const isSkipped = test === 'SKIP' || (subtests.has('SKIP') && !subtests.has('PASS'));
+    return isSkipped ? this.skipReason || 'it skips itself' : undefined;
+  }
+}
