@@ -20,6 +20,7 @@ import type {GoProgram} from '../../history/go-program.ts';
 import {programIn, programOverride} from '../../history/overrides.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
 import {debugLine, replayLine, shellWord} from '../../reports/reproduce.ts';
+import {failureIn} from '../../scenarios/go-test/test-output.ts';
 import {isTestPlan, readTestPlan} from '../../scenarios/go-test/test-plan.ts';
 import {buildSetting, hasRaceDetector} from '../../sim/linux/go-build.ts';
 import {tableOf} from '../../sim/linux/go-table.ts';
@@ -68,7 +69,7 @@ function withRecord(path: string, program: GoProgram): Pick<StressRequest, 'prog
   const {wallUs, delays, syncUs, socketUs} = readTestPlan(plan, path);
   const {args = [], variables} = programIn(overrides) ?? {};
   const [found] = findings;
-  const failure = found?.error === undefined ? undefined : {source: found.source ?? '', message: found.error};
+  const failure = found && failureIn(found);
   return {
     program: {...program, variables: {...variables, ...program.variables}},
     args: testArgumentsOf(args),

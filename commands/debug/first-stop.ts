@@ -6,6 +6,7 @@ import {isExit, isRace} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isServedPlan} from '../../library/journal/record.ts';
+import {isTestPlan} from '../../scenarios/go-test/test-plan.ts';
 import type {Machines, StopPlace} from '../../sim/linux/debugger/debug-session.ts';
 
 export interface FirstStop {
@@ -74,7 +75,7 @@ function usualStop(record: RunRecord): FirstStop {
   if (found === undefined) return stopAtStart(machines, 'at its first instruction, because the run has no finding');
   const atUs = found.atUs ?? record.statistics.simulatedUs;
   const atFinding = stopAtTime(machines, Math.max(0, atUs - 1), 'just before the finding');
-  if (found.rule === 'test-failed') return atHold(record, atUs) ?? atFailureOfProgram(record, atFinding);
+  if (isTestPlan(record.plan)) return atHold(record, atUs) ?? atFailureOfProgram(record, atFinding);
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
   if (isRace(found)) return atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);

@@ -109,7 +109,9 @@ export class TestSearch {
     const {recorded, seeds} = this.context;
     const {places, record} = await this.run(NOTHING_SLOW, CALM_SEED, {placesIn: this.ran, endUs: this.endUs});
     this.draws =
-      recorded === undefined ? new DelayDraws(places, record.statistics.eventCount) : new RecordedDraws(recorded.slowness, seeds.first, places);
+      recorded === undefined
+        ? new DelayDraws(places, record.statistics.eventCount)
+        : new RecordedDraws(recorded.slowness, seeds.first, places);
     return 'draws';
   }
 

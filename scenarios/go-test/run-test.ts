@@ -6,7 +6,9 @@ import {InputError} from '../../base/input-error.ts';
 import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
 import {ProcessOutput} from '../../cluster/binary/process-output.ts';
 import {locateProgram} from '../../cluster/binary/program-file.ts';
-import {finding} from '../../history/findings/finding.ts';
+import {raceFinding} from '../../history/findings/data-race.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {RaceReader} from '../../history/findings/race-report.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {noteOf} from '../../history/notes.ts';
 import {programOverride} from '../../history/overrides.ts';
@@ -27,7 +29,7 @@ import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {CheckoutFiles, type FileSource, filesOfRecord} from './checkout-files.ts';
 import {armDelays, type MadeDelay} from './delay-traps.ts';
-import {type TestFailure, TestOutput} from './test-output.ts';
+import {failureIn, type TestFailure, TestOutput} from './test-output.ts';
 import type {TestPlan} from './test-plan.ts';
 
 /** `-test.timeout` ends a test much sooner. */
@@ -112,6 +114,8 @@ class TestProcess {
   status: ExitStatus | undefined;
   end: ProcessEnd | undefined;
   failedUs: number | undefined;
+  /** Of the race detector's first report, if the test had not failed before. */
+  race: Finding | undefined;
   private isTooBusy = false;
   private readonly run: TestRun;
   private readonly observers: TestObservers;
@@ -131,12 +135,18 @@ class TestProcess {
     this.world = new World({seed, traced, scheduling: {starvedOneIn: 0}});
     this.machine = this.world.addMachine(PROGRAM, diskFor(plan));
     this.files = new CheckoutFiles(plan.root, files, this.machine.disk);
+    const races = new RaceReader();
     this.output = new ProcessOutput((line) => {
+      const report = this.failedUs === undefined ? races.read(line) : undefined;
+      if (report !== undefined) {
+        this.failedUs = this.world.nowUs;
+        this.race = raceFinding(report, {member: PROGRAM, atUs: this.failedUs});
+      }
       this.said.add(line);
       printed?.(line, this.world.nowUs);
     });
     this.coverage = new FailureWatch(table, covered, (isPanicking) => {
-      this.failedUs = this.world.nowUs;
+      this.failedUs ??= this.world.nowUs;
       this.said.markFailed(isPanicking);
     });
     this.made = armDelays(this.machine, plan.delays);
@@ -178,7 +188,10 @@ class TestProcess {
       },
     });
     const goesOn = (): boolean =>
-      this.end === undefined && !this.isTooBusy && world.kernel.eventCount < untilEvent && !this.unsupported.has(ANOTHER_PROCESS);
+      this.end === undefined &&
+      !this.isTooBusy &&
+      world.kernel.eventCount < untilEvent &&
+      !this.unsupported.has(ANOTHER_PROCESS);
     try {
       world.runUntil(RUN_US_MAX, goesOn);
     } finally {
@@ -208,26 +221,21 @@ class TestProcess {
     }
     // A test first looks for the program, and then seldom tries to start it.
     if ([...unsupported].some((what) => what.startsWith(RUNNING))) return notTested('it starts another process');
-    return {kind: 'failed', failure: said.failureOf(describeEnd(status))};
+    return {kind: 'failed', failure: (this.race && failureIn(this.race)) ?? said.failureOf(describeEnd(status))};
   }
 }
 
+function findingsOf(test: string, result: TestResult, {race, failedUs, world}: TestProcess): Finding[] {
+  if (result.kind === 'passed') return [];
+  if (result.kind !== 'failed') return [finding('test-not-run', {test, why: result.why})];
+  const {source, message: error} = result.failure;
+  return [race ?? finding('test-failed', {test, source, error, atUs: failedUs ?? world.nowUs})];
+}
+
 function recordOf({program, plan, seed}: TestRun, process: TestProcess, result: TestResult): RunRecord {
-  const {world, status, unsupported, output, files, made, failedUs} = process;
+  const {world, status, unsupported, output, files, made} = process;
   const {goTest: test} = plan;
-  const findings =
-    result.kind === 'passed'
-      ? []
-      : result.kind === 'failed'
-        ? [
-            finding('test-failed', {
-              test,
-              source: result.failure.source,
-              error: result.failure.message,
-              atUs: failedUs ?? world.nowUs,
-            }),
-          ]
-        : [finding('test-not-run', {test, why: result.why})];
+  const findings = findingsOf(test, result, process);
   const timeline = made.map(({delay, stack, timesUs}) => {
     const stalls = timesUs.map((atUs) => [atUs, delay.us, 0] as const);
     return noteOf(timesUs[0] ?? 0, PROGRAM, {

@@ -1,4 +1,5 @@
 // scenarios/go-test/test-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
+import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
 
 export interface TestFailure {
@@ -32,6 +33,12 @@ function oneLine(lines: readonly string[]): string {
     .replace(/^ ?Error: /, '')
     .trim();
   return text.length > MESSAGE_LENGTH_MAX ? `${text.slice(0, MESSAGE_LENGTH_MAX)}…` : text;
+}
+
+/** Undefined: the finding says that the test was not run. */
+export function failureIn({rule, expectation, source = '', error}: Finding): TestFailure | undefined {
+  if (rule === 'data-race') return {source: '', message: `a data race between ${expectation}`};
+  return error === undefined ? undefined : {source, message: error};
 }
 
 /** Equal for two runs that fail in the same way. */

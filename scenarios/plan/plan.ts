@@ -1,8 +1,8 @@
 // scenarios/plan/plan.ts: reads a plan. Defaults are filled in, and all mistakes are reported at once, each with its place.
 import {InputError} from '../../base/input-error.ts';
-import {isTestPlan} from '../go-test/test-plan.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
+import {isTestPlan} from '../go-test/test-plan.ts';
 import {newPlanProblems, settingProblems} from './plan-checks.ts';
 import type {Plan} from './plan-schema.ts';
 import {PLAN_VERSION, planSchema} from './plan-schema.ts';
