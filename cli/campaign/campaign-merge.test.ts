@@ -74,7 +74,12 @@ test('all commands of a merged report lead to its own files, also those on pages
     fillTemplate(TEMPLATE, {title: 'A write was lost', data: {links: lines}, text: lines.join('\n')});
   const record = (plan: string) => JSON.stringify({overrides: [{path: `plan:${plan}`}]});
   const found = readFound(folder);
-  const binary = {model: [], events: [], debug: `etcdsim debug ${shellWord(small)}`, bisect: `etcdsim run --plan ${shellWord(small)} --bisect`};
+  const binary = {
+    model: [],
+    events: [],
+    debug: `etcdsim debug ${shellWord(small)}`,
+    bisect: `etcdsim run --plan ${shellWord(small)} --bisect`,
+  };
   found.causes[0].explanation = {folder: 'causes/14370', title: '', lines: [], faults: 1, operations: 2, binary};
   found.causes[0].runs[0].reproduce = commands(small, run)[1];
   writeFound(folder, found);

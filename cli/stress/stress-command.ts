@@ -184,6 +184,10 @@ export async function stressCommand(given: StressArguments): Promise<number> {
     progress.stop();
     endSignals();
   });
+  if (searches === undefined)
+    return tellExitCode(
+      conclude('ok', {count: 0, lack: 'it ended before the tests were listed', advice: 'give it more time'}),
+    );
   const hasFailed = searches.some(({failedCounts}) => failedCounts.size > 0);
   const conclusion = conclude(hasFailed ? 'violation' : 'ok', ...evidenceOf(searches, tests));
   const summary = conclusion.verdict === 'unknown' ? [] : summaryLines(searches, plan !== undefined);

@@ -18,7 +18,8 @@ export interface Failing {
 }
 
 export interface Shrinking {
-  run(slowness: Slowness, seed: number): Promise<Trial>;
+  /** Undefined: the command is ending. */
+  run(slowness: Slowness, seed: number): Promise<Trial | undefined>;
   isOver(): boolean;
 }
 
@@ -89,7 +90,7 @@ class Shrinker {
     const slowness = {...best.slowness, ...change};
     for (let seed = best.seed; seed <= best.seed + otherSeeds && !shrinking.isOver(); seed++) {
       const trial = await shrinking.run(slowness, seed);
-      if (trial.result.kind !== 'failed' || kindOf(trial.result.failure) !== kindOf(best.failure)) continue;
+      if (trial?.result.kind !== 'failed' || kindOf(trial.result.failure) !== kindOf(best.failure)) continue;
       this.best = {slowness, seed, trial, failure: trial.result.failure};
       return true;
     }

@@ -1,14 +1,14 @@
 // commands/stress/stress.ts: lists the tests of a binary, and shares the threads and the time among them.
 import {posix, relative} from 'node:path';
 import {checkoutAround} from '../../base/host/checkout.ts';
-import {NoAnswer, Pool, workerNamed} from '../../base/host/pool.ts';
+import {Pool, workerNamed} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {NOTHING_SLOW, type TestPlan} from '../../scenarios/go-test/test-plan.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
 import {listArguments, runArguments, type TestArguments, testsIn} from './test-arguments.ts';
-import {type Flake, type RecordedFailure, type SearchContext, TestSearch} from './test-search.ts';
+import {type Flake, type RecordedFailure, type SearchContext, TestSearch, unlessEnding} from './test-search.ts';
 import type {Trial, TrialTask} from './trial.ts';
 
 const DAY_MS = 86_400_000;
@@ -49,7 +49,7 @@ class Stress {
     this.surroundings = {root, directory: posix.join(root, relative(this.checkout, directory)), wallUs};
   }
 
-  async run(): Promise<readonly TestSearch[]> {
+  async run(): Promise<readonly TestSearch[] | undefined> {
     const {request} = this;
     const {seeds, seedsAfterFailure, args, recorded, found, signal} = request;
     const context: SearchContext = {
@@ -63,7 +63,9 @@ class Stress {
     const timer = Number.isFinite(request.timeMs) ? setTimeout(close, 2 * request.timeMs + 10_000) : undefined;
     signal.addEventListener('abort', close);
     try {
-      const searches = (await this.listTests()).map((test) => new TestSearch(test, context));
+      const tests = await this.listTests().catch(unlessEnding);
+      if (tests === undefined) return undefined;
+      const searches = tests.map((test) => new TestSearch(test, context));
       await Promise.all(Array.from({length: request.threadCount}, () => this.work(searches)));
       return searches;
     } finally {
@@ -113,9 +115,7 @@ class Stress {
       const startMs = performance.now();
       const work: Promise<void> = next
         .work()
-        .catch((error) => {
-          if (!(error instanceof NoAnswer && error.why !== 'crashed')) throw error;
-        })
+        .catch(unlessEnding)
         .finally(() => {
           next.usedMs += performance.now() - startMs;
           working.delete(work);
@@ -126,5 +126,6 @@ class Stress {
   }
 }
 
-/** Throws InputError. */
-export const stressTests = (request: StressRequest): Promise<readonly TestSearch[]> => new Stress(request).run();
+/** Undefined: it was ended before it knew the tests. Throws InputError. */
+export const stressTests = (request: StressRequest): Promise<readonly TestSearch[] | undefined> =>
+  new Stress(request).run();

@@ -1,5 +1,6 @@
 // commands/stress/test-search.ts: the search for the failures of one test: a run without delays, a run that finds its places,
 // and then one run for each seed. Several threads can work on it at once.
+import {NoAnswer} from '../../base/host/pool.ts';
 import {kindInAnyBuild, kindOf, type TestFailure} from '../../scenarios/go-test/test-output.ts';
 import {NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/test-plan.ts';
 import {DelayDraws, type Draws, RecordedDraws} from './draw-delays.ts';
@@ -144,7 +145,7 @@ export class TestSearch {
     if (isKnown || failedCounts.size > FAILURES_MAX) return;
     this.lastSeed = Math.min(this.lastSeed, this.nextSeed + context.seedsAfterFailure);
     const shrinking = {
-      run: (slowness: Slowness, seed: number) => this.run(slowness, seed),
+      run: (slowness: Slowness, seed: number) => this.run(slowness, seed).catch(unlessEnding),
       isOver: context.isShrinkingOver,
     };
     const isSmall = context.recorded !== undefined || isCalm(failing.slowness);
@@ -157,10 +158,19 @@ export class TestSearch {
 
   private async countCalm({seed}: Failing): Promise<NonNullable<Flake['calm']>> {
     const counts = {failedCount: 1, runCount: 1};
-    for (; counts.runCount <= CALM_RETRIES && !this.context.isShrinkingOver(); counts.runCount++)
-      if ((await this.run(NOTHING_SLOW, seed + counts.runCount)).result.kind === 'failed') counts.failedCount++;
+    for (; counts.runCount <= CALM_RETRIES && !this.context.isShrinkingOver(); counts.runCount++) {
+      const trial = await this.run(NOTHING_SLOW, seed + counts.runCount).catch(unlessEnding);
+      if (trial === undefined) break;
+      if (trial.result.kind === 'failed') counts.failedCount++;
+    }
     return counts;
   }
+}
+
+/** Ctrl-C and the end of the time abandon the runs that are under way. What was found until then is still reported. */
+export function unlessEnding(error: unknown): undefined {
+  if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
+  throw error;
 }
 
 const isCalm = ({delays, syncUs, socketUs}: Slowness): boolean => delays.length === 0 && syncUs + socketUs === 0;
