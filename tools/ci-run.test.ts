@@ -7,7 +7,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {ROOT} from './source-files.ts';
 
 const STAGES = 'checks quick long known-bugs mutants newcomer arm64 fidelity upgrades outages'.split(' ');
-const INSTALLERS = ['etcd', 'go-programs', 'workflow-checks', 'kubernetes', 'arm64-machine'];
+const INSTALLERS = ['etcd', 'go-programs', 'newest-go', 'delve', 'workflow-checks', 'kubernetes', 'arm64-machine'];
 const STAND_INS = ['bin/npm', 'bin/etcdsim', 'bin/micromamba', ...INSTALLERS.map((name) => `.ci/install-${name}`)];
 const STAND_IN = `#!/bin/sh
 call="\${0##*/} $*"

@@ -16,7 +16,7 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {debugLine, differenceOption, optionsFor, shellWord} from '../../reports/reproduce.ts';
-import {isTestPlan} from '../../scenarios/go-test/test-plan.ts';
+import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {tableOf} from '../../sim/linux/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
 import {userCommand} from '../options/user-words.ts';

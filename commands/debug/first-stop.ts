@@ -6,7 +6,7 @@ import {isExit, isRace} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isServedPlan} from '../../library/journal/record.ts';
-import {isTestPlan} from '../../scenarios/go-test/test-plan.ts';
+import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import type {Machines, StopPlace} from '../../sim/linux/debugger/debug-session.ts';
 
 export interface FirstStop {

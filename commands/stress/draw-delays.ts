@@ -2,7 +2,7 @@
 // preferred, and so are those that have not had a delay of that length yet. One run has many, because a run is expensive, and
 // shrinking finds the few that matter.
 import {Random} from '../../base/random.ts';
-import {type Delay, NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/test-plan.ts';
+import {type Delay, NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/stress-plan.ts';
 import type {ReachedPlace} from './places.ts';
 
 /** Any test fails on a machine that is slow enough. These are the limits of one delay, and of all in a run. */

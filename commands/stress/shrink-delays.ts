@@ -1,7 +1,7 @@
 // commands/stress/shrink-delays.ts: the fewest and shortest delays with which a test still fails in the same way.
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
-import {kindOf, type TestFailure} from '../../scenarios/go-test/test-output.ts';
-import {type Delay, NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/test-plan.ts';
+import {kindOf, type TestFailure} from '../../scenarios/go-test/read-output.ts';
+import {type Delay, NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/stress-plan.ts';
 import {DELAY_US_MIN} from './draw-delays.ts';
 import type {Trial} from './trial.ts';
 

@@ -5,7 +5,7 @@ import {printable} from '../../base/printable.ts';
 import {counted, grouped, listed, someOf} from '../../reports/format.ts';
 import type {MadeDelay} from '../../scenarios/go-test/delay-traps.ts';
 import {ALL_DELAYS_US_MAX, DELAY_US_MAX} from './draw-delays.ts';
-import type {Flake, TestSearch} from './test-search.ts';
+import type {Flake, TestSearch} from './flake-search.ts';
 
 export const INDENT = ' '.repeat(7);
 const DELAYS_NAMED = 3;

@@ -16,7 +16,7 @@ import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import type {ReplayOptions} from '../../library/journal/replay.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {runTest} from '../../scenarios/go-test/run-test.ts';
-import {isTestPlan, readTestPlan} from '../../scenarios/go-test/test-plan.ts';
+import {isTestPlan, readTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import type {RunOptions, RunOutcome} from '../../scenarios/plan/run-plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';

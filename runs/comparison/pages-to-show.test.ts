@@ -4,6 +4,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {copyFound} from '../../commands/campaign/merge/copy-files.ts';
+import {ShardFiles} from '../../commands/campaign/merge/shard-files.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {finalLines} from '../../reports/campaign/terminal.ts';
 import {firstLine} from '../../reports/campaign/words.ts';
@@ -66,9 +67,10 @@ test('a continuation and a merge keep the pages', () => {
   expect(campaign({saved: [found]})).toMatchObject({tasks: [], text});
 
   const [shard, out] = [newFolder(), newFolder()];
-  expect(copyFound(shard, found, out, new Set()).shown).toBeUndefined();
+  const copied = () => copyFound(new ShardFiles(shard, out, new Set()), found, new Set());
+  expect(copied().shown).toBeUndefined();
   mkdirSync(join(shard, 'both-builds'));
   writeFileSync(join(shard, 'both-builds/stale-read.html'), '');
-  expect(copyFound(shard, found, out, new Set()).shown).toEqual(NAMES);
+  expect(copied().shown).toEqual(NAMES);
   expect(readdirSync(join(out, 'both-builds'))).toEqual(['stale-read.html']);
 });

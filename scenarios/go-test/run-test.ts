@@ -1,6 +1,5 @@
 // scenarios/go-test/run-test.ts: one run of one Go test, alone on a virtual machine.
 // Guarantee: the run is a pure function of the record that it returns, whatever the checkout has by then.
-import {posix} from 'node:path';
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
@@ -27,10 +26,10 @@ import {ThreadSpins} from '../../sim/linux/thread.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
-import {CheckoutFiles, type FileSource, filesOfRecord} from './checkout-files.ts';
+import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/binary/checkout-files.ts';
 import {armDelays, type MadeDelay} from './delay-traps.ts';
-import {failureIn, type TestFailure, TestOutput} from './test-output.ts';
-import type {TestPlan} from './test-plan.ts';
+import {failureIn, type TestFailure, TestOutput} from './read-output.ts';
+import type {TestPlan} from './stress-plan.ts';
 
 /** `-test.timeout` ends a test much sooner. */
 const RUN_US_MAX = 86_400_000_000;
@@ -160,7 +159,7 @@ class TestProcess {
     const own = watched?.functions ?? table.functions.filter(({name}) => names.has(name));
     machine.clock.stepWall(plan.wallUs - WALL_EPOCH_US);
     machine.disk.setPermissions('/tmp', 0o777);
-    files.name(plan.directory);
+    const directory = files.enter(plan.directory);
     watched?.arm(machine);
     world.onProcessEnd((_machine, _process, end) => {
       this.end = end;
@@ -169,7 +168,7 @@ class TestProcess {
       path,
       argv: [nameOfProgram(program), ...program.args],
       variables: {HOME: '/tmp', PATH: PROGRAMS_FOLDER, ...program.variables},
-      directory: posix.resolve('/', plan.directory),
+      directory,
       isOfUser: true,
       isFullMachine: true,
       guardsSelects: true,

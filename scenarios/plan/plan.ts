@@ -2,7 +2,7 @@
 import {InputError} from '../../base/input-error.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
-import {isTestPlan} from '../go-test/test-plan.ts';
+import {isTestPlan} from '../go-test/stress-plan.ts';
 import {newPlanProblems, settingProblems} from './plan-checks.ts';
 import type {Plan} from './plan-schema.ts';
 import {PLAN_VERSION, planSchema} from './plan-schema.ts';

@@ -1,4 +1,4 @@
-// scenarios/go-test/test-plan.ts: the plan of a run of one Go test, which has no cluster of ours. The test binary, with its
+// scenarios/go-test/stress-plan.ts: the plan of a run of one Go test, which has no cluster of ours. The test binary, with its
 // arguments and files, is among the overrides of the record, like any program of the user.
 import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';

@@ -1,4 +1,4 @@
-// scenarios/go-test/test-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
+// scenarios/go-test/read-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
 import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
 

@@ -1,8 +1,8 @@
-// commands/stress/test-search.ts: the search for the failures of one test: a run without delays, a run that finds its places,
+// commands/stress/flake-search.ts: the search for the failures of one test: a run without delays, a run that finds its places,
 // and then one run for each seed. Several threads can work on it at once.
 import {NoAnswer} from '../../base/host/pool.ts';
-import {kindInAnyBuild, kindOf, type TestFailure} from '../../scenarios/go-test/test-output.ts';
-import {NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/test-plan.ts';
+import {kindInAnyBuild, kindOf, type TestFailure} from '../../scenarios/go-test/read-output.ts';
+import {NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/stress-plan.ts';
 import {DelayDraws, type Draws, RecordedDraws} from './draw-delays.ts';
 import {type Failing, shrinkDelays} from './shrink-delays.ts';
 import type {Trial, TrialTask} from './trial.ts';

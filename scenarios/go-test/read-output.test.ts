@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {kindInAnyBuild, kindOf, TestOutput} from './test-output.ts';
+import {kindInAnyBuild, kindOf, TestOutput} from './read-output.ts';
 
 /** `!` stands where the test is marked as failed. */
 function read(text: string): TestOutput {

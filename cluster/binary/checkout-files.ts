@@ -1,4 +1,4 @@
-// scenarios/go-test/checkout-files.ts: a test reads fixtures and certificates anywhere in its checkout. Each is copied to
+// cluster/binary/checkout-files.ts: a test reads fixtures and certificates anywhere in its checkout. Each is copied to
 // the virtual disk when the test first names it, and into the record, from which a replay takes it. Nothing is copied back.
 import {readdirSync, readFileSync, statSync} from 'node:fs';
 import {join, posix} from 'node:path';
@@ -64,6 +64,13 @@ export class CheckoutFiles {
     this.root = root;
     this.source = source;
     this.disk = disk;
+  }
+
+  /** Returns the absolute path of the working directory. */
+  enter(directory: string): string {
+    const path = posix.resolve('/', directory);
+    this.name(path);
+    return path;
   }
 
   /** A system call is about to use this absolute path. */

@@ -1,4 +1,4 @@
-// commands/stress/test-arguments.ts: the arguments of a test binary, for runs of one test each.
+// commands/stress/binary-arguments.ts: the arguments of a test binary, for runs of one test each.
 
 /** stress sets these itself. The others name files of this computer, which the virtual machine does not have. */
 const REPLACED = [
