@@ -10,10 +10,11 @@ test('each check that can find a violation names a guarantee of etcd', () => {
   const checks = new Set(Object.values(RULES).flatMap(({check, kind}) => (kind === 'violation' ? [check] : [])));
   expect(checks.size).toBeGreaterThan(40);
   // A record without findings names no guarantee, and neither does the user's program or a difference from the model.
-  // Experiments compare a build with its baseline or with itself.
+  // Experiments compare a build with its baseline or with itself. It is Go that forbids a data race.
   const ofExperiments = ['baseline-outcomes', 'sequential-outcomes'];
   expect([...checks].filter((check) => !(check in ETCD_CHECKS))).toEqual([
     'program',
+    'data-race',
     'verdict',
     'model',
     ...ofExperiments,
