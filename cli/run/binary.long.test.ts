@@ -12,8 +12,9 @@ const real = findRealBinaries();
 const cwd = newFolder();
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
-const etcdsim = (...args: string[]) =>
-  spawnSync(PROGRAM, args, {cwd, encoding: 'utf8', env: {...process.env, XDG_CACHE_HOME: join(cwd, 'cache')}});
+// With the user's own state, a replay would find any copy of its binary that another command has named.
+const OWN_ENV = {...process.env, XDG_CACHE_HOME: join(cwd, 'cache'), XDG_STATE_HOME: join(cwd, 'state')};
+const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 'utf8', env: OWN_ENV});
 const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
 const SHORT = ['healthy', '--members', '1', '--for', '100ms', '--seed', '1', '--set', 'traffic.workloads={}'];
 
