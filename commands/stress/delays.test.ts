@@ -1,7 +1,7 @@
 import {expect, test} from 'vitest';
+import {runArguments, testArgumentsOf} from './binary-arguments.ts';
 import {ALL_DELAYS_US_MAX, DELAY_US_MAX, DelayDraws} from './draw-delays.ts';
 import {shrinkDelays} from './shrink-delays.ts';
-import {runArguments, testArgumentsOf} from './binary-arguments.ts';
 
 const places = Array.from({length: 200}, (_, index) => ({
   place: `f#${index}`,

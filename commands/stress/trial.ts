@@ -1,7 +1,8 @@
 // commands/stress/trial.ts: one run of a test as the work of a thread: plain data in, and plain data out.
+
+import {filesOfComputer} from '../../cluster/binary/checkout-files.ts';
 import {locateProgram} from '../../cluster/binary/program-file.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {filesOfComputer} from '../../cluster/binary/checkout-files.ts';
 import type {MadeDelay} from '../../scenarios/go-test/delay-traps.ts';
 import {runTest, type TestObservers, type TestResult, type TestRun} from '../../scenarios/go-test/run-test.ts';
 import {type GoTable, tableOf} from '../../sim/linux/go-table.ts';

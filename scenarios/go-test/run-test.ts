@@ -3,6 +3,7 @@
 import {CODE_VERSION} from '../../base/code-version.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SCHEDULE_VERSION} from '../../base/schedule-version.ts';
+import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/binary/checkout-files.ts';
 import {ProcessOutput} from '../../cluster/binary/process-output.ts';
 import {locateProgram} from '../../cluster/binary/program-file.ts';
 import {raceFinding} from '../../history/findings/data-race.ts';
@@ -26,7 +27,6 @@ import {ThreadSpins} from '../../sim/linux/thread.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
-import {CheckoutFiles, type FileSource, filesOfRecord} from '../../cluster/binary/checkout-files.ts';
 import {armDelays, type MadeDelay} from './delay-traps.ts';
 import {failureIn, type TestFailure, TestOutput} from './read-output.ts';
 import type {TestPlan} from './stress-plan.ts';
