@@ -33,8 +33,8 @@ const median = (values: readonly number[]): number =>
 export async function firstPromptBenches(binary: string, quick: boolean): Promise<Figure[]> {
   const folder = mkdtempSync(join(tmpdir(), 'etcdsim-bench-'));
   try {
-    execFileSync(ETCDSIM, ['run', 'partition-leader', '--seed', '1', '--binary', binary, '--out', folder]);
-    const path = join(folder, 'partition-leader-1/run.json');
+    execFileSync(ETCDSIM, ['run', 'healthy', '--seed', '1', '--binary', binary, '--out', folder]);
+    const path = join(folder, 'healthy-1/run.json');
     const {eventCount} = (JSON.parse(readFileSync(path, 'utf8')) as RunRecord).statistics;
     const half = ['replay', path, '--until-event', String(eventCount >> 1)];
     const atUs = await timeOf(half);
