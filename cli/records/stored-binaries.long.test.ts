@@ -66,7 +66,9 @@ test.each([
   expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
   expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
   const {status} = await etcdsim('campaign', 'merge', at('campaign'), '--state', at('state'), '--out', at('out'));
-  expect([status, resultsIn(at('out'))]).toEqual([0, resultsIn(at('campaign'))]);
+  // The campaign was written to ex/campaign, and its commands must now lead to the merged files.
+  const moved = JSON.stringify(resultsIn(at('campaign'))).replaceAll('ex/campaign/runs/', `${at('out/runs')}/`);
+  expect([status, resultsIn(at('out'))]).toEqual([0, JSON.parse(moved)]);
   expect(readdirSync(at(`out/${kept}`))).toHaveLength(count);
   expect(readdirSync(at(`out/${kept}`))).toEqual(readdirSync(at(`campaign/${kept}`)));
 });
