@@ -17,7 +17,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {debugLine, differenceOption, optionsFor, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
-import {tableOf} from '../../sim/linux/go-table.ts';
+import {hasDwarf} from '../../sim/linux/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
 import {userCommand} from '../options/user-words.ts';
 import {parseDurationUs} from '../options/values.ts';
@@ -57,16 +57,16 @@ function requireBinaries(record: RunRecord, path: string): void {
   const {clock, program} = engineOf(record);
   if ((clock === 'virtual' && program === 'binary') || isTestPlan(record.plan)) return;
   const what = program === 'model' ? 'the model, which has no Go code' : 'real time, which cannot be replayed';
-  const plant = record.plant === undefined ? '' : ` Without the deliberate defect ${record.plant}, it may well pass.`;
+  const plant = record.plant === undefined ? '' : `\nWithout the deliberate defect ${record.plant}, it may well pass.`;
   throw new InputError(
     `${path}: this is a run of ${what}. Seek the same failure on a build of etcd ${record.releases.join(' and ')}, ` +
-      `and debug that record: ${searchLine(record, path)}${plant && `\n${plant.trim()}`}`,
+      `and debug that record: ${searchLine(record, path)}${plant}`,
   );
 }
 
 /** etcd's releases and the packages of distributions are stripped, and so are the tests that `go test` runs itself. */
 function requireDwarf(binary: string, record: RunRecord, path: string): void {
-  if (tableOf(binary)?.file.section('debug_info') !== undefined) return;
+  if (hasDwarf(binary)) return;
   if (isTestPlan(record.plan)) {
     const stress = shellWord(`${programName()} stress --plan ${shellWord(resolve(path))}`);
     throw new InputError(

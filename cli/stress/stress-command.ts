@@ -23,7 +23,7 @@ import {debugLine, replayLine, shellWord} from '../../reports/reproduce.ts';
 import {failureIn} from '../../scenarios/go-test/read-output.ts';
 import {isTestPlan, readTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {buildSetting, hasRaceDetector} from '../../sim/linux/go-build.ts';
-import {tableOf} from '../../sim/linux/go-table.ts';
+import {hasDwarf, tableOf} from '../../sim/linux/go-table.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {isBuiltByGoTest, lastingPath} from '../options/go-test-exec.ts';
 import {parseJobs} from '../options/jobs.ts';
@@ -117,11 +117,10 @@ function save(
   const stress = `${place.program} stress --plan ${shellWord(place.record)}`;
   const byGo = (flags: string): string =>
     `go test ${buildFlagsOf(file)}${flags}-run ${shellWord(patternFor(test, args))} -exec ${shellWord(stress)}`;
-  const hasDwarf = tableOf(file)?.file.section('debug_info') !== undefined;
   const rebuilt = isBuiltByGoTest(program.file) ? byGo('-o /dev/null ') : `${stress} -- BUILD_WITH_DWARF`;
   return [
     `replay     ${replayLine(place)}`,
-    `debug      ${hasDwarf ? debugLine(place) : `${rebuilt}  # for a build with DWARF`}`,
+    `debug      ${hasDwarf(file) ? debugLine(place) : `${rebuilt}  # for a build with DWARF`}`,
     `try a fix  ${isBuiltByGoTest(program.file) ? byGo('') : `${stress} -- ${shellWord(userCommand()?.[0] ?? '')}`}`,
   ];
 }

@@ -317,3 +317,6 @@ export function framesOf(path: string, addresses: readonly number[]): GoFrame[] 
     return frames.length > 0 ? frames : [{name: `0x${address.toString(16)}`, file: '', line: 0}];
   });
 }
+
+/** Delve needs it; the linker's -w and -s leave it out. */
+export const hasDwarf = (path: string): boolean => tableOf(path)?.file.section('debug_info') !== undefined;
