@@ -69,8 +69,12 @@ test.each([PLANS[0], PLANS[3]])('the story of a plan: %#', async (fields, plant)
     return (run && (await explainRun(run, {command: '', limits})))?.story;
   });
   expect(usual?.events.length).toBeGreaterThan(1);
-  // A second finding is quoted.
-  expect(other).toEqual({...usual, ...(usual?.second && {second: {...usual.second, message: OTHER_WORDS}})});
+  // A second finding is quoted, and so is the first in the list of actions.
+  expect(other).toEqual({
+    ...usual,
+    actions: usual?.actions?.map((line) => line.replace(/FAILURE: .*/, `FAILURE: ${OTHER_WORDS}`)),
+    ...(usual?.second && {second: {...usual.second, message: OTHER_WORDS}}),
+  });
 });
 
 test('the table of a case', async () => {
