@@ -272,10 +272,11 @@ function coverageOf(record: RunRecord): Coverage {
   const hasUsers = generations.some(
     ({initial, authEntries}) => initial === undefined && AuthTimeline.of({authEntries, calls}).isUsed,
   );
+  const hasOperations = generations.some(({operations}) => operations.length > 0);
   const {checked, notChecked} = coverageFrom([
-    ['linearizability', true],
-    ['serializable reads', true],
-    ['revisions', true],
+    ['linearizability', hasOperations],
+    ['serializable reads', hasOperations],
+    ['revisions', hasOperations],
     ['durability', finalStates !== undefined],
     ['watches', watches !== undefined],
     ['compaction', generations.some(({compactions}) => compactions !== undefined)],

@@ -77,7 +77,7 @@ function printResult({path, ...result}: {readonly path: string} & CheckedHistory
   for (const line of warnings) console.log(`  warning: ${line}`);
   for (const line of result.notes ?? []) console.log(`  note: ${line}`);
   if (coverage === undefined) return;
-  console.log(`  checked: ${coverage.checked.join(', ')}`);
+  console.log(`  checked: ${coverage.checked.join(', ') || 'nothing'}`);
   console.log(`  not checked: ${coverage.notChecked.join(', ')}`);
   for (const line of leftOutLines(result.leftOut)) console.log(`  in the run, ${line}`);
 }

@@ -68,6 +68,10 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
     ]);
   });
 
+  test('check does not claim to have checked a history', () => {
+    expect(run(ETCDSIM, ['check', recordOf('TestFixture')]).stdout).toContain('  checked: nothing\n');
+  });
+
   test.each([
     ['TestSlowSync', {syncUs: 6_000}, 'the sync is slow'],
     ['TestSlowSocket', {socketUs: 6_000}, 'the write is slow'],
