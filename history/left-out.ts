@@ -101,7 +101,7 @@ const EXCUSES = {
 
 const DIVERGES = 'two builds diverge sooner';
 
-/** sim/linux/go-support.ts finds them. */
+/** sim/linux/go-runtime/go-support.ts finds them. */
 const GO_PARTS = {
   'go-release': go('this release of Go', 'it is newer than etcdsim, so check a surprising result with an older Go'),
   'go-functions': go('the table of functions', `there are no stalls, coverage, costs or stacks, and ${DIVERGES}`),

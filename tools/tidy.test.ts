@@ -22,7 +22,11 @@ test.each([
   ['base/a.ts', "import type {Env} from '../base/env/env.ts';", 'base/ must not import base/env/'],
   ['server-core/wal/a.ts', "import {x} from '../mvcc/store.ts';", 'server-core/wal must not import server-core/mvcc'],
   ['checkers/a.ts', "import {\n  x,\n} from '../server-core/a.ts';", 'checkers/ must not import server-core/'],
-  ['sim/linux/a.ts', "import {x} from './arm64/abi.ts';", 'only sim/linux/processors.ts imports from sim/linux/arm64/'],
+  [
+    'sim/linux/a.ts',
+    "import {x} from './arm64/abi.ts';",
+    'only sim/linux/processors/processors.ts imports from sim/linux/arm64/',
+  ],
   ['base/env/a.ts', "import {x} from './fiber';", 'imports name the file with its ending'],
 ])('a breach of layers is found: %s imports %s', (path, text, reason) => {
   expect(layerBreaches(path, text).map((breach) => breach.reason)).toEqual([reason]);

@@ -11,7 +11,7 @@ import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline
 import type {FileDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
 import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
-import {hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 
 export interface Baseline {
   readonly inSpec: NonNullable<CampaignSpec['baseline']>;

@@ -6,7 +6,7 @@ import {findCurrentBinaries} from '../../base/testing/outside.ts';
 import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {planText} from '../../scenarios/testing/plans.ts';
-import {tableOf} from '../../sim/linux/go-table.ts';
+import {tableOf} from '../../sim/linux/executable/go-table.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 
 const cwd = newFolder();

@@ -17,7 +17,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {debugLine, differenceOption, optionsFor, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
-import {hasDwarf} from '../../sim/linux/go-table.ts';
+import {hasDwarf} from '../../sim/linux/executable/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
 import {userCommand} from '../options/user-words.ts';
 import {parseDurationUs} from '../options/values.ts';

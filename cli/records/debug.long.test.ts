@@ -11,7 +11,7 @@ import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {MODEL, onBuilds, overridesFor} from '../../history/engine.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import {runStored} from '../../scenarios/testing/plans.ts';
-import {tableOf} from '../../sim/linux/go-table.ts';
+import {tableOf} from '../../sim/linux/executable/go-table.ts';
 import {newFolder, startEtcdsim} from '../testing/campaigns.ts';
 import {dapClient} from './testing/dap-client.ts';
 import {randomCommands} from './testing/random-commands.ts';

@@ -1,7 +1,7 @@
 // The record of a binary for another processor opens, says why it cannot replay, and offers what can be tried.
 import {writeFileSync} from 'node:fs';
 import {expect, onTestFinished, test} from 'vitest';
-import {HOST, PROCESSORS, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
+import {HOST, PROCESSORS, UNNAMED_PROCESSOR} from '../../sim/linux/processors/processors.ts';
 import {etcdsim, jsonIn, unpackStored} from '../testing/stored.ts';
 
 const OTHER = PROCESSORS.find((one) => one !== HOST).name;

@@ -3,7 +3,7 @@
 
 import type {Build} from '../../history/overrides.ts';
 import {flagsOf} from '../../server-core/release/flags.ts';
-import {buildSetting} from '../../sim/linux/go-build.ts';
+import {buildSetting} from '../../sim/linux/executable/go-build.ts';
 
 /** Runs the binary with these arguments, and returns what it prints. */
 type Ask = (args: readonly string[]) => string;

@@ -6,7 +6,7 @@ import {homedir} from 'node:os';
 import {join, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releasesOf} from '../../server-core/release/released.ts';
-import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors.ts';
+import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors/processors.ts';
 import {requireSupervisor} from './build-file.ts';
 
 /** Computers with different processors can share a home folder, or a cache of CI. */

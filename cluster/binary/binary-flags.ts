@@ -7,7 +7,7 @@ import type {Build} from '../../history/overrides.ts';
 import {EXPERIMENTAL, featureGatesOf, gateNamed, gateOfOldFlag} from '../../server-core/release/feature-gates.ts';
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {HOST} from '../../sim/linux/processors.ts';
+import {HOST} from '../../sim/linux/processors/processors.ts';
 
 type Flags = Readonly<Record<string, string>>;
 

@@ -1,7 +1,7 @@
 // cluster/binary/etcd-blocks.ts: the basic blocks of etcd, raft and bbolt, and the set of those that a search has reached.
 // A run gets breakpoints only at the others, so measuring costs less the more is known.
 import {hashText} from '../../base/digest.ts';
-import {blocksOf} from '../../sim/linux/go-blocks.ts';
+import {blocksOf} from '../../sim/linux/executable/go-blocks.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 
 interface Block {

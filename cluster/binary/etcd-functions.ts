@@ -2,10 +2,10 @@
 
 import type {Build} from '../../history/overrides.ts';
 import type {StackFrame} from '../../history/timeline.ts';
-import {type CodeObserver, type CountedPlace, Coverage} from '../../sim/linux/coverage.ts';
-import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux/go-table.ts';
-import {nameOfLine} from '../../sim/linux/stall-places.ts';
+import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux/executable/go-table.ts';
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
+import {type CodeObserver, type CountedPlace, Coverage} from '../../sim/linux/traps/coverage.ts';
+import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
 import {locateBuild, sha256Of} from './build-file.ts';
 import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
 import {isOutsideMembers} from './outside-members.ts';

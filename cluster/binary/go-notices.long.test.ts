@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {GoTable} from '../../sim/linux/go-table.ts';
+import {GoTable} from '../../sim/linux/executable/go-table.ts';
 import {goNoticesOf} from './go-notices.ts';
 
 const current = findCurrentBinaries();

@@ -8,7 +8,7 @@ import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
 import type {GoProgram} from '../../history/go-program.ts';
-import {whyNotForThisComputer, whyNotGoProgram} from '../../sim/linux/go-program.ts';
+import {whyNotForThisComputer, whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
 import {namedFileWith, rememberProgram, requireGoProgram, requireSupervisor, whyNotUsed} from './build-file.ts';
 
 export interface GivenProgram {

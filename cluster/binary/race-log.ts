@@ -2,7 +2,7 @@
 import {raceFinding} from '../../history/findings/data-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {RaceReader} from '../../history/findings/race-report.ts';
-import {hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 
 /** Takes each line that one process prints. True: it has completed a report. */
 export type RaceWatch = (line: string) => boolean;

@@ -4,7 +4,7 @@ import {must} from '../../base/assert.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {MissingProgram} from '../../base/input-error.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
-import {shortName} from '../../sim/linux/go-table.ts';
+import {shortName} from '../../sim/linux/executable/go-table.ts';
 import {COLLECT_PATH, type HeapReading, type Meter} from '../../sim/meter.ts';
 import {tapPeers} from '../evidence/peer-tap.ts';
 import {PEER_PORT} from '../members/member-program.ts';

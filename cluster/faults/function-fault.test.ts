@@ -1,6 +1,6 @@
 // Which names a fault at a function means.
 import {expect, test} from 'vitest';
-import {shortName} from '../../sim/linux/go-table.ts';
+import {shortName} from '../../sim/linux/executable/go-table.ts';
 import {matcherOf} from './function-fault.ts';
 
 test.each([

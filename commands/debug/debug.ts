@@ -16,7 +16,7 @@ import {folderOnDisk} from '../../cluster/real/temporary-root.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isOn, type Lifetime} from '../../sim/linux/debugger/debug-session.ts';
-import {type GoTable, tableOf} from '../../sim/linux/go-table.ts';
+import {type GoTable, tableOf} from '../../sim/linux/executable/go-table.ts';
 import {type DelveOptions, delveArguments, writeCommands} from './delve.ts';
 import {type FirstStop, firstStopOf, stopAtTime, type WantedStop} from './first-stop.ts';
 import {Replay} from './replay.ts';

@@ -1,7 +1,7 @@
 // commands/debug/other-source.ts: notices a checkout that is not the source of a binary. Delve would show its lines without a word.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
-import type {GoTable} from '../../sim/linux/go-table.ts';
+import type {GoTable} from '../../sim/linux/executable/go-table.ts';
 
 /** Closures, wrappers and initializers have names that the compiler has made. */
 const DECLARED = /^[\w%]+\.(?:\(\*?\w+\)\.|\w+\.(?!func|gowrap|deferwrap))?(?!init\b)([A-Za-z_]\w*)$/;

@@ -6,8 +6,8 @@ import {homedir} from 'node:os';
 import {dirname, join, posix, relative} from 'node:path';
 import {checkoutAround} from '../../base/host/checkout.ts';
 import {someOf} from '../../reports/format.ts';
-import {type BuildInfo, buildInfoOf, type GoModule} from '../../sim/linux/go-build.ts';
-import type {GoTable} from '../../sim/linux/go-table.ts';
+import {type BuildInfo, buildInfoOf, type GoModule} from '../../sim/linux/executable/go-build.ts';
+import type {GoTable} from '../../sim/linux/executable/go-table.ts';
 import {movedFiles} from './other-source.ts';
 
 /** The beginning of paths in the binary, and the folder that it stands for. An empty one stands for any relative path. */

@@ -2,8 +2,8 @@
 import {posix} from 'node:path';
 import {armPlaces} from '../../scenarios/go-test/delay-traps.ts';
 import type {TestObservers} from '../../scenarios/go-test/run-test.ts';
-import type {GoFunction, GoTable} from '../../sim/linux/go-table.ts';
-import {nameOfLine, ownLinesOf} from '../../sim/linux/stall-places.ts';
+import type {GoFunction, GoTable} from '../../sim/linux/executable/go-table.ts';
+import {nameOfLine, ownLinesOf} from '../../sim/linux/traps/stall-places.ts';
 
 /** Each pass costs two stops. So a place is watched for a few passes, and then rests for a part of the run. */
 const PASSES = {first: 10, later: 3} as const;

@@ -6,7 +6,7 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {NOTHING_SLOW, type TestPlan} from '../../scenarios/go-test/stress-plan.ts';
-import {SYSTEM_PATH} from '../../sim/linux/calls-paths.ts';
+import {SYSTEM_PATH} from '../../sim/linux/calls/calls-paths.ts';
 import {listArguments, runArguments, type TestArguments, testsIn} from './binary-arguments.ts';
 import {type Flake, type RecordedFailure, type SearchContext, TestSearch, unlessEnding} from './flake-search.ts';
 import type {Trial, TrialTask} from './trial.ts';

@@ -5,7 +5,7 @@ import {locateProgram} from '../../cluster/binary/program-file.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {MadeDelay} from '../../scenarios/go-test/delay-traps.ts';
 import {runTest, type TestObservers, type TestResult, type TestRun} from '../../scenarios/go-test/run-test.ts';
-import {type GoTable, tableOf} from '../../sim/linux/go-table.ts';
+import {type GoTable, tableOf} from '../../sim/linux/executable/go-table.ts';
 import {ownFunctionsOf, type ReachedPlace, watchPlaces} from './places.ts';
 
 export interface TrialTask extends TestRun {

@@ -9,7 +9,7 @@ import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {HOST} from '../../sim/linux/processors.ts';
+import {HOST} from '../../sim/linux/processors/processors.ts';
 import {unpack} from '../files/archive.ts';
 import {formatOf} from '../files/file-format.ts';
 import {temporaryFolder} from '../files/temporary-folder.ts';

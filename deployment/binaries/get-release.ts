@@ -7,7 +7,7 @@ import {releaseFolder} from '../../cluster/binary/binary-cache.ts';
 import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {OLDEST_RELEASE} from '../../cluster/binary/find-builds.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {isIncomplete} from '../../sim/linux/go-program.ts';
+import {isIncomplete} from '../../sim/linux/executable/go-program.ts';
 import {isCached} from './cache-entry.ts';
 import {type DownloadOutput, downloadRelease, numbersOf} from './download-release.ts';
 

@@ -18,7 +18,7 @@ import {afterEach, beforeEach, describe, expect, onTestFinished, test, vi} from 
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
-import {HOST, PROCESSORS} from '../../sim/linux/processors.ts';
+import {HOST, PROCESSORS} from '../../sim/linux/processors/processors.ts';
 import {pathOfBinary} from './given-binary.ts';
 import {readImageFacts} from './image-facts.ts';
 import {howToSave} from './image-name.ts';

@@ -6,7 +6,7 @@ import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
-import {HOST} from '../../sim/linux/processors.ts';
+import {HOST} from '../../sim/linux/processors/processors.ts';
 import type {ImageSettings} from './image-facts.ts';
 
 /** The files of a layout, in a folder or in a tar file. Undefined: there is no such file. */

@@ -2,7 +2,7 @@
 // itself, because the user's tools already have the credentials and mirrors for that.
 
 import {shellWord} from '../../reports/reproduce.ts';
-import {HOST} from '../../sim/linux/processors.ts';
+import {HOST} from '../../sim/linux/processors/processors.ts';
 
 const NAME = /^(?:[\w.-]+:\d+\/)?[a-z\d][\w.-]*(?:\/[a-z\d][\w.-]*)*(:\w[\w.-]*)?(@sha\d+:[\da-f]+)?$/;
 /** Without a tag, only the host of a registry tells a name from a path. */

@@ -6,7 +6,7 @@ import {type Build, buildsIn, programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {differenceOption, shellWord} from '../../reports/reproduce.ts';
-import {HOST} from '../../sim/linux/processors.ts';
+import {HOST} from '../../sim/linux/processors/processors.ts';
 
 /** What messages call a record that has no path. */
 export const UNSAVED_RECORD = 'the record';

@@ -1,6 +1,6 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
 import type {StoryFrame} from '../../reports/story/story.ts';
-import {shortName} from '../../sim/linux/go-table.ts';
+import {shortName} from '../../sim/linux/executable/go-table.ts';
 
 /** Frames in which nothing is decided: they raise or log a panic, or start a goroutine. */
 const PLUMBING = /^(?:panic$|runtime\.(?:goexit|gopanic)|zap(?:core)?\.|capnslog\.|log\.)/;

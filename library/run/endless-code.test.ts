@@ -8,7 +8,7 @@ import {expect, test} from 'vitest';
 
 const LIMIT_MS = 200;
 const ENDLESS = new URL('./endless-code.ts', import.meta.url).href;
-const NATIVE = new URL('../../sim/linux/native.ts', import.meta.url).href;
+const NATIVE = new URL('../../sim/linux/tracing/native.ts', import.meta.url).href;
 
 /** Runs the loop in line 3 of a program, on the main thread or on another one, as `etcdsim run` does. */
 function run(loop: string, thread: 'main' | 'other') {

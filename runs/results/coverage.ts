@@ -8,7 +8,7 @@ import {functionsOf, type KnownFunctions} from '../../cluster/binary/etcd-functi
 import {isOutsideMembers} from '../../cluster/binary/outside-members.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
-import {nameOfLine} from '../../sim/linux/stall-places.ts';
+import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {Tally} from './tally.ts';
 

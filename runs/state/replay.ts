@@ -16,7 +16,7 @@ import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase} from '../causes/found.ts';
 import {shortNameOf} from '../causes/names.ts';
 import type {Job, JobResult} from '../jobs/job.ts';

@@ -6,7 +6,7 @@ import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {restoreTools, toolNextTo} from '../../cluster/binary/tool-commands.ts';
 import type {Engine} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
-import {hasRaceDetector} from '../../sim/linux/go-build.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {requireFlags} from './binary-flags.ts';
 import type {Plan} from './plan-schema.ts';
 

@@ -6,7 +6,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
-import {GoTable} from '../../sim/linux/go-table.ts';
+import {GoTable} from '../../sim/linux/executable/go-table.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {parseRecordedPlan} from './plan.ts';
 import {PLAN_VERSION} from './plan-schema.ts';

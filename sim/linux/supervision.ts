@@ -6,17 +6,17 @@ import type {Connection} from '../../base/env/network.ts';
 import type {DiskNode} from '../disk-names.ts';
 import type {Machine} from '../machine.ts';
 import type {ProcessEnd} from '../process.ts';
-import type {CodeObserver} from './coverage.ts';
-import type {Descriptor} from './descriptor.ts';
-import type {FileLocks} from './file-locks.ts';
-import type {GoMonitor} from './go-monitor.ts';
-import type {GoFunction, GoTable} from './go-table.ts';
-import type {Mailbox} from './mailbox.ts';
-import type {ProcessClock} from './process-clock.ts';
-import type {SharedMemory} from './shared-memory.ts';
-import type {SocketPlace} from './socket.ts';
-import type {Tracee} from './tracee.ts';
-import type {UnixSocket} from './unix-socket.ts';
+import type {Descriptor} from './descriptors/descriptor.ts';
+import type {FileLocks} from './descriptors/file-locks.ts';
+import type {SocketPlace} from './descriptors/socket.ts';
+import type {UnixSocket} from './descriptors/unix-socket.ts';
+import type {GoFunction, GoTable} from './executable/go-table.ts';
+import type {GoMonitor} from './go-runtime/go-monitor.ts';
+import type {Mailbox} from './tracing/mailbox.ts';
+import type {ProcessClock} from './tracing/process-clock.ts';
+import type {SharedMemory} from './tracing/shared-memory.ts';
+import type {Tracee} from './tracing/tracee.ts';
+import type {CodeObserver} from './traps/coverage.ts';
 
 /** The id of every process as it sees itself, and of its first thread. */
 export const VIRTUAL_PID = 100;

@@ -1,4 +1,4 @@
-// sim/linux/calls.long.test.ts on arm64: the emulated system calls give what those of Linux give.
+// sim/linux/calls/calls.long.test.ts on arm64: the emulated system calls give what those of Linux give.
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';

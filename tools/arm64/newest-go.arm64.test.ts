@@ -6,7 +6,7 @@ import {afterAll, expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findNewestGo} from '../../base/testing/outside.ts';
-import {tableOf} from '../../sim/linux/go-table.ts';
+import {tableOf} from '../../sim/linux/executable/go-table.ts';
 import {unknownCodeIn} from '../../sim/linux/testing/unknown-code.ts';
 import {ROOT} from '../source-files.ts';
 

@@ -7,7 +7,7 @@ import {allRequests} from '../../runs/baseline/experiments/actions/catalog.ts';
 import {type Draft, held, type Site} from '../../runs/baseline/experiments/draft.ts';
 import {Lab} from '../../runs/baseline/experiments/lab.ts';
 import {trace} from '../../runs/baseline/experiments/trace.ts';
-import {nameOfLine, ownLinesOf} from '../../sim/linux/stall-places.ts';
+import {nameOfLine, ownLinesOf} from '../../sim/linux/traps/stall-places.ts';
 import {cpuSeconds} from './against-real.ts';
 import type {Figure} from './figure.ts';
 

@@ -2,7 +2,7 @@
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds} from '../../history/engine.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
-import {Tracee} from '../../sim/linux/tracee.ts';
+import {Tracee} from '../../sim/linux/tracing/tracee.ts';
 import {faultyPlan} from './plans.ts';
 
 /** In one run of the plan of the benchmarks, with the starts of its members. */

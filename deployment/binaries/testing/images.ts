@@ -4,7 +4,7 @@ import {createHash} from 'node:crypto';
 import {buffer} from 'node:stream/consumers';
 import {gzipSync} from 'node:zlib';
 import {pack} from 'tar-stream';
-import {HOST} from '../../../sim/linux/processors.ts';
+import {HOST} from '../../../sim/linux/processors/processors.ts';
 
 /** By name: the content of a file, or a link. A name that ends with `/` is a folder. */
 export type Files = Readonly<Record<string, Buffer | string | {readonly symlink: string} | {readonly link: string}>>;

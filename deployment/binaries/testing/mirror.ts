@@ -4,7 +4,7 @@ import {once} from 'node:events';
 import {createServer, type IncomingMessage, type ServerResponse} from 'node:http';
 import type {AddressInfo} from 'node:net';
 import {gzipSync} from 'node:zlib';
-import {HOST} from '../../../sim/linux/processors.ts';
+import {HOST} from '../../../sim/linux/processors/processors.ts';
 import {sha256, tarOf} from './images.ts';
 
 export type Served = Buffer | string | ((response: ServerResponse, request: IncomingMessage) => void);

@@ -1,7 +1,7 @@
 // explain/story/causality/races.ts: a data race as two events, each with the stack of one access.
 import type {RaceAccess} from '../../../history/findings/race-report.ts';
 import {strong, type Text} from '../../../reports/story/story.ts';
-import {shortName} from '../../../sim/linux/go-table.ts';
+import {shortName} from '../../../sim/linux/executable/go-table.ts';
 import type {Seen} from '../seen.ts';
 import {type Happening, happening} from './happening.ts';
 

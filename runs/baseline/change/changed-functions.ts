@@ -2,8 +2,8 @@
 
 import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {changedFunctions} from '../../../sim/linux/go-diff.ts';
-import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/go-table.ts';
+import {changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
+import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 import type {Change} from './change.ts';
 import {placeDiff} from './changed-lines.ts';
 import type {FileDiff} from './source-diff.ts';

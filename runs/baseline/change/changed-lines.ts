@@ -1,6 +1,6 @@
 // runs/baseline/change/changed-lines.ts: the lines of a diff that have code in a binary, and the addresses of that code.
-import {GoLines, type LineCode} from '../../../sim/linux/go-lines.ts';
-import type {GoTable} from '../../../sim/linux/go-table.ts';
+import {GoLines, type LineCode} from '../../../sim/linux/executable/go-lines.ts';
+import type {GoTable} from '../../../sim/linux/executable/go-table.ts';
 import type {ChangedLine} from './change.ts';
 import type {Edit, FileDiff, FileSide} from './source-diff.ts';
 import {misplacedLine, recordedFiles} from './source-files.ts';

@@ -1,9 +1,9 @@
 // runs/baseline/change/corresponding-lines.ts: which line of another build stands at the place of a line of this one. The lines of a
 // function are aligned by what they call, so no source is needed.
 import type {GoFrame} from '../../../sim/function-traps.ts';
-import type {GoFunction} from '../../../sim/linux/go-table.ts';
-import {ownLinesOf} from '../../../sim/linux/stall-places.ts';
+import type {GoFunction} from '../../../sim/linux/executable/go-table.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
+import {ownLinesOf} from '../../../sim/linux/traps/stall-places.ts';
 
 interface SourceLine extends GoFrame {
   /** What the line calls, and whether it branches. Registers and offsets change with every edit nearby. */

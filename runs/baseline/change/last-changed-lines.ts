@@ -3,8 +3,8 @@
 import {locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
 import {measurableFunctions, withObservers} from '../../../cluster/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {CodeTrace, type Period} from '../../../sim/linux/code-trace.ts';
-import {type GoTable, tableOf} from '../../../sim/linux/go-table.ts';
+import {type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
+import {CodeTrace, type Period} from '../../../sim/linux/traps/code-trace.ts';
 import type {Change, ChangedLine} from './change.ts';
 
 export interface LineHit extends Omit<ChangedLine, 'addresses'> {

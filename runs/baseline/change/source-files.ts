@@ -4,7 +4,7 @@
 // the end of a recorded one, and what remains before it, the root, must be the same for all files of the diff.
 
 import {isOwnName} from '../../../cluster/binary/etcd-functions.ts';
-import {type GoLines, spellingsOf} from '../../../sim/linux/go-lines.ts';
+import {type GoLines, spellingsOf} from '../../../sim/linux/executable/go-lines.ts';
 import type {FileSide} from './source-diff.ts';
 
 const VENDOR = /^(?:.*\/)?vendor\//;

@@ -3,10 +3,10 @@
 import {locateBuild, sha256Of} from '../../../cluster/binary/build-file.ts';
 import {measurableFunctions, withObserversNow} from '../../../cluster/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {Coverage} from '../../../sim/linux/coverage.ts';
-import {blocksOf} from '../../../sim/linux/go-blocks.ts';
-import {type GoTable, tableOf} from '../../../sim/linux/go-table.ts';
-import {nameOfLine} from '../../../sim/linux/stall-places.ts';
+import {blocksOf} from '../../../sim/linux/executable/go-blocks.ts';
+import {type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
+import {Coverage} from '../../../sim/linux/traps/coverage.ts';
+import {nameOfLine} from '../../../sim/linux/traps/stall-places.ts';
 import type {Change} from '../change/change.ts';
 
 /** The entry of a loop that runs for the life of a member says nothing about a move. Without a diff, a few get all their blocks. */

@@ -4,11 +4,11 @@ import {locateBuild} from '../../../cluster/binary/build-file.ts';
 import {functionSpecOf} from '../../../cluster/binary/etcd-functions.ts';
 import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {type Effect, effectsIn} from '../../../sim/linux/effects.ts';
-import {spellingsOf} from '../../../sim/linux/go-lines.ts';
-import type {GoFunction, GoTable} from '../../../sim/linux/go-table.ts';
-import {nameOfLine, ownLinesOf} from '../../../sim/linux/stall-places.ts';
+import {type Effect, effectsIn} from '../../../sim/linux/executable/effects.ts';
+import {spellingsOf} from '../../../sim/linux/executable/go-lines.ts';
+import type {GoFunction, GoTable} from '../../../sim/linux/executable/go-table.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
+import {nameOfLine, ownLinesOf} from '../../../sim/linux/traps/stall-places.ts';
 import type {Change} from '../change/change.ts';
 
 /** From the nearest to the farthest. `function`: another line of a changed one. */

@@ -8,8 +8,8 @@ import {IGNORED_FLAGS} from '../../../deployment/config/file-keys.ts';
 import type {Build} from '../../../history/overrides.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {GO_VARIABLES} from '../../../scenarios/search/space/configuration.ts';
-import {tableOf} from '../../../sim/linux/go-table.ts';
-import {integersOf} from '../../../sim/linux/go-variables.ts';
+import {tableOf} from '../../../sim/linux/executable/go-table.ts';
+import {integersOf} from '../../../sim/linux/executable/go-variables.ts';
 
 export interface Option {
   readonly of: 'flag' | 'gate' | 'variable';

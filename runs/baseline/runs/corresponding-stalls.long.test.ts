@@ -6,7 +6,7 @@ import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../../base/testing/outside.ts';
 import {noteOf} from '../../../history/notes.ts';
-import {tableOf} from '../../../sim/linux/go-table.ts';
+import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {withCorrespondingStalls} from './corresponding-stalls.ts';
 
 const go = findGo();

@@ -5,8 +5,8 @@ import {notesAbout} from '../../../history/notes.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
 import type {StackFrame, TimelineEvent} from '../../../history/timeline.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
-import {ownLinesOf, parseLine, stallPlacesOf} from '../../../sim/linux/stall-places.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
+import {ownLinesOf, parseLine, stallPlacesOf} from '../../../sim/linux/traps/stall-places.ts';
 import {correspondingLine} from '../change/corresponding-lines.ts';
 
 interface Builds {

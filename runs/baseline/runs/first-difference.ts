@@ -13,7 +13,7 @@ import {
 import type {Received, RunView} from '../../../cluster/specification/run-view.ts';
 import {differenceOfStored} from '../../../cluster/specification/stored-state.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
-import {NR} from '../../../sim/linux/processors.ts';
+import {NR} from '../../../sim/linux/processors/processors.ts';
 
 /** Of the tested build, and of the baseline. */
 export type Views = readonly [own: RunView, baseline: RunView];

@@ -1,10 +1,10 @@
 // sim/linux/debugger/debug-session.ts: one run under a debugger: it goes to the first stop, hands that process to the
 // debugger, and follows it to its end.
 import type {ProcessEnd} from '../../process.ts';
-import {SIG} from '../abi.ts';
-import {tableOf} from '../go-table.ts';
+import {SIG} from '../calls/abi.ts';
+import {tableOf} from '../executable/go-table.ts';
 import type {ExitStatus, OtherThread, ProcessDebugger, Supervision} from '../supervision.ts';
-import {Tracee} from '../tracee.ts';
+import {Tracee} from '../tracing/tracee.ts';
 import {DebuggedTracee, type Stop} from './debugged-tracee.ts';
 import {GdbConnection} from './gdb-connection.ts';
 import {type Debuggee, GdbServer} from './gdb-server.ts';

@@ -2,13 +2,13 @@
 // Guarantee: the supervisor sees the same stops, registers and code as without a debugger, so the run is the same.
 // Where both have a breakpoint, the supervisor's comes first, and the debugger stops when the instruction is executed.
 
-import {getWord, SIG, setWord} from '../abi.ts';
-import type {GoTable} from '../go-table.ts';
-import {HostCallError} from '../native.ts';
-import type {Watchpoint} from '../processor.ts';
-import {HOST} from '../processors.ts';
-import {breakpointAddress, REG} from '../registers.ts';
-import {EVENT, stopEvent, stopSignal, Tracee} from '../tracee.ts';
+import {getWord, SIG, setWord} from '../calls/abi.ts';
+import type {GoTable} from '../executable/go-table.ts';
+import type {Watchpoint} from '../processors/processor.ts';
+import {HOST} from '../processors/processors.ts';
+import {HostCallError} from '../tracing/native.ts';
+import {breakpointAddress, REG} from '../tracing/registers.ts';
+import {EVENT, stopEvent, stopSignal, Tracee} from '../tracing/tracee.ts';
 
 const BREAKPOINT = Buffer.from(HOST.code.breakpoint);
 

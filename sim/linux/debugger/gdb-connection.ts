@@ -1,8 +1,8 @@
 // sim/linux/debugger/gdb-connection.ts: the packets of GDB's remote protocol, on a connection to a debugger that listens on
 // loopback. It blocks, because the whole virtual world must wait while the debugger looks.
-import {AF, int32s} from '../abi.ts';
-import {HostCallError, mapNative, scratch, sys} from '../native.ts';
-import {NR} from '../processors.ts';
+import {AF, int32s} from '../calls/abi.ts';
+import {NR} from '../processors/processors.ts';
+import {HostCallError, mapNative, scratch, sys} from '../tracing/native.ts';
 
 const STREAM_CLOEXEC = 0x80001;
 const TCP = {level: 6, NODELAY: 1} as const;

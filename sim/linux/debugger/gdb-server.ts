@@ -1,7 +1,7 @@
 // sim/linux/debugger/gdb-server.ts: answers Delve's requests about one process, as LLDB's debugserver would. It refuses all
 // that would change the process. The packets are those of LLDB's "GDB Remote Protocol Extensions".
-import type {GoTable} from '../go-table.ts';
-import {HOST} from '../processors.ts';
+import type {GoTable} from '../executable/go-table.ts';
+import {HOST} from '../processors/processors.ts';
 import type {ExitStatus, Supervision} from '../supervision.ts';
 import type {DebuggedTracee, Stop} from './debugged-tracee.ts';
 import type {GdbConnection} from './gdb-connection.ts';

@@ -1,13 +1,13 @@
 // sim/linux/debugger/process-view.ts: the registers and the memory of a stopped process as a debugger is to see them: those
 // of the program in its file, without the supervisor's breakpoints and detours.
-import {get64, set64, words} from '../abi.ts';
-import type {GoTable} from '../go-table.ts';
-import {VIRTUAL_TIME} from '../layout.ts';
-import type {ShownRegister} from '../processor.ts';
-import {HOST} from '../processors.ts';
-import {REG} from '../registers.ts';
+import {get64, set64, words} from '../calls/abi.ts';
+import type {GoTable} from '../executable/go-table.ts';
+import type {ShownRegister} from '../processors/processor.ts';
+import {HOST} from '../processors/processors.ts';
 import type {Supervision} from '../supervision.ts';
-import {TRANSFER_BYTES_MAX} from '../tracee.ts';
+import {VIRTUAL_TIME} from '../tracing/layout.ts';
+import {REG} from '../tracing/registers.ts';
+import {TRANSFER_BYTES_MAX} from '../tracing/tracee.ts';
 
 const SET = {general: {number: 1, bytes: REG.ints * 4}, float: {number: 2, bytes: HOST.debugging.floatBytes}} as const;
 const AT_ENTRY = 9;

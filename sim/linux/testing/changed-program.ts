@@ -1,7 +1,7 @@
 // sim/linux/testing/changed-program.ts: a defect in a Go program, without a compiler.
 import {readFileSync} from 'node:fs';
 import {must} from '../../../base/assert.ts';
-import {GoTable} from '../go-table.ts';
+import {GoTable} from '../executable/go-table.ts';
 
 /** The file of a program in which a function begins with this machine code. */
 export function withCodeAt(path: string, name: string, code: readonly number[]): Buffer {

@@ -1,10 +1,10 @@
 // sim/linux/testing/looking.ts: a debugger without a user. Like Delve, it lifts a breakpoint to step over it.
 import {must} from '../../../base/assert.ts';
-import {getWord} from '../abi.ts';
+import {getWord} from '../calls/abi.ts';
 import type {Attach} from '../debugger/attach.ts';
 import {DebuggedTracee} from '../debugger/debugged-tracee.ts';
-import {tableOf} from '../go-table.ts';
-import {REG} from '../registers.ts';
+import {tableOf} from '../executable/go-table.ts';
+import {REG} from '../tracing/registers.ts';
 
 export interface Looks {
   /** A regular expression for the functions of which each instruction gets a breakpoint. */

@@ -4,12 +4,12 @@ import type {ScheduleVersion} from '../../../base/schedule-version.ts';
 import type {GoFrame, TrapAction} from '../../function-traps.ts';
 import type {Machine} from '../../machine.ts';
 import {World} from '../../world.ts';
-import {Coverage} from '../coverage.ts';
 import {withDebugger} from '../debugger/attach.ts';
-import {blocksOf} from '../go-blocks.ts';
-import {tableOf} from '../go-table.ts';
+import {blocksOf} from '../executable/go-blocks.ts';
+import {tableOf} from '../executable/go-table.ts';
 import {startLinuxProcess} from '../linux-process.ts';
 import type {FunctionSpec, LinuxSpec} from '../supervision.ts';
+import {Coverage} from '../traps/coverage.ts';
 import {type Looks, looking, type Seen} from './looking.ts';
 
 export interface ProgramRun

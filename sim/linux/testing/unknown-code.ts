@@ -1,6 +1,7 @@
 // sim/linux/testing/unknown-code.ts: all that the supervisor cannot patch or decode in a program.
-import {unrecognisedParts} from '../go-support.ts';
-import type {GoTable} from '../go-table.ts';
+
+import type {GoTable} from '../executable/go-table.ts';
+import {unrecognisedParts} from '../go-runtime/go-support.ts';
 
 /** Names of parts and of functions. The release is left out, so that a release candidate can be tried. */
 export function unknownCodeIn(table: GoTable): string[] {

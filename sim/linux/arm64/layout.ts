@@ -1,8 +1,0 @@
-// sim/linux/arm64/layout.ts: the addresses that depend on the processor.
-import {type Layout, layoutFor} from '../layout.ts';
-
-/**
- * Kernels have pages of 4, 16 or 64 kB (linux: Documentation/arch/arm64/memory.rst). Go's linker puts a fixed program at
- * 64 kB, which leaves no room below it.
- */
-export const LAYOUT: Layout = layoutFor(0x1_0000, 0x7000_0000);

@@ -1,0 +1,43 @@
+// sim/linux/executable/go-variables.ts: the global integers of a Go program that can be set before its first instruction.
+
+import {get64, words} from '../calls/abi.ts';
+import type {Tracee} from '../tracing/tracee.ts';
+import {type GoTable, shortName, tableOf} from './go-table.ts';
+
+/** Offsets in a symbol of an ELF file. */
+const SYMBOL = {name: 0, address: 8, size: 16, bytes: 24} as const;
+const INTEGER_BYTES = 8;
+
+const known = new WeakMap<GoTable, ReadonlyMap<string, number>>();
+
+/** The section holds the variables without pointers whose first values are in the file, so no initializer overwrites them. */
+function read({file}: GoTable): ReadonlyMap<string, number> {
+  const {bytes} = file;
+  const [symbols, names, data] = ['.symtab', '.strtab', '.noptrdata'].map((name) => file.section(name));
+  const found = new Map<string, number>();
+  if (symbols === undefined || names === undefined || data === undefined) return found;
+  for (let at = symbols.offset; at < symbols.offset + symbols.size; at += SYMBOL.bytes) {
+    const address = file.base + get64(bytes, at + SYMBOL.address);
+    const isInData = address >= data.address && address < data.address + data.size;
+    if (isInData && get64(bytes, at + SYMBOL.size) === INTEGER_BYTES)
+      found.set(shortName(file.textAt(names.offset + bytes.readUInt32LE(at + SYMBOL.name))), address);
+  }
+  return found;
+}
+
+/** Their addresses, by names such as `wal.SegmentSizeBytes`. A stripped program has none. */
+export function integersOf(path: string): ReadonlyMap<string, number> {
+  const table = tableOf(path);
+  if (table === undefined) return new Map();
+  const found = known.get(table) ?? read(table);
+  known.set(table, found);
+  return found;
+}
+
+/** For a process that has not begun. Names that the program does not have are skipped. */
+export function setIntegers(tracee: Tracee, path: string, values: Readonly<Record<string, number>>): void {
+  for (const [name, value] of Object.entries(values)) {
+    const address = integersOf(path).get(name);
+    if (address !== undefined) tracee.poke(address, words(value));
+  }
+}
