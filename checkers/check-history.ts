@@ -272,7 +272,7 @@ function coverageOf(record: RunRecord): Coverage {
   const hasUsers = generations.some(
     ({initial, authEntries}) => initial === undefined && AuthTimeline.of({authEntries, calls}).isUsed,
   );
-  const hasOperations = generations.some(({operations}) => operations.length > 0);
+  const hasOperations = record.operations.length > 0;
   const {checked, notChecked} = coverageFrom([
     ['linearizability', hasOperations],
     ['serializable reads', hasOperations],

@@ -24,8 +24,8 @@ test.each([
   ['checkers/a.ts', "import {\n  x,\n} from '../server-core/a.ts';", 'checkers/ must not import server-core/'],
   [
     'sim/linux/a.ts',
-    "import {x} from './arm64/abi.ts';",
-    'only sim/linux/processors/processors.ts imports from sim/linux/arm64/',
+    "import {x} from './processors/arm64/abi.ts';",
+    'only sim/linux/processors/processors.ts imports from sim/linux/processors/arm64/',
   ],
   ['base/env/a.ts', "import {x} from './fiber';", 'imports name the file with its ending'],
 ])('a breach of layers is found: %s imports %s', (path, text, reason) => {
