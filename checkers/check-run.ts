@@ -2,6 +2,7 @@
 // revisions, watches, and the cluster's life (hashes, schemas, member lists, versions, downgrades).
 // A run that has just ended and a run record from a file are judged by this one function, so they get the same findings.
 
+import {assert} from '../base/assert.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {LeftOutName} from '../history/left-out.ts';
 import type {WatchLog} from '../history/watch-log.ts';
@@ -70,6 +71,7 @@ function checkGenerations(
   stepsMax: number,
   leftOut: Set<LeftOutName>,
 ): Finding[] {
+  assert(generations.length === 1 + (evidence.earlier?.length ?? 0), 'a generation would not be checked');
   const {cluster} = evidence;
   const checked = generations.map((generation) => {
     const skipped = new Set<LeftOutName>();

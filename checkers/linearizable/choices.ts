@@ -2,6 +2,7 @@
 // operation does not fit, the newest relevant choice is changed; irrelevant choices in between are repeated
 // (conflict-directed backjumping). A jump may skip a valid order, so running out of choices proves nothing; the search
 // decides then.
+import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {Candidate} from './holes.ts';
@@ -36,6 +37,7 @@ export class Choices {
 
   /** The first candidate was taken at this offset; the others may be tried later. */
   push(offset: number, candidates: readonly Candidate[], taint: readonly ByteString[]): void {
+    assert(offset > (this.stack.at(-1)?.offset ?? 0), 'choices are not in the order of their revisions');
     const keys = new Set<ByteString>();
     for (const {operation} of candidates) forEachChangedKey(operation.request, this.known, (key) => keys.add(key));
     this.stack.push({offset, candidates, next: 1, taint, keys});

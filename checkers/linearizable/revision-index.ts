@@ -4,6 +4,7 @@
 // file need no replay: a revision belongs to one write, and positions agree with real time (n log n for the sorting,
 // then one pass).
 
+import {assert} from '../../base/assert.ts';
 import type {Broken} from '../../history/findings/finding.ts';
 import type {SweepRule} from '../../history/findings/rules/order.ts';
 import {isLeaseEnd, isReadOnly, type KvResponse, type Operation} from '../../history/operation.ts';
@@ -97,6 +98,8 @@ export function buildIndex(
   for (let offset = 1; offset <= span; offset++) {
     holeCount[offset] = (holeCount[offset - 1] as number) + (writeAt[offset] === -1 ? 1 : 0);
   }
+  assert(writeCount + reads.length === answered.length, 'an operation with a response has no place');
+  assert(writeCount + (holeCount[span] as number) === span, 'a revision has neither a write nor a hole');
   const {baseRevision} = options;
   const deadlineUs = deadlines(answered, span);
   return {index: {baseRevision, span, answered, writeAt, readsFrom, reads, deadlineUs, holeCount, unknowns}};

@@ -145,6 +145,8 @@ class Sweep {
       if (this.taint.isClean()) this.cleanOffset = offset;
     }
     const {steps, store, used: filled, taint, index} = this;
+    assert(store.revision === index.baseRevision + span, 'the replay has not reached the last revision');
+    assert(filled.size === index.holeCount[span], 'not every revision has exactly one write');
     return {
       kind: 'ok',
       steps,
@@ -243,7 +245,10 @@ class Sweep {
   }
 
   private apply(operation: Operation, changes: readonly KvChange[], offset: number): void {
+    assert(this.index.writeAt[offset] === -1, 'a revision gets a second write');
+    assert(!this.used.has(operation), 'a write without a response takes effect twice');
     this.store.append(changes);
+    assert(this.store.revision === this.index.baseRevision + offset, 'a hole is filled out of order');
     this.used.set(operation, offset);
     this.filledBy[offset] = operation;
   }

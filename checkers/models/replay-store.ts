@@ -99,6 +99,7 @@ export class ReplayStore implements KvSnapshot {
       return place;
     });
     this.touched.push(touched);
+    assert(this.touched.length === this.revision - this.baseRevision, 'a revision has no list of its keys');
   }
 
   /** The keys that a revision above the base changed, with what they held then. */
@@ -118,6 +119,7 @@ export class ReplayStore implements KvSnapshot {
     for (; this.revision > revision; this.revision--) {
       for (const place of this.touched.pop() ?? []) {
         const history = this.histories[place] as KeyHistory;
+        assert(history.revisions.at(-1) === this.revision, 'a version of another revision is removed');
         history.revisions.pop();
         history.kvs.pop();
       }

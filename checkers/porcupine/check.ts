@@ -1,6 +1,7 @@
 // checkers/porcupine/check.ts: checks a whole history partition by partition, and returns findings. The budget is one
 // number of steps for the whole history. A partition that uses it up is a finding of kind unknown: it is not a pass.
 // Once a violation is found, partitions that were too hard so far stay unknown.
+import {assert} from '../../base/assert.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import type {Call, Model, Partition} from './model.ts';
@@ -39,6 +40,8 @@ export function checkCalls<State, Input, Output>(
   options: CheckOptions = {stepsMax: STEPS_MAX_DEFAULT},
 ): CheckResult {
   const partitions = model.partition?.(calls) ?? [{key: '', calls}];
+  const partitionedCount = partitions.reduce((sum, partition) => sum + partition.calls.length, 0);
+  assert(partitionedCount === calls.length, 'the partitions do not have each call once');
   const results: SearchResult<State>[] = [];
   const halted: (Search<State, Input, Output> | undefined)[] = [];
   let steps = 0;

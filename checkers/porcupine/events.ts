@@ -1,6 +1,7 @@
 // checkers/porcupine/events.ts: a history's calls and returns in one order, as flat arrays the search can walk. Calls
 // are renumbered in order of their beginning. At equal times calls come before returns, so that two adjacent operations
 // are treated as concurrent: the lenient interpretation (as in Porcupine).
+import {assert} from '../../base/assert.ts';
 import type {Call} from './model.ts';
 
 /** The position of a return that never came. */
@@ -58,6 +59,7 @@ export function orderEvents(calls: readonly Call<unknown, unknown>[]): EventOrde
   }
   for (; nextReturn < returns.length; nextReturn++)
     returnAt[number[returns[nextReturn] as number] as number] = position++;
+  assert(position === count + returns.length, 'a call or a return has no position');
   return {count, source, callAt, returnAt, byReturn: returns.map((at) => number[at] as number), lane, laneCount};
 }
 

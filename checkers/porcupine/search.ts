@@ -230,6 +230,9 @@ export class Search<State, Input, Output> {
       this.takeBack(op);
       if (this.isReader[op] === 0) return this.nextWriter[op] as number;
     }
+    // A violation says that every order was tried, so nothing of any may be left.
+    assert(this.row === NO_ROW && this.lanesHash === 0, 'the search has not returned to its start');
+    assert(this.state === this.states.intern(this.from), 'the search has not returned to its first state');
     return EXHAUSTED;
   }
 
@@ -250,6 +253,7 @@ export class Search<State, Input, Output> {
   private place(op: number, next: number): boolean {
     const {order} = this;
     const sentinel = order.count;
+    assert(this.isPlaced[op] === 0, 'a call is placed twice');
     const frontier = this.nextReturn[sentinel] as number;
     const lane = order.lane[op] as number;
     const word = lane >>> 5;
@@ -289,6 +293,7 @@ export class Search<State, Input, Output> {
   }
 
   private takeBack(op: number): void {
+    assert(this.isPlaced[op] === 1, 'a call is taken back that was not placed');
     const list = this.isReader[op] === 1 ? this.nextReader : this.nextWriter;
     const after = list[op] as number;
     list[this.previous[op] as number] = op;

@@ -4,6 +4,8 @@
 // can cut off a part of the search. Each row also keeps its call and its parent: the rows are the tree of all partial
 // linearizations.
 
+import {assert} from '../../base/assert.ts';
+
 const HASH = 0;
 const FRONTIER = 1;
 const STATE = 2;
@@ -54,6 +56,7 @@ export class SeenTable {
       at = (at + 1) & mask;
     }
     const row = this.rowCount++;
+    assert(parent < row, 'a configuration comes before its parent');
     this.slots[at] = row + 1;
     if ((row + 1) * this.stride > this.rows.length) this.growRows();
     const {rows} = this;

@@ -1,6 +1,8 @@
 // checkers/raft/raft-ledger.ts: what all members together have shown: leaders by term, digests by (index, term), commits.
 // Flat typed arrays by log index; a second term at one index (an overwritten tail) goes to a small map.
 
+import {assert} from '../../base/assert.ts';
+
 /** The last entry of a log. */
 export interface LogEnd {
   readonly term: number;
@@ -48,7 +50,7 @@ export class RaftLedger {
 
   /** False when another log with an entry of this index and term has a different digest. */
   matches(index: number, term: number, digest: number): boolean {
-    if (index >= this.terms.length) this.grow(index);
+    this.makeRoom(index);
     const known = this.terms[index] as number;
     if (known === term) return this.digests[index] === digest;
     if (known === 0) {
@@ -70,7 +72,7 @@ export class RaftLedger {
 
   /** Notes that the entry at index is committed; false when a different one already is. */
   commit(index: number, digest: number): boolean {
-    if (index >= this.terms.length) this.grow(index);
+    this.makeRoom(index);
     if (this.isCommitted[index] === 1) return this.committed[index] === digest;
     this.isCommitted[index] = 1;
     this.committed[index] = digest;
@@ -102,7 +104,10 @@ export class RaftLedger {
     return highest;
   }
 
-  private grow(index: number): void {
+  private makeRoom(index: number): void {
+    // A typed array ignores any other index without a word, and the entry would never be compared.
+    assert(Number.isInteger(index) && index >= 0, 'not an index of the log');
+    if (index < this.terms.length) return;
     const size = Math.max(index + 1, this.terms.length * 2);
     const terms = new Float64Array(size);
     terms.set(this.terms);
