@@ -12,7 +12,7 @@ import {isCasePath} from '../library/file/run-file.ts';
 import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
-import type {Job} from './jobs/job.ts';
+import type {Job, RunJob} from './jobs/job.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
 import {isOwnBaseline, isPart} from './spec.ts';
 
@@ -91,8 +91,15 @@ function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Expe
   };
 }
 
-/** The job of a run. A failed one returns its record, and no page: its cause gets one. */
-export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): Job {
+export function jobOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
+  const job = runJobOf(spec, run, local);
+  if (!isPart(spec, run.scenario)) return job;
+  const {scenario, seed, plant, overrides, isOneOfMany} = job;
+  return {scenario, seed, plant, overrides, isOneOfMany, experiments: experimentsOf(spec, run, local)};
+}
+
+/** A failed run returns its record, and no page: its cause gets one. */
+export function runJobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): RunJob {
   const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
   const path = local.cases?.[file];
   const overrides = [
@@ -110,7 +117,6 @@ export function jobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, loc
     hasNoPage: true,
     isOneOfMany: spec.targets.length > 1,
     baseline: baselineOf(spec, local),
-    ...(isPart(spec, scenario) && {experiments: experimentsOf(spec, {scenario, release, seed}, local)}),
   };
   return {scenario, seed, caseFile, plant: spec.plant, overrides, ...options};
 }

@@ -4,7 +4,8 @@ import {findUnlistedBinary} from '../base/testing/outside.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {casesOfAll} from './all.ts';
-import {CANNOT_RUN, decidingFinding, type Job, type JobResult} from './jobs/job.ts';
+import type {Job} from './jobs/job.ts';
+import {CANNOT_RUN, decidingFinding, type JobResult} from './jobs/job-result.ts';
 import {runJobs} from './jobs/run-jobs.ts';
 
 const unlisted = findUnlistedBinary();

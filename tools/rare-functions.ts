@@ -7,7 +7,7 @@ import {EXIT_OK} from '../cli/exit-code.ts';
 import {findBuilds} from '../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../history/engine.ts';
 import {RARE_FUNCTIONS_FILE, type RareFunctions, tableName} from '../runs/guide/rare-functions.ts';
-import {runJob} from '../runs/jobs/job.ts';
+import {runJob} from '../runs/jobs/run-job.ts';
 import {runTool} from './run-tool.ts';
 
 /** A function that more of the runs execute needs no help. */

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {FolderQueue} from '../../commands/campaign/queue/folder-queue.ts';
 import {doCauseTask} from '../../runs/causes/tasks.ts';
-import {runJob} from '../../runs/jobs/job.ts';
+import {runJob} from '../../runs/jobs/run-job.ts';
 import {jobOf} from '../../runs/local-files.ts';
 import {writeManifest} from '../../runs/output/manifest.ts';
 import {lineOf} from '../../runs/output/result-line.ts';

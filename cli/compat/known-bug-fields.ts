@@ -4,7 +4,7 @@ import type {SearchField} from '../../history/search-fields.ts';
 import type {CaseOptions} from '../../library/api/case.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {isAnnounced, outcomeOf} from '../../library/run/outcome.ts';
-import type {JobResult} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import type {Change} from '../../server-core/release/ledger/change.ts';
 import {idsOf} from '../../server-core/release/ledger/change.ts';

@@ -12,7 +12,7 @@ import {isCasePath} from '../../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';
-import type {Job} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {firstDifference} from '../../sim/trace.ts';
@@ -77,7 +77,7 @@ function printPart({record, digest = record.digest}: Played, {json, untilEvent, 
 }
 
 /** Runs a job again with full tracing and prints the trace. */
-export function printTrace({scenario, seed, plant, overrides}: Job, record: string | undefined): void {
+export function printTrace({scenario, seed, plant, overrides}: RunJob, record: string | undefined): void {
   if (isCasePath(scenario)) {
     if (record === undefined) return;
     const {sim} = replayCase(decodeRunRecord(record, scenario), scenario, {traced: true});
@@ -88,7 +88,7 @@ export function printTrace({scenario, seed, plant, overrides}: Job, record: stri
 }
 
 /** The first event in which two runs of one seed differ; for a digest that was not the same twice. */
-export function differenceLines({scenario, seed, plant, overrides}: Job): string[] {
+export function differenceLines({scenario, seed, plant, overrides}: RunJob): string[] {
   const run = () => runPlan(planOf(scenario, {seed, overrides}), {seed, plant, overrides, traced: true}).trace;
   const difference = firstDifference(run(), run());
   if (difference === undefined) return ['two traced runs were equal: run it again to catch the difference'];

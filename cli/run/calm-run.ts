@@ -4,7 +4,8 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {choiceOf, type PlanOverride, planFileIn, programIn, programOverride} from '../../history/overrides.ts';
 import {profileOf} from '../../history/program-profile.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import type {Job, JobResult} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import {runJobs} from '../../runs/jobs/run-jobs.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 
@@ -18,7 +19,7 @@ const LOST_WITH_TLS =
 export type CalmRun =
   /** With the profile of the program. */
   | {readonly overrides: readonly PlanOverride[]}
-  | {readonly failed: Pick<Job, 'scenario' | 'seed' | 'overrides' | 'twice'>; readonly result: JobResult};
+  | {readonly failed: Pick<RunJob, 'scenario' | 'seed' | 'overrides' | 'twice'>; readonly result: JobResult};
 
 /** Does nothing without a program, or if the user has chosen the faults. Rejects with an InputError if the program cannot run. */
 export async function calmRun(overrides: readonly PlanOverride[], stopper?: Stopper): Promise<CalmRun> {

@@ -2,7 +2,7 @@
 import {expect, test, vi} from 'vitest';
 import {demoCommand} from './demo-command.ts';
 
-vi.mock('../../runs/jobs/job.ts', async (original) => ({
+vi.mock('../../runs/jobs/run-job.ts', async (original) => ({
   ...(await original()),
   runJob: async () => ({verdict: 'error', findings: [{kind: 'error', message: 'x is not a function', stack: 'at y'}]}),
 }));

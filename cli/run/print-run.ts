@@ -15,8 +15,9 @@ import {guaranteeOf} from '../../reports/guarantees.ts';
 import {debugLineFor, shellWord} from '../../reports/reproduce.ts';
 import {skippedLines} from '../../runs/all.ts';
 import {inOrder} from '../../runs/causes/describe.ts';
-import type {Job, JobResult} from '../../runs/jobs/job.ts';
-import {decidingFinding} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
+import {decidingFinding} from '../../runs/jobs/job-result.ts';
 import type {RunsEnd} from '../../runs/jobs/store-runs.ts';
 import type {ResultStore, SavedRun} from '../../runs/output/result-store.ts';
 import type {FailedRun, ScenarioTotals, Tally} from '../../runs/results/tally.ts';
@@ -77,7 +78,7 @@ export function failureNote(result: JobResult): string {
 }
 
 /** One run. */
-export function runLines(result: JobResult, job: Job, saved: SavedRun | undefined, isExplained = false): string[] {
+export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undefined, isExplained = false): string[] {
   const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
   if (verdict === 'error') return [errorLine({...result, ...decidingFinding(result), saved}, reproduceLine(job, job))];
   const repeated = job.twice && otherDigest === undefined ? ', the same twice' : '';

@@ -1,13 +1,13 @@
 // cli/run/reproduce.ts: the commands that are printed to reproduce a run. They work as printed in the current folder.
 
 import {reproduceLine as lineOf, replayLine as replayLineOf} from '../../reports/reproduce.ts';
-import type {Job} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
 import {programName} from '../program-name.ts';
 
 /** The command that reproduces a run from its seed. */
 export function reproduceLine(
   {scenario, seed}: {readonly scenario: string; readonly seed: number},
-  {plant, overrides}: Pick<Job, 'plant' | 'overrides'>,
+  {plant, overrides}: Pick<RunJob, 'plant' | 'overrides'>,
 ): string {
   return lineOf({scenario, seed, overrides: [...overrides], ...(plant === undefined ? {} : {plant})}, programName());
 }
@@ -18,7 +18,7 @@ export function replayLine(record: string, untilEvent: number): string {
 }
 
 /** The options alone: what follows `--seed N`. */
-export function optionsLine(base: Pick<Job, 'plant' | 'overrides'>): string[] {
+export function optionsLine(base: Pick<RunJob, 'plant' | 'overrides'>): string[] {
   const whole = reproduceLine({scenario: 'x', seed: 0}, base);
   const seed = '--seed 0';
   const options = whole.slice(whole.indexOf(seed) + seed.length).trim();

@@ -2,7 +2,7 @@
 
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {binariesIn} from '../../history/overrides.ts';
-import type {Job} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
 import {checkedBinary} from '../../runs/local-files.ts';
 import {AcceptedFailures} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
@@ -19,7 +19,7 @@ export interface SeedRuns {
   /** Scenarios of `all` that cannot run with these options. */
   readonly skipped?: string[];
   readonly range: SeedRange;
-  readonly base: Pick<Job, 'plant' | 'overrides' | 'twice'>;
+  readonly base: Pick<RunJob, 'plant' | 'overrides' | 'twice'>;
 }
 
 /** Throws InputError for a binary that does not start. */

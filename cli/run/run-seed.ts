@@ -10,7 +10,8 @@ import {conclude} from '../../history/conclusion.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
-import type {Job, JobResult} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import {writeRobustnessReport} from '../../runs/jobs/robustness-write.ts';
 import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
 import type {ResultLine} from '../../runs/output/result-line.ts';
@@ -40,17 +41,17 @@ export interface SeedOutput {
   readonly robustnessReport?: string;
   /** False: the findings are printed, not explained. */
   readonly explain?: boolean;
-  readonly repeated?: Job['repeated'];
-  readonly isOfRecord?: Job['isOfRecord'];
+  readonly repeated?: RunJob['repeated'];
+  readonly isOfRecord?: RunJob['isOfRecord'];
 }
 
 type FinishedRun = RunDetails & {readonly line: ResultLine};
 
 /** Runs the seed and prints the result; returns the exit code. */
-export async function runSeed(run: Omit<Job, 'wantRecord' | 'wantPage'>, given: SeedOutput): Promise<number> {
+export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, given: SeedOutput): Promise<number> {
   const isKept = given.out !== undefined;
   const wantRecord = given.json === true || given.trace === true || given.robustnessReport !== undefined || isKept;
-  const job: Job = {
+  const job: RunJob = {
     ...run,
     wantRecord,
     wantPage: isKept,
@@ -127,7 +128,7 @@ interface SeedEnd {
 }
 
 /** For JUnit: the run as a campaign of one seed. */
-async function campaignReportOf(job: Job, {out, end, finished, explained}: SeedEnd): Promise<CampaignReport> {
+async function campaignReportOf(job: RunJob, {out, end, finished, explained}: SeedEnd): Promise<CampaignReport> {
   const runs = {scenarios: [job.scenario], range: {first: job.seed, last: job.seed}, base: job};
   const results = await resultsFor(runs, {out, command: reproduceLine(job, job)});
   if (finished !== undefined) results.add(finished.line, finished);
@@ -141,7 +142,7 @@ async function campaignReportOf(job: Job, {out, end, finished, explained}: SeedE
  * Writes the robustness report, if there is a folder for it. Returns its lines, or why there is none: the result of the
  * run is printed first.
  */
-function reportOf(job: Job, result: JobResult | undefined, folder: string | undefined): string[] | InputError {
+function reportOf(job: RunJob, result: JobResult | undefined, folder: string | undefined): string[] | InputError {
   try {
     return folder === undefined ? [] : writeRobustnessReport(job, result?.record, folder);
   } catch (error) {
@@ -187,7 +188,7 @@ async function explanationOf(
  * The document of --json for a run that has no record: it was stopped, it threw an exception, or its record is too
  * large.
  */
-function withoutRecord(job: Job, result: JobResult | undefined, {stoppedBy}: RunsEnd) {
+function withoutRecord(job: RunJob, result: JobResult | undefined, {stoppedBy}: RunsEnd) {
   const {scenario, seed} = job;
   const reproduce = reproduceLine(job, job);
   return {scenario, seed, verdict: 'unknown', findings: [], ...result, stoppedBy, reproduce};

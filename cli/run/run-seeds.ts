@@ -7,7 +7,7 @@ import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
 import {GUIDE_AHEAD} from '../../runs/guide/guide.ts';
 import {type Growth, GuidedSeeds} from '../../runs/guide/guided-seeds.ts';
-import type {Job} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
 import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {writeJunit, writeSharedPage} from '../../runs/output/write-reports.ts';
@@ -120,8 +120,8 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   const {stopper, accepted, out = DEFAULT_OUT} = given;
   const guide = runs.isGuided === true ? new GuidedSeeds({out}) : undefined;
   const isOneOfMany = runs.scenarios.length > 1;
-  const jobOf = ({scenario, seed}: RunKey): Job => ({...base, scenario, seed, isOneOfMany, wantRecord: false});
-  const jobAsRun = (run: RunKey): Job => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});
+  const jobOf = ({scenario, seed}: RunKey): RunJob => ({...base, scenario, seed, isOneOfMany, wantRecord: false});
+  const jobAsRun = (run: RunKey): RunJob => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});
   const results = await resultsFor(runs, {
     out,
     command: commandLine(runs, given),
@@ -129,7 +129,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   });
   const order = new RunOrder(results.options.spec);
   // The guide chooses each job with the results up to GUIDE_AHEAD places before it.
-  function* jobs(): Generator<Job> {
+  function* jobs(): Generator<RunJob> {
     for (let number = 0; number < order.count; number++) {
       const job = jobOf(order.at(number));
       yield guide?.choose(job) ?? job;

@@ -1,6 +1,6 @@
 // cli/run/save.ts: where results go by default, and the files of a single run for the demo.
 
-import type {JobResult} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import type {SavedRun} from '../../runs/output/result-store.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {programName} from '../program-name.ts';

@@ -3,7 +3,8 @@
 import type {Finding} from '../../history/findings/finding.ts';
 import {isRace, isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
-import {decidingFinding, type Job} from '../../runs/jobs/job.ts';
+import type {RunJob} from '../../runs/jobs/job.ts';
+import {decidingFinding} from '../../runs/jobs/job-result.ts';
 import {type BlocksOptions, runJobs} from '../../runs/jobs/run-jobs.ts';
 import type {Manifest} from '../../runs/output/manifest.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan-schema.ts';
@@ -58,7 +59,7 @@ export async function selfCheck(
   const firstSeed = release === undefined ? 1 : FIRST_SEED_OF_BINARY;
   const jobs = Array.from(
     {length: RUNS_MAX},
-    (_, at): Job => ({...base, seed: firstSeed + at, twice: false, wantRecord: false, hasNoPage: true}),
+    (_, at): RunJob => ({...base, seed: firstSeed + at, twice: false, wantRecord: false, hasNoPage: true}),
   );
   let isFound = false;
   let runCount = 0;

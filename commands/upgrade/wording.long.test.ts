@@ -9,7 +9,7 @@ import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {bisect} from '../../library/file/bisect.ts';
 import {nameOfFinding} from '../../runs/causes/names.ts';
-import {decidingIdentity} from '../../runs/jobs/job.ts';
+import {decidingIdentity} from '../../runs/jobs/job-result.ts';
 import {AcceptedFailures, acceptedLines} from '../../runs/results/accepted-failures.ts';
 import WATCH from '../../scenarios/cases/watch-after-snapshot-8411.case.ts';
 import {parsePlan} from '../../scenarios/plan/plan.ts';

@@ -25,8 +25,8 @@ import {textOf} from '../baseline/experiments/part-summary.ts';
 import type {Subject} from '../baseline/experiments/task.ts';
 import {type Compared, type CompareOptions, compareFailure} from '../baseline/runs/compare-failure.ts';
 import {type ShowOptions, showBuilds} from '../comparison/show-builds.ts';
-import type {Job} from '../jobs/job.ts';
-import {runJob} from '../jobs/job.ts';
+import {isPartJob, type Job} from '../jobs/job.ts';
+import {runJob} from '../jobs/run-job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
@@ -156,7 +156,8 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
   const counted = run.race === undefined ? decoded : failedByRace(decoded, run.race);
   const record = run.difference === undefined ? counted : failedByDifference(counted, run.difference);
   // The record of another machine names the file of its case as it was there.
-  return job !== undefined && isCasePlan(record.plan) ? {...record, scenario: job.caseFile ?? job.scenario} : record;
+  if (job === undefined || isPartJob(job) || !isCasePlan(record.plan)) return record;
+  return {...record, scenario: job.caseFile ?? job.scenario};
 }
 
 async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswer> {

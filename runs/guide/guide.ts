@@ -11,7 +11,8 @@ import {planOf} from '../../scenarios/run-scenario.ts';
 import {changedPlan} from '../../scenarios/search/change-plan.ts';
 import {variedPlan} from '../../scenarios/search/mutate.ts';
 import type {Change} from '../baseline/change/change.ts';
-import type {Job, JobResult} from '../jobs/job.ts';
+import {isPartJob, type Job} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
 
 /**
  * A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at
@@ -57,7 +58,7 @@ export const reachedBy = (result: JobResult): Reached => ({
 });
 
 /** The job with this plan. `record`: where its record will be, which names the plan in printed commands. */
-export function jobWithPlan(job: Job, plan: object, record: string): Job {
+export function jobWithPlan<J extends Job>(job: J, plan: object, record: string): J {
   // The plan has the user's settings already.
   const others = job.overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
   return {...job, overrides: [planFileOverride(record, plan), ...others]};
@@ -69,7 +70,7 @@ const busiestOfSome = (plans: readonly KeptPlan[], random: Random): KeptPlan =>
     one.callRate > best.callRate ? one : best,
   );
 
-const hasPlan = ({scenario, experiments}: Job): boolean => !isCasePath(scenario) && experiments === undefined;
+const hasPlan = (job: Job): boolean => !isCasePath(job.scenario) && !isPartJob(job);
 
 function addNew(known: Map<string, number>, names: readonly string[]): string[] {
   const added = [...new Set(names)].filter((name) => !known.has(name));
@@ -111,7 +112,7 @@ export class Guide {
   }
 
   /** The job as it should run: with `given` or a variation as its plan, and with what the guide wants measured. */
-  choose(job: Job, record: string, given?: Plan): Job {
+  choose<J extends Job>(job: J, record: string, given?: Plan): J {
     const plan = given ?? this.vary(job);
     const measured = offers(engineOf(job), 'functions')
       ? {...job, measuresCoverage: true, knownBlocks: this.blocks.hashes}

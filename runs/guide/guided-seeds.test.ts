@@ -3,7 +3,8 @@ import {expect, test} from 'vitest';
 import {Random} from '../../base/random.ts';
 import {planOf, runScenario} from '../../scenarios/run-scenario.ts';
 import {changedPlan} from '../../scenarios/search/change-plan.ts';
-import type {Job, JobResult} from '../jobs/job.ts';
+import type {Job} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
 import {GuidedSeeds} from './guided-seeds.ts';
 
 const jobOf = (seed: number): Job => ({

@@ -4,7 +4,8 @@
 import {join} from 'node:path';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {runFolder, withOwnPlanFile} from '../../explain/repeat/run-folder.ts';
-import type {Job, JobResult} from '../jobs/job.ts';
+import type {RunJob} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
 import {Guide, reachedBy} from './guide.ts';
 
 /** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
@@ -38,7 +39,7 @@ export class GuidedSeeds {
   private readonly pairs = new Set<string>();
   private readonly guide = new Guide();
   /** Jobs without a result yet, and those that failed, by scenario and seed. */
-  private readonly chosen = new Map<string, Job>();
+  private readonly chosen = new Map<string, RunJob>();
   private runs = 0;
   private lastNewRun = 0;
 
@@ -47,7 +48,7 @@ export class GuidedSeeds {
   }
 
   /** The job as it is, or with a changed plan. */
-  choose(job: Job): Job {
+  choose(job: RunJob): RunJob {
     const chosen = this.guide.choose(job, join(runFolder(this.out, job), RECORD_FILE));
     this.chosen.set(nameOf(job), chosen);
     return chosen;
@@ -68,7 +69,7 @@ export class GuidedSeeds {
   }
 
   /** With these overrides, the seed of a run that failed repeats it. */
-  overridesOf(run: Pick<JobResult, 'scenario' | 'seed' | 'folder'>): Job['overrides'] | undefined {
+  overridesOf(run: Pick<JobResult, 'scenario' | 'seed' | 'folder'>): RunJob['overrides'] | undefined {
     const job = this.chosen.get(nameOf(run));
     if (job === undefined || run.folder === undefined) return job?.overrides;
     return withOwnPlanFile(job.overrides, runFolder(this.out, job), run.folder);
@@ -89,4 +90,4 @@ export class GuidedSeeds {
   }
 }
 
-const nameOf = ({scenario, seed}: Pick<Job, 'scenario' | 'seed'>): string => `${scenario} ${seed}`;
+const nameOf = ({scenario, seed}: Pick<RunJob, 'scenario' | 'seed'>): string => `${scenario} ${seed}`;

@@ -7,7 +7,7 @@ import {isCasePath} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
-import {isWithoutRun} from '../jobs/job.ts';
+import {isWithoutRun} from '../jobs/job-result.ts';
 import type {ResultLine} from '../output/result-line.ts';
 import {type CampaignSpec, isOwnBaseline, isPart, PARTS, type RunKey, RunOrder} from '../spec.ts';
 import {ExperimentTurns} from './experiment-turns.ts';

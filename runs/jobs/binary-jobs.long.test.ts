@@ -12,7 +12,7 @@ import {planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {reachedBy} from '../guide/guide.ts';
-import {runJob} from './job.ts';
+import {runJob} from './run-job.ts';
 
 const RELEASE = '3.7.5';
 const current = findCurrentBinaries().get(RELEASE);

@@ -7,7 +7,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import type {Job} from './job.ts';
-import {runJob} from './job.ts';
+import {runJob} from './run-job.ts';
 
 vi.mock('../../scenarios/run-scenario.ts', () => ({runScenario: vi.fn()}));
 vi.mock('../../history/record-text.ts', {spy: true});

@@ -12,7 +12,7 @@ import {planOf} from '../../scenarios/run-scenario.ts';
 import {undrawnTraffic} from '../../scenarios/search/undrawn.ts';
 import {lineOf} from '../output/result-line.ts';
 import {fakeResults} from '../testing/fake-shards.ts';
-import {runJob} from './job.ts';
+import {runJob} from './run-job.ts';
 
 function run(release: string, watcherCount: number) {
   const overrides = Object.entries({

@@ -6,8 +6,8 @@ import {noteOf} from '../../history/notes.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {lineOf} from '../output/result-line.ts';
 import {fakeResults} from '../testing/fake-shards.ts';
-import {runJob} from './job.ts';
 import {pairsOf} from './pairs.ts';
+import {runJob} from './run-job.ts';
 
 const S = 1_000_000;
 const start = (atUs: number, member: string, release = '3.5.33'): TimelineEvent => ({

@@ -23,7 +23,7 @@ import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {World} from '../../sim/world.ts';
-import type {Job} from './job.ts';
+import type {RunJob} from './job.ts';
 
 /**
  * Settings that a drawn plan needs for a report: clients send only writes that etcd's checker has a model for, and
@@ -71,7 +71,7 @@ export function requireReportable(releases: readonly string[], source: string): 
  * Replays the run and writes its report to the folder, which must be empty or new. Returns the lines to print. Throws
  * InputError.
  */
-export function writeRobustnessReport(job: Job, recordText: string | undefined, folder: string): string[] {
+export function writeRobustnessReport(job: RunJob, recordText: string | undefined, folder: string): string[] {
   if (recordText === undefined) throw new InputError('--robustness-report: the run has no record, so it has no report');
   const record = decodeRunRecord(recordText, job.scenario);
   const world = replayed(job, record);
@@ -104,7 +104,7 @@ function probesIn(writes: readonly KvStep[], {plan, scenario, operations, watche
   return probes.map((request, i) => ({...open, id: operations.length + i, request}));
 }
 
-function replayed({scenario, seed, plant, overrides}: Job, record: RunRecord): World {
+function replayed({scenario, seed, plant, overrides}: RunJob, record: RunRecord): World {
   if (isCasePath(scenario)) return replayCase(record, scenario, {}).sim;
   let world: World | undefined;
   runPlan(planOf(scenario, {seed, overrides}), {

@@ -1,6 +1,7 @@
 // Every job has a result, whatever happens to its thread.
 import {expect, test} from 'vitest';
-import type {Job, JobResult} from './job.ts';
+import type {Job} from './job.ts';
+import type {JobResult} from './job-result.ts';
 import {runJobs} from './run-jobs.ts';
 
 const program = new URL('../testing/fake-worker.ts', import.meta.url);

@@ -7,8 +7,9 @@ import type {PoolOptions} from '../../base/host/pool.ts';
 import {AHEAD_PER_THREAD, NoAnswer, Pool, workerNamed} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {engineOf} from '../../history/engine.ts';
-import type {Job, JobResult} from './job.ts';
-import {failedResult} from './job.ts';
+import type {Job} from './job.ts';
+import type {JobResult} from './job-result.ts';
+import {failedResult} from './job-result.ts';
 
 export interface BlocksOptions
   extends Pick<PoolOptions<Job>, 'threadCount' | 'heapMbMax' | 'eventSecondsMax' | 'stop'> {

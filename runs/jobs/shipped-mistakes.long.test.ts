@@ -8,7 +8,8 @@ import type {CaseBody, CaseOptions} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';
 import {defineCase} from '../../library/run/define-case.ts';
 import {caseOf} from '../shipped-cases.ts';
-import {type JobResult, runJob} from './job.ts';
+import type {JobResult} from './job-result.ts';
+import {runJob} from './run-job.ts';
 
 vi.mock('../../library/file/load-case.ts', () => ({loadCases: vi.fn()}));
 

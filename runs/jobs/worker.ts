@@ -4,7 +4,7 @@ import {serve} from '../../base/host/pool-worker.ts';
 import {InputError} from '../../base/input-error.ts';
 import {PlacedMistake} from '../../library/file/failure-lines.ts';
 import type {Job} from './job.ts';
-import {runJob} from './job.ts';
+import {runJob} from './run-job.ts';
 
 serve(async (job: Job) => {
   try {

@@ -8,7 +8,7 @@ import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {CostPart} from '../baseline/cost/part.ts';
 import type {PartSummary} from '../baseline/experiments/part-summary.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
-import {decidingIdentity, type JobResult} from '../jobs/job.ts';
+import {decidingIdentity, type JobResult} from '../jobs/job-result.ts';
 import type {RunKey} from '../spec.ts';
 
 export const RESULTS_FILE = 'results.jsonl';

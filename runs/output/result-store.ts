@@ -13,7 +13,7 @@ import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE} from '../../base/run-files.ts';
 import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from '../../explain/repeat/run-folder.ts';
 import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import {isCasePath} from '../../library/file/run-file.ts';
-import type {JobResult} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
 import type {RunResult} from '../queue.ts';
 import type {RunKey} from '../spec.ts';
 import {isPlainPass, keyOfLine, lineOf, RESULTS_FILE, type ResultLine} from './result-line.ts';

@@ -20,7 +20,7 @@ import {
   shortNameOf,
   UNTESTED_CHANGE,
 } from '../causes/names.ts';
-import type {JobResult} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
 
 /** Without their numbers and their place in the file, all failed assertions of cases would be equal. */
 const textOf = (finding: Finding): string => assertionOf(finding) ?? exactSignatureOf(finding);

@@ -4,7 +4,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {junitXml} from '../../reports/campaign/junit.ts';
 import {firstLine} from '../../reports/campaign/words.ts';
-import {CANNOT_RUN, CASE_MISTAKE, type JobResult} from '../jobs/job.ts';
+import {CANNOT_RUN, CASE_MISTAKE, type JobResult} from '../jobs/job-result.ts';
 import {lineOf} from '../output/result-line.ts';
 import {fakeFile, fakeResults, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {CampaignResults} from './campaign-results.ts';

@@ -12,7 +12,7 @@ import {ChangeTally} from '../comparison/change-tally.ts';
 import {CostTally} from '../comparison/cost-tally.ts';
 import {DifferentialTally} from '../comparison/differential-tally.ts';
 import {ExperimentTally} from '../comparison/experiment-tally.ts';
-import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job.ts';
+import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job-result.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';

@@ -19,10 +19,11 @@ import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase} from '../causes/found.ts';
 import {shortNameOf} from '../causes/names.ts';
-import type {Job, JobResult} from '../jobs/job.ts';
-import {runJob} from '../jobs/job.ts';
+import type {RunJob} from '../jobs/job.ts';
+import type {JobResult} from '../jobs/job-result.ts';
+import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
-import {jobOf} from '../local-files.ts';
+import {runJobOf} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
 
 export interface ReplayTask {
@@ -42,7 +43,7 @@ export interface ReplayTask {
 
 export type Replayed =
   | {readonly result: 'passes'}
-  | {readonly result: 'fails'; readonly run: JobResult; readonly job: Job; readonly release: string | undefined}
+  | {readonly result: 'fails'; readonly run: JobResult; readonly job: RunJob; readonly release: string | undefined}
   | {readonly result: 'not-run'; readonly why: string};
 
 /** Another release moves the timing of a run, so one seed that passes says little. These limits count work, so that each machine gives the same answer. */
@@ -93,7 +94,7 @@ function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<s
 }
 
 interface Trial {
-  readonly job: Job;
+  readonly job: RunJob;
   readonly release: string | undefined;
 }
 
@@ -106,21 +107,20 @@ function trialsOf(task: ReplayTask): Trial[] {
   if (plan === undefined || isCasePath(scenario)) {
     const targets = spec.targets.filter((target) => target.scenario === scenario);
     if (targets.length === 0) throw new InputError(`${scenario} is no case of this campaign`);
-    return targets.map(({release}) => ({job: jobOf(spec, {scenario, release, seed}, local), release}));
+    return targets.map(({release}) => ({job: runJobOf(spec, {scenario, release, seed}, local), release}));
   }
-  const job = jobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
+  const job = runJobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
     const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
     const overrides = [planFileOverride(join(folder, RECORD_FILE), changed), ...job.overrides];
     return {
-      // For the scenario of the experiments, the job would make new ones and ignore the plan.
-      job: {...job, experiments: undefined, overrides, plan: parseRecordedPlan(changed, 'its plan')},
+      job: {...job, overrides, plan: parseRecordedPlan(changed, 'its plan')},
       release: [...replaced.values()].at(-1),
     };
   });
 }
 
-function findsRaces({overrides}: Job): boolean {
+function findsRaces({overrides}: RunJob): boolean {
   const supervised = Object.values(buildsIn(overrides) ?? {}).map((build) => locateBuild(build));
   return [...supervised, ...Object.values(binariesIn(overrides) ?? {})].some(hasRaceDetector);
 }

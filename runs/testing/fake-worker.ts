@@ -5,7 +5,8 @@ import {must} from '../../base/assert.ts';
 import {showEvent, showEventsIn} from '../../base/current-event.ts';
 import type {WorkerAnswer} from '../../base/host/pool-worker.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import type {Job, JobResult} from '../jobs/job.ts';
+import type {Job} from '../jobs/job.ts';
+import type {JobResult, RunJobResult} from '../jobs/job-result.ts';
 
 /** A record of the usual size, so that a test sees whether memory grows with the number of failures. */
 const RECORD_LENGTH = 1_000_000;
@@ -46,8 +47,19 @@ function answer(job: Job): WorkerAnswer<JobResult> {
   for (;;);
 }
 
-function resultOf({scenario, seed, plant}: Job, findings: readonly Finding[]): JobResult {
+function resultOf({scenario, seed, plant}: Job, findings: readonly Finding[]): RunJobResult {
   const verdict = findings.length === 0 ? 'ok' : 'violation';
   const statistics = {seconds: 0.25, simulatedUs: 1_000_000, eventCount: 10, operationCount: 1, marks: {mark: 1}};
-  return {scenario, seed, plant, verdict, findings, digest: '00000000000000ff', ...statistics};
+  return {
+    scenario,
+    seed,
+    plant,
+    verdict,
+    findings,
+    digest: '00000000000000ff',
+    pairs: [],
+    counts: {},
+    notes: [],
+    ...statistics,
+  };
 }

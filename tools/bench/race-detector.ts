@@ -2,7 +2,7 @@
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
-import {runJob} from '../../runs/jobs/job.ts';
+import {runJob} from '../../runs/jobs/run-job.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {cpuSeconds} from './against-real.ts';
 import type {Figure} from './figure.ts';

@@ -6,7 +6,7 @@ import {z} from 'zod';
 import type {Finding} from '../../history/findings/finding.ts';
 import {runRecordSchema} from '../../history/run-record.ts';
 import {nameOfFinding} from '../../runs/causes/names.ts';
-import type {JobResult} from '../../runs/jobs/job.ts';
+import type {JobResult} from '../../runs/jobs/job-result.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {acceptedLines} from '../../runs/results/accepted-failures.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';

@@ -4,7 +4,7 @@
 import {promisify} from 'node:util';
 import {gunzip, gzip} from 'node:zlib';
 import {InputError} from '../../../base/input-error.ts';
-import {failedResult} from '../../../runs/jobs/job.ts';
+import {failedResult} from '../../../runs/jobs/job-result.ts';
 import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
