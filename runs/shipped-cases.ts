@@ -11,6 +11,7 @@ import {releasesIn} from '../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../scenarios/known-bugs/known-bug.ts';
 import {type Change, idsOf as idsOfChange} from '../server-core/release/ledger/change.ts';
+import {spelledOut} from '../server-core/release/ledger/release-set.ts';
 import {ALL_CHANGES} from '../server-core/release/released.ts';
 
 const CASE_FILE = /\.case\.(ts|yaml)$/;
@@ -124,7 +125,7 @@ export async function reportWithCase(text: string): Promise<ReportWithCase | und
   const [path] = casesWithoutEntry(text);
   const [one] = path === undefined ? [] : await loadCases(path);
   if (path === undefined || one === undefined) return undefined;
-  return {id: text.replace('#', ''), title: one.title, releases: one.options.brokenIn ?? '', path};
+  return {id: text.replace('#', ''), title: one.title, releases: spelledOut(one.options.brokenIn ?? ''), path};
 }
 
 /** The newest release in which the case fails, as an option of `run`. */

@@ -1,7 +1,3 @@
-// tools/ledger-docs.ts: `npm run ledger` writes docs/releases.md, made from the ledger of changes. With `-- --add-minor` it adds the next
-// minor to the sets of releases that reach the newest one; LEDGER_MINORS must not have the minor yet.
-import {readFileSync, writeFileSync} from 'node:fs';
-import {join} from 'node:path';
 import {describeReleases} from '../library/file/release-range.ts';
 import type {Change} from '../server-core/release/ledger/change.ts';
 import {releasesOfChange} from '../server-core/release/ledger/change.ts';
@@ -9,7 +5,6 @@ import {PARTLY_EXAMINED} from '../server-core/release/ledger/examined.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
 import {isIn, LEDGER_MINORS, V2_MINORS} from '../server-core/release/ledger/release-set.ts';
 import {releasesOf} from '../server-core/release/released.ts';
-import {ROOT, sourceFiles} from './source-files.ts';
 
 const HEAD = [
   '# Releases',
@@ -58,28 +53,4 @@ function lineOf(name: string, change: Change): string {
   const state = notSimulated === undefined ? `\`${name}\`` : `not simulated: ${notSimulated}`;
   const kind = bugIn === undefined ? '' : 'bug in ';
   return `- **${kind}${describeReleases(releases)}**: ${what} (${ids}; ${where}; ${state})`;
-}
-
-/** The files that have sets of releases. */
-const HAS_SETS =
-  /^server-core\/(release\/(ledger\/(?!release-set).*|flags|failpoints|feature-gates)|api\/methods)\.ts$/;
-
-/** The code with the next minor in every set of releases that has the last patches of the newest one. */
-export function withNewMinor(code: string): string {
-  const newest = LEDGER_MINORS.at(-1) ?? '';
-  const next = newest.replace(/\d+$/, (minor) => String(Number(minor) + 1));
-  return code.replace(/'((?:\d+\.[\d.+-]+, )*)(\d+\.[\d.+-]+)'/g, (all, before: string, last: string) => {
-    if (last.startsWith(`${newest}.`) && last.endsWith('+')) return `'${before}${last}, ${next}'`;
-    return last.split('-').at(-1) === newest ? `'${before}${last.split('-')[0]}-${next}'` : all;
-  });
-}
-
-if (process.argv[1] === import.meta.filename) {
-  if (process.argv.includes('--add-minor')) {
-    for (const {path} of sourceFiles().filter((file) => HAS_SETS.test(file.path))) {
-      if (path.endsWith('.test.ts')) continue;
-      const code = readFileSync(join(ROOT, path), 'utf8');
-      if (withNewMinor(code) !== code) writeFileSync(join(ROOT, path), withNewMinor(code));
-    }
-  } else writeFileSync(join(ROOT, 'docs/releases.md'), ledgerPage());
 }

@@ -13,18 +13,12 @@ import {releasesOfChange} from '../server-core/release/ledger/change.ts';
 import {LEDGER} from '../server-core/release/ledger/ledger.ts';
 import {isIn, LEDGER_MINORS} from '../server-core/release/ledger/release-set.ts';
 import {minorOf} from '../server-core/release/release.ts';
-import {newestOf, RELEASED, SIMULATED} from '../server-core/release/released.ts';
-import {withNewMinor} from './ledger-docs.ts';
-import {ROOT} from './source-files.ts';
+import {newestFrom, newestOf, SIMULATED} from '../server-core/release/released.ts';
+import {ROOT, sourceFiles} from './source-files.ts';
 
 const newest = LEDGER_MINORS.at(-1) ?? '';
 
-test('every released minor from 3.0 on is supported', () => {
-  const minors = new Set(RELEASED.map(({minor}) => minor).filter((minor) => minor.startsWith('3.')));
-  expect([...minors]).toEqual(LEDGER_MINORS);
-});
-
-test('the sets of releases were extended to it, and cases read them in the same way', () => {
+test('most sets of releases reach it, and cases read them in the same way', () => {
   const changes = Object.values(LEDGER).flatMap((table) => Object.values<Change>(table));
   const sets = [...changes.map(releasesOfChange), ...Object.values(FAILPOINTS)];
   expect(sets.filter((set) => isIn(set, newestOf())).length).toBeGreaterThan(sets.length / 2);
@@ -40,16 +34,14 @@ test('scenarios draw it, upgrades end with it, and downgrades start from it', ()
   expect(hasNewest(fc.sample(DOWNGRADE_PATHS, 300).map((path) => path[0] ?? ''))).toBe(true);
 });
 
-test.each([
-  ["since: '3.3.14+, 3.4-3.7',", "since: '3.3.14+, 3.4-3.8',"],
-  ["since: '3.7',", "since: '3.7-3.8',"],
-  ["since: '3.6.14+, 3.7.1+',", "since: '3.6.14+, 3.7.1+, 3.8',"],
-  ["bugIn: '3.0-3.6, 3.7.0-3.7.1',", "bugIn: '3.0-3.6, 3.7.0-3.7.1',"],
-  ["bugIn: '3.5.2+'", "bugIn: '3.5.2+'"],
-])('with the next minor, %s becomes %s', (code, expected) => {
-  expect(withNewMinor(code)).toBe(expected);
+test('the README names it', () => {
+  expect(readFileSync(join(ROOT, 'README.md'), 'utf8')).toContain(newest);
 });
 
-test.each(['deployment/files/import-data.ts', 'README.md'])('%s names it', (path) => {
-  expect(readFileSync(join(ROOT, path), 'utf8')).toContain(path.endsWith('.md') ? newest : `'${newest}'`);
+test('no scenario or case spells out the newest patch of a minor that is still maintained', () => {
+  const patches = newestFrom('3.5').filter((release) => !release.endsWith('.0'));
+  const sources = sourceFiles().filter(({path}) => /^scenarios\/(?!known-bugs).*(?<!\.test)\.ts$/.test(path));
+  expect(sources.length).toBeGreaterThan(100);
+  const spelling = sources.filter(({text}) => patches.some((release) => text.includes(`'${release}'`)));
+  expect(spelling.map(({path}) => path)).toEqual([]);
 });

@@ -17,6 +17,7 @@ import {type CampaignSpec, isPart, PARTS} from '../../runs/spec.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {requireRunnable} from '../../scenarios/runnable.ts';
 import {findScenario} from '../../scenarios/scenario.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {ALL_RELEASES, modelOf, newestOf, PLAYABLE_MINORS} from '../../server-core/release/released.ts';
 import {releaseOverride} from '../options/plan-options.ts';
 import {skippedCaseNotes} from '../options/scenario-names.ts';
@@ -159,7 +160,7 @@ async function fitOfCase(name: string, {releases, overrides}: TargetChoice): Pro
   const check = (release: string | undefined): void => {
     if (release === undefined) releaseOn(one, engineOf({overrides}));
     else if (!possible.includes(modelOf(release)))
-      throw new InputError(`${name}: makes sense in ${appliesTo}, not in ${release}`);
+      throw new InputError(`${name}: makes sense in ${spelledOut(appliesTo)}, not in ${release}`);
   };
   if (releases.length > 0) return fitOf(name, releases, check);
   const usual = own !== undefined || etcd !== undefined ? [] : defaultReleases().filter((at) => possible.includes(at));

@@ -12,6 +12,7 @@ import {describeReleases, isInRange} from '../../library/file/release-range.ts';
 import {type BisectResult, bisectEach, casesToBisect, type ReleaseChoice} from '../../runs/bisect/bisect-cases.ts';
 import {bisectResultOf, doubtsAbout} from '../../runs/bisect/partly-examined.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {coverageLines} from '../campaign/coverage-lines.ts';
 import {EXIT_INPUT, exitCodeOf, tellExitCode} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
@@ -119,7 +120,7 @@ function noteOn(
   const isBroken = (release: string): boolean => isInRange(release, brokenIn, 'brokenIn');
   const isOther = outcome.verdict === 'violation' && !isAnnounced;
   const said = [
-    ...(isOther && releases.every(isBroken) ? [] : [`brokenIn says ${brokenIn}`]),
+    ...(isOther && releases.every(isBroken) ? [] : [`brokenIn says ${spelledOut(brokenIn)}`]),
     ...(isOther && releases.some(isBroken) ? [`another failure than brokenAs: ${printable(String(brokenAs))}`] : []),
   ].join('; ');
   if (notSimulated === undefined) return isAnnounced ? '' : pc.red(`   <- ${said}`);

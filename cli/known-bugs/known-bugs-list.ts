@@ -6,6 +6,7 @@ import {bugId, caseOf, knownBug, mentionsOf, reportWithCase} from '../../runs/sh
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import {type Change, releasesOfChange} from '../../server-core/release/ledger/change.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {SIMULATED} from '../../server-core/release/released.ts';
 import {bugFields} from '../compat/known-bug-fields.ts';
 import {EXIT_OK} from '../exit-code.ts';
@@ -69,7 +70,7 @@ export async function knownBugsShowCommand(text: string, {json = false}: {readon
 function mentionLines(id: string, {bugs, changes}: NonNullable<ReturnType<typeof mentionsOf>>): string[] {
   const changeLines = (change: Change): string[] => [
     ...field(change.bugIn === undefined ? 'change' : 'bug', change.what),
-    ...field('releases', releasesOfChange(change)),
+    ...field('releases', spelledOut(releasesOfChange(change))),
     ...field('to see it', change.see),
     ...field('sources', `${change.ids}; ${change.where}`),
     ...field('simulated', change.notSimulated === undefined ? 'yes' : `no: ${change.notSimulated}`),

@@ -1,5 +1,6 @@
 // deployment/files/import-data.ts: reads data of a real etcd for simulated members. A snapshot file (or a plain database) is restored for m1…mN of a new
 // cluster. Data directories belong to the members of one cluster.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {MemberAddresses} from '../../cluster/port.ts';
@@ -10,6 +11,7 @@ import {ImportError, importDataDir} from '../../server-core/datadir/import-dir.t
 import type {Survey} from '../../server-core/datadir/inspect.ts';
 import {kindOf, surveyFiles} from '../../server-core/datadir/inspect.ts';
 import {purged} from '../../server-core/datadir/purged.ts';
+import {minorsFrom} from '../../server-core/release/ledger/release-set.ts';
 import {DamagedDir, startsOn} from './damaged-dir.ts';
 import type {NamedFiles, UserFiles} from './data-dir-files.ts';
 import {DATA_DIR, stepsWith} from './data-dir-files.ts';
@@ -21,8 +23,7 @@ export const DEFAULT_RELEASES: Readonly<Record<string, string>> = {
   '3.3': '3.3.25',
   '3.4': '3.4.23',
   '3.5': '3.5.16',
-  '3.6': '3.6.0',
-  '3.7': '3.7.0',
+  ...Object.fromEntries(minorsFrom('3.6').map((minor) => [minor, `${minor}.0`])),
 };
 
 /** The directory of one member, and its path. */

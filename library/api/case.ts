@@ -27,9 +27,9 @@ export interface BinaryOptions {
   readonly date?: string;
 }
 
-/** Options of a case. Ranges of releases are written as in bug reports: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'. */
+/** Options of a case. Ranges of releases are written as in bug reports: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.6'; '3.4-' has no end. */
 export interface CaseOptions extends ClusterOptions, BinaryOptions {
-  /** The releases in which the case makes sense, for example '3.4-3.7' for learners. It is skipped in others. */
+  /** The releases in which the case makes sense, for example '3.4-' for learners. It is skipped in others. */
   readonly appliesTo?: string;
   /** The case must fail in exactly these releases. Default: in none. */
   readonly brokenIn?: string;

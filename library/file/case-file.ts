@@ -343,7 +343,9 @@ export const caseFileSchema = z.strictObject({
     .record(z.string(), declaredClient)
     .optional()
     .describe('Clients with a user, a token or other options of cluster.client(), by name'),
-  appliesTo: text.optional().describe('The releases in which the case makes sense, for example 3.4-3.7'),
+  appliesTo: text
+    .optional()
+    .describe('The releases in which the case makes sense, for example 3.4-3.6, or 3.4- for all from 3.4 on'),
   brokenIn: text.optional().describe('The case must fail in exactly these releases: 3.4.34+, 3.5.16+, 3.6'),
   brokenAs: text.optional().describe('Part of the failure in those releases'),
   notSimulated: z.strictObject({releases: text, why: text}).optional(),

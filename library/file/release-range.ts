@@ -1,5 +1,6 @@
 // library/file/release-range.ts: sets of releases as bug reports write them: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.7'.
-// '3.6' is every patch of that minor; '+' includes all later patches of the same minor and ends there. '2.0-2.3' and '0.4' are ranges, too.
+// '3.6' is every patch of that minor; '+' includes all later patches of the same minor and ends there. '3.4-' has no end.
+// '2.0-2.3' and '0.4' are ranges, too.
 
 import {InputError} from '../../base/input-error.ts';
 import {type Engine, namedReleasesOf} from '../../history/engine.ts';
@@ -11,6 +12,7 @@ import {
   checkRelease,
   isNewerThanTables,
   modelOf,
+  newestOf,
   normalizeRelease,
   SIMULATED,
 } from '../../server-core/release/released.ts';
@@ -23,7 +25,7 @@ interface Span {
 
 const PATCH_MAX = Number.MAX_SAFE_INTEGER;
 const MINOR = /^v?(\d+\.\d+)$/;
-const FORMS = "write '3.6', '3.5.16+', '3.5.1-3.5.19' or '3.4-3.7', separated by commas";
+const FORMS = "write '3.6', '3.5.16+', '3.5.1-3.5.19', '3.4-3.6' or '3.4-', separated by commas";
 
 /** Every release that the simulator supports, oldest first. */
 const ALL: readonly string[] = [...SIMULATED.values()].flat();
@@ -71,7 +73,8 @@ export const isInRange = (release: string, range: string, place: string): boolea
 
 function spanOf(part: string, place: string): Span {
   const [first = '', last, ...more] = part.split('-').map((end) => end.trim());
-  if (more.length > 0 || first === '' || last === '') throw new InputError(`${place}: '${part}': ${FORMS}`);
+  if (more.length > 0 || first === '') throw new InputError(`${place}: '${part}': ${FORMS}`);
+  if (last === '') return {from: endOf(first, place, 0), to: releaseOf(newestOf())};
   if (last !== undefined) return {from: endOf(first, place, 0), to: endOf(last, place, PATCH_MAX)};
   if (!part.endsWith('+')) return {from: endOf(part, place, 0), to: endOf(part, place, PATCH_MAX)};
   const from = endOf(part.slice(0, -1), place, 0);

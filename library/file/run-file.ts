@@ -15,7 +15,8 @@ import {
   virtualEngineOf,
 } from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
+import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
 import type {TakenReleases} from '../../server-core/release/released.ts';
 import {ALL_RELEASES, isV2Only, modelOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
@@ -131,9 +132,10 @@ export function releaseOn(one: Case, engine: Engine): ReturnType<typeof defaultR
   const {options, title} = one;
   if (typeof options.release === 'string' && given.includes(options.release)) return options.release;
   const possible = releasesIn(options.appliesTo ?? ALL_RELEASES, `${title}: appliesTo`);
-  const newest = given.toSorted(byAge).findLast((release) => possible.includes(modelOf(release)));
+  const fitting = given.toSorted(byAge).filter((release) => possible.includes(modelOf(release)));
+  const newest = fitting.findLast((release) => minorOf(release) === options.release) ?? fitting.at(-1);
   if (newest !== undefined) return newest;
   throw new MissingProgram(
-    `${title}: makes sense in ${options.appliesTo}; add ${optionForBinary(engine, 'RELEASE')} for one of these releases`,
+    `${title}: makes sense in ${spelledOut(options.appliesTo ?? ALL_RELEASES)}; add ${optionForBinary(engine, 'RELEASE')} for one of these releases`,
   );
 }

@@ -405,7 +405,7 @@ export class Cluster implements api.Cluster {
   private checkLearners(): void {
     const old = this.members.find(({release}) => !isSince(release, '3.4.0'));
     if (old === undefined) return;
-    throw new InputError(`learner: etcd ${old.release} has no learners; limit the case with appliesTo: '3.4-3.7'`);
+    throw new InputError(`learner: etcd ${old.release} has no learners; limit the case with appliesTo: '3.4-'`);
   }
 
   /**

@@ -6,7 +6,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'snapshot-count': 10},
-    appliesTo: '3.4.19+, 3.5.5+, 3.6-3.7', // before, no user can log in at such a member: #13172
+    appliesTo: '3.4.19+, 3.5.5+, 3.6-', // before, no user can log in at such a member: #13172
     brokenIn: '3.4.20-3.4.21, 3.5.5',
     brokenAs: 'linearizability',
   },

@@ -7,7 +7,7 @@ export default defineCase(
     members: 3,
     flags: FEW_ENTRIES,
     seed: 2,
-    appliesTo: '3.1-3.7',
+    appliesTo: '3.1-',
     brokenIn: '3.1-3.2, 3.3.0-3.3.20, 3.4.0-3.4.7',
     brokenAs: 'out of range',
   },

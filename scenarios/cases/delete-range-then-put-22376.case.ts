@@ -5,7 +5,7 @@ export default defineCase(
   '#22376, #22445: delete from a key on, put it again, compact there: the keyspace comes back empty',
   {
     members: 1,
-    brokenIn: '3.4.34+, 3.5.16+, 3.6, 3.7',
+    brokenIn: '3.4.34+, 3.5.16+, 3.6-',
   },
   async ({cluster, client}) => {
     await client.put('cfg/a', '1');

@@ -5,7 +5,7 @@ export default defineCase(
   '#14296: a denied watch silences another watch of the same client',
   {
     members: 1,
-    appliesTo: '3.2-3.3, 3.4.8+, 3.5-3.7', // before, a watch needs no permission, or a denied one ends the stream
+    appliesTo: '3.2-3.3, 3.4.8+, 3.5-', // before, a watch needs no permission, or a denied one ends the stream
     brokenIn: '3.4.8-3.4.21, 3.5.0-3.5.5',
     brokenAs: 'watch-delivery',
   },

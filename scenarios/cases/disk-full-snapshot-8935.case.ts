@@ -7,7 +7,7 @@ export default defineCase(
     members: 1,
     flags: {'snapshot-count': 10},
     // 3.5.0 and 3.5.1 install the snapshot, but exit once more (#13494).
-    appliesTo: '3.0-3.4, 3.5.2+, 3.6-3.7',
+    appliesTo: '3.0-3.4, 3.5.2+, 3.6-',
     brokenIn: '3.0, 3.1.0-3.1.16',
   },
   async ({cluster, client}) => {

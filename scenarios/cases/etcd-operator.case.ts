@@ -2,12 +2,12 @@ import {defineCase} from 'etcdsim';
 import {type EtcdCluster, isAsWanted, operatorOf} from './etcd-operator.ts';
 
 /** The newest release of the next minor. */
-const NEXT: Readonly<Record<string, string>> = {'3.4': '3.5.37', '3.5': '3.6.18', '3.6': '3.7.5'};
+const NEXT: Readonly<Record<string, string>> = {'3.4': '3.5', '3.5': '3.6', '3.6': '3.7'};
 
 export default defineCase(
   'an operator creates, scales and upgrades a cluster and replaces a lost member, and is killed many times',
   // A learner cannot be promoted in a cluster of two (#11633), and members that were learners do not start with 3.6 (#19557).
-  {members: 1, appliesTo: '3.4-3.7', brokenIn: '3.4.0-3.4.3, 3.5.1-3.5.19'},
+  {members: 1, appliesTo: '3.4-', brokenIn: '3.4.0-3.4.3, 3.5.1-3.5.19'},
   async ({cluster, random}) => {
     const {release} = cluster.members[0];
     const wanted: EtcdCluster = {size: 3, release};

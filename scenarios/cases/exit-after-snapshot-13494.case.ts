@@ -6,7 +6,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'snapshot-count': 10},
-    appliesTo: '3.2-3.7',
+    appliesTo: '3.2-',
     brokenIn: '3.5.0-3.5.1',
     brokenAs: 'tx closed',
   },

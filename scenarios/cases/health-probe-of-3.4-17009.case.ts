@@ -6,7 +6,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     await m1.http('/health'); // a read of the v2 store, which goes through the log
-    for (const release of ['3.5.37', '3.6.18']) {
+    for (const release of ['3.5', '3.6']) {
       await m1.restart({release});
       await cluster.healthy();
     }

@@ -12,7 +12,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     await m1.http('/health'); // a read of the v2 store, which goes through the log
-    await m1.restart({release: '3.6.18'});
+    await m1.restart({release: '3.6'});
     await cluster.healthy();
   },
 );

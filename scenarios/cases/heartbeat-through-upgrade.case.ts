@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   'our operator keeps its heartbeat through a rolling upgrade',
-  {members: 3, release: '3.5.37', appliesTo: '3.5'},
+  {members: 3, release: '3.5', appliesTo: '3.5'},
   async ({cluster, client}) => {
     let worst = 0;
     // Ordinary code: Date.now() and setTimeout() are virtual in here.
@@ -15,7 +15,7 @@ export default defineCase(
     };
     void heartbeat();
     for (const member of cluster.members) {
-      await member.restart({release: '3.6.18'});
+      await member.restart({release: '3.6'});
       await cluster.sleep('10s');
     }
     // A follower answers 7 s later, its request timeout, if the leader stopped before it received the write.

@@ -6,8 +6,8 @@ export default defineCase(
   {
     members: 1,
     flags: {'auth-token': 'jwt,priv-key=./hs256.key,sign-method=HS256,ttl=5m'},
-    appliesTo: '3.4-3.7',
-    brokenIn: '3.4-3.7',
+    appliesTo: '3.4-',
+    brokenIn: '3.4-',
     brokenAs: /revision of auth store is old|revision in header is old/,
   },
   async ({cluster, client}) => {

@@ -9,7 +9,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'auth-token': 'jwt,priv-key=./hs256.key,sign-method=HS256,ttl=5m'},
-    appliesTo: '3.4-3.7',
+    appliesTo: '3.4-',
     brokenIn: '3.4.0-3.4.24, 3.5.0-3.5.7',
   },
   async ({cluster, client}) => {

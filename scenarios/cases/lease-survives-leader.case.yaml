@@ -1,7 +1,7 @@
 title: a key on a lease outlives the leader, and ends once (k8s masterleases)
 cluster: { members: 3 }
 # Up to 3.1, the time to live of a lease that has ended is an error.
-appliesTo: 3.2-3.7
+appliesTo: 3.2-
 steps:
   - { leaseGrant: { ttl: 5 }, as: lease }
   - put: { key: svc, value: x, lease: $lease.id }

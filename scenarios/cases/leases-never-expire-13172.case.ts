@@ -7,7 +7,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'snapshot-count': 10},
-    appliesTo: '3.3-3.7', // the first releases in which the leadership can be transferred
+    appliesTo: '3.3-', // the first releases in which the leadership can be transferred
     brokenIn: '3.3, 3.4.0-3.4.18, 3.5.0-3.5.4',
   },
   async (context) => {

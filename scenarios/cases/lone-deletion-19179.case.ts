@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#19179: after a crash in a compaction, a watch from the compacted revision on misses its deletion',
-  {members: 1, appliesTo: '3.4.34+, 3.5.16+, 3.6, 3.7', brokenIn: '3.4.34-3.4.35, 3.5.16-3.5.17'},
+  {members: 1, appliesTo: '3.4.34+, 3.5.16+, 3.6-', brokenIn: '3.4.34-3.4.35, 3.5.16-3.5.17'},
   async ({cluster, client}) => {
     await client.put('a', '1');
     // The compaction takes two steps: the first one removes the put of a.

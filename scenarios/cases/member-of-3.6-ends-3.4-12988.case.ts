@@ -5,7 +5,7 @@ export default defineCase(
   {members: 3, appliesTo: '3.4-3.5', brokenIn: '3.4', brokenAs: 'not implemented'},
   async ({cluster, client}) => {
     await client.put('a', '1');
-    await cluster.members[0].restart({release: '3.6.18', wait: false});
+    await cluster.members[0].restart({release: '3.6', wait: false});
     await cluster.sleep('5s');
   },
 );

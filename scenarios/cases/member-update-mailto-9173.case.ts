@@ -4,8 +4,8 @@ export default defineCase(
   '#9173: MemberUpdate with a mailto: URL ends the server, now and at every start',
   {
     members: 1,
-    appliesTo: '3.4.21-3.4.45, 3.5.5+, 3.6, 3.7',
-    brokenIn: '3.4-3.7',
+    appliesTo: '3.4.21+, 3.5.5+, 3.6-',
+    brokenIn: '3.4-',
     brokenAs: /failed NewURLs|URL scheme must be/,
   },
   async ({cluster, client}) => {

@@ -6,7 +6,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'quota-backend-bytes': 16_384}, // less than an empty database
-    appliesTo: '3.4.20+, 3.5.7+, 3.6, 3.7', // before, a full database rejects all transactions (#13435)
+    appliesTo: '3.4.20+, 3.5.7+, 3.6-', // before, a full database rejects all transactions (#13435)
     brokenIn: '3.4.20+, 3.5.7-3.5.32, 3.6.0-3.6.13, 3.7.0',
     brokenAs: 'rejection',
   },

@@ -2,7 +2,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#17557: a watch without events never gets the progress notification that it requested',
-  {members: 1, appliesTo: '3.4-3.7', brokenIn: '3.4.25-3.4.30, 3.5.8-3.5.12', brokenAs: 'compacted'},
+  {members: 1, appliesTo: '3.4-', brokenIn: '3.4.25-3.4.30, 3.5.8-3.5.12', brokenAs: 'compacted'},
   async ({cluster, client}) => {
     for (let i = 0; i < 5; i++) await client.put('a', `${i}`);
     const watch = client.watch('idle', {startRevision: 2});

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   'k8s #107457: after an old backup is restored, a controller misses changes because revisions repeat',
-  {members: 1, brokenIn: '3.0-3.7'},
+  {members: 1, brokenIn: '3.0-'},
   async ({cluster, client}) => {
     await client.put('pod', 'v1');
     const backup = await cluster.members[0].snapshot();

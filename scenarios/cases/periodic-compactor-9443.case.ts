@@ -6,7 +6,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '20s'},
-    appliesTo: '3.3-3.7',
+    appliesTo: '3.3-',
     brokenIn: '3.3.0-3.3.2',
   },
   async ({cluster, client}) => {

@@ -12,9 +12,9 @@ export default defineCase(
   async (context) => {
     const {cluster} = context;
     const [m1, m2 = m1] = cluster.members;
-    const newest = {3.4: '3.4.45', 3.5: '3.5.37', 3.6: '3.6.18'}[m1.release.replace(/\.\d+$/, '')] ?? '';
+    const fixed = {3.4: '3.4.44', 3.5: '3.5.30', 3.6: '3.6.11'}[m1.release.replace(/\.\d+$/, '')] ?? '';
     const userClient = await enableAuth(context, {type: 'write', key: 'a', rangeEnd: ''});
-    await m2.restart({release: newest});
+    await m2.restart({release: fixed});
     await userClient('alice', m1)
       .txn({then: [{put: {key: 'a', value: '1', prevKv: true}}]})
       .catch(() => {});

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#10681, k8s #76624: an event has no prev_kv if the previous value was compacted',
-  {members: 1, appliesTo: '3.1-3.7', brokenIn: '3.1-3.7'},
+  {members: 1, appliesTo: '3.1-', brokenIn: '3.1-'},
   async ({cluster, client}) => {
     await client.put('a', '1');
     const {header} = await client.put('a', '2');

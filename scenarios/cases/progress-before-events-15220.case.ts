@@ -4,7 +4,7 @@ export default defineCase(
   '#15220: a requested progress notification arrives before older events',
   {
     members: 1,
-    appliesTo: '3.3.14+, 3.4-3.7',
+    appliesTo: '3.3.14+, 3.4-',
     brokenIn: '3.3.14+, 3.4.0-3.4.24, 3.5.0-3.5.7',
     brokenAs: 'watch-bookmarkable',
   },

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   'kubeadm #3287, #2997: a learner that is promoted immediately is not ready',
-  {members: 1, appliesTo: '3.4-3.7'},
+  {members: 1, appliesTo: '3.4-'},
   async ({cluster, client}) => {
     const {member} = await client.memberAdd({peerUrls: ['http://m2:2380'], isLearner: true});
     assert.ok(member !== undefined);

@@ -4,7 +4,7 @@ export default defineCase(
   '#20792: with authentication, a promotion fails unless the leader receives it',
   {
     members: 2,
-    appliesTo: '3.4.4+, 3.5-3.7',
+    appliesTo: '3.4.4+, 3.5-',
     brokenIn: '3.4.4+, 3.5.0-3.5.27, 3.6.0-3.6.5',
     brokenAs: 'request timed out',
   },

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#15096: a learner that never started can be promoted',
-  {members: 3, appliesTo: '3.4-3.7', brokenIn: '3.4.0-3.4.23, 3.5.0-3.5.6', brokenAs: 'rejection'},
+  {members: 3, appliesTo: '3.4-', brokenIn: '3.4.0-3.4.23, 3.5.0-3.5.6', brokenAs: 'rejection'},
   async ({cluster}) => {
     await cluster.sleep('6s'); // a member can be added when all have been connected for 5 s
     const leader = await cluster.leader();

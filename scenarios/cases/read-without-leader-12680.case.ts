@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#12680: a linearizable read right after a leader change waits until its timeout',
-  {members: 3, appliesTo: '3.4.0-3.4.19, 3.4.21+, 3.5-3.7', brokenIn: '3.4.0-3.4.19'}, // 3.4.20 exits: #14420
+  {members: 3, appliesTo: '3.4.0-3.4.19, 3.4.21+, 3.5-', brokenIn: '3.4.0-3.4.19'}, // 3.4.20 exits: #14420
   async ({cluster, client}) => {
     await client.put('a', '1');
     const old = await cluster.leader();

@@ -5,7 +5,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'max-request-bytes': 20_000_000},
-    appliesTo: '3.3-3.7',
+    appliesTo: '3.3-',
     brokenIn: '3.3.23-3.3.27, 3.4.10+, 3.5.0-3.5.4',
   },
   async ({cluster, client}) => {

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   'restore with --bump-revision 1000000000: an old watch ends as compacted instead of missing events (k8s #107457)',
-  {members: 3, release: '3.5.37', appliesTo: '3.5.33+, 3.6'},
+  {members: 3, release: '3.5', appliesTo: '3.5.33+, 3.6'},
   async ({cluster, client}) => {
     const snapshot = await cluster.members[0].snapshot();
     const {header} = await client.put('a', 'written after the backup');

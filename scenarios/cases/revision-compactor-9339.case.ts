@@ -6,7 +6,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'auto-compaction-mode': 'revision', 'auto-compaction-retention': 10},
-    appliesTo: '3.3-3.7',
+    appliesTo: '3.3-',
     brokenIn: '3.3.0-3.3.1',
   },
   async ({cluster, client}) => {

@@ -8,7 +8,7 @@ export default defineCase(
   {
     members: 3,
     flags: FEW_ENTRIES,
-    appliesTo: '3.4, 3.5.2+, 3.6-3.7', // before, clients of today cannot log in again after a change of permissions
+    appliesTo: '3.4, 3.5.2+, 3.6-', // before, clients of today cannot log in again after a change of permissions
     brokenIn: '3.4.0-3.4.21, 3.5.2-3.5.5',
     brokenAs: 'rejection',
   },

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#13524: a member that starts without a quorum answers no serializable read',
-  {members: 3, appliesTo: '3.4-3.7', brokenIn: '3.4-3.7'},
+  {members: 3, appliesTo: '3.4-', brokenIn: '3.4-'},
   async ({cluster, client}) => {
     await client.put('a', '1');
     for (const member of cluster.members) await member.stop();

@@ -3,7 +3,7 @@ import {defineCase} from 'etcdsim';
 
 export default defineCase(
   '#13587: slow disks make the members elect new leaders repeatedly',
-  {members: 3, brokenIn: '3.0-3.7', brokenAs: 'elections'},
+  {members: 3, brokenIn: '3.0-', brokenAs: 'elections'},
   async ({cluster, client}) => {
     const {raftTerm} = (await client.put('a', '1')).header;
     const slow = await cluster.fault({kind: 'slow-disk', on: 'all', factor: 3000});

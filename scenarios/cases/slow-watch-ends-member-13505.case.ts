@@ -5,7 +5,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'max-txn-ops': 5_000},
-    appliesTo: '3.5-3.7',
+    appliesTo: '3.5-',
     brokenIn: '3.5.0-3.5.1',
     brokenAs: 'fatal error: fault',
   },

@@ -6,7 +6,7 @@ export default defineCase(
     members: 3,
     // So the leader soon sends a snapshot instead of log entries.
     flags: {'snapshot-count': 20, 'experimental-snapshot-catchup-entries': 5},
-    appliesTo: '3.4-3.7',
+    appliesTo: '3.4-',
     brokenIn: '3.4.0-3.4.7',
   },
   async ({cluster}) => {

@@ -18,9 +18,9 @@ export default defineCase(
     const {release} = m1;
     await m1.stop();
     await m1.wipe();
-    await m1.start({release: '3.4.45', initialClusterState: 'new'});
+    await m1.start({release: '3.4', initialClusterState: 'new'});
     for (let i = 0; i < 30; i++) await client.put('a', `${i}`); // so that a snapshot contains the first change of the members
-    for (const next of ['3.5.37', release]) {
+    for (const next of ['3.5', release]) {
       await m1.restart({release: next});
       await cluster.sleep('10s');
     }

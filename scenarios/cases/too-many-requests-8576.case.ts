@@ -4,7 +4,7 @@ import {defineCase} from 'etcdsim';
 // Applied entries may lag by 5,000 (etcd: maxGapBetweenApplyAndCommitIndex). One release only: that many requests take seconds of CPU time.
 export default defineCase(
   '#8576, #16287: a database on a slow disk holds up 5,000 committed entries, and etcd rejects writes',
-  {members: 1, appliesTo: '3.7.5'},
+  {members: 1, appliesTo: 'latest'},
   async ({cluster, client}) => {
     const slow = await cluster.fault({kind: 'slow-disk', on: 'm1', factor: 300});
     await client.put('a', '0');

@@ -13,8 +13,8 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await beginWith(m1, '3.5.37');
-    for (const next of ['3.6.18', release]) {
+    await beginWith(m1, '3.5');
+    for (const next of ['3.6', release]) {
       await cluster.healthy();
       await m1.restart({release: next});
     }

@@ -14,7 +14,7 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await beginWith(m1, '3.5.37');
+    await beginWith(m1, '3.5');
     await v2Keys(cluster).put('/a', '1');
     if (release !== m1.release) await m1.restart({release});
     await cluster.healthy();

@@ -7,7 +7,7 @@ export default defineCase(
     members: 3,
     flags: FEW_ENTRIES,
     // Before, the member loses events (#8411, #9281).
-    appliesTo: '3.1.12+, 3.2.16+, 3.3.1+, 3.4-3.7',
+    appliesTo: '3.1.12+, 3.2.16+, 3.3.1+, 3.4-',
     brokenIn: '3.1.12-3.1.20, 3.2.16-3.2.32, 3.3.1-3.3.27, 3.4.0-3.4.24, 3.5.0-3.5.7',
     brokenAs: 'watch-ordered',
   },

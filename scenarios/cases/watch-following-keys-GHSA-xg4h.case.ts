@@ -6,7 +6,7 @@ export default defineCase(
   'GHSA-xg4h-6gfc-h4m8: a user who can read one key watches all following keys',
   {
     members: 1,
-    appliesTo: '3.2-3.7', // before, a watch needs no permission at all
+    appliesTo: '3.2-', // before, a watch needs no permission at all
     brokenIn: '3.2-3.4, 3.5.0-3.5.32, 3.6.0-3.6.13, 3.7.0',
     brokenAs: 'rejection',
   },

@@ -7,7 +7,7 @@ export default defineCase(
     members: 3,
     flags: FEW_ENTRIES,
     // The others exit: #9775.
-    appliesTo: '3.0, 3.1.0-3.1.10, 3.1.16+, 3.2.0-3.2.5, 3.2.21+, 3.3.6+, 3.4-3.7',
+    appliesTo: '3.0, 3.1.0-3.1.10, 3.1.16+, 3.2.0-3.2.5, 3.2.21+, 3.3.6+, 3.4-',
     brokenIn: '3.1.16-3.1.20, 3.2.21-3.2.32, 3.3.6-3.3.27, 3.4.0-3.4.37, 3.5.0-3.5.21, 3.6.0-3.6.1',
     brokenAs: 'watch-start-revision',
   },

@@ -7,7 +7,7 @@ export default defineCase(
   {
     members: 1,
     flags: {'auth-token-ttl': 10},
-    appliesTo: '3.4.10-3.4.45, 3.5, 3.6, 3.7',
+    appliesTo: '3.4.10+, 3.5-',
     brokenIn: '3.4.10-3.4.21, 3.5.0-3.5.5',
     brokenAs: 'permission denied',
   },

@@ -7,9 +7,9 @@ export default defineCase(
   async ({cluster}) => {
     const [m1] = cluster.members;
     const {release} = m1;
-    await cluster.restore(await m1.snapshot(), {members: ['m2'], release: '3.4.45'});
+    await cluster.restore(await m1.snapshot(), {members: ['m2'], release: '3.4'});
     const m2 = cluster.member('m2');
-    for (const next of [release, '3.6.18']) {
+    for (const next of [release, '3.6']) {
       await m2.restart({release: next});
       await cluster.sleep('10s');
     }

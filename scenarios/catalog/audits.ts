@@ -1,4 +1,5 @@
 // One client tests one part of the API on a healthy cluster, where each request has one right result. With --path, it does so after each upgrade.
+
 import fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -9,6 +10,7 @@ import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {TOKEN_CHANGES} from '../../server-core/release/ledger/tokens.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
+import {newestFrom} from '../../server-core/release/released.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
 import {checkUpgradePath, rollingSteps} from '../operations/paths.ts';
@@ -19,7 +21,7 @@ import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
 import {forReleases} from '../search/draw-flags.ts';
 
-const RELEASES = ['3.3.27', '3.4.45', '3.5.37', '3.6.18', '3.7.5'];
+const RELEASES = newestFrom('3.3');
 const OLD_RELEASES = ['3.0.17', '3.1.20', '3.2.32'];
 /** Each is 15 s. */
 const TTLS = ['0.25m', '15s', '14s1000ms'];

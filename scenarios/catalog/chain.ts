@@ -1,4 +1,5 @@
 // What all chain scenarios share: their releases, a short log, and few clients of many kinds, which keep the runs cheap.
+
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -9,6 +10,7 @@ import {JWT_FLAG} from '../../cluster/setup/token-key.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
+import {newestFrom} from '../../server-core/release/released.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
 import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
@@ -96,17 +98,14 @@ function dense(plan: Plan, {faults = fc.constant([]), flags = {}, workloads}: Ch
   });
 }
 
+/** Each release with the next one. */
+const hopsOf = (releases: readonly string[]): string[][] =>
+  releases.slice(1).map((_, at) => releases.slice(at, at + 2));
+
 const PATHS = {
-  same: [['3.4.45'], ['3.5.37'], ['3.6.18'], ['3.7.5']],
-  up: [
-    ['3.4.45', '3.5.37'],
-    ['3.5.37', '3.6.18'],
-    ['3.6.18', '3.7.5'],
-  ],
-  down: [
-    ['3.6.18', '3.5.37'],
-    ['3.7.5', '3.6.18'],
-  ],
+  same: newestFrom('3.4').map((release) => [release]),
+  up: hopsOf(newestFrom('3.4')),
+  down: hopsOf(newestFrom('3.5')).map((hop) => hop.toReversed()),
 };
 
 function checkPath(name: string, path: readonly string[], direction: Chain['direction']): void {

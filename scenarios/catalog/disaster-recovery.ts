@@ -1,10 +1,12 @@
 // The cluster is lost and restored from a snapshot on new machines, or one member continues with --force-new-cluster
 // and the cluster grows again. In some runs more writes follow after the snapshot, and the restored cluster starts
 // above their revisions (--bump-revision), so that no revision is used twice.
+
 import * as fc from 'fast-check';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../server-core/release/ledger/restore.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {SINGLE_RELEASES} from '../operations/default-paths.ts';
 import {lifeScenario} from '../operations/draw-life.ts';
 import {forcedSteps, restoreSteps, saveSteps} from '../operations/histories.ts';
@@ -43,7 +45,14 @@ export const disasterRecovery = lifeScenario({
   promise: 'without writes in between, all acknowledged writes survive',
   paths: fc.oneof(
     {weight: 12, arbitrary: SINGLE_RELEASES.map((release) => [release])},
-    {weight: 1, arbitrary: fc.constantFrom(['3.7.5', '3.6.18'], ['3.6.18', '3.4.45'], ['3.5.37', '3.4.45'])},
+    {
+      weight: 1,
+      arbitrary: fc.constantFrom(
+        [newestOf('3.7'), newestOf('3.6')],
+        [newestOf('3.6'), newestOf('3.4')],
+        [newestOf('3.5'), newestOf('3.4')],
+      ),
+    },
   ),
   takesOneRelease: true,
   checkPath: checkRecoveryPath,

@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {isSince} from '../../server-core/release/release.ts';
+import {newestFrom} from '../../server-core/release/released.ts';
 import {between, leader, NO_WEIGHTS} from '../search/draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 
@@ -49,7 +50,7 @@ const watchesInSnapshot: Story = {
 const futureWatches: Story = {
   ...watchesInSnapshot,
   weight: 2,
-  releases: ['3.5.37', '3.6.18', '3.7.5'],
+  releases: newestFrom('3.5'),
   traffic: {...watchesInSnapshot.traffic, watcherCount: 0, workloads: {futureWatchers: 3}},
 };
 

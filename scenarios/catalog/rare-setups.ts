@@ -8,6 +8,7 @@ import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {between, leader, NO_WEIGHTS} from '../search/draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 import {flagsForV2} from './v2-clients.ts';
@@ -79,7 +80,7 @@ const manyLearners: Story = {
 const spareMachine: Story = {
   weight: 2,
   safetyUs: 8 * SECOND_US,
-  releases: ['2.3.8', '3.3.27', '3.5.37'],
+  releases: ['2.3.8', '3.3.27', newestOf('3.5')],
   suits: (release) => hasFlagNamed(release, 'proxy'),
   faults: none,
   cluster: {bootstrap: 'discovery-with-proxy', snapshotCount: 10_000},
@@ -112,13 +113,13 @@ const V2_CONTENT = 'detected disallowed custom content in v2store';
 const v2DataIn36: Story = {
   weight: 2,
   safetyUs: SECOND_US,
-  releases: ['3.5.37'],
+  releases: [newestOf('3.5')],
   suits: (release) => isSince(release, '3.5.26') && !isSince(release, '3.6.0'),
   faults: none,
   steps: (release) => [
     {kind: 'wait', us: 5 * SECOND_US},
     {kind: 'stop', member: 'm3'},
-    {kind: 'replace-binary', member: 'm3', release: '3.6.18'},
+    {kind: 'replace-binary', member: 'm3', release: newestOf('3.6')},
     {kind: 'start', member: 'm3', ends: [{member: 'm3', text: V2_CONTENT}]},
     {kind: 'replace-binary', member: 'm3', release},
     {kind: 'start', member: 'm3'},

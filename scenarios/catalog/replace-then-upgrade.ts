@@ -2,8 +2,10 @@
 // 3.5.1 to 3.5.19 never write the name of a member that joined to the backend, and 3.5 does not read it there. A new member receives its
 // database from the leader, so it inherits the gap although its own release is fixed. 3.6 reads the backend: there the member has no name,
 // which means "not started", and etcd adds no members while too few are started. Confirmed with real 3.5.16, 3.5.33 and 3.6.14.
+
 import * as fc from 'fast-check';
 import type {Step} from '../../cluster/steps/steps.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import type {LifeDraw, LifeParts} from '../operations/draw-life.ts';
 import {lifeArbitrary} from '../operations/draw-life.ts';
 import {checkReplaceThenUpgradePath} from '../operations/paths.ts';
@@ -46,7 +48,7 @@ function stepsOf({path, rolling, newName}: LifeDraw, restartsBefore: boolean): S
 
 const partsOf = (name: string, restartsBefore: boolean): LifeParts => ({
   scenario: name,
-  paths: fc.constant(['3.5.16', '3.5.37', '3.6.18']),
+  paths: fc.constant(['3.5.16', newestOf('3.5'), newestOf('3.6')]),
   checkPath: checkReplaceThenUpgradePath,
   memberCounts: [3],
   isCalm: () => true,

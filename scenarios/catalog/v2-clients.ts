@@ -4,6 +4,7 @@ import * as fc from 'fast-check';
 import {InputError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {isSince} from '../../server-core/release/release.ts';
+import {newestOf} from '../../server-core/release/released.ts';
 import {scenario} from '../scenario.ts';
 import {planArbitrary} from '../search/draw.ts';
 import {steadyFaults} from '../search/steady-faults.ts';
@@ -11,7 +12,7 @@ import {SWARM} from './steady-presets.ts';
 
 const name = 'v2-clients';
 const safetyUs = 10 * SECOND_US;
-const RELEASES = ['3.0.17', '3.2.32', '3.3.27', '3.4.45', '3.5.37'];
+const RELEASES = ['3.0.17', '3.2.32', '3.3.27', newestOf('3.4'), newestOf('3.5')];
 
 /** The API is off by default from 3.4 on. With any other stage, a member of 3.5 exits when it reads keys of this API from a snapshot. */
 export function flagsForV2(release: string): Readonly<Record<string, string>> {

@@ -144,7 +144,7 @@ export const AUTH_BUGS = {
   },
   '13300': {
     title: 'A client with a JWT cannot continue after a change of the roles',
-    releases: '3.4-3.7',
+    releases: '3.4-',
     affects: 'Clusters with --auth-token=jwt, after each change of a user or a role.',
     workaround:
       'Use clients of 3.4.19, 3.5.2 or newer on servers of such a release: they get a new token. Other clients must log in again.',

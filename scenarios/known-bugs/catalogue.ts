@@ -1,5 +1,7 @@
 // scenarios/known-bugs/catalogue.ts: all known bugs of etcd. How to add one: docs/contributors/new-minor.md, part 2.
+
 import {releasesIn} from '../../library/file/release-range.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {isFixable, modelOf} from '../../server-core/release/released.ts';
 import {AUTH_BUGS} from './auth.ts';
 import {ETCD_2_BUGS} from './etcd-2.ts';
@@ -30,7 +32,9 @@ const rankOf = (id: string): number =>
 
 /** By id, in the order of the ids. */
 export const KNOWN_BUGS: ReadonlyMap<string, KnownBug> = new Map(
-  Object.entries(ALL).sort(([a], [b]) => (rankOf(a) === rankOf(b) ? (a < b ? -1 : 1) : rankOf(a) - rankOf(b))),
+  Object.entries(ALL)
+    .map(([id, bug]) => [id, {...bug, releases: spelledOut(bug.releases)}] as const)
+    .sort(([a], [b]) => (rankOf(a) === rankOf(b) ? (a < b ? -1 : 1) : rankOf(a) - rankOf(b))),
 );
 
 /** The bugs that a simulated member can have alone, or not have, with their releases: those of few releases first. */

@@ -234,7 +234,7 @@ export const ETCD_2_BUGS = {
   },
   '12913': {
     title: '3.6 has no v2 API, and does not start with its keys',
-    releases: '3.6-3.7',
+    releases: '3.6-',
     affects:
       'Clusters in which a client has ever written with the v2 API, also if the keys were migrated: `detected disallowed`.',
     workaround: copyFirst(

@@ -53,7 +53,7 @@ export const MEMBERSHIP_BUGS = {
   },
   '9173': {
     title: 'A peer URL without a host ends the whole cluster',
-    releases: '3.0-3.7',
+    releases: '3.0-',
     affects: 'Automation that sends a wrong URL to `member add` or `member update`.',
     workaround: 'Check URLs before you send them. Members exit at each start until the entry is in a snapshot.',
     story: 'The URL is parsed again by each member when it connects, and an error there ends the process.',

@@ -87,7 +87,7 @@ export const RAFT_BUGS = {
   },
   '18055': {
     title: 'A member that receives two snapshots at once exits',
-    releases: '3.3.21+, 3.4.8+, 3.5, 3.6, 3.7',
+    releases: '3.3.21+, 3.4.8+, 3.5-',
     affects:
       'Slow members that need a snapshot while the leader sends another one. The member starts again without damage.',
     workaround:

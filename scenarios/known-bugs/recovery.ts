@@ -49,7 +49,7 @@ export const RECOVERY_BUGS = {
   },
   '16028': {
     title: 'After a restore, caches keep old data for ever',
-    releases: '3.0-3.7',
+    releases: '3.0-',
     affects: 'Kubernetes after a restore from a backup: controllers miss changes without an error.',
     workaround: copyFirst(
       'Restore with --bump-revision=1000000000 --mark-compacted (3.4.27, 3.5.10 or newer), or restart all clients.',

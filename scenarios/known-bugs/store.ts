@@ -85,7 +85,7 @@ export const STORE_BUGS = {
   },
   '22376': {
     title: 'A transaction that deletes a range and writes one of its keys can end in an empty database',
-    releases: '3.4.34+, 3.5.16+, 3.6, 3.7',
+    releases: '3.4.34+, 3.5.16+, 3.6-',
     affects:
       'Clients that delete all keys from one on and write such a key again in the same transaction, when a compaction at exactly this revision follows.',
     workaround: 'Use two transactions.',

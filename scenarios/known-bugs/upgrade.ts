@@ -178,7 +178,7 @@ export const UPGRADE_BUGS = {
   },
   'downgrade-too-early': {
     title: 'A downgrade never ends if the first member is replaced too early',
-    releases: '3.6-3.7',
+    releases: '3.6-',
     affects:
       'Operators and scripts that replace a binary within seconds after `downgrade enable`, or while a member is down.',
     workaround:
@@ -190,7 +190,7 @@ export const UPGRADE_BUGS = {
   },
   'join-during-downgrade': {
     title: 'During a downgrade, no new member of the older release can join',
-    releases: '3.6-3.7',
+    releases: '3.6-',
     affects:
       'Downgrades that replace machines instead of binaries, or lose a machine on the way: `incompatible with current running cluster`.',
     workaround:
@@ -204,7 +204,7 @@ export const UPGRADE_BUGS = {
   },
   'cancel-always-succeeds': {
     title: '`downgrade cancel` reports success although it failed',
-    releases: '3.6, 3.7',
+    releases: '3.6-',
     affects: 'Operators that cancel a downgrade without a quorum, or if there is none.',
     workaround: 'Check the result with `etcdctl endpoint status -w json`.',
     story: 'The server only logs the error.',

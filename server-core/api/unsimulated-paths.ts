@@ -17,7 +17,7 @@ const NOT_IMPLEMENTED = 501;
 const PATHS: readonly (readonly [path: RegExp, releases: string, part: string])[] = [
   [/^\/v3alpha$/, '3.0-3.2', REDIRECTS],
   [/^\/v3beta$/, '3.3', REDIRECTS],
-  [/^\/v3$/, '3.4-3.7', REDIRECTS],
+  [/^\/v3$/, '3.4-', REDIRECTS],
   [/^\/debug\/vars$/, '2.1-2.3', 'the variables of the process'],
   [/^\/stats$/, '2.0', 'the variables of the process'],
   [/^\/config\/local\/log$/, '2.2-3.4', 'changes of the log level'],
@@ -45,7 +45,7 @@ function unsimulatedPartOf(
   const found = PATHS.find(([pattern, releases]) => pattern.test(path) && isIn(releases, release));
   if (found !== undefined || isOf0(release)) return found?.[2];
   if (method === 'OPTIONS' && isIn('2.0-2.3', release)) return 'CORS';
-  if (/websocket/i.test(headers['upgrade'] ?? '') && path.startsWith('/v3') && isIn('3.3-3.7', release))
+  if (/websocket/i.test(headers['upgrade'] ?? '') && path.startsWith('/v3') && isIn('3.3-', release))
     return 'the JSON gateway over websockets';
   if (DEBUG_PAGES.test(path) && logsDebug(release, flags)) return 'profiles and traces';
   return UNCLEAN.test(path) && !path.startsWith('/v2/') ? REDIRECTS : undefined;

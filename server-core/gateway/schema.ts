@@ -35,12 +35,12 @@ export type Schema = (message: string) => readonly Field[];
 const ENUMS: Readonly<Record<string, readonly [fullName: string, values: string]>> = {
   SortOrder: ['etcdserverpb.RangeRequest.SortOrder', 'NONE ASCEND DESCEND'],
   SortTarget: ['etcdserverpb.RangeRequest.SortTarget', 'KEY VERSION CREATE MOD VALUE'],
-  CompareResult: ['etcdserverpb.Compare.CompareResult', 'EQUAL GREATER LESS NOT_EQUAL@3.1-3.7'],
-  CompareTarget: ['etcdserverpb.Compare.CompareTarget', 'VERSION CREATE MOD VALUE LEASE@3.3-3.7'],
+  CompareResult: ['etcdserverpb.Compare.CompareResult', 'EQUAL GREATER LESS NOT_EQUAL@3.1-'],
+  CompareTarget: ['etcdserverpb.Compare.CompareTarget', 'VERSION CREATE MOD VALUE LEASE@3.3-'],
   FilterType: ['etcdserverpb.WatchCreateRequest.FilterType', 'NOPUT NODELETE'],
   EventType: ['mvccpb.Event.EventType', 'PUT DELETE'],
   AlarmAction: ['etcdserverpb.AlarmRequest.AlarmAction', 'GET ACTIVATE DEACTIVATE'],
-  AlarmType: ['etcdserverpb.AlarmType', 'NONE NOSPACE CORRUPT@3.3-3.7'],
+  AlarmType: ['etcdserverpb.AlarmType', 'NONE NOSPACE CORRUPT@3.3-'],
   DowngradeAction: ['etcdserverpb.DowngradeRequest.DowngradeAction', 'VALIDATE ENABLE CANCEL'],
   PermissionType: ['authpb.Permission.Type', 'READ WRITE READWRITE'],
 };
@@ -57,27 +57,27 @@ const MESSAGES: Readonly<Record<string, string>> = {
   Event: '1 type EventType; 2 kv KeyValue; 3 prev_kv KeyValue',
 
   RangeRequest: `${RANGE}; 3 limit int64; 4 revision int64; 5 sort_order SortOrder; 6 sort_target SortTarget; 7 serializable bool;
-    8 keys_only bool; 9 count_only bool; 10 min_mod_revision int64@3.1-3.7; 11 max_mod_revision int64@3.1-3.7;
-    12 min_create_revision int64@3.1-3.7; 13 max_create_revision int64@3.1-3.7`,
+    8 keys_only bool; 9 count_only bool; 10 min_mod_revision int64@3.1-; 11 max_mod_revision int64@3.1-;
+    12 min_create_revision int64@3.1-; 13 max_create_revision int64@3.1-`,
   RangeResponse: `${HEADER}; 2 kvs *KeyValue; 3 more bool; 4 count int64`,
   PutRequest:
-    '1 key bytes; 2 value bytes; 3 lease int64; 4 prev_kv bool; 5 ignore_value bool@3.2-3.7; 6 ignore_lease bool@3.2-3.7',
+    '1 key bytes; 2 value bytes; 3 lease int64; 4 prev_kv bool; 5 ignore_value bool@3.2-; 6 ignore_lease bool@3.2-',
   PutResponse: `${HEADER}; 2 prev_kv KeyValue`,
   DeleteRangeRequest: `${RANGE}; 3 prev_kv bool`,
   DeleteRangeResponse: `${HEADER}; 2 deleted int64; 3 prev_kvs *KeyValue`,
   Compare: `1 result CompareResult; 2 target CompareTarget; 3 key bytes; 4 version |int64; 5 create_revision |int64;
-    6 mod_revision |int64; 7 value |bytes; 8 lease |int64@3.3-3.7; 64 range_end bytes@3.3-3.7`,
+    6 mod_revision |int64; 7 value |bytes; 8 lease |int64@3.3-; 64 range_end bytes@3.3-`,
   RequestOp: `1 request_range |RangeRequest; 2 request_put |PutRequest; 3 request_delete_range |DeleteRangeRequest;
-    4 request_txn |TxnRequest@3.3-3.7`,
+    4 request_txn |TxnRequest@3.3-`,
   ResponseOp:
     '1 response_range RangeResponse; 2 response_put PutResponse; 3 response_delete_range DeleteRangeResponse; 4 response_txn TxnResponse',
   TxnRequest: '1 compare *Compare; 2 success *RequestOp; 3 failure *RequestOp',
   TxnResponse: `${HEADER}; 2 succeeded bool; 3 responses *ResponseOp`,
   CompactionRequest: '1 revision int64; 2 physical bool',
 
-  WatchRequest: '1 create_request |WatchCreate; 2 cancel_request |WatchCancel; 3 progress_request |Empty@3.3-3.7',
-  WatchCreate: `${RANGE}; 3 start_revision int64; 4 progress_notify bool; 5 filters *FilterType@3.1-3.7; 6 prev_kv bool;
-    7 watch_id int64@3.3-3.7; 8 fragment bool@3.3-3.7`,
+  WatchRequest: '1 create_request |WatchCreate; 2 cancel_request |WatchCancel; 3 progress_request |Empty@3.3-',
+  WatchCreate: `${RANGE}; 3 start_revision int64; 4 progress_notify bool; 5 filters *FilterType@3.1-; 6 prev_kv bool;
+    7 watch_id int64@3.3-; 8 fragment bool@3.3-`,
   WatchCancel: '1 watch_id int64',
   WatchResponse: `${HEADER}; 2 watch_id int64; 3 created bool; 4 canceled bool; 5 compact_revision int64; 6 cancel_reason string;
     7 fragment bool; 11 events *Event`,
@@ -91,10 +91,10 @@ const MESSAGES: Readonly<Record<string, string>> = {
 
   Member: '1 ID uint64; 2 name string; 3 peerURLs *string; 4 clientURLs *string; 5 isLearner bool',
   MemberId: '1 ID uint64',
-  MemberAddRequest: '1 peerURLs *string; 2 isLearner bool@3.4-3.7',
+  MemberAddRequest: '1 peerURLs *string; 2 isLearner bool@3.4-',
   MemberAddResponse: `${HEADER}; 2 member Member; 3 members *Member`,
   MemberUpdateRequest: '1 ID uint64; 2 peerURLs *string',
-  MemberListRequest: '1 linearizable bool@3.5-3.7',
+  MemberListRequest: '1 linearizable bool@3.5-',
   MembersResponse: `${HEADER}; 2 members *Member`,
 
   AlarmRequest: '1 action AlarmAction; 2 memberID uint64; 3 alarm AlarmType',
@@ -116,9 +116,9 @@ const MESSAGES: Readonly<Record<string, string>> = {
   AuthStatusResponse: `${HEADER}; 2 enabled bool; 3 authRevision uint64`,
   AuthenticateRequest: '1 name string; 2 password string',
   AuthenticateResponse: `${HEADER}; 2 token string`,
-  UserAddRequest: '1 name string; 2 password string; 3 options UserOptions@3.4-3.7; 4 hashedPassword string@3.5-3.7',
+  UserAddRequest: '1 name string; 2 password string; 3 options UserOptions@3.4-; 4 hashedPassword string@3.5-',
   UserOptions: '1 no_password bool',
-  PasswordRequest: '1 name string; 2 password string; 3 hashedPassword string@3.5-3.7',
+  PasswordRequest: '1 name string; 2 password string; 3 hashedPassword string@3.5-',
   GrantRoleRequest: '1 user string; 2 role string',
   RevokeRoleRequest: '1 name string; 2 role string',
   UsersResponse: `${HEADER}; 2 users *string`,

@@ -25,7 +25,7 @@ function gate(name: string, partial: Partial<FeatureGate> = {}): FeatureGate {
     name,
     stage: 'alpha',
     isOnByDefault: false,
-    releases: '3.6-3.7',
+    releases: '3.6-',
     isDeprecated: false,
     oldFlag: undefined,
   };
@@ -44,8 +44,8 @@ const GATES: readonly FeatureGate[] = Object.freeze([
   gate('LeaseCheckpoint', {oldFlag: 'experimental-enable-lease-checkpoint'}),
   gate('LeaseCheckpointPersist', {isDeprecated: true, oldFlag: 'experimental-enable-lease-checkpoint-persist'}),
   gate('SetMemberLocalAddr'),
-  gate('FastLeaseKeepAlive', {stage: 'beta', isOnByDefault: true, releases: '3.7'}),
-  gate('PriorityRequest', {releases: '3.7'}),
+  gate('FastLeaseKeepAlive', {stage: 'beta', isOnByDefault: true, releases: '3.7-'}),
+  gate('PriorityRequest', {releases: '3.7-'}),
 ]);
 
 /** How the old names of flags begin. */

@@ -1,12 +1,12 @@
 // server-core/release/released.ts: etcd's releases, which of them can be simulated, and the nearest one for an error message.
-// The table is the project's own list of tags; minors 3.0 to 3.7 are supported, 2.0 to 2.3 and 0.4.9 in clusters with the v2 API, and older ones are in
+// The table is the project's own list of tags; all minors from 3.0 on are supported, 2.0 to 2.3 and 0.4.9 in clusters with the v2 API, and older ones are in
 // the list only.
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {type Change, idsOf} from './ledger/change.ts';
 import {ERA_CHANGES} from './ledger/era.ts';
 import {LEDGER} from './ledger/ledger.ts';
-import {ALL_MINORS, LEDGER_MINORS, minorsAboveLedger, V2_MINORS} from './ledger/release-set.ts';
+import {ALL_MINORS, LEDGER_MINORS, minorsAboveLedger, minorsFrom, V2_MINORS} from './ledger/release-set.ts';
 import {compareReleases, fixesOf, minorOf, numbersOf, parseRelease, releaseOf, versionOf} from './release.ts';
 import {RELEASED_DAYS} from './released-table.ts';
 
@@ -117,6 +117,9 @@ export const SIMULATED: ReadonlyMap<string, readonly string[]> = new Map(
 export function newestOf(minor: string = NEWEST_MINOR): string {
   return must(releasesOf(minor).at(-1), `no release of minor ${minor}`);
 }
+
+/** The newest release of this minor, and that of each later one. */
+export const newestFrom = (minor: string): string[] => minorsFrom(minor).map((one) => newestOf(one));
 
 /**
  * The supported release that the user may have meant: of the same minor the nearest patch (a minor alone means its newest), else the

@@ -23,6 +23,7 @@ import {flagNamed, flagsOf, hasFlag, hasFlagNamed} from '../release/flags.ts';
 import {switchesOf} from '../release/ledger/change.ts';
 import {FLAG_CHANGES} from '../release/ledger/flags.ts';
 import {LEASE_CHANGES} from '../release/ledger/lease.ts';
+import {LEDGER_MINORS} from '../release/ledger/release-set.ts';
 import {START_CHANGES} from '../release/ledger/start.ts';
 import {fixesOf, isOf0, minorOf, numbersOf} from '../release/release.ts';
 import {autoCompactionOf} from './compaction-flags.ts';
@@ -297,7 +298,9 @@ function flagsFor(release: string, flags: Flags): GivenFlag[] {
     if (name.startsWith('-')) throw new InputError(`${name}: flags are written without dashes in front`);
     if (flagNamed(name) !== undefined) continue;
     const nearest = nearestNames(name, flagsOf(release)).join();
-    throw new InputError(`--${name}: etcd has no such flag from 3.0 to 3.7; the nearest is --${nearest}`);
+    throw new InputError(
+      `--${name}: etcd has no such flag from 3.0 to ${LEDGER_MINORS.at(-1)}; the nearest is --${nearest}`,
+    );
   }
   return [...flagsInScope(release, flags)].map(([name, {text}]) => ({name, text}));
 }

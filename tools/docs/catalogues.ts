@@ -21,6 +21,7 @@ import type {KnownBug} from '../../scenarios/known-bugs/known-bug.ts';
 import type {Scenario} from '../../scenarios/scenario.ts';
 import type {Change} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
+import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {ROOT} from '../source-files.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
@@ -55,7 +56,7 @@ export async function catalogueSections(): Promise<Sections> {
       ['report', 'its case fails in'],
       reports.map(({file, one}) => [
         `[${plain(one.title)}](../${CASES}/${file})`,
-        one.options.brokenIn ?? 'no release',
+        spelledOut(one.options.brokenIn ?? 'no release'),
       ]),
     ),
     'scenario-count': ALL_SCENARIOS.length,

@@ -1,6 +1,6 @@
 // commands/upgrade/tls/go-of-release.ts: the Go that etcd's own builds have. Go's library decides which certificates are
 // accepted. etcd: "Compile with Go" in the changelogs; from 3.5.34 and 3.6.15 on, the Go that their modules require.
-import {compareReleases, minorOf, releaseOf} from '../../../server-core/release/release.ts';
+import {compareReleases, releaseOf} from '../../../server-core/release/release.ts';
 import {modelOf} from '../../../server-core/release/released.ts';
 
 /** The first release of etcd's minor with each minor of Go 1. */
@@ -16,7 +16,8 @@ const FIRST_WITH_GO: Readonly<Record<string, number>> = {
 /** 17 for Go 1.17. 0 before etcd 3.3, whose Go has none of the rules that matter here. */
 export function goOfRelease(build: string): number {
   const release = modelOf(build);
+  // A minor without a row has the Go of the one before it.
   const isReached = ([first]: readonly [string, number]): boolean =>
-    minorOf(first) === minorOf(release) && compareReleases(releaseOf(first), releaseOf(release)) <= 0;
+    compareReleases(releaseOf(first), releaseOf(release)) <= 0;
   return Object.entries(FIRST_WITH_GO).findLast(isReached)?.[1] ?? 0;
 }

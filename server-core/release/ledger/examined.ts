@@ -1,5 +1,6 @@
 // server-core/release/ledger/examined.ts: the releases of which the ledger has only a part of the changes. A simulated release behaves like its
 // neighbours wherever the ledger has no entry, so there a case can pass although the real release has a bug.
+import {spelledOut} from './release-set.ts';
 
 /** Releases whose commits were not all read. */
 export interface PartlyExamined {
@@ -18,7 +19,7 @@ export const PARTLY_EXAMINED: readonly PartlyExamined[] = [
   },
   {releases: '3.2-3.3', only: 'the changelogs, and selected commits'},
   {
-    releases: '3.5.34+, 3.6.15+, 3.7.2+',
+    releases: spelledOut('3.5.34+, 3.6.15+, 3.7.2-'),
     only: 'the first commits after 3.5.33, 3.6.14 and 3.7.1, and the behaviour of 3.5.37, 3.6.18 and 3.7.5, which was compared with the model',
   },
 ];

@@ -7,7 +7,7 @@ export const FLAG_CHANGES = {
     see: 'one member, MemberAdd twice',
     where: 'embed/config.go: NewConfig',
     ids: 'CHANGELOG-3.1.0-strict',
-    since: '3.1-3.7',
+    since: '3.1-',
     notice: {
       kind: 'default',
       gained: '--strict-reconfig-check is on by default: a membership change that would cost the quorum is rejected.',
@@ -19,7 +19,7 @@ export const FLAG_CHANGES = {
     see: 'partition a follower, check the term',
     where: 'embed/config.go: NewConfig',
     ids: '#12770',
-    since: '3.5-3.7',
+    since: '3.5-',
     notice: {
       kind: 'default',
       gained: '--pre-vote is on by default.',
@@ -32,28 +32,28 @@ export const FLAG_CHANGES = {
     see: '--auto-compaction-retention=30m',
     where: 'embed/config.go: parseCompactionRetention',
     ids: '#8123 #8098',
-    since: '3.3-3.7',
+    since: '3.3-',
   },
   retentionCountsRevisions: {
     what: 'In mode revision, --auto-compaction-retention is a number of revisions. Before, it was treated as hours, so nothing was ever compacted.',
     see: '--auto-compaction-mode=revision --auto-compaction-retention=1000',
     where: 'embed/etcd.go: parseCompactionRetention',
     ids: '#9339',
-    since: '3.3.2+, 3.4-3.7',
+    since: '3.3.2+, 3.4-',
   },
   rejectsNegativeRetention: {
     what: 'A negative number as --auto-compaction-retention prevents the start. Before, every new revision was compacted immediately.',
     see: '--auto-compaction-retention=-1',
     where: 'embed/etcd.go: parseCompactionRetention',
     ids: '05c441f92 64f8b86e0',
-    since: '3.3.23+, 3.4.10+, 3.5-3.7',
+    since: '3.3.23+, 3.4.10+, 3.5-',
   },
   requiresCompactionMode: {
     what: 'An empty --auto-compaction-mode is an error.',
     see: "--auto-compaction-mode=''",
     where: 'embed/config.go: Validate',
     ids: 'a7344da7d',
-    since: '3.6-3.7',
+    since: '3.6-',
     notice: {
       kind: 'default',
       gained: 'A member does not start with an empty auto-compaction-mode, as in old sample configuration files.',
@@ -72,7 +72,7 @@ export const FLAG_CHANGES = {
     see: 'start with =false',
     where: 'etcdserver/server.go: adjustTicks',
     ids: '#9591 097a65394 d549256dd 758203bd8',
-    since: '3.1.14+, 3.2.19+, 3.3.4+, 3.4-3.7',
+    since: '3.1.14+, 3.2.19+, 3.3.4+, 3.4-',
     notSimulated: 'it changes only how soon the first election begins',
   },
   usesFreelistMap: {
@@ -80,7 +80,7 @@ export const FLAG_CHANGES = {
     see: 'compare the size of the file after many writes and compactions',
     where: 'embed/config.go: parseBackendFreelistType',
     ids: 'f62ea1cec',
-    since: '3.5-3.7',
+    since: '3.5-',
     notSimulated: 'it changes only which free pages are used',
     notice: {
       kind: 'default',
@@ -95,7 +95,7 @@ export const FLAG_CHANGES = {
     see: '--max-concurrent-streams=1',
     where: 'embed/config.go',
     ids: '#14219 6071b1c52',
-    since: '3.4.20+, 3.5.5+, 3.6-3.7',
+    since: '3.4.20+, 3.5.5+, 3.6-',
     notSimulated: 'the flag is rejected with a message that says so',
   },
   separatesHttp: {
@@ -103,14 +103,14 @@ export const FLAG_CHANGES = {
     see: '--listen-client-http-urls',
     where: 'embed/etcd.go: configureClientListeners',
     ids: '#15402 #15589',
-    since: '3.4.25+, 3.5.8+, 3.6-3.7',
+    since: '3.4.25+, 3.5.8+, 3.6-',
   },
   setsTlsVersions: {
     what: 'New flags for the lowest and the highest version of TLS.',
     see: '--tls-min-version=TLS1.3',
     where: 'embed/config.go',
     ids: '#15483',
-    since: '3.4.25+, 3.5.8+, 3.6-3.7',
+    since: '3.4.25+, 3.5.8+, 3.6-',
     notSimulated: 'it concerns only the real ports of a served cluster',
   },
   allowsSeveralNames: {
@@ -118,7 +118,7 @@ export const FLAG_CHANGES = {
     see: '--peer-cert-allowed-cn=a,b',
     where: 'client/pkg/transport/listener.go',
     ids: '#18160 #18015',
-    since: '3.5.15+, 3.6-3.7',
+    since: '3.5.15+, 3.6-',
     notSimulated: 'it concerns only the real ports of a served cluster',
   },
   reusesPortsByFile: {
@@ -126,7 +126,7 @@ export const FLAG_CHANGES = {
     see: 'socket-options in a configuration file',
     where: 'embed/config.go',
     ids: '#16435',
-    since: '3.5.10+, 3.6-3.7',
+    since: '3.5.10+, 3.6-',
     notSimulated: 'a simulated member has no sockets',
   },
   helpIsComplete: {
@@ -134,7 +134,7 @@ export const FLAG_CHANGES = {
     see: '--help',
     where: 'etcdmain/help.go',
     ids: '#20379',
-    since: '3.4.38+, 3.5.22+, 3.6.3+, 3.7',
+    since: '3.4.38+, 3.5.22+, 3.6.3+, 3.7-',
     notSimulated: 'simulated members print no help',
   },
   rejectsRevokedCertificates: {
@@ -142,7 +142,7 @@ export const FLAG_CHANGES = {
     see: '--client-crl-file',
     where: 'pkg/transport/listener_tls.go',
     ids: '#8124 #4034',
-    since: '3.3-3.7',
+    since: '3.3-',
     notSimulated: 'it concerns only the real ports of a served cluster',
   },
   allowsPeerNames: {
@@ -150,7 +150,7 @@ export const FLAG_CHANGES = {
     see: '--peer-cert-allowed-cn=etcd',
     where: 'pkg/transport/listener.go',
     ids: '#8616',
-    since: '3.3-3.7',
+    since: '3.3-',
     notSimulated: 'it concerns only the real ports of a served cluster',
   },
   setsCipherSuites: {
@@ -158,7 +158,7 @@ export const FLAG_CHANGES = {
     see: '--cipher-suites',
     where: 'pkg/tlsutil/cipher_suites.go',
     ids: '#9801',
-    since: '3.2.22+, 3.3.7+, 3.4-3.7',
+    since: '3.2.22+, 3.3.7+, 3.4-',
     notSimulated: 'it concerns only the real ports of a served cluster',
   },
   skipsPeerAddressCheck: {
@@ -166,7 +166,7 @@ export const FLAG_CHANGES = {
     see: 'a peer whose address is translated',
     where: 'pkg/transport/listener_tls.go',
     ids: '#11195 #11196',
-    since: '3.2.28+, 3.3.16+, 3.4-3.7',
+    since: '3.2.28+, 3.3.16+, 3.4-',
     notSimulated: 'TLS is not simulated',
   },
 } as const satisfies Changes;

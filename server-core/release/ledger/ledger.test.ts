@@ -1,17 +1,14 @@
-// The ledger is complete: every switch is read by the server, every release is covered, and nothing else decides by the release.
+// The ledger is complete: every switch is read by the server, and nothing else decides by the release.
 import {globSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import {describe, expect, test} from 'vitest';
-import {isReleased, newestOf} from '../released.ts';
+import {isReleased} from '../released.ts';
 import type {Change} from './change.ts';
 import {isOn, releasesOfChange, switchesOf} from './change.ts';
 import {ERA_CHANGES} from './era.ts';
 import {LEDGER} from './ledger.ts';
-import {LEDGER_MINORS, patchesByMinor} from './release-set.ts';
+import {LEDGER_MINORS, patchesByMinor, spelledOut} from './release-set.ts';
 import {WATCH_CHANGES} from './watch.ts';
-
-/** The newest release of each minor whose changes are in the ledger. A newer release: docs/contributors/new-minor.md. */
-const REVIEWED_UP_TO = ['3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45', '3.5.37', '3.6.18', '3.7.5'];
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const CODE = globSync('server-core/**/*.ts', {cwd: ROOT})
@@ -48,10 +45,6 @@ describe('behaviours', () => {
   });
 });
 
-test('the ledger covers the newest release of every minor', () => {
-  expect(REVIEWED_UP_TO).toEqual(LEDGER_MINORS.map(newestOf));
-});
-
 test.each([
   ['3.4.24', true],
   ['3.4.25', false],
@@ -73,9 +66,21 @@ test('a fix enables a change, and disables a bug', () => {
   expect(isOn({...change, bugIn: '3.0-3.7'}, '3.4.0+7')).toBe(false);
 });
 
-test.each(['', '3.8', '3.6-3.4', '3.5.9-3.5.2', '3.4.1-3.5.2', '3.5+', '3.5,3.6'])(
+test.each(['', '3.99', '3.99-', '3.4-, 3.6', '3.6-3.4', '3.5.9-3.5.2', '3.4.1-3.5.2', '3.5+', '3.5,3.6'])(
   "'%s' is no set of releases",
   (set) => {
     expect(() => patchesByMinor(set)).toThrow();
   },
 );
+
+test('an open end reaches the newest minor, and readers get it by name', () => {
+  const [before, newest] = LEDGER_MINORS.slice(-2);
+  expect(['3.0.2, 3.4-', `${newest}-`, `${before}.1-`, `${newest}.1-`, '3.4.1-', '3.4.1+'].map(spelledOut)).toEqual([
+    `3.0.2, 3.4-${newest}`,
+    newest,
+    `${before}.1+, ${newest}`,
+    `${newest}.1+`,
+    `3.4.1+, 3.5-${newest}`,
+    '3.4.1+',
+  ]);
+});

@@ -21,13 +21,13 @@ export const RESTORE_CHANGES = {
     see: 'restore, start with 3.5.0, MemberList',
     where: 'etcdutl/snapshot/v3_snapshot.go: saveDB',
     ids: '#12846',
-    since: '3.5-3.7',
+    since: '3.5-',
   },
   restoreRaisesRevision: {
     what: '--bump-revision and --mark-compacted, so that watches notice a restore.',
     see: 'snapshot restore --bump-revision',
     where: 'etcdutl/snapshot/v3_snapshot.go: modifyLatestRevision',
     ids: '#16028',
-    since: '3.4.27+, 3.5.10+, 3.6-3.7',
+    since: '3.4.27+, 3.5.10+, 3.6-',
   },
 } as const satisfies Changes;

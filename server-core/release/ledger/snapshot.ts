@@ -7,7 +7,7 @@ export const SNAPSHOT_CHANGES = {
     see: 'a follower receives a snapshot and is restarted before the next write',
     where: 'etcdserver/snapshot_merge.go: createMergedSnapshotMessage',
     ids: '7f1940e5e',
-    since: '3.0.2+, 3.1-3.7',
+    since: '3.0.2+, 3.1-',
     notSimulated: 'a simulated leader always stores its index before it sends its database',
   },
   sendsLargeV2Stores: {
@@ -15,7 +15,7 @@ export const SNAPSHOT_CHANGES = {
     see: 'v2 store above 512 MB, one slow member',
     where: 'rafthttp/snapshot_receiver.go',
     ids: 'c765bef48',
-    since: '3.1.9+, 3.2-3.7',
+    since: '3.1.9+, 3.2-',
     notSimulated: 'needs a v2 store of 512 MB',
   },
   purgesReceivedDatabases: {
@@ -23,14 +23,14 @@ export const SNAPSHOT_CHANGES = {
     see: 'eight such files, wait 30 s, list member/snap',
     where: 'etcdserver/server.go: purgeFile',
     ids: '#7967',
-    since: '3.1.15+, 3.2.20+, 3.3-3.7',
+    since: '3.1.15+, 3.2.20+, 3.3-',
   },
   installsReceivedSnapshot: {
     what: 'A received database that was not yet in place when the process ended is installed at the next start. Before, the member did not start.',
     see: 'kill a follower while it receives a snapshot',
     where: 'etcdserver/backend.go: recoverSnapshotBackend',
     ids: '#7628',
-    since: '3.1.17+, 3.2-3.7',
+    since: '3.1.17+, 3.2-',
   },
   exitsAfterInstalling: {
     what: 'A start that put a received database in place ended the process. The next start worked.',
@@ -57,14 +57,14 @@ export const SNAPSHOT_CHANGES = {
     see: 'kill while a snapshot is received, start, list files',
     where: 'etcdserver/server.go: NewServer',
     ids: '#14246',
-    since: '3.4.20+, 3.5-3.7',
+    since: '3.4.20+, 3.5-',
   },
   purgesLockedFiles: {
     what: 'The purge ignores that files are locked by other processes (network disks).',
     see: 'a .snap file that another process has locked',
     where: 'pkg/fileutil/purge.go',
     ids: '#17208',
-    since: '3.4.29+, 3.5.12+, 3.6-3.7',
+    since: '3.4.29+, 3.5.12+, 3.6-',
     notSimulated: 'no other process uses the disk',
   },
   overwritesSnapshotIndex: {
@@ -79,14 +79,14 @@ export const SNAPSHOT_CHANGES = {
     see: 'partition a follower for 6,000 entries',
     where: 'etcdserver/server.go: snapshotIfNeededAndCompactRaftLog',
     ids: '#18459',
-    since: '3.6-3.7',
+    since: '3.6-',
   },
   limitsSnapshotHeader: {
     what: 'The message before a received database is limited to 64 MiB instead of 1 TiB.',
     see: 'a forged length on /raft/snapshot',
     where: 'rafthttp/http.go',
     ids: '#22146 #22145',
-    since: '3.6.14+, 3.7.1+',
+    since: '3.6.14+, 3.7.1-',
     notSimulated: 'members send no forged messages',
   },
 } as const satisfies Changes;

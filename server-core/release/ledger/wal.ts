@@ -28,7 +28,7 @@ export const WAL_CHANGES = {
     see: 'kill -9 while a snapshot is saved',
     where: 'etcdserver/storage.go: SaveSnap',
     ids: '#10219 #11888',
-    since: '2.0, 3.3.21+, 3.4.8+, 3.5-3.7',
+    since: '2.0, 3.3.21+, 3.4.8+, 3.5-',
   },
   reusesDefragmentationFile: {
     what: 'A killed defragmentation leaves db.tmp, and the next one wrote into this file, so deleted keys reappeared on that member. Now it creates a new file, and db.tmp is deleted at the start.',
@@ -49,21 +49,21 @@ export const WAL_CHANGES = {
     see: 'remove the .snap.db file of a received snapshot before it is installed',
     where: 'etcdserver/backend.go: openSnapshotBackend',
     ids: '47ab4e22d',
-    since: '3.1.17+, 3.4-3.7',
+    since: '3.1.17+, 3.4-',
   },
   writesJointConfState: {
     what: 'The configuration in a .snap file has the fields of joint consensus.',
     see: 'dump a snapshot file',
     where: 'raft/raftpb/raft.proto: ConfState',
     ids: '#10850',
-    since: '3.4-3.7',
+    since: '3.4-',
   },
   recordsConfState: {
     what: 'The record of a snapshot in the WAL contains the configuration of raft.',
     see: 'etcd-dump-logs',
     where: 'wal/walpb/record.proto: Snapshot',
     ids: '#12735',
-    since: '3.5-3.7',
+    since: '3.5-',
   },
   keepsBytesAfterEnd: {
     what: 'Bytes after the first empty record of the WAL were kept, and could be read as records after later writes.',
@@ -86,7 +86,7 @@ export const WAL_CHANGES = {
     see: 'first start with a full disk',
     where: 'etcdserver/raft.go: startNode',
     ids: '7814718c7',
-    since: '3.3.13+, 3.4-3.7',
+    since: '3.3.13+, 3.4-',
     notSimulated: 'the member ends in both cases',
   },
   losesUnsyncedRecords: {
@@ -101,7 +101,7 @@ export const WAL_CHANGES = {
     see: 'only visible to programs that use the package',
     where: 'pkg/ioutil/pagewriter.go: NewPageWriter',
     ids: '7b8de8194',
-    since: '3.5.10+, 3.6-3.7',
+    since: '3.5.10+, 3.6-',
     notSimulated: 'etcd always uses 4096',
   },
 } as const satisfies Changes;
