@@ -1,4 +1,5 @@
 // A user's mistake gives one line with the place and the solution, and exit code 2; a finding gives exit code 1, and nothing else does.
+
 import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readFileSync, realpathSync, symlinkSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -7,6 +8,7 @@ import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
 import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/testing/plans.ts';
+import {NEWEST_35} from '../server-core/release/testing/newest.ts';
 import {nameIn} from './program-name.ts';
 import {etcdsim as inThisProcess} from './testing/stored.ts';
 
@@ -99,7 +101,7 @@ test.each([
   [['run', 'healthy', '--release', '0.4.6'], '--release: of etcd 0.4, only 0.4.9 is supported'],
   [
     ['run', 'healthy', '--set', 'cluster.release="3.5.99"'],
-    "this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.37",
+    `this etcdsim has no etcd release '3.5.99'; the nearest is ${NEWEST_35}`,
   ],
   [['run', 'healthy', '--seed', '1', '--trace', '--json'], '--trace and --json cannot be combined'],
   [['run', 'healthy', '--max-failures', '3'], '--max-failures needs a number of seeds or a time limit'],

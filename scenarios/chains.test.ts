@@ -1,6 +1,8 @@
 // The chain scenarios complete their chains in every run, and the steps that they are made of do what they say.
+
 import {expect, test} from 'vitest';
 import {notesAbout} from '../history/notes.ts';
+import {NEWEST_35} from '../server-core/release/testing/newest.ts';
 import {parsePlan, releasesOf} from './plan/plan.ts';
 import {runPlan} from './plan/run-plan.ts';
 import {planOf, runScenario} from './run-scenario.ts';
@@ -68,7 +70,7 @@ test.each(['chain-upgrade', 'chain-downgrade', 'rolling-upgrade', 'rolling-downg
   (name) => {
     const {overrides} = on('3.6.5');
     const plan = planOf(name, {seed: 1, overrides: [...overrides, {path: 'history', value: 'fresh'}]});
-    expect(plan.cluster.release).toBe(name.includes('downgrade') ? '3.6.5' : '3.5.37');
-    expect(releasesOf(plan).toSorted()).toEqual(['3.5.37', '3.6.5']);
+    expect(plan.cluster.release).toBe(name.includes('downgrade') ? '3.6.5' : NEWEST_35);
+    expect(releasesOf(plan).toSorted()).toEqual([NEWEST_35, '3.6.5']);
   },
 );

@@ -1,5 +1,6 @@
 // The catalogue of known bugs: texts for operators, and a case that fails in exactly the affected releases.
 // scenarios/cases.long.test.ts and `known-bugs verify` run the cases.
+
 import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {expect, test} from 'vitest';
@@ -9,6 +10,7 @@ import {describeReleases, releasesIn} from '../../library/file/release-range.ts'
 import {releasesFor} from '../../library/run/define-case.ts';
 import {bugId, caseOf, newestAffected, reportWithCase, withShippedCases} from '../../runs/shipped-cases.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {NEWEST_36} from '../../server-core/release/testing/newest.ts';
 
 const SHOWN = [...KNOWN_BUGS].flatMap(([id, bug]) => (bug.case === undefined ? [] : [[id, bug] as const]));
 
@@ -29,7 +31,7 @@ test.each([...KNOWN_BUGS])('%s says who is affected and what to do, in whole sen
 });
 
 test('the newest release with a bug', () => {
-  expect([newestAffected('18667'), newestAffected('19557')]).toEqual(['3.6.18', '3.5.19']);
+  expect([newestAffected('18667'), newestAffected('19557')]).toEqual([NEWEST_36, '3.5.19']);
 });
 
 test.each([

@@ -1,10 +1,12 @@
 // What a command prints and saves does not depend on the number of threads.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {LAGGING_FOLLOWERS, planText} from '../../scenarios/testing/plans.ts';
+import {NEWEST_35, NEWEST_36} from '../../server-core/release/testing/newest.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 
@@ -34,7 +36,7 @@ test('run: --max-failures ends at the same seed, and the same failure is explain
   const command = `run ${plan} --plant stale-read --release 3.5 --seeds 1..500 --max-failures 2 --json`;
   const {failures, causes, stoppedBy, releases} = JSON.parse(sameWithAnyJobs(command));
   expect([failures.length, causes.length, stoppedBy]).toEqual([2, 1, '--max-failures']);
-  expect([releases, failures[0].releases]).toEqual([['3.5.37'], ['3.5.37']]);
+  expect([releases, failures[0].releases]).toEqual([[NEWEST_35], [NEWEST_35]]);
 });
 
 test('run --guided changes the same plans', () => {
@@ -44,8 +46,7 @@ test('run --guided changes the same plans', () => {
 });
 
 test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
-  const command =
-    'upgrade --path 3.5.9,3.6.18 --was none --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json';
+  const command = `upgrade --path 3.5.9,${NEWEST_36} --was none --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json`;
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
   expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([{first: 5, last: 5}, ['19557'], 5]);
 });
@@ -60,5 +61,5 @@ test('bisect: tables come in the order of the cases, rows in that of the release
 });
 
 test('disk-faults', () => {
-  expect(sameWithAnyJobs('disk-faults --only directories --release 3.5')).toContain('3.5.37');
+  expect(sameWithAnyJobs('disk-faults --only directories --release 3.5')).toContain(NEWEST_35);
 });

@@ -1,9 +1,11 @@
 // `v3.5.16` is the name of etcd's tag, and what users copy: it is accepted as 3.5.16 wherever a release is named.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {NEWEST_35} from '../../server-core/release/testing/newest.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-'));
@@ -71,5 +73,5 @@ test('a minor is its newest patch, and each result names the release', () => {
     etcdsim(['run', 'healthy', '--for', '1s', '--release', '3.5', '--seeds', seeds, ...more]).stdout;
   expect(run('20')).toMatch(/^--seeds 20 is seed 20 alone.*\nhealthy seed 20: ok, .*, etcd 3\.5\.37\n/);
   expect(run('1..2')).toMatch(/ etcd\nhealthy .* 3\.5\.37\n/);
-  expect(JSON.parse(run('1..2', '--json'))).toMatchObject({releases: ['3.5.37'], seeds: {first: 1, last: 2}});
+  expect(JSON.parse(run('1..2', '--json'))).toMatchObject({releases: [NEWEST_35], seeds: {first: 1, last: 2}});
 });

@@ -1,4 +1,5 @@
 // `etcdsim upgrade --data-dir`: the data is tried as it is, and what is wrong before the upgrade is not blamed on it.
+
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -7,6 +8,7 @@ import {afterAll, expect, test} from 'vitest';
 import {findRealBinaries, findShared} from '../../base/testing/outside.ts';
 import {writeDataFiles} from '../../deployment/files/data-dir-files.ts';
 import {runCase} from '../../library/run/simulate.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import {etcdsim} from '../testing/stored.ts';
 
 const REAL = findRealBinaries();
@@ -32,21 +34,21 @@ const ask = async (...args) => JSON.parse((await run(...args, '--json')).stdout)
 
 // Real 3.5.33, 3.6.14 and 3.7.1 do the same: docs/upgrade-gaps.md.
 test('a directory meets the new release without a restart that would repair it', async () => {
-  await make({members: 1, release: '3.5.37'}, async ({cluster, client}) => {
+  await make({members: 1, release: NEWEST_35}, async ({cluster, client}) => {
     const [member] = cluster.members;
     await client.put('a', '1');
-    await member.restart({release: '3.6.18'});
+    await member.restart({release: NEWEST_36});
     await cluster.healthy();
     await save(member, 'once');
     await member.start();
     await save(member, 'twice');
   });
-  const {safety, problems, recommended} = await ask('3.6.18', '3.7.3', ['once']);
+  const {safety, problems, recommended} = await ask(NEWEST_36, '3.7.3', ['once']);
   expect([safety, problems[0].cause.ids]).toEqual(['not-safe', ['v2-entries-in-3.7']]);
-  expect(recommended).toEqual([{release: '3.6.18'}, {release: '3.7.5'}]);
-  expect((await ask('3.6.18', '3.7.3', ['twice'])).safety).toBe('no-problem-found');
+  expect(recommended).toEqual([{release: NEWEST_36}, {release: NEWEST_37}]);
+  expect((await ask(NEWEST_36, '3.7.3', ['twice'])).safety).toBe('no-problem-found');
 
-  const wrong = await run('3.5.16', '3.6.18', ['once']);
+  const wrong = await run('3.5.16', NEWEST_36, ['once']);
   expect([wrong.status, wrong.stdout]).toEqual([2, '']);
   expect(wrong.stderr).toContain('--from 3.5.16: the data has the cluster version 3.6');
 });
@@ -59,12 +61,12 @@ test('copies that were made one after the other elect no leader that lacks commi
       await member.start();
     }
   });
-  const {safety, states} = await ask('3.5.16', '3.5.37', ['late-m1', 'late-m2', 'late-m3'], '--seeds', '3');
+  const {safety, states} = await ask('3.5.16', NEWEST_35, ['late-m1', 'late-m2', 'late-m3'], '--seeds', '3');
   expect([safety, states]).toEqual(['no-problem-found', []]);
 });
 
 test('a learner is a state, and so is a member that does not start on its present release', async () => {
-  await make({members: 1, release: '3.5.37', flags: {'enable-v2': true}}, async ({cluster, client}) => {
+  await make({members: 1, release: NEWEST_35, flags: {'enable-v2': true}}, async ({cluster, client}) => {
     const [member] = cluster.members;
     await client.put('a', '1');
     const learner = await cluster.addMember('m2', {learner: true});
@@ -75,14 +77,14 @@ test('a learner is a state, and so is a member that does not start on its presen
     for (let i = 0; i < 5; i++) await member.http('/v2/keys/a', {method: 'PUT', body: 'value=1'});
     await save(member, 'rejected');
   });
-  expect(await ask('3.5.37', '3.6.18', ['learner'])).toMatchObject({
+  expect(await ask(NEWEST_35, NEWEST_36, ['learner'])).toMatchObject({
     safety: 'no-problem-found',
     states: [{kind: 'learner', member: 'm2'}],
   });
-  expect(await ask('3.5.37', '3.6.18', ['rejected'], '--flags', '--v2-deprecation=write-only')).toMatchObject({
+  expect(await ask(NEWEST_35, NEWEST_36, ['rejected'], '--flags', '--v2-deprecation=write-only')).toMatchObject({
     safety: 'undecided',
     problems: [],
-    states: [{kind: 'member-does-not-start', member: 'm1', release: '3.5.37', preventsVerdict: true}],
+    states: [{kind: 'member-does-not-start', member: 'm1', release: NEWEST_35, preventsVerdict: true}],
   });
 });
 
@@ -135,11 +137,11 @@ test.runIf(REAL.has('3.3.25') && REAL.has('3.4.23'))('keys of the v2 API need --
   expect(status).toBe(1);
   expect(stdout).toMatch(/^NOT SAFE\. Add --enable-v2=true before a member starts with 3\.4\.23/);
   expect((await ask('3.3.25', '3.4.23', ['v2'], '--flags', '--enable-v2=true')).safety).toBe('no-problem-found');
-  expect((await ask('3.3.25', '3.6.18', ['v2'])).recommended).toMatchObject([
+  expect((await ask('3.3.25', NEWEST_36, ['v2'])).recommended).toMatchObject([
     {release: '3.3.25'},
     {servesV2: true},
     {servesV2: true, emptiesV2: true},
-    {release: '3.6.18'},
+    {release: NEWEST_36},
   ]);
 });
 
@@ -155,9 +157,9 @@ test.runIf(KUBEADM !== undefined)('kubeadm: stale learners, a removed flag and o
   ]);
   expect(recommended).toMatchObject([
     {release: '3.5.16'},
-    {release: '3.5.37'},
-    {release: '3.6.18'},
-    {release: '3.7.5'},
+    {release: NEWEST_35},
+    {release: NEWEST_36},
+    {release: NEWEST_37},
   ]);
 });
 
@@ -166,19 +168,19 @@ test.runIf(KUBEADM !== undefined)(
   'kubeadm: stored learners do not stop a cluster that has a raft snapshot',
   async () => {
     expect(spawnSync('tar', ['-xzf', KUBEADM, '-C', folder, '--wildcards', '*aged/*']).status).toBe(0);
-    const {stdout} = await run('3.5.16', '3.6.18', ['aged/cp1', 'aged/cp2', 'aged/cp3']);
+    const {stdout} = await run('3.5.16', NEWEST_36, ['aged/cp1', 'aged/cp2', 'aged/cp3']);
     expect(stdout).toMatch(/^NOT SAFE\. On 3\.6\.18, restart every member once more\./);
     expect(stdout.replaceAll(/\s+/g, ' ')).toContain('no member fails for it on this route');
   },
 );
 
 test('a member with two peer URLs is no problem', async () => {
-  await make({members: 1, release: '3.6.18'}, async ({cluster, client}) => {
+  await make({members: 1, release: NEWEST_36}, async ({cluster, client}) => {
     const [member] = cluster.members;
     await client.put('a', '1');
     await client.memberUpdate({id: await member.id(), peerUrls: [member.peerUrl, 'http://second:2380']});
     await cluster.sleep('1s');
     await save(member, 'two-urls');
   });
-  expect((await ask('3.6.18', '3.7.5', ['two-urls'])).problems).toEqual([]);
+  expect((await ask(NEWEST_36, NEWEST_37, ['two-urls'])).problems).toEqual([]);
 });

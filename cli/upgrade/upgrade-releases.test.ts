@@ -1,9 +1,11 @@
 // Releases and flags as people write them.
+
 import {expect, test} from 'vitest';
 import {configOf, SAMPLES} from '../../deployment/config/testing/samples.ts';
 import {usualIn} from '../../deployment/steps/setting.ts';
 import {failureOf} from '../../deployment/steps/walk.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import type {PathGiven} from '../options/release-path.ts';
 import {configsGiven, flagsGiven} from './upgrade-config.ts';
 import {questionOf} from './upgrade-question.ts';
@@ -15,8 +17,8 @@ test.each([
   ['3.4.23-4+b4', '3.4.23'],
   ['etcd:3.5.16-0', '3.5.16'],
   ['example.com:5000/a/etcd:3.5.16-debian-12-r3@sha256:01ab', '3.5.16'],
-  ['example.com/etcd:3.5', '3.5.37'],
-  ['latest', '3.7.5'],
+  ['example.com/etcd:3.5', NEWEST_35],
+  ['latest', NEWEST_37],
   ['3.5.2+13766', '3.5.2+13766'],
 ])('%s is %s', (text, release) => {
   expect(releaseNamed(text, '--release')).toBe(release);
@@ -34,7 +36,7 @@ test.each([
 
 test.each([
   [{from: '3.5.16', kubernetes: '1.33'}, {to: '3.5.24'}, 'Kubernetes 1.33 was taken as 1.33.13'],
-  [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: '3.6.18'}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
+  [{kubernetes: 'v1.32.0', to: '3.6'}, {from: '3.5.16', to: NEWEST_36}, 'kubeadm 1.32.0 installs etcd 3.5.16.'],
   [{kubernetes: '1.29.6', to: '3.6'}, {from: '3.5.12'}, 'kubeadm 1.29.6 installs etcd 3.5.12.'],
   [{kubernetes: '1.29.9', to: '3.6'}, {from: '3.5.12'}, 'Kubernetes 1.29.9 was taken as 1.29.6'],
   [{kubernetes: '1.29.15', to: '3.6'}, {from: '3.5.16'}, 'kubeadm 1.29.15 installs etcd 3.5.16.'],
@@ -66,29 +68,29 @@ const routeOf = async (typed: PathGiven, binaries: readonly string[] = []): Prom
 test.each<[PathGiven, string[], string]>([
   [{from: '3.5.16-0', to: '3.6.99'}, [], '3.5.16,3.6.99'],
   [{from: '3.7.98', to: '3.7.99'}, [], '3.7.98,3.7.99'],
-  [{from: '3.6.18', to: '3.8'}, [], '3.6.18,3.7.5,3.8.0'],
-  [{from: '3.7.5', via: '3.8.1', to: '3.9.2'}, [], '3.7.5,3.8.1,3.9.2'],
-  [{from: '3.7.5', to: '3.8.0'}, ['3.7.5', MAIN], `3.7.5,${MAIN}`],
+  [{from: NEWEST_36, to: '3.8'}, [], `${NEWEST_36},${NEWEST_37},3.8.0`],
+  [{from: NEWEST_37, via: '3.8.1', to: '3.9.2'}, [], `${NEWEST_37},3.8.1,3.9.2`],
+  [{from: NEWEST_37, to: '3.8.0'}, [NEWEST_37, MAIN], `${NEWEST_37},${MAIN}`],
   [{from: MAIN, to: '3.7'}, ['3.7.4', MAIN], `${MAIN},3.7.4`],
-  [{from: '3.6.18', to: '3.8'}, ['3.6.18', '3.7.4', MAIN], `3.6.18,3.7.4,${MAIN}`],
-  [{from: '3.7.1', to: '3.7'}, ['3.7.1'], '3.7.1,3.7.5'],
-  [{from: '3.7.5', to: '3.7.5'}, ['3.7.5', '3.7.5+build2'], '3.7.5,3.7.5+build2'],
+  [{from: NEWEST_36, to: '3.8'}, [NEWEST_36, '3.7.4', MAIN], `${NEWEST_36},3.7.4,${MAIN}`],
+  [{from: '3.7.1', to: '3.7'}, ['3.7.1'], `3.7.1,${NEWEST_37}`],
+  [{from: NEWEST_37, to: NEWEST_37}, [NEWEST_37, `${NEWEST_37}+build2`], `${NEWEST_37},${NEWEST_37}+build2`],
   [{from: '3.8.0', to: '3.8.0'}, [MAIN, `${MAIN}+build2`], `${MAIN},${MAIN}+build2`],
 ])('%j with the binaries %j has the route %s', async (typed, binaries, route) => {
   expect(await routeOf(typed, binaries)).toBe(route);
 });
 
 test.each([
-  [{from: '3.7.5', to: '3.9.2'}, 'that skips 3.8'],
-  [{from: '3.10.0', to: '3.7.5'}, 'that skips 3.9'],
-  [{from: '3.7.5', to: '3.7.5'}, 'has this release already'],
+  [{from: NEWEST_37, to: '3.9.2'}, 'that skips 3.8'],
+  [{from: '3.10.0', to: NEWEST_37}, 'that skips 3.9'],
+  [{from: NEWEST_37, to: NEWEST_37}, 'has this release already'],
 ])('%j has no route', async (typed, message) => {
   await expect(routeOf(typed)).rejects.toThrow(message);
 });
 
 test('the image is the start, unless --from gives another', () => {
   const configs = [configOf(SAMPLES.kubeadm)];
-  expect(withExactReleases({to: '3.6'}, configs)).toEqual({given: {from: '3.5.16', to: '3.6.18'}, notes: []});
+  expect(withExactReleases({to: '3.6'}, configs)).toEqual({given: {from: '3.5.16', to: NEWEST_36}, notes: []});
   expect(withExactReleases({from: '3.5.9', to: '3.6'}, configs).notes[0]).toContain('has 3.5.16');
 });
 

@@ -9,6 +9,7 @@ import {findRealBinaries} from '../../base/testing/outside.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import type {Context} from '../../library/run/simulate.ts';
 import {runCase} from '../../library/run/simulate.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import {etcdsim, unpackStored} from '../testing/stored.ts';
 import {checkLines} from './upgrade-check.ts';
 
@@ -21,20 +22,20 @@ function upgrade(...args: string[]) {
 }
 
 test.each([
-  [['--to', '3.6.18'], '--from 3.5.9 --to 3.6.18'],
+  [['--to', NEWEST_36], '--from 3.5.9 --to 3.6.'],
   [['--from', '3.5.9', '--to', '3.9.0'], '--to 3.9.0: from 3.5.9, that skips 3.8'],
   [['--from', '3.2.32', '--to', '3.3.27', '--download'], '--binary takes only 3.3 and newer'],
-  [['--from', '3.5', '--to', '3.6'], '--from 3.5: add the patch that the cluster runs, as in 3.5.37'],
+  [['--from', '3.5', '--to', '3.6'], `--from 3.5: add the patch that the cluster runs, as in ${NEWEST_35}`],
   [['--from', '3.5.9', '--to', '3.4.23'], '3.5.9 -> 3.4.23: no cluster can go this way'],
-  [['--from', '3.5.9', '--to', '3.6.18', '--by', 'magic'], '--by magic: in-place'],
-  [['--from', '3.5.9', '--to', '3.6.18', '--cluster-history', 'old'], '--cluster-history old: use some of fresh, '],
-  [['--from', '3.5.9', '--to', '3.6.18', '--flags', 'pre-vote'], '--flags pre-vote: write each flag as --name=value'],
+  [['--from', '3.5.9', '--to', NEWEST_36, '--by', 'magic'], '--by magic: in-place'],
+  [['--from', '3.5.9', '--to', NEWEST_36, '--cluster-history', 'old'], '--cluster-history old: use some of fresh, '],
+  [['--from', '3.5.9', '--to', NEWEST_36, '--flags', 'pre-vote'], '--flags pre-vote: write each flag as --name=value'],
   [
     ['--from', '3.3.25', '--to', '3.4.45', '--cluster-history', 'promoted-learner'],
     '--cluster-history promoted-learner: no cluster that was created on 3.3.25 can have it',
   ],
-  [['--from', '3.5.9', '--to', '3.6.18', '--real-time', '3.5.9=/etcd'], '--real-time is for --rehearse'],
-  [['--from', '3.5.9', '--to', '3.6.18', '--rehearse'], 'add --real-time 3.5.9=PATH --real-time 3.6.18=PATH'],
+  [['--from', '3.5.9', '--to', NEWEST_36, '--real-time', '3.5.9=/etcd'], '--real-time is for --rehearse'],
+  [['--from', '3.5.9', '--to', NEWEST_36, '--rehearse'], `add --real-time 3.5.9=PATH --real-time ${NEWEST_36}=PATH`],
 ])('bad input: upgrade %j', (args, message) => {
   const {status, stdout, stderr} = upgrade(...args);
   expect([status, stdout]).toEqual([2, '']);
@@ -42,10 +43,10 @@ test.each([
 });
 
 test('the answer starts with the condition, and the exit code says the same', () => {
-  const bad = upgrade('--from', '3.5.37', '--to', '3.7.3', ...SMALL);
+  const bad = upgrade('--from', NEWEST_35, '--to', '3.7.3', ...SMALL);
   expect(bad.status).toBe(1);
   expect(bad.stdout).toMatch(/^NOT SAFE IF the second upgrade follows soon after the first\. /);
-  const good = upgrade('--from', '3.4.45', '--to', '3.5.37', ...SMALL, '--plan');
+  const good = upgrade('--from', '3.4.45', '--to', NEWEST_35, ...SMALL, '--plan');
   expect(good.status).toBe(0);
   expect(good.stdout).toMatch(/^NO PROBLEM FOUND {2}3\.4\.45 -> 3\.5\.37\n/);
   expect(good.stdout).toContain('Point of no return: the cluster version becomes 3.5');
@@ -54,20 +55,20 @@ test('the answer starts with the condition, and the exit code says the same', ()
 
 // Real 3.7.1 exits on the data of a member that has just gone from 3.5.33 to 3.6.14.
 test('the minor before is tried unless --was gives the history, and the verdict appears before the search ends', () => {
-  const args = ['--from', '3.6.18', '--to', '3.7.3', ...SMALL, '--jobs', '1'];
+  const args = ['--from', NEWEST_36, '--to', '3.7.3', ...SMALL, '--jobs', '1'];
   const env = {...process.env, ETCDSIM_PROGRESS: '1'};
   const {stdout, stderr} = spawnSync(PROGRAM, ['upgrade', ...args, '--json'], {encoding: 'utf8', env});
   expect(JSON.parse(stdout)).toMatchObject({
     safety: 'not-safe-if',
     problems: [{condition: 'the cluster was upgraded from 3.5 and fewer than 10,000 entries were written since'}],
-    recommended: [{release: '3.6.18'}, {release: '3.7.5'}],
+    recommended: [{release: NEWEST_36}, {release: NEWEST_37}],
   });
   expect(stderr).toContain('So far: NOT SAFE in at least one case: the first member on 3.7.3 exits');
   expect(upgrade(...args, '--was', 'none').status).toBe(0);
 });
 
 test('--rehearse expects nothing to pass if a problem remains on every route', async () => {
-  const upgrade = {route: [{release: '3.6.18'}, {release: '3.5.37'}], by: 'replacing', flags: {}} as const;
+  const upgrade = {route: [{release: NEWEST_36}, {release: NEWEST_35}], by: 'replacing', flags: {}} as const;
   const answer = {upgrade, problems: [], allowed: {}, recommended: undefined} as unknown as UpgradeAnswer;
   expect(await checkLines(answer, {})).toEqual({lines: ['Real servers:'], isAsSimulated: true, decidedCount: 0});
 });
@@ -93,7 +94,7 @@ test.runIf(REAL !== undefined)(
     const {failure} = await runCase({members: 1, etcd: {'3.5.16': `${REAL}/etcd`}}, save);
     expect(failure).toBeUndefined();
     // m2 and m3 get the data of m1.
-    const {status, stdout, stderr} = upgrade('--data-dir', join(folder, 'm1'), '--to', '3.6.18');
+    const {status, stdout, stderr} = upgrade('--data-dir', join(folder, 'm1'), '--to', NEWEST_36);
     expect([status, stderr]).toEqual([1, '']);
     expect(stdout).toMatch(/^NOT SAFE\. Upgrade to 3\.5\.37 first/);
     expect(stdout).toContain('exits with "membership: too many learner members in cluster"');
@@ -107,7 +108,7 @@ test('each --data-dir counts, and only a release that was not given is assumed',
   mkdirSync(at('data'));
   expect(spawnSync('tar', ['-xf', at('format-1/data-directories.tar'), '-C', at('data')]).status).toBe(0);
   const dirs = readdirSync(at('data')).flatMap((name) => ['--data-dir', at(`data/${name}`)]);
-  const args = ['upgrade', ...dirs, '--to', '3.6.18', '--jobs', '1'];
+  const args = ['upgrade', ...dirs, '--to', NEWEST_36, '--jobs', '1'];
   const {stdout} = await etcdsim(...args);
   expect(stdout).not.toContain('has no directory here');
   const [, release] = /Assumed: your members run (\S+)\. /.exec(stdout);
@@ -117,11 +118,11 @@ test('each --data-dir counts, and only a release that was not given is assumed',
 });
 
 test('a release that the model does not know keeps its version, and is never green', () => {
-  const args = ['--from', '3.7.5', '--to', '3.7.99', ...SMALL, '--was', 'none', '--steps'];
+  const args = ['--from', NEWEST_37, '--to', '3.7.99', ...SMALL, '--was', 'none', '--steps'];
   const {status, stdout} = upgrade(...args);
   expect([status, stdout.split('\n')[0]]).toEqual([
     3,
-    'UNDECIDED  3.7.5 -> 3.7.99; what changed in 3.7.99 was not tried',
+    `UNDECIDED  ${NEWEST_37} -> 3.7.99; what changed in 3.7.99 was not tried`,
   ]);
   expect(stdout).toContain('--binary');
   expect(stdout).toContain('runs_release 3.7.99');
@@ -133,7 +134,7 @@ test('a known bug explains a problem on the way to an unknown release', () => {
   expect(status).toBe(1);
   expect(JSON.parse(stdout)).toMatchObject({
     problems: [{cause: {ids: ['19557']}}],
-    recommended: [{release: '3.5.16'}, {release: '3.5.37'}, {release: '3.6.99'}],
-    unknownReleases: [{release: '3.6.99', simulatedAs: '3.6.18', isTried: false}],
+    recommended: [{release: '3.5.16'}, {release: NEWEST_35}, {release: '3.6.99'}],
+    unknownReleases: [{release: '3.6.99', simulatedAs: NEWEST_36, isTried: false}],
   });
 });

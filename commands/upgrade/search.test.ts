@@ -1,10 +1,12 @@
 // The parts of the search that need no cluster: which settings are run, and how problems are ordered.
+
 import {expect, test} from 'vitest';
 import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
 import {stageIn} from '../../deployment/steps/route.ts';
 import type {Setting} from '../../deployment/steps/setting.ts';
 import {allSettings, bundled, PROPERTIES, PROPERTY_NAMES, usualIn} from '../../deployment/steps/setting.ts';
 import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import type {Cause} from './explore.ts';
 import {explore} from './explore.ts';
 import {fitting} from './fitting.ts';
@@ -30,13 +32,13 @@ function runsWith(errorOf: (setting: Setting) => string | undefined): Runs {
   runs.failureOf = async (_upgrade, setting) => {
     const error = errorOf(setting);
     if (error === undefined) return undefined;
-    const exit = error === 'exit' ? {exit: {release: '3.6.18', message: error}} : {};
+    const exit = error === 'exit' ? {exit: {release: NEWEST_36, message: error}} : {};
     return {stage: 1, done: 0, check: 'cluster-life', rule: 'step-rejected', error, message: error, ...exit} as const;
   };
   return runs;
 }
 
-const UPGRADE = upgradeOf('3.5.37 3.6.18');
+const UPGRADE = upgradeOf(`${NEWEST_35} ${NEWEST_36}`);
 const conditionsOf = (causes: readonly Cause[]) =>
   causes.map(({ways}) => ways.map(({conditions}) => conditions.join()));
 
@@ -63,7 +65,7 @@ test.each([
   const {failureOf} = runs;
   runs.failureOf = async (upgrade, setting, options) =>
     options?.fixes?.includes('19557') ? undefined : {...(await failureOf(upgrade, setting)), acted};
-  expect((await explore(upgradeOf('3.5.19 3.6.18'), runs)).causes).toMatchObject([expected]);
+  expect((await explore(upgradeOf(`3.5.19 ${NEWEST_36}`), runs)).causes).toMatchObject([expected]);
 });
 
 test('a problem of the usual cluster comes before a worse one that has a condition', async () => {
@@ -85,21 +87,28 @@ test('a problem that another one hides is named, too, and one route has both wor
       exit: {release: '', message: error},
     }) as const;
   runs.failureOf = async ({route}, {writes}) => {
-    if (!route.some(({release}) => release === '3.5.37')) return exit(1, 'too many learners');
+    if (!route.some(({release}) => release === NEWEST_35)) return exit(1, 'too many learners');
     const {snapshot, again} = route.at(-2) ?? {};
     return snapshot || (again && writes !== 'many-before') ? undefined : exit(route.length - 1, 'cannot parse');
   };
-  const upgrade = upgradeOf('3.5.16 3.6.18 3.7.5');
+  const upgrade = upgradeOf(`3.5.16 ${NEWEST_36} ${NEWEST_37}`);
   const {problems, route} = await solve(upgrade, (await explore(upgrade, runs)).causes, runs);
   expect(problems.map(({cause: {ways}, foundOn}) => [ways[0].failure.stage, foundOn?.length])).toEqual([
     [1, undefined],
     [2, 4],
   ]);
-  expect(route).toEqual([...routeOf('3.5.16 3.5.37'), {release: '3.6.18', snapshot: true}, {release: '3.7.5'}]);
+  expect(route).toEqual([
+    ...routeOf(`3.5.16 ${NEWEST_35}`),
+    {release: NEWEST_36, snapshot: true},
+    {release: NEWEST_37},
+  ]);
 });
 
 test('a stage of a changed route belongs to the move of the same minor', () => {
-  const [route, changed] = [routeOf('3.5.16 3.6.3 3.7.5'), routeOf('3.5.16 3.5.37 3.6.18 3.7.5')];
+  const [route, changed] = [
+    routeOf(`3.5.16 3.6.3 ${NEWEST_37}`),
+    routeOf(`3.5.16 ${NEWEST_35} ${NEWEST_36} ${NEWEST_37}`),
+  ];
   expect(changed.map((_, stage) => stageIn(route, changed, stage))).toEqual([0, 0, 1, 2]);
 });
 
@@ -119,13 +128,13 @@ const factsOf = (stored: readonly boolean[], more: Partial<ClusterFacts> = {}): 
 
 test('facts rule out settings, but not those that the user chose', () => {
   const narrow = (path: string, facts: ClusterFacts, chosen = {}) => fitting(chosen, {...upgradeOf(path), facts});
-  const stale = narrow('3.5.16 3.6.18', factsOf([false, true, true], {hasAuth: false}));
+  const stale = narrow(`3.5.16 ${NEWEST_36}`, factsOf([false, true, true], {hasAuth: false}));
   expect(usualIn(stale)).toMatchObject({members: '3', past: 'promoted-learner'});
   expect([stale.members, stale.use]).toEqual([['3'], ['plain', 'health', 'auth-status', 'leases']]);
-  expect(narrow('3.5.16 3.6.18', factsOf([false]), {members: ['5']}).members).toEqual(['5']);
-  expect(narrow('3.5.16 3.6.18', factsOf([false])).past).not.toContain('promoted-learner');
+  expect(narrow(`3.5.16 ${NEWEST_36}`, factsOf([false]), {members: ['5']}).members).toEqual(['5']);
+  expect(narrow(`3.5.16 ${NEWEST_36}`, factsOf([false])).past).not.toContain('promoted-learner');
   // These do not show whether a member was promoted, or a removed one matters, too.
-  expect(narrow('3.5.37 3.6.18', factsOf([false])).past).toEqual(PROPERTIES.past);
-  expect(narrow('3.5.16 3.6.18', factsOf([false], {sources: ['endpoints']})).past).toEqual(PROPERTIES.past);
+  expect(narrow(`${NEWEST_35} ${NEWEST_36}`, factsOf([false])).past).toEqual(PROPERTIES.past);
+  expect(narrow(`3.5.16 ${NEWEST_36}`, factsOf([false], {sources: ['endpoints']})).past).toEqual(PROPERTIES.past);
   expect(narrow('3.5.16 3.6.3', factsOf([false])).past).toEqual(PROPERTIES.past);
 });

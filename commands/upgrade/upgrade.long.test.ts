@@ -1,4 +1,5 @@
 // Answers to "is this upgrade safe?" that are known from upstream's reports and from real servers. Only a part of the settings, to be quick.
+
 import {expect, test} from 'vitest';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {Stage} from '../../deployment/steps/route.ts';
@@ -7,6 +8,7 @@ import type {Allowed, Method} from '../../deployment/steps/setting.ts';
 import {usualIn} from '../../deployment/steps/setting.ts';
 import {failureOf} from '../../deployment/steps/walk.ts';
 import {runCase} from '../../library/run/simulate.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import type {UpgradeAnswer} from './answer.ts';
 import {answerUpgrade} from './answer.ts';
 import {reasonOf} from './words.ts';
@@ -32,14 +34,14 @@ const QUIET: Allowed = {use: ['plain'], first: ['follower'], trouble: ['none']};
 
 test('members that joined as learners before 3.5.20 need the newest 3.5 first (#19557)', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh', 'promoted-learner'], writes: ['many']};
-  const answer = await answerTo('3.5.9 3.6.18', {only});
+  const answer = await answerTo(`3.5.9 ${NEWEST_36}`, {only});
   expect(summaryOf(answer)).toEqual([
     'not-safe-if',
-    ['19557', 'a member joined as a learner', 'Upgrade to 3.5.37 first'],
+    ['19557', 'a member joined as a learner', `Upgrade to ${NEWEST_35} first`],
   ]);
   expect(answer.problems[0]?.cause.isProven).toBe(true);
   expect(answer.problems[0]?.cause.ways[0].failure.acted).toContain('19557');
-  expect(answer.recommended?.map(({release}) => release)).toEqual(['3.5.9', '3.5.37', '3.6.18']);
+  expect(answer.recommended?.map(({release}) => release)).toEqual(['3.5.9', NEWEST_35, NEWEST_36]);
 });
 
 const SOLE: Allowed = {...QUIET, members: ['1'], past: ['fresh'], use: ['plain', 'health', 'leases']};
@@ -75,7 +77,7 @@ test('keys of the v2 API keep 3.6 from starting; without them, a cluster that be
   const walk = (emptiesV2: boolean) => {
     const route = ['2.3.8', '3.0.17', '3.1.20', '3.2.32', '3.3.27', '3.4.45'].map((release) => ({release}));
     return {
-      route: [...route, {release: '3.5.37', emptiesV2}, {release: '3.6.18'}],
+      route: [...route, {release: NEWEST_35, emptiesV2}, {release: NEWEST_36}],
       setting,
       by: 'in-place',
       flags: {},
@@ -92,68 +94,78 @@ test('a member of 2.0 stops in order, also when raft hands it entries in this mo
 });
 
 test('two upgrades in a row: 3.7 cannot read the log (#21263)', async () => {
-  const answer = await answerTo('3.5.37 3.6.18 3.7.3', {only: SOLE});
+  const answer = await answerTo(`${NEWEST_35} ${NEWEST_36} 3.7.3`, {only: SOLE});
   expect(summaryOf(answer)).toEqual([
     'not-safe-if',
-    ['v2-entries-in-3.7', 'the second upgrade follows soon after the first', 'Upgrade to 3.7.5 instead of 3.7.3'],
+    [
+      'v2-entries-in-3.7',
+      'the second upgrade follows soon after the first',
+      `Upgrade to ${NEWEST_37} instead of 3.7.3`,
+    ],
   ]);
 });
 
 test('a new machine is on before its member is added, so nothing keeps the next one from being added', async () => {
   const setting = {...usualIn({}), members: '3', writes: 'many-before'} as const;
-  const walk = {route: [{release: '3.5.16'}, {release: '3.5.37'}], setting, by: 'replacing', flags: {}} as const;
+  const walk = {route: [{release: '3.5.16'}, {release: NEWEST_35}], setting, by: 'replacing', flags: {}} as const;
   for (const seed of [1, 2, 3, 4]) expect(await failureOf(walk, {seed})).toBeUndefined();
 });
 
-test('new machines with 3.5.37 inherit old records: each needs a restart before 3.6', async () => {
+test('new machines with the newest 3.5 inherit old records: each needs a restart before 3.6', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};
-  const answer = await answerTo('3.5.16 3.5.37 3.6.18', {by: 'replacing', only});
+  const answer = await answerTo(`3.5.16 ${NEWEST_35} ${NEWEST_36}`, {by: 'replacing', only});
   expect(answer.safety).not.toBe('no-problem-found');
   expect(answer.problems[0]?.cause.ids).toEqual(['19557']);
-  expect(answer.problems[0]?.workaround?.advice).toBe('On 3.5.37, restart every member once more before you continue');
+  expect(answer.problems[0]?.workaround?.advice).toBe(
+    `On ${NEWEST_35}, restart every member once more before you continue`,
+  );
 });
 
 test('no new machine can join during a downgrade, but the binaries can be replaced', async () => {
   const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};
-  const {problems, recommended} = await answerTo('3.6.18 3.5.37', {by: 'replacing', only});
+  const {problems, recommended} = await answerTo(`${NEWEST_36} ${NEWEST_35}`, {by: 'replacing', only});
   expect(problems.map(({workaround}) => workaround?.by)).toEqual(['in-place']);
   expect(recommended).toBeUndefined();
-  expect(problems[0]?.what).toBe('the first member on 3.5.37 exits with "incompatible with current running cluster"');
+  expect(problems[0]?.what).toBe(
+    `the first member on ${NEWEST_35} exits with "incompatible with current running cluster"`,
+  );
 });
 
 test('an upgrade without known problems, and a downgrade', async () => {
-  for (const path of ['3.4.45 3.5.37 3.6.18', '3.6.18 3.5.37'])
+  for (const path of [`3.4.45 ${NEWEST_35} ${NEWEST_36}`, `${NEWEST_36} ${NEWEST_35}`])
     expect(summaryOf(await answerTo(path, {only: SOLE}))).toEqual(['no-problem-found']);
 });
 
 const through = (...releases: string[]) => pathThrough(releases.map((release) => ({release, option: '--to'})));
 
 test('the way between two releases passes the newest patch of each minor', () => {
-  expect(through('3.3.25', '3.6.18')).toEqual(['3.3.25', '3.4.45', '3.5.37', '3.6.18']);
-  expect(through('3.5.9', '3.6')).toEqual(['3.5.9', '3.6.18']);
-  expect(through('3.7.5', '3.5.37')).toEqual(['3.7.5', '3.6.18', '3.5.37']);
-  expect(() => through('3.5.37', '3.5.37')).toThrow('--to 3.5.37: the cluster has this release already');
-  expect(() => through('3.5.37', '3.4.23')).toThrow('3.5.37 -> 3.4.23: no cluster can go this way');
+  expect(through('3.3.25', NEWEST_36)).toEqual(['3.3.25', '3.4.45', NEWEST_35, NEWEST_36]);
+  expect(through('3.5.9', '3.6')).toEqual(['3.5.9', NEWEST_36]);
+  expect(through(NEWEST_37, NEWEST_35)).toEqual([NEWEST_37, NEWEST_36, NEWEST_35]);
+  expect(() => through(NEWEST_35, NEWEST_35)).toThrow(`--to ${NEWEST_35}: the cluster has this release already`);
+  expect(() => through(NEWEST_35, '3.4.23')).toThrow(`${NEWEST_35} -> 3.4.23: no cluster can go this way`);
   expect(() => through('3.4.23', '3.3.25')).toThrow('3.4.23 -> 3.3.25: no cluster can go this way');
 });
 
 test('the shortest change is tried first', () => {
   expect(alternatives([{release: '3.4.45'}, {release: '3.5.2'}], 1)[0]?.advice).toBe(
-    'Upgrade to 3.5.37 instead of 3.5.2',
+    `Upgrade to ${NEWEST_35} instead of 3.5.2`,
   );
   const all = alternatives(
-    ['3.3.25', '3.4.23', '3.5.30', '3.6.18'].map((release) => ({release})),
+    ['3.3.25', '3.4.23', '3.5.30', NEWEST_36].map((release) => ({release})),
     3,
   );
-  expect(all[0]?.advice).toBe('Upgrade to 3.5.37 first');
+  expect(all[0]?.advice).toBe(`Upgrade to ${NEWEST_35} first`);
   const withoutV2 = all.filter(({route}) => route.some(({emptiesV2}) => emptiesV2));
   expect(withoutV2.map(({route}) => route.length - 1)).toEqual([3, 4, 4, 4, 6]);
-  expect(withoutV2.at(-1)?.advice).toContain('Upgrade to 3.3.27 and 3.4.45 and 3.5.37 first; on 3.5.37, copy the keys');
+  expect(withoutV2.at(-1)?.advice).toContain(
+    `Upgrade to 3.3.27 and 3.4.45 and ${NEWEST_35} first; on ${NEWEST_35}, copy the keys`,
+  );
 });
 
 test('a restart of 3.6 hides old entries only in a cluster that has never taken a snapshot, as on real servers', async () => {
   const exitOf = async (writes: 'few' | 'many-before', done: Partial<Stage>) => {
-    const route = [{release: '3.5.30'}, {release: '3.6.18', ...done}, {release: '3.7.3'}];
+    const route = [{release: '3.5.30'}, {release: NEWEST_36, ...done}, {release: '3.7.3'}];
     // With kubeadm's flag, which must not win against that of the past or of the plan.
     const flags = {'snapshot-count': '10000'};
     return (await failureOf({route, setting: {...usualIn(SOLE), writes}, by: 'in-place', flags}))?.exit?.message;
@@ -164,7 +176,7 @@ test('a restart of 3.6 hides old entries only in a cluster that has never taken 
 });
 
 test('two downgrades in a row: the second job waits until the first has ended, as on real servers', async () => {
-  const route = ['3.7.5', '3.6.18', '3.5.16'].map((release) => ({release}));
+  const route = [NEWEST_37, NEWEST_36, '3.5.16'].map((release) => ({release}));
   for (const members of ['1', '3'] as const)
     expect(await failureOf({route, setting: {...usualIn({}), members}, by: 'in-place', flags: {}})).toBeUndefined();
 });
@@ -186,22 +198,22 @@ test('from 3.3 to 3.4 a member can be added, but no learner', async () => {
 });
 
 test('a workaround does not change the past of the cluster', () => {
-  const route = ['3.4.23', '3.5.16', '3.6.18'].map((release) => ({release}));
+  const route = ['3.4.23', '3.5.16', NEWEST_36].map((release) => ({release}));
   const [first] = alternativesFrom({now: '3.5.16', flags: {}}, route, 2);
-  expect(first?.advice).toBe('Upgrade to 3.5.37 first');
-  expect(first?.route.map(({release}) => release)).toEqual(['3.4.23', '3.5.16', '3.5.37', '3.6.18']);
+  expect(first?.advice).toBe(`Upgrade to ${NEWEST_35} first`);
+  expect(first?.route.map(({release}) => release)).toEqual(['3.4.23', '3.5.16', NEWEST_35, NEWEST_36]);
 });
 
 test('what clients do while members of both releases run matters only from now on (#11943)', async () => {
   const allowed: Allowed = {...QUIET, members: ['3'], past: ['fresh'], use: ['users']};
-  const route = ['3.4.45', '3.5.37', '3.6.18'].map((release) => ({release}));
+  const route = ['3.4.45', NEWEST_35, NEWEST_36].map((release) => ({release}));
   const safetyFrom = async (now: string) =>
     (await answerUpgrade({route, now, by: 'in-place', flags: {}}, {allowed, seeds: 1, onRun: () => undefined})).safety;
-  expect([await safetyFrom('3.4.45'), await safetyFrom('3.5.37')]).toEqual(['not-safe', 'no-problem-found']);
+  expect([await safetyFrom('3.4.45'), await safetyFrom(NEWEST_35)]).toEqual(['not-safe', 'no-problem-found']);
 });
 
 test('the recommended route does not pass a release that a workaround avoids', () => {
-  const [before, bad, good, after] = ['3.4.45', '3.5.2', '3.5.37', '3.6.18'].map((release) => ({release}));
+  const [before, bad, good, after] = ['3.4.45', '3.5.2', NEWEST_35, NEWEST_36].map((release) => ({release}));
   const route = [before, bad, after] as Stage[];
   expect(mergedRoute(route, [[before, good, after] as Stage[]])).toEqual([before, good, after]);
   const restarted = {release: '3.5.2', again: true};
@@ -219,7 +231,7 @@ test.each([1, 5])(
   'data directories of a cluster of %i decide its size; a new member gets the database from the file',
   async (members) => {
     const data: MemberData[] = [];
-    const saved = await runCase({members, release: '3.5.37'}, async ({cluster, client}) => {
+    const saved = await runCase({members, release: NEWEST_35}, async ({cluster, client}) => {
       await client.put('a', '1');
       for (const member of cluster.members) await member.stop();
       for (const {name, files} of cluster.members) {
@@ -229,12 +241,12 @@ test.each([1, 5])(
       }
     });
     expect(saved.failure).toBeUndefined();
-    const route = [{release: '3.5.37'}, {release: '3.6.18'}];
+    const route = [{release: NEWEST_35}, {release: NEWEST_36}];
     const setting = {...usualIn({}), writes: 'few', life: 'in-use'} as const;
     const steps: string[] = [];
     const onStep = (text: string): void => void steps.push(text);
     expect(await failureOf({route, setting, by: 'in-place', flags: {}, data, onStep})).toBeUndefined();
-    expect(steps[0]).toBe('all members run 3.5.37');
-    expect(steps.at(-1)).toBe(`${members} of ${members} members run 3.6.18`);
+    expect(steps[0]).toBe(`all members run ${NEWEST_35}`);
+    expect(steps.at(-1)).toBe(`${members} of ${members} members run ${NEWEST_36}`);
   },
 );

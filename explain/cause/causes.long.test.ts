@@ -5,6 +5,7 @@ import {THE_CAUSE} from '../../reports/story/cause-text.ts';
 import {storyLines} from '../../reports/story/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';
+import {NEWEST_35, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import type {Explanation} from '../explain.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import {causeOf} from '../story/cause-of.ts';
@@ -44,7 +45,7 @@ test('a lost peer URL is fixed in 3.4.16, and its small case loses the finding t
   const explained = await explainPlan(LOST_PEER_URL, 1);
   expect(explained.failure).toMatchObject({cure: {release: '3.4.16', change: '94634fc25'}, certainty: 'proven'});
   expect(explained.small.findings.map(({rule}) => rule)).toEqual(['other-members-too-long']);
-  expect(verdictOn('3.5.37', explained)).toBe('ok');
+  expect(verdictOn(NEWEST_35, explained)).toBe('ok');
 });
 
 test('a new defect in the code of #18667 does not get that number', async () => {
@@ -61,7 +62,7 @@ test('leases that differ after a snapshot stay the failure', async () => {
   const {story, small} = await withLostLeases(() => explainPlan(LEASES_IN_SNAPSHOT, 5));
   expect(small.findings[0]?.message).toMatch(/^the leases differ/);
   expect(story.guarantee.check).toBe('state-agreement');
-  expect(story.cause).toMatchObject({kind: 'new', alsoIn: expect.arrayContaining(['3.7.5'])});
+  expect(story.cause).toMatchObject({kind: 'new', alsoIn: expect.arrayContaining([NEWEST_37])});
   expect(story.variants).toContainEqual(
     expect.objectContaining({change: 'without a snapshot every 5 entries', failed: 0}),
   );

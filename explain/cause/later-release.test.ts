@@ -2,6 +2,7 @@
 
 import {expect, test} from 'vitest';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
+import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
 import {Budget, UNLIMITED} from '../repeat/budget.ts';
 import {searchLaterReleases} from './later-release.ts';
 import {prove} from './proof.ts';
@@ -51,7 +52,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
   expect(await answerOf('3.6.0', moved, {sample: RARELY})).toMatchObject({
     cure: undefined,
     certainty: 'unknown',
-    alsoIn: ['3.6.18', '3.7.5'],
+    alsoIn: [NEWEST_36, NEWEST_37],
   });
   const once = {runs: 60, failing: [0]};
   expect(await answerOf('3.6.0', () => 'passes', {sample: once})).toMatchObject({cure: undefined, isUndecided: true});
@@ -60,7 +61,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
 test('a release that fails earlier in another way, or that has the failure again later, fixes nothing', async () => {
   expect((await answerOf('3.6.0', () => 'cut-short')).cure).toBeUndefined();
   const hidden = ({move}: Difference): Ending => (move?.to.startsWith('3.6.') ? 'passes' : 'fails');
-  expect((await answerOf('3.5.37', hidden)).cure).toBeUndefined();
+  expect((await answerOf(NEWEST_35, hidden)).cure).toBeUndefined();
 });
 
 test('a release on which no run gets to the place of the failure fixes nothing; single runs may miss it', async () => {
@@ -72,7 +73,7 @@ test('a release on which no run gets to the place of the failure fixes nothing; 
 });
 
 test('a change whose bug did not occur is not named', async () => {
-  const answer = await answerOf('3.6.18', fixedIn('3.7.0', '18667'), {
+  const answer = await answerOf(NEWEST_36, fixedIn('3.7.0', '18667'), {
     bugs: ['18667'],
     conditionOf: (ids) => ({kind: ids.includes('18667') ? 'absent' : 'no-place'}),
   });

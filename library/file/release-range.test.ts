@@ -1,6 +1,8 @@
 // Ranges as bug reports write them.
+
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
+import {NEWEST_35} from '../../server-core/release/testing/newest.ts';
 import {describeReleases, releaseNamed, releasesIn} from './release-range.ts';
 
 test.each([
@@ -40,7 +42,7 @@ test.each([
 });
 
 test('a minor alone is its newest patch', () => {
-  expect(releaseNamed('3.5', 'release')).toBe('3.5.37');
+  expect(releaseNamed('3.5', 'release')).toBe(NEWEST_35);
   expect(releaseNamed('2.3', 'release', 'v2-and-v3')).toBe('2.3.8');
 });
 

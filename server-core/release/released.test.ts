@@ -3,6 +3,7 @@ import {InputError} from '../../base/input-error.ts';
 import {featureGatesOf, parseFeatureGates} from './feature-gates.ts';
 import {FlagRefusal} from './flag-refusal.ts';
 import {checkRelease, isPlayable, isReleased, nearestReleased, newestOf, RELEASED, releasesOf} from './released.ts';
+import {NEWEST_35, NEWEST_37} from './testing/newest.ts';
 
 const message = (run: () => unknown): string => {
   try {
@@ -14,33 +15,36 @@ const message = (run: () => unknown): string => {
   return 'no error';
 };
 
-test('the table has 257 releases, up to 3.7.5', () => {
-  expect(RELEASED).toHaveLength(257);
-  expect(RELEASED.at(-1)?.release).toBe('3.7.5');
+test('each minor has its patches from 0 on, in the order of their days', () => {
+  expect(RELEASED.find(({release}) => release === '3.5.16')?.day).toBe('2024-09-10');
+  for (const minor of new Set(RELEASED.map((one) => one.minor))) {
+    const days = RELEASED.filter((one) => one.minor === minor).map(({day}) => day);
+    expect(days).toEqual(days.filter((day) => /^\d{4}-\d\d-\d\d$/.test(day)).toSorted());
+  }
 });
 
 test('3.0 to 3.7 have the v3 API; 2.x is for those who need no more, and 0.x is only listed', () => {
-  expect([isPlayable('3.0.0'), isPlayable('3.7.5'), isPlayable('2.3.8'), isPlayable('3.5.99')]).toEqual([
+  expect([isPlayable('3.0.0'), isPlayable(NEWEST_37), isPlayable('2.3.8'), isPlayable('3.5.99')]).toEqual([
     true,
     true,
     false,
     false,
   ]);
   expect([isReleased('0.4.9'), isReleased('2.3.8'), isReleased('3.8.0')]).toEqual([true, true, false]);
-  expect(newestOf('3.5')).toBe('3.5.37');
+  expect(newestOf('3.3')).toBe('3.3.27');
   expect(releasesOf('9.9')).toEqual([]);
 });
 
 test.each([
-  ['3.5', '3.5.37'],
+  ['3.5', NEWEST_35],
   ['v3.5.16', '3.5.16'],
-  ['3.5.99', '3.5.37'],
+  ['3.5.99', NEWEST_35],
   ['3.5.16-rc.1', '3.5.16'],
-  ['3.8.0', '3.7.5'],
+  ['3.8.0', NEWEST_37],
   ['2.3', '2.3.8'],
   ['0.4.6', '0.4.9'],
   ['1.0.0', '3.0.0'],
-  ['latest', '3.7.5'],
+  ['latest', NEWEST_37],
 ])('the nearest to %s is %s', (text, nearest) => {
   expect(nearestReleased(text)).toBe(nearest);
 });
@@ -49,7 +53,7 @@ test('an unsupported release is rejected with the nearest supported one', () => 
   expect(checkRelease('3.5.16', '--release')).toBe('3.5.16');
   expect(checkRelease('v3.5.16', '--release')).toBe('3.5.16');
   expect(message(() => checkRelease('3.5.99', '--release'))).toBe(
-    "--release: this etcdsim has no etcd release '3.5.99'; the nearest is 3.5.37, and a newer one runs with --binary 3.5.99",
+    `--release: this etcdsim has no etcd release '3.5.99'; the nearest is ${NEWEST_35}, and a newer one runs with --binary 3.5.99`,
   );
   expect(message(() => checkRelease('2.3.8', 'plan.json'))).toBe(
     'plan.json: etcd 2.3.8 has no v3 API; the scenarios upgrade-from-2 and rolling-upgrade, and the command upgrade, take it',
@@ -63,9 +67,9 @@ test('an unsupported release is rejected with the nearest supported one', () => 
 });
 
 test('gates of a release, and how they are set', () => {
-  expect(featureGatesOf('3.5.37')).toEqual([]);
+  expect(featureGatesOf(NEWEST_35)).toEqual([]);
   expect(featureGatesOf('3.6.0').map(({name}) => name)).not.toContain('PriorityRequest');
-  expect(featureGatesOf('3.7.5')).toHaveLength(9);
+  expect(featureGatesOf(NEWEST_37)).toHaveLength(9);
   const settings = parseFeatureGates('3.7.0', 'AllAlpha=true,PriorityRequest=false,FastLeaseKeepAlive=F');
   expect(settings.get('CompactHashCheck')).toBe(true);
   expect(settings.get('PriorityRequest')).toBe(false);
