@@ -2,9 +2,19 @@
 // that file, for every later process and thread. Node's own cache of code is missing in Node 20, and lacks the functions that are compiled after loading.
 // Guarantee: a cache that is missing, damaged, of other code or not writable costs only time.
 import {subscribe} from 'node:diagnostics_channel';
-import {accessSync, constants, readFileSync, renameSync, rmSync, writeFileSync} from 'node:fs';
+import {
+  accessSync,
+  constants,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import Module, {createRequire} from 'node:module';
-import {dirname} from 'node:path';
+import {basename, dirname, join} from 'node:path';
 import {cachedDataVersionTag} from 'node:v8';
 import {Script} from 'node:vm';
 import {threadId} from 'node:worker_threads';
@@ -14,6 +24,8 @@ const CHECKSUM_SIZE = 4;
 const EXIT_INPUT = 2;
 /** Later, V8 may have dropped the code that is needed only at the start. */
 const KEEP_AFTER_MS = 2_000;
+/** Of all caches of a bundle. That is room for about ten commands and kinds of threads. */
+const CACHES_SIZE_MAX = 64 * 2 ** 20;
 
 /**
  * Executes a program of the bundle, once.
@@ -63,13 +75,20 @@ function compile(path, cache) {
     let isKept = false;
     const keepOnce = () => {
       // After a mistake in the input, little code has run.
-      if (!isKept && process.exitCode !== EXIT_INPUT) attempt(() => keep(script, cache, ofSource));
+      if (!isKept && process.exitCode !== EXIT_INPUT)
+        attempt(() => {
+          keep(script, cache, ofSource);
+          removeLeastUsed(path);
+        });
       isKept = true;
     };
     process.on('exit', keepOnce);
     setTimeout(keepOnce, KEEP_AFTER_MS).unref();
     // A thread of a pool is ended without notice (base/host/pool-worker.ts).
     subscribe('etcdsim:answer', keepOnce);
+  } else {
+    // Many file systems do not record when a file was read.
+    attempt(() => utimesSync(cache, new Date(), new Date()));
   }
   return script;
 }
@@ -91,6 +110,20 @@ function keep(script, cache, ofSource) {
     renameSync(part, cache);
   } finally {
     rmSync(part, {force: true});
+  }
+}
+
+/** @param {string} path of the bundle */
+function removeLeastUsed(path) {
+  const caches = readdirSync(dirname(path))
+    .filter((name) => name.startsWith(`${basename(path)}.`) && name.endsWith('.cache'))
+    .map((name) => join(dirname(path), name))
+    .map((file) => ({file, stats: statSync(file)}))
+    .sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
+  let size = 0;
+  for (const {file, stats} of caches) {
+    size += stats.size;
+    if (size > CACHES_SIZE_MAX) rmSync(file, {force: true});
   }
 }
 

@@ -1,6 +1,17 @@
 // bin/load-bundle.js, with a bundle of one line.
 import {execFileSync} from 'node:child_process';
-import {mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync} from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {expect, test} from 'vitest';
@@ -35,6 +46,21 @@ test('each command has its own cache, and its help does not make it', () => {
   expect(count()).toBe(before);
   start('run');
   expect(count()).toBe(before + 1);
+});
+
+test('beyond 64 MB, the caches that were not used for the longest time go', () => {
+  const {start, cache} = started();
+  const [older, newer] = [1, 2].map((second) => {
+    const path = join(dirname(cache), `bundle.cjs.other-${second}.cache`);
+    writeFileSync(path, '');
+    truncateSync(path, 40 * 2 ** 20);
+    utimesSync(path, second, second);
+    return path;
+  });
+  utimesSync(cache, 0, 0);
+  start();
+  start('run');
+  expect([cache, newer, older].map(existsSync)).toEqual([true, true, false]);
 });
 
 test('other code of the same length is not taken from the cache', () => {
