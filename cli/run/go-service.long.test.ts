@@ -6,7 +6,7 @@ import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findGo, findRealBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
-import {ONLY_FOR_MEMBERS} from '../../cluster/faults/replica-faults.ts';
+import {ONLY_FOR_MEMBERS} from '../../cluster/faults/fault-scope.ts';
 import {writeCertificate} from '../../cluster/real/certificate.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';

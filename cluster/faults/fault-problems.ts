@@ -2,7 +2,7 @@
 import {FAILPOINTS_WITH_ERROR} from '../../server-core/release/failpoints.ts';
 import type {Problem} from '../setup/problems.ts';
 import type {Fault} from './fault-schema.ts';
-import {ONLY_FOR_MEMBERS} from './replica-faults.ts';
+import {ONLY_FOR_MEMBERS} from './fault-scope.ts';
 
 /** The mistakes in a list of faults. */
 export const faultProblems = (faults: readonly Fault[]): Problem[] =>

@@ -1,19 +1,8 @@
 // cluster/faults/replica-faults.ts: the user's Go programs as targets of the faults that members can have too.
 import {must} from '../../base/assert.ts';
 import type {ClusterPort} from '../port.ts';
-import type {Fault, ReplicaTarget} from './fault-schema.ts';
+import type {ReplicaTarget} from './fault-schema.ts';
 import type {FaultedMembers} from './faulted-members.ts';
-
-/** They need raft messages, failpoints or the files of a member. */
-export const ONLY_FOR_MEMBERS: readonly Fault['kind'][] = [
-  'hold-message',
-  'failpoint',
-  'function',
-  'stalls',
-  'bad-sectors',
-  'disk-error',
-  'power-off-before-fsync',
-];
 
 type Place = Pick<ClusterPort, 'machines'>;
 

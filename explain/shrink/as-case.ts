@@ -1,13 +1,13 @@
 // explain/shrink/as-case.ts: the inputs of a recorded case as a case file, for a bug report: steps with the verbs that a user would write.
 import {isDeepStrictEqual} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
+import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import type {Step} from '../../library/api/case.ts';
 import type {CaseFile} from '../../library/file/case-file.ts';
 import type {CallSettings, Input} from '../../library/journal/inputs.ts';
 import type {KeptEntry} from '../../library/journal/judge-journal.ts';
 import type {CasePlan} from '../../library/journal/record.ts';
 import type {ConnectionOptions} from '../../library/run/connection.ts';
-import {LINK_FAULTS} from '../../library/run/faults.ts';
 import {RPC_VERBS} from '../../library/run/rpcs.ts';
 import {mapStrings, toText} from '../../library/run/text.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';

@@ -2,6 +2,7 @@
 // members must treat both.
 
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
 import type {RequestGroup} from '../../cluster/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 
@@ -39,8 +40,6 @@ export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
   });
   return {...short, safetyUs: timeOf(plan.safetyUs)};
 }
-
-const BETWEEN_PEERS: readonly Fault['kind'][] = ['partition', 'bad-link', 'clog', 'hold-message'];
 
 /** Fewer members, which take over the moves of the others. Undefined: it has no more than these, or its steps name them. */
 export function withMemberCount(plan: Plan, memberCount: number): Plan | undefined {

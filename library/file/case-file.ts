@@ -8,11 +8,12 @@ import {LIMITS, limitText} from '../../base/limits.ts';
 import {meantName} from '../../base/nearest.ts';
 import {printable} from '../../base/printable.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
+import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Step} from '../api/case.ts';
-import {FAULT_KINDS, LINK_FAULTS} from '../run/faults.ts';
+import {FAULT_KINDS} from '../run/faults.ts';
 import {RPC_VERBS} from '../run/rpcs.ts';
 import {TRAFFIC_REQUESTS} from '../run/traffic.ts';
 

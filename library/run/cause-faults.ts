@@ -2,13 +2,14 @@
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import {ONLY_FOR_MEMBERS, replicaFor, replicasAmong} from '../../cluster/faults/replica-faults.ts';
+import {LINK_FAULTS, ONLY_FOR_MEMBERS} from '../../cluster/faults/fault-scope.ts';
+import {replicaFor, replicasAmong} from '../../cluster/faults/replica-faults.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {Fault} from '../api/cluster.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';
 import type {Driver} from '../journal/driver.ts';
 import {toUs} from './duration.ts';
-import {checkFault, defaultTarget, drawFault, LINK_FAULTS} from './faults.ts';
+import {checkFault, defaultTarget, drawFault} from './faults.ts';
 import {WaitedInVain} from './step-failed.ts';
 import type {CaseTime} from './time.ts';
 

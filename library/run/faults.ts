@@ -87,9 +87,6 @@ export function checkFault({kind, ...settings}: FaultKind, others: readonly stri
 /** What a fault hits if the case does not say it. */
 export const defaultTarget = ({kind}: FaultKind): string => (isClientFaultKind(kind) ? 'all' : 'leader');
 
-/** Faults of links, which may be limited to those between two groups of members. */
-export const LINK_FAULTS: readonly string[] = ['partition', 'bad-link', 'clog'];
-
 /** The settings of faults that are durations, as cases name them. */
 export const FAULT_DURATION_NAMES: readonly string[] = (Object.keys(FAULT_KINDS) as FaultKind['kind'][]).flatMap(
   (kind) => settingsOf(kind).flatMap(([name]) => (isTime(name) ? [nameInCase(name)] : [])),

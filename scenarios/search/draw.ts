@@ -7,6 +7,7 @@ import {hashText} from '../../base/digest.ts';
 import {InputError, OptionError} from '../../base/input-error.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
+import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {PLAN_VERSION} from '../plan/plan-schema.ts';
@@ -179,7 +180,7 @@ function forLoneMember(fault: Fault): Fault {
   const {kind, atUs, durationUs} = fault;
   if (fault.target.who === 'replica' || fault.target.who === 'lock-holder') return fault;
   const target: Target = fault.target.who === 'leader' ? fault.target : {who: 'members', count: 1};
-  if (!['partition', 'bad-link', 'clog', 'hold-message'].includes(kind)) return {...fault, target};
+  if (!BETWEEN_PEERS.includes(kind)) return {...fault, target};
   return {kind: 'partition', atUs, durationUs, target, shape: 'isolate', clientsToo: true};
 }
 
