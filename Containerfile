@@ -1,4 +1,4 @@
-# etcdsim on Linux, for `--binary` on a Mac. docs/platforms.md has the commands.
+# etcdsim on Linux, for `--binary` on a Mac. docs/binaries.md has the commands.
 # The context is the installed package, or a checkout.
 FROM golang:1.26-bookworm AS go
 

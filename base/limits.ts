@@ -1,4 +1,4 @@
-// base/limits.ts: every limit of the size of users' input. `node tools/limits-docs.ts` writes docs/limits.md from this table.
+// base/limits.ts: every limit of the size of users' input. `npm run docs` prints this table into docs/formats.md.
 
 export interface Limit {
   readonly value: number;

@@ -164,7 +164,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program next to b
     }
   });
 
-  test.runIf(kubernetes !== undefined)('the controller of docs/kubernetes.md fails, and replays', async () => {
+  test.runIf(kubernetes !== undefined)('the controller of docs/serve.md fails, and replays', async () => {
     cpSync(join(ROOT, 'docs/examples/kubernetes'), cwd, {recursive: true});
     buildGo(go, join(cwd, 'controller'), ['build', '-o', 'controller', 'main.go']);
     symlinkSync(join(kubernetes, 'kube-apiserver'), join(cwd, 'kube-apiserver'));

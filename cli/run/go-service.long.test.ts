@@ -41,7 +41,7 @@ describe.runIf(go !== undefined && binary !== undefined)('a Go program', () => {
     buildGo(go, join(ROOT, 'cluster/binary/testing'), ['build', '-o', join(cwd, 'needs'), 'needs.go']);
   });
 
-  test('the case of docs/programs-reference.md finds two leaders, and one if they ask etcd', async () => {
+  test('the case of docs/programs.md finds two leaders, and one if they ask etcd', async () => {
     const overrides = overridesFor(onBuilds(findBuilds([{path: binary, place: 'the test'}])));
     const {findings} = await runCaseFile(join(cwd, 'election.case.mjs'), {seed: 1, overrides});
     expect(findings).toMatchObject([

@@ -32,7 +32,7 @@ const run = (from, to, names, ...more) =>
   etcdsim('upgrade', '--from', from, '--to', to, '--data-dir', names.map((one) => join(folder, one)).join(), ...more);
 const ask = async (...args) => JSON.parse((await run(...args, '--json')).stdout);
 
-// Real 3.5.33, 3.6.14 and 3.7.1 do the same: docs/upgrade-gaps.md.
+// Real 3.5.33, 3.6.14 and 3.7.1 do the same: docs/upgrades.md.
 test('a directory meets the new release without a restart that would repair it', async () => {
   await make({members: 1, release: NEWEST_35}, async ({cluster, client}) => {
     const [member] = cluster.members;

@@ -75,7 +75,7 @@ export interface Cluster {
   fault(fault: FaultSpec): Promise<Fault>;
   /**
    * Waits until a member is in this state, and returns it in that moment: `await (await cluster.reached('snapshot-received')).kill()`. Call it before
-   * the step that leads there. `on`: only this member. Default limit: 60 s. Simulation only.
+   * the step that leads there. `on`: only this member. Default limit: 60 s. Not in real time.
    */
   reached(state: AwaitedState, options?: {readonly on?: Member; readonly within?: Duration}): Promise<Member>;
   /** Starts random clients next to the steps of the case. Their operations are checked, too. */

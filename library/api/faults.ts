@@ -40,15 +40,15 @@ export type FaultKind =
 export interface SimpleFault {
   /**
    * - `kill`: SIGKILL.
-   * - `power-off`: the machine loses power; data that was not synced is lost. Simulation only.
+   * - `power-off`: the machine loses power; data that was not synced is lost. Not in real time.
    * - `pause`: SIGSTOP, and SIGCONT at the end.
    * - `clog`: messages to the member are held and arrive in one burst.
    * - `reset-connections`: all connections of the member are reset once.
-   * - `unknown-host`: the member's host name does not resolve. Open connections stay. Simulation only.
-   * - `stall-disk`: disk operations wait until the end. Simulation only.
-   * - `fsync-error`: fsync fails with EIO, so etcd exits. Simulation only.
-   * - `disk-full`: writes fail with ENOSPC, so etcd exits. Simulation only.
-   * - `ignored-directory-fsync`: fsync of a directory succeeds but does nothing, so a power cut may remove new names. Simulation only.
+   * - `unknown-host`: the member's host name does not resolve. Open connections stay. Not in real time.
+   * - `stall-disk`: disk operations wait until the end. Not in real time.
+   * - `fsync-error`: fsync fails with EIO, so etcd exits. Not in real time.
+   * - `disk-full`: writes fail with ENOSPC, so etcd exits. Not in real time.
+   * - `ignored-directory-fsync`: fsync of a directory succeeds but does nothing, so a power cut may remove new names. Not in real time.
    */
   readonly kind:
     | 'kill'
@@ -74,7 +74,7 @@ export interface PartitionFault {
   readonly loses?: boolean;
 }
 
-/** One raft message that the member sends is held until the fault ends, with what follows on its connection. Simulation only. */
+/** One raft message that the member sends is held until the fault ends, with what follows on its connection. Not in real time. */
 export interface HoldMessageFault {
   readonly kind: 'hold-message';
   /** Default: MsgApp. */
@@ -106,7 +106,7 @@ export interface BadLinkFault {
   readonly bandwidth?: string;
 }
 
-/** Disk operations take longer. Simulation only. */
+/** Disk operations take longer. Not in real time. */
 export interface SlowDiskFault {
   readonly kind: 'slow-disk';
   /** How many times as long. Default: 100. */
@@ -121,7 +121,7 @@ export type DataFile = 'wal' | 'snap' | 'snap.db' | 'db';
 
 /**
  * Sectors of 512 bytes are damaged although the call succeeds. The member sees it when it reads the file again after the fault or after a
- * power cut. Simulation only.
+ * power cut. Not in real time.
  */
 export interface BadSectorsFault {
   readonly kind: 'bad-sectors';
@@ -140,7 +140,7 @@ export interface BadSectorsFault {
   readonly oneIn?: number;
 }
 
-/** System calls fail with EIO. Simulation only. */
+/** System calls fail with EIO. Not in real time. */
 export interface DiskErrorFault {
   readonly kind: 'disk-error';
   /** Default: wal. */
@@ -163,7 +163,7 @@ export interface DiskErrorFault {
   readonly oneIn?: number;
 }
 
-/** The machine loses power between a write and its fsync. Simulation only. */
+/** The machine loses power between a write and its fsync. Not in real time. */
 export interface PowerCutAtWriteFault {
   readonly kind: 'power-off-before-fsync';
   /** Default: wal. */
@@ -172,7 +172,7 @@ export interface PowerCutAtWriteFault {
   readonly afterWrites?: number;
 }
 
-/** The wall clock is wrong. Simulation only. */
+/** The wall clock is wrong. Not in real time. */
 export interface ClockFault {
   readonly kind: 'clock';
   /** Moves the clock at the start, for example by '1h' or '-10s'. It stays so after the fault. */
@@ -181,7 +181,7 @@ export interface ClockFault {
   readonly driftPpm?: number;
 }
 
-/** Something happens when the member reaches a failpoint of etcd. Simulation only. */
+/** Something happens when the member reaches a failpoint of etcd. Not in real time. */
 export interface FailpointFault {
   readonly kind: 'failpoint';
   readonly name: FailpointName;

@@ -53,9 +53,9 @@ export interface Member {
   pause(): Promise<void>;
   /** SIGCONT. */
   resume(): Promise<void>;
-  /** The machine loses power: data that was not synced is lost. Simulation only. */
+  /** The machine loses power: data that was not synced is lost. Not in real time. */
   powerOff(): Promise<void>;
-  /** Moves the wall clock of the machine, for example by '1h' or '-10s'. Simulation only. */
+  /** Moves the wall clock of the machine, for example by '1h' or '-10s'. Not in real time. */
   stepClock(by: Duration): Promise<void>;
   /** Waits until the process exits on its own, as the case expects; a removed member does that too. Returns the last line of its log; `message` must be a part of it. */
   exited(message?: string | RegExp, options?: {readonly within?: Duration}): Promise<string>;

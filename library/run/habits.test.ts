@@ -80,7 +80,9 @@ test('a TypeError is a mistake in the case, and an assertion is a violation; bot
 
 test('a method that does not exist is not blamed on a missing await', async () => {
   const crash = await runCase(ONE, async ({cluster}) => (cluster as unknown as {follower(): void}).follower());
-  expect(failureLines(crash.failure).at(-1)).toBe('A cluster has no method follower(); docs/api.md lists its methods.');
+  expect(failureLines(crash.failure).at(-1)).toBe(
+    'A cluster has no method follower(); its type declaration lists its methods.',
+  );
 });
 
 test.each([

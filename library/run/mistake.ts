@@ -14,7 +14,7 @@ export function isMistake(failure: unknown): failure is Error {
 export function hintFor({message}: Error): string | undefined {
   // A case gets these two as its arguments, so they are never promises.
   const [, owner, method] = /^(cluster|client)\.(\w+) is not a function/.exec(message) ?? [];
-  if (method !== undefined) return `A ${owner} has no method ${method}(); docs/api.md lists its methods.`;
+  if (method !== undefined) return `A ${owner} has no method ${method}(); its type declaration lists its methods.`;
   if (/ is not (a function|iterable)/.test(message))
     return 'Did you forget await? Most methods return a promise, as in: await (await cluster.leader()).kill()';
   if (message.startsWith('Cannot read properties of undefined'))

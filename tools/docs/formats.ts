@@ -3,6 +3,7 @@ import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {z} from 'zod';
+import {LIMITS, type LimitName, limitText} from '../../base/limits.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {runRecordSchema} from '../../history/run-record.ts';
 import {nameOfFinding} from '../../runs/causes/names.ts';
@@ -37,6 +38,10 @@ const FAILED: JobResult = {
 export function formatSections(read: (path: string) => string): Sections {
   return {
     'record-fields': recordTable(read('history/run-record.ts')),
+    limits: tableOf(
+      ['name', 'limit', 'what it limits'],
+      (Object.keys(LIMITS) as LimitName[]).map((name) => [code(name), limitText(name), LIMITS[name].what]),
+    ),
     'result-lines': ['```json', resultLines(), '```'],
     'accept-file': [
       '```',

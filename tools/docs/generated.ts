@@ -1,23 +1,17 @@
 // tools/docs/generated.ts: the pages of the manual, and the text that each must have for this code.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {ledgerPage} from '../ledger-docs.ts';
-import {limitsPage} from '../limits-docs.ts';
 import {markdownFiles, ROOT, type SourceFile} from '../source-files.ts';
 import {catalogueSections} from './catalogues.ts';
 import {commandSections} from './commands.ts';
 import {figureSections} from './figures.ts';
 import {formatSections} from './formats.ts';
-import {jsonSections} from './json-fields.ts';
+import {jsonFieldsFile} from './json-fields.ts';
 import {withSections} from './markdown.ts';
 import {planSections} from './plan-tables.ts';
+import {releaseSections, releasesFile} from './releases.ts';
 import {schemaFiles} from './schemas.ts';
 import {withSources} from './sources.ts';
-
-const WHOLE_PAGES: Readonly<Record<string, () => string>> = {
-  'docs/releases.md': ledgerPage,
-  'docs/limits.md': limitsPage,
-};
 
 /** Reads a file by its path from the root. */
 export const readFromRoot = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -26,17 +20,21 @@ export const readFromRoot = (path: string): string => readFileSync(join(ROOT, pa
 export const manualPages = (): SourceFile[] =>
   markdownFiles().filter(({path}) => /^(docs\/.*|[A-Z]+)\.md$/.test(path) && path !== 'docs/track-record.md');
 
-/** Pages and schemas as they must be. */
+/** Pages, schemas and data as they must be. */
 export async function generatedFiles(): Promise<SourceFile[]> {
   const sections = {
     ...planSections(),
     ...commandSections(),
     ...formatSections(readFromRoot),
-    ...jsonSections(),
+    ...releaseSections(),
     ...figureSections(readFromRoot),
     ...(await catalogueSections()),
   };
-  const textOf = (page: SourceFile): string =>
-    WHOLE_PAGES[page.path]?.() ?? withSources(withSections(page, sections), readFromRoot);
-  return [...schemaFiles(), ...manualPages().map((page) => ({path: page.path, text: textOf(page)}))];
+  const textOf = (page: SourceFile): string => withSources(withSections(page, sections), readFromRoot);
+  return [
+    ...schemaFiles(),
+    releasesFile(),
+    jsonFieldsFile(),
+    ...manualPages().map((page) => ({path: page.path, text: textOf(page)})),
+  ];
 }

@@ -1,13 +1,13 @@
 // tools/docs/json-fields.ts: the fields of `--json`, from the list of the released interface, which tests compare with real outputs.
 import {type Entry, readList} from '../interface/list.ts';
-import {code, type Sections, tableOf} from './markdown.ts';
+import type {SourceFile} from '../source-files.ts';
 
 const SUBCOMMANDS = ['show', 'find', 'verify', 'cause', 'inspect', 'import'];
 /** Options that select another document. */
 const VARIANTS = ['--seeds', '--compare', '--rules'];
 
-/** The section of docs/formats.md. */
-export function jsonSections(): Sections {
+/** By command, then by the path of an object, then by field: its type. */
+export function jsonFieldsFile(): SourceFile {
   const commands = new Map<string, Entry[]>();
   for (const [line, entries] of readList()) {
     // `real` is a hidden alias.
@@ -15,7 +15,8 @@ export function jsonSections(): Sections {
     const name = nameOf(line.split(' '));
     commands.set(name, [...(commands.get(name) ?? []), ...entries.filter(([owner]) => owner.startsWith('$'))]);
   }
-  return {'json-fields': [...commands].flatMap(([name, entries]) => ['', `### ${name}`, ...linesOf(entries)])};
+  const fields = Object.fromEntries([...commands].map(([name, entries]) => [name, objectsOf(entries)]));
+  return {path: 'docs/json-fields.json', text: `${JSON.stringify(fields, null, 2)}\n`};
 }
 
 function nameOf([command = '', ...rest]: readonly string[]): string {
@@ -24,16 +25,15 @@ function nameOf([command = '', ...rest]: readonly string[]): string {
   return [command === 'errata' ? 'known-bugs' : command, ...(isCase ? ['CASE'] : []), ...variants].join(' ');
 }
 
-function linesOf(entries: readonly Entry[]): string[] {
+function objectsOf(entries: readonly Entry[]): string | Record<string, Record<string, string>> {
   if (entries.some(([owner, item]) => owner === '$' && item.startsWith('formatVersion ')))
-    return ['A [record](#record).'];
-  const rows = [...new Set(entries.map(([owner]) => owner))].map((owner) => {
-    const items = new Set(entries.filter(([one]) => one === owner).map(([, item]) => item));
-    // The type of the elements says that their owner is a list.
-    const hasElements = (item: string): boolean =>
-      item.endsWith(' array') && [...items].some((other) => other.startsWith(item.replace(' array', '[] ')));
-    const fields = [...items].filter((item) => item.includes(' ') && !hasElements(item));
-    return [code(owner), fields.map((item) => item.replace(/^\S+/, code)).join(', ')];
-  });
-  return tableOf(['in', 'fields'], rows);
+    return 'a record: run-record.schema.json';
+  const objects: Record<string, Record<string, string>> = {};
+  for (const [owner, item] of entries) {
+    const [field = '', ...words] = item.split(' ');
+    if (words.length === 0) continue;
+    const types = new Set([...(objects[owner]?.[field]?.split(' or ') ?? []), words.join(' ')]);
+    objects[owner] = {...objects[owner], [field]: [...types].join(' or ')};
+  }
+  return objects;
 }

@@ -1,5 +1,5 @@
 // tools/docs/main.ts: `npm run docs` writes all parts of the manual that are made from the code, and the JSON Schemas.
-// `--examples [PAGE…]` first runs the examples of these pages, such as `README` or `nightly`, or of all pages, and rewrites
+// `--examples [PAGE…]` first runs the examples of these pages, such as `README` or `campaigns`, or of all pages, and rewrites
 // their outputs and pictures. `--all` does that for all pages, and also measures docs/upgrade-table.md.
 // Exit code 1: a person must look at what the last lines name.
 import {spawnSync} from 'node:child_process';

@@ -19,8 +19,8 @@ export interface Picture {
 
 const PICTURES: readonly Picture[] = [
   {name: 'failure', shownIn: 'README.md', page: 'etcdsim-out/power-loss-31/index.html', height: 596},
-  {name: 'campaign', shownIn: 'docs/nightly.md', page: 'report/index.html', height: 480},
-  {name: 'upgrade', shownIn: 'docs/upgrade-guide.md', page: 'change.html', height: 620},
+  {name: 'campaign', shownIn: 'docs/campaigns.md', page: 'report/index.html', height: 480},
+  {name: 'upgrade', shownIn: 'docs/upgrades.md', page: 'change.html', height: 620},
 ];
 const WIDTH = 1200;
 

@@ -106,7 +106,7 @@ test('an upgrade takes each minor and renames flags, and a downgrade has its job
 });
 
 test('an exit in an upgrade is a finding, but not one with a binary that the user has chosen', async () => {
-  // docs/upgrade-gaps.md: 3.7 cannot read the log of 3.5.
+  // docs/upgrades.md: 3.7 cannot read the log of 3.5.
   const upgrade = ({run}) => expect(run('upgrade 3.7.1')).rejects.toThrow('(3.7.1) exited');
   await controlled({release: '3.5.33'}, upgrade, ['panic', 'member-death']);
   await controlled({release: '3.6.14'}, ({run}) => expect(run('restart m1 3.4')).rejects.toThrow('exited'));

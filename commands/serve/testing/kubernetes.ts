@@ -1,4 +1,4 @@
-// commands/serve/testing/kubernetes.ts: runs the controller's test of docs/kubernetes.md with the command line, as that page does.
+// commands/serve/testing/kubernetes.ts: runs the controller's test of docs/serve.md with the command line, as that page does.
 import {spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {delimiter, join} from 'node:path';

@@ -1,4 +1,4 @@
-// server-core/release/ledger/ledger.ts: all changes of etcd from 3.0.0 on, by the part of the server. docs/releases.md is made from it.
+// server-core/release/ledger/ledger.ts: all changes of etcd from 3.0.0 on, by the part of the server. docs/releases.json is made from it.
 import {AUTH_CHANGES} from './auth.ts';
 import type {Changes} from './change.ts';
 import {CLIENT_CHANGES} from './client.ts';

@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import {manualPages} from '../generated.ts';
 import {OTHER_COMMANDS, treatmentOf} from './other-commands.ts';
-import {commandsIn, GUIDES, withOutput} from './page-commands.ts';
+import {commandsIn, withOutput} from './page-commands.ts';
 import {differenceFrom, stepsOf} from './steps.ts';
 import {callsIn, rejectionOf} from './testing/parse-command.ts';
 
@@ -11,10 +11,10 @@ const pages = manualPages().filter(({path}) => !/changelog/i.test(path));
 const commands = pages.flatMap(commandsIn);
 
 test('a command of the README or a guide is executed, or has a reason why not', () => {
-  expect(pages.map(({path}) => path)).toEqual(expect.arrayContaining([...GUIDES]));
+  expect(new Set(commands.filter(({isOfGuide}) => isOfGuide).map(({path}) => path)).size).toBe(11);
   const executed = stepsOf(pages).map(({command}) => command);
   const untested = commands.filter(
-    (one) => GUIDES.includes(one.path) && treatmentOf(one) === undefined && !executed.includes(one.command),
+    (one) => one.isOfGuide && treatmentOf(one) === undefined && !executed.includes(one.command),
   );
   expect(untested.map(({path, command}) => `${path}: ${command}`)).toEqual([]);
 });

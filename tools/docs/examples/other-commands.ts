@@ -72,11 +72,11 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
     'npx etcdsim run --plan': notExecuted(OF_PULL_REQUEST),
   },
-  'docs/data-races.md': {
+  'docs/binaries.md': {
     CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
     'npx etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
   },
-  'docs/debug.md': {
+  'docs/explanations.md': {
     'go install': notExecuted('.ci/install-delve does that'),
     'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
   },
@@ -84,10 +84,10 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'go test': notExecuted(OF_GO_TESTS),
     'npx etcdsim stress': notExecuted(OF_GO_TESTS),
   },
-  'docs/upgrade-guide.md': {
+  'docs/upgrades.md': {
     'npx etcdsim upgrade --to 3.6.18 --config': notExecuted(OF_OWN_CLUSTER),
   },
-  'docs/diagnose.md': {
+  'docs/outages.md': {
     journalctl: executed(after(`journalctl() { echo ${LOG_LINE}; }`), FINDS_THE_BUG),
     kubectl: executed(after(`kubectl() { echo ${LOG_LINE}; }`), '…3.5.16…'),
     'npx etcdsim diagnose m1.log': executed(
@@ -100,8 +100,6 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
       FINDS_THE_BUG,
     ),
     'npx etcdsim diagnose --reproduce': notExecuted('it downloads 3.6.18, which the local mirror does not have'),
-  },
-  'docs/recover.md': {
     'tar -C /var/lib': notExecuted('it reads the data of this machine; the next command gets such archives'),
     'npx etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
   },
@@ -120,5 +118,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
   },
 };
 
-export const treatmentOf = ({path, command}: PageCommand): Treatment | undefined =>
-  Object.entries(OTHER_COMMANDS[path] ?? {}).find(([beginning]) => command.startsWith(beginning))?.[1];
+export const treatmentOf = ({path, command, isOfGuide}: PageCommand): Treatment | undefined =>
+  isOfGuide
+    ? Object.entries(OTHER_COMMANDS[path] ?? {}).find(([beginning]) => command.startsWith(beginning))?.[1]
+    : undefined;

@@ -1,23 +1,6 @@
 // tools/docs/examples/page-commands.ts: the commands that a page of the manual tells its reader to run.
 import type {SourceFile} from '../../source-files.ts';
 
-/** The README and the guides. Each of their commands is executed, or has a reason in other-commands.ts. */
-export const GUIDES: readonly string[] = [
-  'README.md',
-  ...[
-    'first-case',
-    'nightly',
-    'pull-requests',
-    'upgrade-guide',
-    'diagnose',
-    'recover',
-    'serve',
-    'programs',
-    'debug',
-    'stress',
-  ].map((name) => `docs/${name}.md`),
-];
-
 export interface PageCommand {
   readonly path: string;
   /** On one line, without a comment. */
@@ -26,6 +9,11 @@ export interface PageCommand {
   readonly shown?: readonly string[];
   /** Of the first line after the command. */
   readonly outputIndex: number;
+  /**
+   * It is in the README, or between `<!-- guide -->` and `<!-- end of guide -->`. Then it is executed, or has a reason in
+   * other-commands.ts.
+   */
+  readonly isOfGuide: boolean;
 }
 
 const FENCE = /^\s*```(\w*)/;
@@ -35,8 +23,10 @@ export function commandsIn({path, text}: SourceFile): PageCommand[] {
   const lines = text.split('\n');
   const commands: PageCommand[] = [];
   let language: string | undefined;
+  let isOfGuide = path === 'README.md';
   for (let index = 0; index < lines.length; index++) {
     let line = lines[index] ?? '';
+    if (/^<!-- (end of )?guide -->$/.test(line)) isOfGuide = !line.includes('end');
     const fence = FENCE.exec(line);
     if (fence !== null) {
       language = language === undefined ? fence[1] : undefined;
@@ -49,7 +39,13 @@ export function commandsIn({path, text}: SourceFile): PageCommand[] {
     if (command === '') continue;
     const outputIndex = index + 1;
     while (hasOutput && !/^(?:\$ |```)/.test(lines[index + 1] ?? '```')) index++;
-    commands.push({path, command, outputIndex, ...(hasOutput ? {shown: lines.slice(outputIndex, index + 1)} : {})});
+    commands.push({
+      path,
+      command,
+      outputIndex,
+      isOfGuide,
+      ...(hasOutput ? {shown: lines.slice(outputIndex, index + 1)} : {}),
+    });
   }
   return commands;
 }
