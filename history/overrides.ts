@@ -29,6 +29,8 @@ export interface Build {
   readonly gates?: readonly string[];
   /** It was built with gofail. */
   readonly hasFailpoints?: true;
+  /** It was built with -race. Absent in the records of etcdsim 0.5.0 and earlier. */
+  readonly hasRaceDetector?: true;
 }
 
 /** '3.8.0-alpha.0 (commit c34dc7ee)'. Two builds of a release differ at least in their hashes. */
@@ -98,9 +100,8 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 
 /** A record is the user's input, so the value may have any form. */
 function buildIn(value: unknown): Build {
-  const {file, sha256, source, processor, version, commit, goMinor, flags, gates, hasFailpoints} = Object(
-    value,
-  ) as Readonly<Record<string, unknown>>;
+  const {file, sha256, source, processor, version, commit, goMinor, flags, gates, hasFailpoints, hasRaceDetector} =
+    Object(value) as Readonly<Record<string, unknown>>;
   return {
     file: String(file),
     sha256: String(sha256),
@@ -112,6 +113,7 @@ function buildIn(value: unknown): Build {
     ...(Array.isArray(flags) && {flags: flags.map(String)}),
     ...(Array.isArray(gates) && {gates: gates.map(String)}),
     ...(hasFailpoints === true && {hasFailpoints}),
+    ...(hasRaceDetector === true && {hasRaceDetector}),
   };
 }
 

@@ -26,6 +26,7 @@ import {drawPlan, withinMemory} from './search/draw.ts';
 import {withFlags} from './search/draw-flags.ts';
 import {withSituations} from './search/draw-situations.ts';
 import {withOwnClients, withWorkloads} from './search/draw-workloads.ts';
+import {withRaceStalls} from './search/race-stalls.ts';
 
 export interface RunScenarioOptions {
   readonly seed: number;
@@ -65,7 +66,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const changed = applyOverrides(fitting, rest, isRateFixed ? undefined : withinMemory, prepare);
     // The user's settings can forbid some of the drawn moves, but the user's own moves stay.
     if (changed.subset !== undefined && !rest.some(({path}) => /^(faults|requests)\b/.test(path)))
-      return constrained(changed);
+      return withRaceStalls(constrained(changed), Object.values(builds ?? {}));
     // Audits draw their own flags, and have no faults.
     if (hasAudit(changed) || scenario.isComplete === true) return changed;
     const fixed = new Set(rest.map(({path}) => path));

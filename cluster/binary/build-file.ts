@@ -9,6 +9,7 @@ import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors/processors.ts';
@@ -174,7 +175,13 @@ export function inspectBuild(file: string, place: string, baseline?: Build): Bui
     requireAddressSpace(ADDRESS_BYTES_OF_MEMBER);
     const ask = (args: readonly string[]): string => supervisedOutput(file, ['etcd', ...args]);
     const output = ask(['--version']);
-    const own = {file, sha256, processor: HOST.name, ...(isBuiltWithGofail(bytes) && {hasFailpoints: true as const})};
+    const own = {
+      file,
+      sha256,
+      processor: HOST.name,
+      ...(isBuiltWithGofail(bytes) && {hasFailpoints: true as const}),
+      ...(hasRaceDetector(file) && {hasRaceDetector: true as const}),
+    };
     const said = describeBinary(output, bytes, ask);
     if (said !== undefined) {
       inspected.set(sha256, {...own, ...said});

@@ -22,6 +22,14 @@ const plans = plansOf(200, overridesFor(BINARY));
 const calls = plans.flatMap(({requests}) => apiCallsOf(requests));
 const codec = sharedCodec();
 
+test('a build with the race detector stalls at every lock for the whole run, and gets the same plan otherwise', () => {
+  const racing = onBuilds({'3.7.5': {...BINARY.binaries['3.7.5'], hasRaceDetector: true}});
+  for (const [seed, {faults, ...rest}] of plansOf(10, overridesFor(racing)).entries()) {
+    expect(faults[0]).toMatchObject({kind: 'stalls', at: 'locks', oneIn: 1, atUs: 0, durationUs: rest.safetyUs});
+    expect({...rest, faults: faults.slice(1)}).toEqual(plans[seed]);
+  }
+});
+
 /** `Message.field`, and `Message.field=VALUE` for enums. */
 function fieldsIn(type, value, found) {
   for (const [name, given] of Object.entries(value)) {
