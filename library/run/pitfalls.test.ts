@@ -227,7 +227,7 @@ test.each<[string, (context: Context) => Promise<void>]>([
 test('learners in a release without them', async () => {
   const body = async ({cluster}: Context) => void (await cluster.addMember('m2', {learner: true}));
   await expect(runCase({members: 1, release: '3.3'}, body)).rejects.toThrow(
-    "learner: etcd 3.3.27 has no learners; limit the case with appliesTo: '3.4-3.7'",
+    "learner: etcd 3.3.27 has no learners; limit the case with appliesTo: '3.4-'",
   );
 });
 
