@@ -58,7 +58,7 @@ const HEAD = `# Upgrades
 
 <!-- Made by \`npm run upgrades\`; do not edit. -->
 Each row is the answer of \`etcdsim upgrade\` with these options, which explores all histories, uses and orders that
-[upgrades.md](upgrades.md) lists. A row without a condition is no guarantee.
+[upgrades.md](upgrades.md#what-is-tried) lists. A row without a condition is no guarantee.
 
 | upgrade | not safe if | what happens | what helps (tried) |
 |---|---|---|---|
