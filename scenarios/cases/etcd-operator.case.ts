@@ -1,7 +1,7 @@
 import {defineCase} from 'etcdsim';
 import {type EtcdCluster, isAsWanted, operatorOf} from './etcd-operator.ts';
 
-/** The newest release of the next minor. */
+/** The next minor. */
 const NEXT: Readonly<Record<string, string>> = {'3.4': '3.5', '3.5': '3.6', '3.6': '3.7'};
 
 export default defineCase(

@@ -6,6 +6,7 @@ import type {Cluster, Context, Member} from 'etcdsim';
 /** What the user writes into the resource EtcdCluster. */
 export interface EtcdCluster {
   size: number;
+  /** A release, or a minor for any of its patches. */
   release: string;
 }
 
@@ -21,11 +22,14 @@ export const operatorOf =
     }
   };
 
+const runs = (pod: {readonly release: string}, wanted: string): boolean =>
+  pod.release === wanted || pod.release.startsWith(`${wanted}.`);
+
 /** True if the cluster has as many voting members as wanted, all of them serve, and run the wanted release. */
 export async function isAsWanted({members: pods}: Cluster, {size, release}: EtcdCluster): Promise<boolean> {
   const members = await listMembers(pods);
   const serving = pods.filter(({state}) => state.kind === 'serving');
-  const areReady = serving.length === size && serving.every((pod) => pod.release === release);
+  const areReady = serving.length === size && serving.every((pod) => runs(pod, release));
   return areReady && members.length === size && members.every(({isLearner}) => !isLearner);
 }
 
@@ -51,7 +55,7 @@ async function reconcile(cluster: Cluster, {size, release}: EtcdCluster): Promis
   }
   const learner = listed.find(({isLearner}) => isLearner);
   if (learner !== undefined) return learner.pod.promote();
-  const old = listed.find(({pod}) => pod.release !== release);
+  const old = listed.find(({pod}) => !runs(pod, release));
   if (old !== undefined) return old.pod.restart({release});
   if (listed.length > size) {
     // A follower goes, so that no election is needed.
