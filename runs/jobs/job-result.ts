@@ -50,7 +50,7 @@ export interface RunJobResult extends BasicResult, Documents, Covered {
   readonly counts: Readonly<Record<string, number>>;
   /** Of a case: what it accepted, what was not judged, and whether it expected the failure. */
   readonly notes: readonly string[];
-  /** Of all members during the run; absent if it did not finish. */
+  /** Of all members during the run. */
   readonly releases?: readonly string[] | undefined;
   readonly availability?: Availability | undefined;
   /** What faults met. */

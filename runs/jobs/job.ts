@@ -8,7 +8,8 @@ import type {Change} from '../baseline/change/change.ts';
 import type {ExperimentsTask} from '../baseline/experiments/task.ts';
 import type {BaselineChoice} from '../baseline/runs/same-seed.ts';
 
-interface Named {
+/** What every kind of job has. */
+interface BasicJob {
   readonly scenario: string;
   readonly seed: number;
   readonly plant?: string | undefined;
@@ -48,7 +49,7 @@ interface WantedDocuments {
 }
 
 /** One run of a scenario or a case. */
-export interface RunJob extends Named, Measures, WantedDocuments {
+export interface RunJob extends BasicJob, Measures, WantedDocuments {
   /** Where this machine has the case, if its name is not its path. */
   readonly caseFile?: string | undefined;
   /** Runs in place of the plan of the seed. That of a record need not pass the checks of a new plan. */
@@ -66,7 +67,7 @@ export interface RunJob extends Named, Measures, WantedDocuments {
 }
 
 /** One part of the differential test, the costs or the experiments; the scenario says which. */
-export interface PartJob extends Named {
+export interface PartJob extends BasicJob {
   readonly experiments: ExperimentsTask;
 }
 
