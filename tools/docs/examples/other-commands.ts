@@ -85,7 +85,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'npx etcdsim stress': notExecuted(OF_GO_TESTS),
   },
   'docs/upgrades.md': {
-    'npx etcdsim upgrade --to 3.6.18 --config': notExecuted(OF_OWN_CLUSTER),
+    'npx etcdsim upgrade --to 3.6 --config': notExecuted(OF_OWN_CLUSTER),
   },
   'docs/outages.md': {
     journalctl: executed(after(`journalctl() { echo ${LOG_LINE}; }`), FINDS_THE_BUG),
@@ -99,7 +99,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
         )(command.replace('/var/log/pods/', '')),
       FINDS_THE_BUG,
     ),
-    'npx etcdsim diagnose --reproduce': notExecuted('it downloads 3.6.18, which the local mirror does not have'),
+    'npx etcdsim diagnose --reproduce': notExecuted('it downloads 3.6, which the local mirror does not have'),
     'tar -C /var/lib': notExecuted('it reads the data of this machine; the next command gets such archives'),
     'npx etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
   },
