@@ -1,4 +1,4 @@
-// tools/bench/release-costs.ts: what a few actions cost on several releases, for the table in docs/pull-requests.md.
+// tools/bench/release-costs.ts: what a few actions cost on several releases, for the table in docs/contributors/search.md.
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
