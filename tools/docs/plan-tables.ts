@@ -9,15 +9,44 @@ import {CONSTRAINTS} from '../../scenarios/search/constraints.ts';
 import {FAILPOINTS} from '../../server-core/release/failpoints.ts';
 import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import {PLAYABLE_MINORS, releasesOf} from '../../server-core/release/released.ts';
-import {type Sections, tableOf} from './markdown.ts';
+import {code, type Sections, tableOf} from './markdown.ts';
+
+/** Settings that have no row: the page describes them together, or they matter only to etcdsim's own generators. */
+const WITHOUT_ROW =
+  /^(world\.|traffic\.(weights\.|randomCall)|experiments\.|(planVersion|faults|requests|steps|subset|history)$)/;
+
+/** Kinds that the page only names. serve.md explains these faults, and few plans need these steps. */
+const PROGRAM_FAULTS = [
+  'compact',
+  'expire-leases',
+  'pause-client',
+  'cut-connections',
+  'delay-request',
+  'lose-response',
+  'silence-member',
+  'expire-tokens',
+  'fill-quota',
+];
+const RARE_STEPS = [
+  'migrate',
+  'backup-save',
+  'backup-restore',
+  'spend-revisions',
+  'damage-value',
+  'wait-corrupt-alarm',
+  'read-history',
+  'audit',
+];
 
 /** The sections of the page. */
 export function planSections(): Sections {
   const schema = inputSchemaOf(planSchema);
   return {
     settings: settingsTable(schema),
-    faults: kindsTable(schema.properties?.['faults']),
-    steps: kindsTable(schema.properties?.['steps']),
+    faults: kindsTable(schema.properties?.['faults'], 'kind', PROGRAM_FAULTS),
+    'program-faults': [namesLine(PROGRAM_FAULTS)],
+    steps: kindsTable(schema.properties?.['steps'], 'kind', RARE_STEPS),
+    'rare-steps': [namesLine(RARE_STEPS)],
     calls: kindsTable(schema.properties?.['requests']?.items?.properties?.['calls'], 'op'),
     constraints: tableOf(
       ['what', 'why', 'a known bug'],
@@ -31,8 +60,10 @@ export function planSections(): Sections {
   };
 }
 
+const namesLine = (names: readonly string[]): string => `${names.map(code).join(', ')}.`;
+
 function settingsTable(schema: SchemaNode): string[] {
-  return tableOf(['setting', 'values', 'default', 'meaning'], settingsBelow(schema, ''));
+  return tableOf(['setting', 'default', 'meaning'], settingsBelow(schema, ''));
 }
 
 /** A row for each setting that has no settings of its own. */
@@ -41,26 +72,22 @@ function settingsBelow({properties = {}, required = []}: SchemaNode, place: stri
     const at = `${place}${name}`;
     const {description = ''} = node;
     if (node.properties !== undefined) return settingsBelow(node, `${at}.`);
+    if (WITHOUT_ROW.test(at)) return [];
     const usual = required.includes(name)
       ? 'required'
       : node.default === undefined
         ? 'none'
         : `\`${JSON.stringify(node.default)}\``;
-    return [[`\`${at}\``, valuesOf(node), usual, description === '' ? `weight of \`${name}\` requests` : description]];
+    return [
+      [`\`${at}\``, usual, node.enum === undefined ? description : `${description}. The value is ${allowedBy(node)}`],
+    ];
   });
 }
 
-function valuesOf(node: SchemaNode): string {
-  const words = allowedBy(node);
-  return words
-    .replace('a whole number from ', '')
-    .replace('a string such as ', 'as in ')
-    .replace('an object {…}', 'numbers or texts by name');
-}
-
 /** A row for each kind of fault, step or call, with its fields. */
-function kindsTable(list: SchemaNode | undefined, kind = 'kind'): string[] {
-  const rows = (list?.items?.oneOf ?? []).map(({properties = {}, required = [], description = ''}) => {
+function kindsTable(list: SchemaNode | undefined, kind: string, omitted: readonly string[] = []): string[] {
+  const kinds = (list?.items?.oneOf ?? []).filter((node) => !omitted.includes(String(node.properties?.[kind]?.const)));
+  const rows = kinds.map(({properties = {}, required = [], description = ''}) => {
     const fields = Object.entries(properties)
       .filter(([name]) => ![kind, 'atUs', 'label', 'durationUs', 'target', 'when'].includes(name))
       .map(([name]) => `\`${name}\`${required.includes(name) ? '' : '?'}`);
@@ -69,11 +96,15 @@ function kindsTable(list: SchemaNode | undefined, kind = 'kind'): string[] {
   return tableOf([kind, 'fields', 'what happens'], rows);
 }
 
-const failpointsTable = (): string[] =>
-  tableOf(
-    ['failpoint', 'in the binaries of'],
-    Object.entries(FAILPOINTS).map(([name, set]) => {
-      const releases = PLAYABLE_MINORS.flatMap(releasesOf).filter((release) => isIn(set, release));
-      return [`\`${name}\``, describeReleases(releases)];
-    }),
+/** A row for each set of releases, with the failpoints that its binaries have. */
+function failpointsTable(): string[] {
+  const names = new Map<string, string[]>();
+  for (const [name, set] of Object.entries(FAILPOINTS)) {
+    const releases = describeReleases(PLAYABLE_MINORS.flatMap(releasesOf).filter((release) => isIn(set, release)));
+    names.set(releases, [...(names.get(releases) ?? []), code(name)]);
+  }
+  return tableOf(
+    ['failpoints', 'in the binaries of'],
+    [...names].map(([releases, list]) => [list.join(', '), releases]),
   );
+}
