@@ -7,8 +7,6 @@ import {PLANTS} from '../../cluster/plants.ts';
 import {ETCD_CHECKS} from '../../history/findings/checks.ts';
 import type {Case} from '../../library/api/case.ts';
 import {loadCases} from '../../library/file/load-case.ts';
-import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
-import {releasesFor} from '../../library/run/define-case.ts';
 import {
   ALL_SCENARIOS,
   BINARY_SCENARIOS,
@@ -40,7 +38,11 @@ export async function catalogueSections(): Promise<Sections> {
   const shown = new Set(bugs.map((bug) => bug.case));
   const reports = cases.filter(({file, one}) => /#\d/.test(one.title) && !shown.has(stemOf(file)));
   return {
-    scenarios: scenarioTable([...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS]),
+    scenarios: scenarioTable([...SCENARIOS, ...BINARY_SCENARIOS, ...PROGRAM_SCENARIOS].filter((one) => !isAudit(one))),
+    audits: tableOf(
+      ['scenario', 'what must hold'],
+      SCENARIOS.filter(isAudit).map(({name, promise}) => [code(name), plain(promise)]),
+    ),
     'known-problems': scenarioTable(KNOWN_PROBLEMS),
     'deliberate-defects': tableOf(
       ['name', 'what goes wrong', 'scenario that finds it'],
@@ -49,8 +51,8 @@ export async function catalogueSections(): Promise<Sections> {
     'checks-of-clients': checkTable(true),
     'checks-of-members': checkTable(false),
     'known-bugs': tableOf(
-      ['id', 'what goes wrong', 'releases', 'case'],
-      [...KNOWN_BUGS].map(([id, bug]) => [code(id), plain(bug.title), releasesOf(bug), caseCell(id, bug, cases)]),
+      ['id', 'what goes wrong', 'releases'],
+      [...KNOWN_BUGS].map(([id, bug]) => [code(id), titleCell(id, bug, cases), releasesOf(bug)]),
     ),
     'other-reports': tableOf(
       ['report', 'its case fails in'],
@@ -78,39 +80,35 @@ async function allCases(): Promise<CaseInFile[]> {
 
 const stemOf = (file: string): string => file.replace(/\.case\.\w+$/, '');
 
+const isAudit = ({name}: Scenario): boolean => name.startsWith('audit-');
+
 const scenarioTable = (scenarios: readonly Scenario[]): string[] =>
   tableOf(
-    ['scenario', 'what happens', 'what must hold'],
-    scenarios.map(({name, summary, promise, knownProblem: known}) => [
+    ['scenario', 'what happens'],
+    scenarios.map(({name, summary, knownProblem: known}) => [
       code(name),
       plain(summary) +
         (known === undefined ? '' : plain(`. Problem: ${known.problem}. Workaround: ${known.workaround}`)),
-      plain(promise),
     ]),
   );
 
 const checkTable = (isForClients: boolean): string[] =>
   tableOf(
-    ['check', 'what etcd guarantees', 'source', 'needs'],
+    ['check', 'what etcd guarantees', 'needs'],
     Object.entries(ETCD_CHECKS)
       .filter(([, {harm}]) => (harm !== 'hidden') === isForClients)
-      .map(([name, {guarantee, source, needs}]) => [code(name), plain(guarantee), plain(source), needs]),
+      .map(([name, {guarantee, needs}]) => [code(name), plain(guarantee), needs]),
   );
 
 const releasesOf = ({releases, isOpen, isByDesign}: KnownBug): string =>
   releases + (isByDesign ? '; by design' : isOpen ? '; not fixed' : '');
 
-/** A case can need a feature that only some of the affected releases have. Then the cell names these. */
-function caseCell(id: string, bug: KnownBug, cases: readonly CaseInFile[]): string {
-  if (bug.case === undefined) return plain(`none: ${bug.notShown}`);
+/** The title links to the case of the bug, if it has one. */
+function titleCell(id: string, bug: KnownBug, cases: readonly CaseInFile[]): string {
+  if (bug.case === undefined) return plain(bug.title);
   const found = cases.find(({file}) => stemOf(file) === bug.case);
   const {file, one} = must(found, 'the case of a known bug exists', {id});
-  const {brokenIn, notSimulated} = one.options;
-  const broken = brokenIn === undefined ? [] : releasesIn(brokenIn, id);
-  const wrong = notSimulated === undefined ? [] : releasesIn(notSimulated.releases, id);
-  const failing = describeReleases(releasesFor(one).filter((name) => broken.includes(name) && !wrong.includes(name)));
-  const isWhole = failing === describeReleases(releasesIn(bug.releases, id));
   // Users search the page for the number of a report, which is not always the id.
   const numbers = (one.title.match(/#\d+/g) ?? []).filter((number) => !id.startsWith(number.slice(1)));
-  return `[${['case', ...numbers].join(' ')}](../${CASES}/${file})${isWhole ? '' : `, fails in ${failing}`}`;
+  return `[${plain(bug.title)}](../${CASES}/${file})${numbers.length === 0 ? '' : ` (${numbers.join(', ')})`}`;
 }
