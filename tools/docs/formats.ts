@@ -1,16 +1,14 @@
-// tools/docs/formats.ts: the fields of what etcdsim writes, for docs/formats.md.
+// tools/docs/formats.ts: examples of what etcdsim writes, and the limits of input, for docs/formats.md.
 import {mkdtempSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {z} from 'zod';
 import {LIMITS, type LimitName, limitText} from '../../base/limits.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {runRecordSchema} from '../../history/run-record.ts';
 import {nameOfFinding} from '../../runs/causes/names.ts';
 import type {JobResult} from '../../runs/jobs/job-result.ts';
 import {ResultStore} from '../../runs/output/result-store.ts';
 import {acceptedLines} from '../../runs/results/accepted-failures.ts';
-import {code, plain, type Sections, tableOf} from './markdown.ts';
+import {type Sections, tableOf} from './markdown.ts';
 
 /** Examples. The code that writes the real files writes their lines, so these have today's fields. */
 const PASSED: JobResult = {
@@ -34,13 +32,12 @@ const FAILED: JobResult = {
   record: '{}',
 };
 
-/** The sections of the page. `read` gets a path from the root. */
-export function formatSections(read: (path: string) => string): Sections {
+/** The sections of the page. */
+export function formatSections(): Sections {
   return {
-    'record-fields': recordTable(read('history/run-record.ts')),
     limits: tableOf(
-      ['name', 'limit', 'what it limits'],
-      (Object.keys(LIMITS) as LimitName[]).map((name) => [code(name), limitText(name), LIMITS[name].what]),
+      ['what', 'limit'],
+      (Object.keys(LIMITS) as LimitName[]).map((name) => [LIMITS[name].what, limitText(name)]),
     ),
     'result-lines': ['```json', resultLines(), '```'],
     'accept-file': [
@@ -70,29 +67,4 @@ function resultLines(): string {
   } finally {
     rmSync(out, {recursive: true, force: true});
   }
-}
-
-/** The fields of the schema, each with its comment in the source. */
-function recordTable(source: string): string[] {
-  const schema = source.slice(source.indexOf('export const runRecordSchema'));
-  const commentOf = (name: string): string => {
-    const [, comment = ''] = new RegExp(`^ {2}/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}${name}:`, 'm').exec(schema) ?? [];
-    return plain(comment.replaceAll(/^\s*\* ?/gm, '').trim());
-  };
-  const {properties = {}, required = []} = z.toJSONSchema(runRecordSchema);
-  return tableOf(
-    ['field', 'type', 'meaning'],
-    Object.entries(properties).map(([name, node]) => [
-      code(name),
-      typeOf(node) + (required.includes(name) ? '' : ', optional'),
-      commentOf(name),
-    ]),
-  );
-}
-
-function typeOf(node: z.core.JSONSchema._JSONSchema): string {
-  if (typeof node === 'boolean') return 'any';
-  if (node.anyOf !== undefined) return node.anyOf.map(typeOf).join(' or ');
-  const values = node.const === undefined ? node.enum : [node.const];
-  return values?.map((value) => code(String(value))).join(', ') ?? String(node.type ?? 'object');
 }

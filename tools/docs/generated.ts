@@ -25,14 +25,14 @@ export async function generatedFiles(): Promise<SourceFile[]> {
   const sections = {
     ...planSections(),
     ...commandSections(),
-    ...formatSections(readFromRoot),
+    ...formatSections(),
     ...releaseSections(),
     ...figureSections(readFromRoot),
     ...(await catalogueSections()),
   };
   const textOf = (page: SourceFile): string => withSources(withSections(page, sections), readFromRoot);
   return [
-    ...schemaFiles(),
+    ...schemaFiles(readFromRoot),
     releasesFile(),
     jsonFieldsFile(),
     ...manualPages().map((page) => ({path: page.path, text: textOf(page)})),

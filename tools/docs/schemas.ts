@@ -5,14 +5,28 @@ import {caseFileSchema} from '../../library/file/case-file.ts';
 import {planSchema} from '../../scenarios/plan/plan.ts';
 import type {SourceFile} from '../source-files.ts';
 
-/** Paths from the root, and the text that belongs there. */
-export function schemaFiles(): SourceFile[] {
-  const text = (schema: z.ZodType, io: 'input' | 'output', reused: 'inline' | 'ref' = 'inline'): string =>
-    `${JSON.stringify(z.toJSONSchema(schema, {io, reused}), null, 2)}\n`;
-  return [
-    {path: 'docs/run-record.schema.json', text: text(runRecordSchema, 'output')},
-    // Settings with a default may be absent from a plan.
-    {path: 'docs/plan.schema.json', text: text(planSchema, 'input', 'ref')},
-    {path: 'docs/case.schema.json', text: text(caseFileSchema, 'input', 'ref')},
-  ];
+type JsonSchema = z.core.JSONSchema.JSONSchema;
+
+const textOf = (schema: JsonSchema): string => `${JSON.stringify(schema, null, 2)}\n`;
+
+/** Settings with a default may be absent from the input. */
+const ofInput = (schema: z.ZodType): JsonSchema => z.toJSONSchema(schema, {io: 'input', reused: 'ref'});
+
+/** Paths from the root, and the text that belongs there. `read` gets such a path. */
+export const schemaFiles = (read: (path: string) => string): SourceFile[] => [
+  {path: 'docs/run-record.schema.json', text: textOf(describedRecord(read('history/run-record.ts')))},
+  {path: 'docs/plan.schema.json', text: textOf(ofInput(planSchema))},
+  {path: 'docs/case.schema.json', text: textOf(ofInput(caseFileSchema))},
+];
+
+/** The schema of a record, in which each field has its comment in the source as its description. */
+function describedRecord(source: string): JsonSchema {
+  const fields = source.slice(source.indexOf('export const runRecordSchema'));
+  const schema = z.toJSONSchema(runRecordSchema);
+  for (const [name, node] of Object.entries(schema.properties ?? {})) {
+    const [, comment] = new RegExp(`^ {2}/\\*\\*((?:(?!\\*/)[^])*)\\*/\\n {2}${name}:`, 'm').exec(fields) ?? [];
+    if (comment !== undefined && typeof node === 'object')
+      node.description = comment.replaceAll(/\s*\n\s*(\* )?/g, ' ').trim();
+  }
+  return schema;
 }
