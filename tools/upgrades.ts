@@ -10,7 +10,6 @@ import {parseArgs, promisify} from 'node:util';
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount} from '../cli/options/values.ts';
 import type {UpgradeAnswer} from '../commands/upgrade/answer.ts';
-import {KNOWN_BUGS} from '../scenarios/known-bugs/catalogue.ts';
 import {newestOf} from '../server-core/release/released.ts';
 import {runTool} from './run-tool.ts';
 import {SavedAnswers} from './saved-answers.ts';
@@ -57,8 +56,8 @@ const ANSWER_BYTES_MAX = 64 * 1024 * 1024;
 const HEAD = `# Upgrades
 
 <!-- Made by \`npm run upgrades\`; do not edit. -->
-Each row is the answer of \`etcdsim upgrade\` with these options, which explores all histories, uses and orders that
-[upgrades.md](upgrades.md#what-is-tried) lists. A row without a condition is no guarantee.
+Each row is the answer of \`etcdsim upgrade\` with these options, after it has tried everything that
+[upgrades.md](upgrades.md#what-is-tried) lists. "No problem found" is not a guarantee. \`etcdsim known-bugs show ID\` explains each bug.
 
 | upgrade | not safe if | what happens | what helps (tried) |
 |---|---|---|---|
@@ -93,7 +92,8 @@ async function answerTo(given: string, signal: AbortSignal): Promise<UpgradeAnsw
 
 const idsIn = ({problems}: UpgradeAnswer): string[] => problems.flatMap(({cause}) => cause.ids);
 
-function linesOf({given}: Row, {answers}: State): string {
+/** `described` has the problems of earlier rows, whose symptoms are not repeated. It gets those of this row. */
+function linesOf({given}: Row, {answers}: State, described: Set<string>): string {
   const answer = answers[given];
   if (answer === undefined) return '';
   const {upgrade, outdatedLists: lists} = answer;
@@ -105,9 +105,12 @@ function linesOf({given}: Row, {answers}: State): string {
   if (problems.length === 0) return `| ${name} | no problem found | | |\n`;
   return problems
     .map(({condition = 'always', what, cause, workaround}, i) => {
-      const bugs = cause.ids.map((id) => (/^\d+$/.test(id) ? `#${id}` : (KNOWN_BUGS.get(id)?.title ?? id))).join(', ');
+      const bugs = cause.ids.map((id) => (/^\d+$/.test(id) ? `#${id}` : `\`${id}\``)).join(', ');
       const known = bugs === '' ? '' : ` (${cause.isProven ? '' : 'possibly '}${bugs})`;
-      return `| ${i === 0 ? name : ''} | ${condition} | ${what}${known} | ${workaround?.advice ?? 'nothing that was tried'} |\n`;
+      const problem = `${condition}: ${bugs}`;
+      const symptom = bugs !== '' && described.has(problem) ? 'as above' : what;
+      described.add(problem);
+      return `| ${i === 0 ? name : ''} | ${condition} | ${symptom}${known} | ${workaround?.advice ?? 'nothing that was tried'} |\n`;
     })
     .join('');
 }
@@ -130,7 +133,8 @@ async function main(): Promise<number> {
   }
   const missed = values.also === '' ? missedIn(rows, state) : [];
   for (const line of missed) console.error(line);
-  if (isWhole) writeFileSync(TABLE, `${HEAD}${rows.map((row) => linesOf(row, state)).join('')}`);
+  const described = new Set<string>();
+  if (isWhole) writeFileSync(TABLE, `${HEAD}${rows.map((row) => linesOf(row, state, described)).join('')}`);
   return missed.length > 0 ? EXIT_VIOLATION : EXIT_OK;
 }
 
