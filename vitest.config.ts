@@ -28,6 +28,7 @@ export default defineConfig({
           include: ['**/*.test.ts'],
           exclude: [LONG, ARM64],
           isolate: false,
+          globalSetup: [BUNDLER].filter(existsSync),
           env: {ETCDSIM_TESTS: 'quick'},
         },
       },

@@ -1,4 +1,4 @@
-// bin/checkout-bundle.js: where the tests keep a bundle of the checkout (tools/bundle-checkout.ts), and whether it is that of the present sources.
+// bin/checkout-bundle.js: where the bundle of a checkout is kept (tools/bundle-checkout.ts), and whether it is that of the present sources.
 import {readFileSync, statSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 

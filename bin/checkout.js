@@ -14,8 +14,7 @@ export function load(url) {
   // Only what the program imports by itself: the files of users are found as always.
   const own = new Set([url]);
   if (Number.parseInt(process.versions.node, 10) >= HOOKS_FROM) {
-    // Only in tests: elsewhere, stack traces and debuggers should show the sources.
-    if (process.env.VITEST !== undefined) useBundleFor(url);
+    if (!isObserved()) useBundleFor(url);
     module.registerHooks({
       resolve(name, context, next) {
         if (!name.startsWith('.') || !name.endsWith('.ts') || !own.has(context.parentURL)) return next(name, context);
@@ -26,6 +25,11 @@ export function load(url) {
     });
   }
   return import(url);
+}
+
+/** A debugger or a profiler should show the sources. */
+function isObserved() {
+  return /--(inspect|cpu-prof|heap-prof|prof)\b/.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '));
 }
 
 /**

@@ -7,7 +7,7 @@ import {expect, test} from 'vitest';
 import {stampOf} from '../bin/checkout-bundle.js';
 import {ROOT} from './source-files.ts';
 
-test('a checkout starts from its bundle only in tests, and only until a source changes', () => {
+test('a checkout starts from its bundle unless it is profiled, and only until a source changes', () => {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-')));
   for (const name of ['bin', 'package.json']) cpSync(join(ROOT, name), join(root, name), {recursive: true});
   const [main, bundle] = [join(root, 'main.ts'), join(root, 'node_modules/.cache/etcdsim-bundle/etcdsim.cjs')];
@@ -16,10 +16,14 @@ test('a checkout starts from its bundle only in tests, and only until a source c
   writeFileSync(bundle, "exports.main = () => ({from: 'bundle'});");
   writeFileSync(`${bundle}.json`, JSON.stringify({bundle, programs: {main}, stamps: {[main]: stampOf(main)}}));
   const code = `import {load} from './bin/checkout.js'; process.stdout.write((await load('${pathToFileURL(main)}')).from);`;
-  const start = (env = process.env) =>
-    execFileSync(process.execPath, ['--input-type=module', '-e', code], {cwd: root, env, encoding: 'utf8'});
+  const start = (...flags) =>
+    execFileSync(process.execPath, [...flags, '--input-type=module', '-e', code], {
+      cwd: root,
+      env: {},
+      encoding: 'utf8',
+    });
 
-  expect([start(), start({})]).toEqual(['bundle', 'source']);
+  expect([start(), start('--cpu-prof')]).toEqual(['bundle', 'source']);
   const {atime, mtime} = statSync(main);
   writeFileSync(main, "export const from = 'edited';");
   utimesSync(main, atime, mtime);

@@ -1,5 +1,5 @@
-// tools/bundle-checkout.ts: runs once before the long tests (vitest.config.ts). They start the checkout many hundred times, and each thread would load more than
-// a thousand files. bin/checkout.js takes this bundle instead, as long as none of them has changed.
+// tools/bundle-checkout.ts: runs after `npm install` (tools/prepare.js) and before the tests (vitest.config.ts). Each thread of a command would load more than
+// a thousand files, which takes longer than a short run. bin/checkout.js takes this bundle instead, as long as none of them has changed.
 import {mkdirSync, rmSync, writeFileSync} from 'node:fs';
 import {dirname, isAbsolute, join} from 'node:path';
 import {pathToFileURL} from 'node:url';

@@ -1,5 +1,5 @@
-// tools/prepare.js: npm's `prepare`: builds dist/ when another project installs this one from a git URL or a folder. A checkout runs
-// its sources, so `npm ci` and `npx etcdsim` in it build nothing. Plain JavaScript, because it must also start without the development tools.
+// tools/prepare.js: npm's `prepare`: builds dist/ when another project installs this one from a git URL or a folder. In a checkout,
+// an installation makes the bundle from which commands start faster. Plain JavaScript, because it must also start without the development tools.
 import {realpathSync} from 'node:fs';
 import module from 'node:module';
 import {dirname, sep} from 'node:path';
@@ -12,4 +12,10 @@ if (!`${started}${sep}`.startsWith(`${root}${sep}`)) {
   // In the clone that npm makes, this is the user's Node, not that of tools/node.
   if (!process.features.typescript) module.register('./strip-types.js', import.meta.url);
   await import('./build.ts');
+} else if (['install', 'ci'].includes(process.env.npm_command)) {
+  try {
+    await (await import('./bundle-checkout.ts')).setup();
+  } catch (error) {
+    console.warn(`etcdsim: commands will start from the sources, because they could not be bundled: ${error.message}`);
+  }
 }

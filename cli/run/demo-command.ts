@@ -15,10 +15,12 @@ import {runCommand} from './run-command.ts';
 import {saveRecord} from './save.ts';
 
 const DEFECT = findPlant('stale-read');
+/** A member that is cut off serves old values at once; in a healthy cluster, few seeds show the defect. */
+const DEFECT_SCENARIO = 'partition-leader';
 /** Seeds that are tried until the defect shows itself in a way that is easy to explain. */
 const DEFECT_SEEDS_MAX = 50;
 const SCENARIOS = ['healthy', 'power-loss', 'partition-leader', 'swarm'];
-const SEEDS = '1..2';
+const SEEDS = '1..1';
 const OUT = 'etcdsim-out';
 
 /** Returns the exit code: 0 if the defect is found and the healthy cluster passes. */
@@ -32,10 +34,9 @@ export async function demoCommand({jobs = 'auto'}: {readonly jobs?: string} = {}
   for (const line of defectLines(found, saveRecord(found.result, OUT))) console.log(line);
   console.log('\n2. The same etcd without the defect, with power cuts, network partitions and other faults:\n');
   const code = await runCommand(SCENARIOS, {seeds: SEEDS, jobs, set: []});
-  const release = newestOf('3.5');
   console.log(`\n3. Now try your release, or your upgrade:\n`);
-  console.log(`  ${programName()} run swarm --release ${release} --seeds 1..100`);
-  console.log(`  ${programName()} upgrade --from ${release} --to ${newestOf('3.6')}`);
+  console.log(`  ${programName()} run swarm --release 3.5 --seeds 1..100`);
+  console.log(`  ${programName()} upgrade --from ${newestOf('3.5')} --to 3.6`);
   return code;
 }
 
@@ -47,9 +48,9 @@ interface FoundDefect {
 }
 
 async function findDefect(): Promise<FoundDefect | undefined> {
-  const {scenario, name: plant} = DEFECT;
+  const plant = DEFECT.name;
   const commands = {program: programName(), out: OUT};
-  const base = {scenario, overrides: [], twice: false, wantRecord: false, commands};
+  const base = {scenario: DEFECT_SCENARIO, overrides: [], twice: false, wantRecord: false, commands};
   for (let seed = 1; seed <= DEFECT_SEEDS_MAX; seed++) {
     const result = await runJob({...base, seed, plant});
     throwIfError(result);

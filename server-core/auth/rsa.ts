@@ -2,6 +2,7 @@
 // timing: the keys here are those of simulated servers.
 import {equalBytes} from '../../base/byte-string.ts';
 import type {Random} from '../../base/random.ts';
+import {RecentResults} from '../../base/recent-results.ts';
 import {bigintOf, bytesOfBigint} from './der.ts';
 
 export interface RsaPublicKey {
@@ -41,6 +42,12 @@ function power(base: bigint, exponent: bigint, modulus: bigint): bigint {
   return result;
 }
 
+/** A token names only its user, the auth revision and a second, so many logins get the same one. */
+const signatures = new RecentResults<{readonly message: bigint; readonly key: RsaPrivateKey}, bigint>(
+  ({message, key}) => powerOfPrivate(message, key),
+  (a, b) => a.message === b.message && a.key.modulus === b.key.modulus && a.key.exponent === b.key.exponent,
+);
+
 /** The message to the power of the private exponent, by each prime alone: that takes a third of the time. RFC 8017, 5.1.2. */
 function powerOfPrivate(message: bigint, {p, q, exponentP, exponentQ, inverseQ}: RsaPrivateKey): bigint {
   const byP = power(message, exponentP, p);
@@ -53,7 +60,7 @@ function powerOfPrivate(message: bigint, {p, q, exponentP, exponentQ, inverseQ}:
 export function signPkcs1(key: RsaPrivateKey, hash: RsaHash, message: Uint8Array): Uint8Array | undefined {
   const padded = padPkcs1(modulusSize(key), hash, message);
   if (padded === undefined) return undefined;
-  return bytesOfBigint(powerOfPrivate(bigintOf(padded), key), padded.length);
+  return bytesOfBigint(signatures.of({message: bigintOf(padded), key}, padded.at(-1) ?? 0), padded.length);
 }
 
 export function verifyPkcs1(key: RsaPublicKey, hash: RsaHash, message: Uint8Array, signature: Uint8Array): boolean {
