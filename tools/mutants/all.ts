@@ -7,7 +7,6 @@ import {LEASE_MUTANTS} from './lease.ts';
 import {MAINTENANCE_MUTANTS} from './maintenance.ts';
 import {MEMBERSHIP_MUTANTS} from './membership.ts';
 import type {Mutant} from './mutant.ts';
-import {REGRESSIONS} from './regressions/all.ts';
 import {REPLICATION_MUTANTS} from './replication.ts';
 import {STORAGE_MUTANTS} from './storage.ts';
 import {V2_MUTANTS} from './v2.ts';
@@ -25,5 +24,4 @@ export const MUTANTS: readonly Mutant[] = [
   ...STORAGE_MUTANTS,
   ...V2_MUTANTS,
   ...DETAIL_MUTANTS,
-  ...REGRESSIONS,
 ];

@@ -6,21 +6,14 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {MUTANTS} from './all.ts';
-import {MisfitError, type Mutant, mutatedFiles, type Patch} from './mutant.ts';
-import {REGRESSIONS} from './regressions/all.ts';
-import {KEPT_ASIDE} from './regressions-kept-aside.ts';
+import {MisfitError, type Mutant, mutated, type Patch} from './mutant.ts';
 import {applyPatch} from './search.ts';
 
 /** The options that choose written mutants. */
 export interface Choice {
   readonly only?: string | undefined;
-  readonly regressions?: boolean;
-  readonly 'kept-aside'?: boolean;
   readonly sample?: {readonly count: number; readonly seed: number} | undefined;
 }
-
-/** Those that are kept aside run only if an option names them. */
-export const NAMED_MUTANTS: readonly Mutant[] = [...MUTANTS, ...KEPT_ASIDE];
 
 /** Those with these names, or all. */
 export function named<M extends {readonly name: string}>(mutants: readonly M[], option: string, names?: string) {
@@ -33,16 +26,9 @@ export function named<M extends {readonly name: string}>(mutants: readonly M[], 
 }
 
 /** All that the options name together; undefined if there is no such option. */
-export function chosenMutants({
-  only,
-  regressions,
-  'kept-aside': keptAside,
-  sample,
-}: Choice): readonly Mutant[] | undefined {
+export function chosenMutants({only, sample}: Choice): readonly Mutant[] | undefined {
   const parts = [
-    ...(only === undefined ? [] : [named(NAMED_MUTANTS, '--only', only)]),
-    ...(regressions === true ? [REGRESSIONS] : []),
-    ...(keptAside === true ? [KEPT_ASIDE] : []),
+    ...(only === undefined ? [] : [named(MUTANTS, '--only', only)]),
     ...(sample === undefined ? [] : [Random.fromSeed(sample.seed).shuffle(MUTANTS).slice(0, sample.count)]),
   ];
   return parts.length === 0 ? undefined : [...new Set(parts.flat())];
@@ -61,7 +47,7 @@ export function checkoutAt(text: string): string {
 export async function fitted(mutants: readonly Mutant[], checkout: string): Promise<Mutant[]> {
   const fits = (mutant: Mutant): boolean => {
     try {
-      mutatedFiles(mutant, (file) => readFileSync(join(checkout, 'server-core', file), 'utf8'));
+      mutated(mutant, readFileSync(join(checkout, 'server-core', mutant.file), 'utf8'));
       return true;
     } catch (error) {
       if (error instanceof MisfitError || (error as NodeJS.ErrnoException).code === 'ENOENT') return false;

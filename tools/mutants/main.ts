@@ -1,6 +1,5 @@
 // tools/mutants/main.ts: `npm run mutants`: how many small defects of the server do campaigns find? Prints a row as soon as a search has ended, and the
-// total. Exit codes: 1 if a mutant was not found (with --generate: if less than 80 % of those that unit tests notice were found), 3 if the command was
-// interrupted.
+// total. Exit codes: 1 if a mutant was not found, 3 if the command was interrupted.
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {parseArgs} from 'node:util';
@@ -10,22 +9,17 @@ import {parseCount, parseRelease, parseSeed} from '../../cli/options/values.ts';
 import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {checkoutAt, chosenMutants, fitted, NAMED_MUTANTS, named, patchIn} from './choose.ts';
-import {generateMutants} from './generate.ts';
-import {measureGenerated} from './generated.ts';
+import {checkoutAt, chosenMutants, fitted, named, patchIn} from './choose.ts';
 import {searchHandWritten} from './hand-written.ts';
-import {type Defect, diffLines, replacementsOf} from './mutant.ts';
-import {RULE_NAMES} from './rules.ts';
+import {diffLines, type Replacement} from './mutant.ts';
 import {measureUntilFound} from './until-found.ts';
 
 const HELP = `npm run mutants -- [options]: makes small defects in a copy of the server, and counts how many campaigns find
 
   --only NAME,…     only these mutants
-  --regressions     only those that undo a fix of etcd
-  --kept-aside      only ten more of that kind, for which nothing was tuned. They run only if an option names them
-  --sample N        only N of the written mutants, drawn with --seed S (1). These options add up
+  --sample N        only N, drawn with --seed S (1). These two options add up
   --runs N          runs for each mutant, of the scenario that suits it (500)
-  --cpu SECONDS     CPU time for each mutant (no limit; with --all: 120; with --generate: 300)
+  --cpu SECONDS     CPU time for each mutant (no limit; with --all: 120)
   --jobs N          mutants at the same time (2)
   --list            prints the mutants
   --show NAME,…     prints their changes as a diff
@@ -39,20 +33,10 @@ const HELP = `npm run mutants -- [options]: makes small defects in a copy of the
   --patch FILE      a defect in the format of 'git apply'; can be repeated
   --checkout DIR    tests the code in this folder, such as that of an earlier commit
 
-  --generate N      makes N mutants by rule in raft, mvcc, lease, auth, watch and membership, and runs the unit tests of the part with each.
-                    Campaigns search those that the tests notice; the goal is to find 80 % of them
-                    "not executed": the first runs never reach the place, so traffic or a fault is missing. Otherwise a check is
-  --seed S          which mutants are made (1). Equal seeds give equal mutants for the same code
-  --search-all      also searches mutants that the unit tests do not notice
-
-Rules: ${RULE_NAMES.join(', ')}.
-
 Results are kept in etcdsim-out/mutants/, for each version of the code: after an interruption the same command continues.`;
 
 const OPTIONS = {
   only: {type: 'string'},
-  regressions: {type: 'boolean'},
-  'kept-aside': {type: 'boolean'},
   sample: {type: 'string'},
   runs: {type: 'string'},
   cpu: {type: 'string'},
@@ -66,9 +50,7 @@ const OPTIONS = {
   threads: {type: 'string'},
   patch: {type: 'string', multiple: true},
   checkout: {type: 'string'},
-  generate: {type: 'string'},
   seed: {type: 'string'},
-  'search-all': {type: 'boolean'},
   help: {type: 'boolean', default: false},
 } as const;
 
@@ -80,8 +62,8 @@ function refuse(values: Values, names: readonly (keyof Values)[], reason: string
   if (given !== undefined) throw new InputError(`--${given} ${reason}`);
 }
 
-function show(mutants: readonly Omit<Defect, 'scenarios'>[]): number {
-  for (const one of mutants.flatMap(replacementsOf)) {
+function show(mutants: readonly Replacement[]): number {
+  for (const one of mutants) {
     const text = readFileSync(join(ROOT, 'server-core', one.file), 'utf8');
     console.log(`${diffLines(one, text).join('\n')}\n`);
   }
@@ -95,10 +77,9 @@ const limitsOf = ({runs = '500', cpu}: Values, cpuSeconds: number) => ({
   cpuSecondsMax: cpu === undefined ? cpuSeconds : parseCount(cpu, '--cpu', 1, 1_000_000),
 });
 
-async function searchWritten(values: Values): Promise<number> {
-  refuse(values, ['search-all'], 'needs --generate');
-  if (values.sample === undefined) refuse(values, ['seed'], 'needs --generate or --sample');
-  if (values.show !== undefined) return show(named(NAMED_MUTANTS, '--show', values.show));
+async function search(values: Values): Promise<number> {
+  if (values.sample === undefined) refuse(values, ['seed'], 'needs --sample');
+  if (values.show !== undefined) return show(named(MUTANTS, '--show', values.show));
   const count = values.sample === undefined ? undefined : parseCount(values.sample, '--sample', 1, MUTANTS.length);
   const sample = count === undefined ? undefined : {count, seed: parseSeed(values.seed ?? '1')};
   const mutants = chosenMutants({...values, sample}) ?? (values.patch === undefined ? MUTANTS : []);
@@ -121,18 +102,6 @@ async function searchWritten(values: Values): Promise<number> {
   return measureUntilFound(defects, waiting, {...optionsOf(values), checkout});
 }
 
-async function searchGenerated(values: Values, countText: string): Promise<number> {
-  refuse(values, ['all', 'regressions', 'kept-aside', 'sample'], 'is for written mutants; remove it or --generate');
-  const options = {...optionsOf(values), limits: limitsOf(values, 300), searchesAll: values['search-all'] === true};
-  const generated = generateMutants(parseCount(countText, '--generate', 1, 100_000), parseSeed(values.seed ?? '1'));
-  if (values.show !== undefined) return show(named(generated, '--show', values.show));
-  const mutants = named(generated, '--only', values.only);
-  if (!values.list) return measureGenerated(mutants, options);
-  const width = Math.max(...mutants.map(({name}) => name.length));
-  for (const {name, rule, change} of mutants) console.log(`${name.padEnd(width)}  ${change} (${rule})`);
-  return EXIT_OK;
-}
-
 async function main(): Promise<number> {
   const values = parsed();
   if (values.help) {
@@ -141,7 +110,7 @@ async function main(): Promise<number> {
   }
   if (values.all === undefined)
     refuse(values, ['release', 'first-seed', 'threads', 'patch', 'checkout'], 'needs --all');
-  return values.generate === undefined ? searchWritten(values) : searchGenerated(values, values.generate);
+  return search(values);
 }
 
 await runTool('mutants', main);

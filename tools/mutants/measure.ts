@@ -1,4 +1,4 @@
-// tools/mutants/measure.ts: takes mutants one after the other, some at the same time, each in a copy of the checkout. Both kinds of mutants use it.
+// tools/mutants/measure.ts: takes mutants one after the other, some at the same time, each in a copy of the checkout.
 import {Stopper} from '../../runs/stopper.ts';
 import type {Defect} from './mutant.ts';
 import type {Progress, SearchLimits} from './search.ts';

@@ -1,7 +1,8 @@
 // tools/mutants/mutant.ts: one small defect of the server, as replacements of text. It is applied to a copy of the checkout only.
 
-/** One changed place. */
+/** What is changed. */
 export interface Replacement {
+  readonly name: string;
   /** Below server-core/. */
   readonly file: string;
   /** Occurs exactly once in the file. */
@@ -9,13 +10,7 @@ export interface Replacement {
   readonly after: string;
 }
 
-/** What is changed, and where campaigns search for it. */
 export interface Defect extends Replacement {
-  readonly name: string;
-  /** Other places, if one is not enough. */
-  readonly more?: readonly Replacement[];
-  /** An import that `after` needs, under a name that `file` does not use. */
-  readonly imports?: string;
   /** The scenarios that should find it; they take turns. */
   readonly scenarios: readonly string[];
 }
@@ -27,11 +22,8 @@ export interface Patch {
   readonly patch: string;
 }
 
-/** For `imports`: `endMember(text)` ends the member as a panic of etcd does. */
-export const END_MEMBER = "import {panic as endMember} from '../../base/env/program-panic.ts';";
-
 /** A defect that was written by hand. */
-export interface Mutant extends Omit<Defect, 'scenarios'> {
+export interface Mutant extends Replacement {
   /** The guarantee that it breaks. */
   readonly rule: string;
   /** Where that guarantee is documented. */
@@ -40,37 +32,22 @@ export interface Mutant extends Omit<Defect, 'scenarios'> {
   readonly scenario: string;
 }
 
-type Named = Replacement & Pick<Defect, 'name'>;
-
 /** The code has changed since the mutant was written. */
 export class MisfitError extends Error {}
 
 /** The text with one replacement. Throws MisfitError if the code has changed. */
-export function mutated({name, file, before, after}: Named, text: string): string {
+export function mutated({name, file, before, after}: Replacement, text: string): string {
   const count = text.split(before).length - 1;
   if (count !== 1)
     throw new MisfitError(`mutant ${name}: its text occurs ${count} times in server-core/${file}, not once`);
   return text.replace(before, () => after);
 }
 
-/** Every place that a defect changes. */
-export const replacementsOf = (defect: Omit<Defect, 'scenarios'>): Named[] =>
-  [defect, ...(defect.more ?? [])].map(({file, before, after}) => ({name: defect.name, file, before, after}));
-
-/** The new text of each file that a defect changes; `read` returns the old one. Throws if the code has changed. */
-export function mutatedFiles(defect: Omit<Defect, 'scenarios'>, read: (file: string) => string): Map<string, string> {
-  const texts = new Map<string, string>();
-  for (const one of replacementsOf(defect)) texts.set(one.file, mutated(one, texts.get(one.file) ?? read(one.file)));
-  // At the end, so that the lines of the file keep their numbers.
-  if (defect.imports !== undefined) texts.set(defect.file, `${texts.get(defect.file)}${defect.imports}\n`);
-  return texts;
-}
-
 /** Lines around a change that are shown with it. */
 const CONTEXT = 3;
 
 /** The change as a unified diff. */
-export function diffLines(defect: Named, text: string): string[] {
+export function diffLines(defect: Replacement, text: string): string[] {
   const old = text.split('\n');
   const now = mutated(defect, text).split('\n');
   let start = 0;

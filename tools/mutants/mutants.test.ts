@@ -2,46 +2,27 @@
 import {readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
-import {Random} from '../../base/random.ts';
 import {SCENARIOS} from '../../scenarios/catalog.ts';
 import {ROOT} from '../source-files.ts';
 import {MUTANTS} from './all.ts';
-import {chosenMutants, fitted, NAMED_MUTANTS} from './choose.ts';
-import {type Mutant, mutated, mutatedFiles} from './mutant.ts';
-import {REGRESSIONS} from './regressions/all.ts';
-import {KEPT_ASIDE} from './regressions-kept-aside.ts';
-
-/** It was not known when the list of the draw was written. */
-const KEPT_ASIDE_SEED = 0x0c41aa1b;
-/** The other regressions that took part in the draw. */
-const NOT_DRAWN = ['logged-put-exits', 'old-version-metric-stays', 'storage-update-blocks-apply'];
+import {fitted} from './choose.ts';
+import {diffLines, type Mutant, mutated} from './mutant.ts';
+import {nextSeeds} from './search.ts';
 
 const read = (file: string) => readFileSync(join(ROOT, 'server-core', file), 'utf8');
 const namesOf = (mutants: readonly Mutant[] = []) => mutants.map(({name}) => name);
 
 test('each mutant changes the server, and names a scenario of `run all`', () => {
   const scenarios = SCENARIOS.map(({name}) => name);
-  for (const mutant of NAMED_MUTANTS) {
-    for (const [file, text] of mutatedFiles(mutant, read)) expect(text === read(file), mutant.name).toBe(false);
+  for (const mutant of MUTANTS) {
+    expect(mutated(mutant, read(mutant.file)) === read(mutant.file), mutant.name).toBe(false);
     expect(scenarios, mutant.name).toContain(mutant.scenario);
   }
 });
 
 test('names are unique, and there are at least 80', () => {
-  expect(new Set(namesOf(NAMED_MUTANTS)).size).toBe(NAMED_MUTANTS.length);
+  expect(new Set(namesOf(MUTANTS)).size).toBe(MUTANTS.length);
   expect(MUTANTS.length).toBeGreaterThanOrEqual(80);
-});
-
-test('there are at least 40 regressions', () => {
-  expect([...REGRESSIONS, ...KEPT_ASIDE].length).toBeGreaterThanOrEqual(40);
-});
-
-test('the seed draws the regressions that are kept aside, and no sample has them', () => {
-  const all = [...NOT_DRAWN, ...namesOf(KEPT_ASIDE)].sort();
-  const drawn = Random.fromSeed(KEPT_ASIDE_SEED).shuffle(all).slice(0, 10);
-  expect(namesOf(chosenMutants({'kept-aside': true})).sort()).toEqual(drawn.sort());
-  const others = namesOf(chosenMutants({regressions: true, sample: {count: MUTANTS.length, seed: 1}}));
-  expect(all.filter((name) => others.includes(name))).toEqual(NOT_DRAWN.toSorted());
 });
 
 test('only code that differs, or a missing file, is reported as a mutant that does not fit', async () => {
@@ -60,14 +41,25 @@ test('a mutant whose text has changed is an error', () => {
   expect(() => mutated(mutant, mutant.before.repeat(2))).toThrow('occurs 2 times');
 });
 
-test('a mutant can change several places and files, and import what it needs', () => {
-  const more = [
-    {file: 'a.ts', before: 'two', after: '2'},
-    {file: 'b.ts', before: 'one', after: 'I'},
-  ];
-  const mutant = {name: 'x', file: 'a.ts', before: 'one', after: '1', more, imports: 'import x;'};
-  expect(Object.fromEntries(mutatedFiles(mutant, () => 'one two\n'))).toEqual({
-    'a.ts': '1 2\nimport x;\n',
-    'b.ts': 'I two\n',
-  });
+test('a change is shown as a diff', () => {
+  const defect = {name: 'x', file: 'a.ts', before: 'c\n', after: 'C\nD\n'};
+  expect(diffLines(defect, 'a\nb\nc\nd\n')).toEqual([
+    '--- server-core/a.ts',
+    '+++ server-core/a.ts (x)',
+    '@@ -1,5 +1,6 @@',
+    ' a',
+    ' b',
+    '-c',
+    '+C',
+    '+D',
+    ' d',
+    ' ',
+  ]);
+});
+
+test('each seed runs in all scenarios, and a search continues after its last whole seed', () => {
+  expect(nextSeeds(['a'], 50, 500)).toEqual({scenarios: ['a'], first: 51, last: 300});
+  expect(nextSeeds(['a', 'b'], 0, 500)).toEqual({scenarios: ['a', 'b'], first: 1, last: 125});
+  expect(nextSeeds(['a', 'b'], 19, 40)).toMatchObject({first: 10, last: 20});
+  expect(nextSeeds(['a', 'b'], 8, 9)).toMatchObject({first: 5, last: 6});
 });

@@ -9,8 +9,8 @@ import {DEFAULT_OUT} from '../../cli/run/save.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';
-import type {Defect, Patch} from './mutant.ts';
-import {mutatedFiles} from './mutant.ts';
+import type {Defect, Patch, Replacement} from './mutant.ts';
+import {mutated} from './mutant.ts';
 import {type ProgramEnd, type ProgramOptions, runProgram} from './process.ts';
 
 /** What a campaign needs, and the page of a finding: with all sources of `reports` the page in the cache is used. */
@@ -35,7 +35,6 @@ const COPIED = [
   'index.ts',
   'package.json',
   'tsconfig.json',
-  'vitest.config.ts',
 ];
 /** Runs in one process: what an interruption without a signal loses. */
 const BLOCK = 250;
@@ -159,7 +158,7 @@ export class MutantCopy {
   }
 
   /** Does something while the copy has the defect. */
-  async with<T>(defect: Omit<Defect, 'scenarios'> | Patch, act: () => Promise<T>): Promise<T> {
+  async with<T>(defect: Replacement | Patch, act: () => Promise<T>): Promise<T> {
     const undo = 'patch' in defect ? this.patch(defect) : this.replace(defect);
     try {
       return await act();
@@ -168,16 +167,11 @@ export class MutantCopy {
     }
   }
 
-  private replace(defect: Omit<Defect, 'scenarios'>): () => void {
-    const pathOf = (file: string) => join(this.folder, 'server-core', file);
-    const read = (file: string) => readFileSync(pathOf(file), 'utf8');
-    const write = (texts: Iterable<readonly [string, string]>) => {
-      for (const [file, text] of texts) writeFileSync(pathOf(file), text);
-    };
-    const changed = mutatedFiles(defect, read);
-    const originals = [...changed.keys()].map((file) => [file, read(file)] as const);
-    write(changed);
-    return () => write(originals);
+  private replace(defect: Replacement): () => void {
+    const path = join(this.folder, 'server-core', defect.file);
+    const original = readFileSync(path, 'utf8');
+    writeFileSync(path, mutated(defect, original));
+    return () => writeFileSync(path, original);
   }
 
   private patch(patch: Patch): () => void {

@@ -5,7 +5,7 @@ import {existsSync, mkdirSync, readFileSync, renameSync, writeFileSync} from 'no
 import {join} from 'node:path';
 import {DEFAULT_OUT} from '../../cli/run/save.ts';
 import {isProductCode, ROOT, sourceFiles} from '../source-files.ts';
-import {type Defect, replacementsOf} from './mutant.ts';
+import type {Defect} from './mutant.ts';
 
 /** One kind of results, by key. */
 export class StateFile<T> {
@@ -41,7 +41,7 @@ function codeHash(checkout: string): string {
 
 /** A search starts again if the defect or its scenarios have changed. */
 export function keyOf(defect: Defect): string {
-  return keyWith(defect.name, [replacementsOf(defect), defect.imports, defect.scenarios]);
+  return keyWith(defect.name, [defect.file, defect.before, defect.after, defect.scenarios]);
 }
 
 /** The key of a result that depends on these inputs. */

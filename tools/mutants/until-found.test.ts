@@ -5,7 +5,6 @@ import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {MUTANTS} from './all.ts';
 import {checkoutAt, chosenMutants, fitted, patchIn} from './choose.ts';
-import {REGRESSIONS} from './regressions/all.ts';
 import {applyPatch, CRASH, type Failure} from './search.ts';
 import {type Copy, medianSeconds, Waiter} from './until-found.ts';
 
@@ -86,9 +85,7 @@ test('in the median, a defect that was not found is the slowest', () => {
 
 test('options add up, and a sample depends only on its seed', () => {
   expect(chosenMutants({})).toBeUndefined();
-  expect(chosenMutants({regressions: true, only: `vote-term,${REGRESSIONS[0]?.name}`})).toHaveLength(
-    REGRESSIONS.length + 1,
-  );
+  expect(chosenMutants({only: 'vote-term', sample: {count: 5, seed: 1}})).toHaveLength(6);
   const sample = (seed: number) => chosenMutants({sample: {count: 5, seed}});
   expect(sample(1)).toHaveLength(5);
   expect(sample(1)).toEqual(sample(1));
