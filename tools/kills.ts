@@ -4,11 +4,12 @@ import {randomInt} from 'node:crypto';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {parseArgs} from 'node:util';
 import seedrandom from 'seedrandom';
+import {InputError} from '../base/input-error.ts';
+import {findPostgres} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {parseCount, parseSeed} from '../cli/options/values.ts';
 import {CHEAP_RUNS, Fleet, kill, type Started} from '../commands/campaign/queue/testing/fleet.ts';
-import {PASSWORD, type PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
-import {withServer} from './bench/campaigns.ts';
+import {PASSWORD, PostgresServer, sql} from '../commands/campaign/queue/testing/postgres-server.ts';
 import {runTool} from './run-tool.ts';
 
 type Victim = 'coordinator' | 'worker' | 'database';
@@ -121,5 +122,9 @@ await runTool('kills', async () => {
     random: seedrandom(String(parseSeed(values.seed))),
   };
   console.log(`--seed ${values.seed}`);
-  return values.queue ? withServer((server) => trial(given, server)) : trial(given);
+  if (!values.queue) return trial(given);
+  const programs = findPostgres();
+  if (programs === undefined) throw new InputError('--queue needs PostgreSQL');
+  const server = await PostgresServer.start(programs);
+  return trial(given, server).finally(() => server.stop());
 });

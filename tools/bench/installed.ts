@@ -5,14 +5,10 @@ import {tmpdir} from 'node:os';
 import {dirname, join, resolve} from 'node:path';
 import {ROOT} from '../source-files.ts';
 import {endedChildrenSeconds} from './cpu-ticks.ts';
-import type {Figure} from './figure.ts';
+import {type Figure, ofTurns, turnCount} from './figure.ts';
 
 const SHORT = 'run healthy --for 1s --release 3.6.0 --seed 1';
-const COMMANDS: readonly {readonly line: string; readonly goal?: number}[] = [
-  {line: SHORT, goal: 1},
-  {line: 'run crash-restart --release 3.6.0 --seed 3'},
-  {line: 'run swarm --release 3.5.33 --seeds 1..10 --digests', goal: 9},
-];
+const COMMANDS = [SHORT, 'run swarm --seeds 1..60 --jobs 1'];
 
 /** As npm installs it, with links in the place of its dependencies. Returns the folder of the package. */
 function install(folder: string): string {
@@ -47,10 +43,9 @@ export function installedBenches({node, against, isQuick}: InstalledOptions): Fi
     execFileSync(node, [join(folder, 'bin/etcdsim.js'), ...line.split(' ')], {cwd, env, stdio: 'pipe'});
     return endedChildrenSeconds() - before;
   };
-  const figure = (name: string, value: number, goal?: number): Figure => ({
+  const figure = (name: string, seconds: readonly number[]): Figure => ({
     name,
-    value,
-    goal,
+    ...ofTurns(seconds),
     unit: 'CPU s',
     better: 'lower',
   });
@@ -58,16 +53,16 @@ export function installedBenches({node, against, isQuick}: InstalledOptions): Fi
     const own = install(cwd);
     const folders = against === undefined ? [own] : [own, resolve(against)];
     const [first = 0] = folders.map((folder) => secondsOf(folder, SHORT));
-    const figures = COMMANDS.flatMap(({line, goal}) => {
-      const rounds = Array.from({length: isQuick && line !== SHORT ? 1 : 5}, () =>
-        folders.map((folder) => secondsOf(folder, line)),
+    const figures = COMMANDS.flatMap((line) => {
+      const turns = Array.from({length: turnCount(isQuick)}, () => folders.map((folder) => secondsOf(folder, line)));
+      return folders.map((folder, index) =>
+        figure(
+          folder === own ? line : `${line}: the other package`,
+          turns.map((turn) => turn[index] ?? 0),
+        ),
       );
-      return folders.map((folder, index) => {
-        const median = rounds.map((round) => round[index] ?? 0).sort((a, b) => a - b)[rounds.length >> 1] ?? 0;
-        return folder === own ? figure(line, median, goal) : figure(`${line}: the other package`, median);
-      });
     });
-    return [figure(`${SHORT}: first start`, first), ...figures];
+    return [figure(`${SHORT}: first start`, [first]), ...figures];
   } finally {
     rmSync(cwd, {recursive: true});
   }

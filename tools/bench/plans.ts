@@ -1,9 +1,6 @@
 // tools/bench/plans.ts: the plans that benchmarks run: fixed, so that figures of two versions can be compared.
 import {SECOND_US} from '../../base/time-units.ts';
-import {SCENARIOS} from '../../scenarios/catalog.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
-import {findScenario} from '../../scenarios/scenario.ts';
-import {drawPlan} from '../../scenarios/search/draw.ts';
 
 /** A data centre with good disks and etcd's own defaults. */
 const CALM: Pick<Plan, 'cluster' | 'world'> = {
@@ -66,20 +63,6 @@ const base: Plan = {
   livenessUs: 30 * SECOND_US,
 };
 
-/** Three members and one operation a second. */
-export const idlePlan = (seconds: number): Plan => ({
-  ...base,
-  traffic: base.traffic,
-  safetyUs: seconds * SECOND_US,
-});
-
-/** Three members, 100 operations a second, the faults of the swarm scenario under that seed. */
-export function swarmPlan(seed: number): Plan {
-  const drawn = drawPlan(findScenario(SCENARIOS, 'swarm').plans, seed);
-  const traffic = {...drawn.traffic, operationsPerSecond: 100};
-  return {...drawn, cluster: {...drawn.cluster, memberCount: 3}, traffic};
-}
-
 /** This number of clients, each of which sends its next request as soon as it has a response. */
 export const saturatedPlan = (clientCount: number, seconds: number): Plan => ({
   ...base,
@@ -88,7 +71,7 @@ export const saturatedPlan = (clientCount: number, seconds: number): Plan => ({
 });
 
 /** Ten seconds at 100 operations a second, everything checked. */
-export const tenSecondPlan = (): Plan => ({
+const tenSecondPlan = (): Plan => ({
   ...base,
   traffic: {...base.traffic, clientCount: 5, operationsPerSecond: 100},
 });

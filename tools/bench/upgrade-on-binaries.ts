@@ -50,7 +50,7 @@ async function runRoute(
   return cpuSeconds() - before;
 }
 
-async function kubeadmRoute(folder: string): Promise<Figure[]> {
+export async function kubeadmRoute(folder: string): Promise<Figure[]> {
   const data = await dataIn(join(sharedFolder(), 'data/kubeadm/kubeadm-3.5.16.tar.gz/aged'));
   const value = await runRoute(folder, [FROM, VIA, TO], data);
   return [{name: `kubeadm, ${FROM} -> ${VIA} -> ${TO}`, value, unit: 'CPU s', goal: 15, better: 'lower'}];
@@ -96,7 +96,7 @@ const mappedBytes = (): number =>
     .filter((path) => existsSync(path) && readlinkSync(path).startsWith('/memfd:etcdsim'))
     .reduce((sum, path) => sum + statSync(path).blocks * BLOCK_BYTES, 0);
 
-async function largeDatabases(folder: string, quick: boolean): Promise<Figure[]> {
+export async function largeDatabases(folder: string, quick: boolean): Promise<Figure[]> {
   const data = await dataIn((await largeDirectories(join(folder, FROM, 'etcd'), quick ? 200 : 2_000)).join());
   let mapped = 0;
   const seconds = await runRoute(folder, [FROM, VIA], data, () => {
@@ -116,14 +116,4 @@ async function largeDatabases(folder: string, quick: boolean): Promise<Figure[]>
     },
     {name: `${FROM} -> ${VIA}`, value: seconds, unit: 'CPU s', better: 'lower'},
   ];
-}
-
-/** Empty unless `name` is that of one of them. `quick`: a tenth of the size. */
-export async function upgradeBenches(name: string, folder: string | undefined, quick: boolean): Promise<Figure[]> {
-  const bench = {'kubeadm-route': kubeadmRoute, 'large-databases': largeDatabases}[name];
-  if (bench === undefined) return [];
-  if (folder !== undefined) return bench(folder, quick);
-  console.error(`bench: ${name} needs etcd ${FROM}, ${VIA} and ${TO}: add --releases FOLDER`);
-  process.exitCode = 2;
-  return [];
 }
