@@ -90,7 +90,7 @@ export interface RunKey {
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
 export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
 
-/** Does the guide choose its plans? Runs of binaries are too expensive to leave that to the seeds alone. */
+/** Does it choose its runs by shares and results? Runs of binaries are too expensive to let all scenarios take equal turns. */
 export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true || offers(engineOf(spec), 'functions');
 
 /** Is the baseline the same file as the tested build? */

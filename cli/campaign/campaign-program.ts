@@ -132,7 +132,10 @@ function addLimits(campaign: Command): void {
     .addOption(seedsOption('default: those that --id selects'))
     .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
-    .option('--guided', 'on the model too, vary the plans of runs that reached something new (always on with --binary)')
+    .option(
+      '--guided',
+      'on the model too, divide the work by the shares of the scenarios, not in turns (always on with --binary)',
+    )
     .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
     .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
     .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')

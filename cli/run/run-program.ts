@@ -54,7 +54,7 @@ function addSeeds(run: Command): void {
     )
     .option('--max-failures <n>', 'stop after this number of failed runs (violation or error)')
     .addOption(jobsOption('all cores, half of them for a few runs, or 1 with --real-time'))
-    .option('--guided', 'coverage-guided search: mutate the plans of runs that reached new coverage points')
+    .option('--guided', 'report what the runs have reached, and whether more seeds still reach something new')
     .addOption(hiddenOption('--twice', 'run each seed twice and compare digests'));
 }
 

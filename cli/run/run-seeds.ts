@@ -5,7 +5,6 @@ import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
-import {GUIDE_AHEAD} from '../../runs/guide/guide.ts';
 import {type Growth, GuidedSeeds} from '../../runs/guide/guided-seeds.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
@@ -118,28 +117,26 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
 async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished> {
   const {range, base, threadCount} = runs;
   const {stopper, accepted, out = DEFAULT_OUT} = given;
-  const guide = runs.isGuided === true ? new GuidedSeeds({out}) : undefined;
+  const guide = runs.isGuided === true ? new GuidedSeeds() : undefined;
   const isOneOfMany = runs.scenarios.length > 1;
   const jobOf = ({scenario, seed}: RunKey): RunJob => ({...base, scenario, seed, isOneOfMany, wantRecord: false});
-  const jobAsRun = (run: RunKey): RunJob => ({...jobOf(run), overrides: guide?.overridesOf(run) ?? base.overrides});
   const results = await resultsFor(runs, {
     out,
     command: commandLine(runs, given),
-    jobOf: (run) => ({...jobAsRun(run), twice: false, hasNoPage: true}),
+    jobOf: (run) => ({...jobOf(run), twice: false, hasNoPage: true}),
   });
   const order = new RunOrder(results.options.spec);
-  // The guide chooses each job with the results up to GUIDE_AHEAD places before it.
   function* jobs(): Generator<RunJob> {
     for (let number = 0; number < order.count; number++) {
       const job = jobOf(order.at(number));
-      yield guide?.choose(job) ?? job;
+      yield guide?.measured(job) ?? job;
     }
   }
   const progress = new Progress(isEndless(range) ? undefined : order.count);
   const store = new ResultStore({
     out,
     program: programName(),
-    reproduce: (run) => reproduceLine(run, jobAsRun(run)),
+    reproduce: (run) => reproduceLine(run, jobOf(run)),
     warn: (line) => progress.note(line),
   });
   const keptSeconds = given.explain === false ? 0 : Math.min(KEPT_SECONDS_MAX, stopper.secondsLeft / 3);
@@ -150,7 +147,6 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
   const end = await storeRuns({
     jobs: jobs(),
     threadCount,
-    ahead: guide && GUIDE_AHEAD,
     stopper,
     store,
     accepted,
@@ -176,7 +172,7 @@ async function makeRuns(runs: SeedsToRun, given: SeedsOutput): Promise<Finished>
 
 /** The experiments follow the runs, so that the same seeds give the same groups with any number of threads. */
 async function findCauses(
-  {results, end, guide}: Finished,
+  {results, end}: Finished,
   {threadCount, range, base}: SeedsToRun,
   stopper: Stopper,
 ): Promise<ListedCause[]> {
@@ -193,7 +189,7 @@ async function findCauses(
       if (showsProgress()) console.error(`explaining ${explained.size} of ${count}`);
     },
   });
-  const hasAllSeeds = guide === undefined && end.ended === 'seeds';
+  const hasAllSeeds = end.ended === 'seeds';
   return listedCauses(results, explained, {overrides: base.overrides, seeds: hasAllSeeds ? range : undefined});
 }
 

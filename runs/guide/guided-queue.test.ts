@@ -3,12 +3,11 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {buildOverride, planFileOverride} from '../../history/overrides.ts';
+import {buildOverride} from '../../history/overrides.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {Tally} from '../results/tally.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
 import {guessedWork} from './guessed-work.ts';
-import {Guide} from './guide.ts';
 import {GuidedQueue} from './guided-queue.ts';
 import {callersOf} from './rare-functions.ts';
 import {Shares} from './shares.ts';
@@ -66,21 +65,6 @@ function campaign(spec, count, options = {}) {
   return runs.slice(0, count);
 }
 
-/** What a guide makes of the plan after its run has reached something new. */
-function variationsOf(scenario, plan, overrides, count, news = {situations: ['a situation']}) {
-  const guide = new Guide();
-  const reached = {verdict: 'ok', eventCount: 1, functions: [], situations: [], blocks: [], calls: {}, ...news};
-  guide.learn(
-    {
-      scenario,
-      seed: 1,
-      overrides: [planFileOverride('plan.json', plan), ...overrides.filter(({path}) => !path.startsWith('traffic'))],
-    },
-    reached,
-  );
-  return Array.from({length: count}, (_, seed) => guide.vary({scenario, seed, overrides})).filter(Boolean);
-}
-
 const countOf = (runs, name) => runs.filter(({run}) => run.scenario === name).length;
 
 test('cheap scenarios come first and run more often, and an expensive one still runs', () => {
@@ -122,16 +106,6 @@ test('a scenario begins with the cheapest of its first plans', () => {
   const first = campaign(spec, 10).find(({run}) => run.scenario === 'crash-restart');
   expect(works[0]).toBeGreaterThan(Math.min(...works));
   expect(guessedWork(first.plan)).toBe(Math.min(...works));
-});
-
-test.each([
-  [{functions: ['wal.Repair']}, true],
-  [{blocks: [7]}, true],
-  [{situations: ['restarted, then received a snapshot']}, true],
-  [{}, false],
-])('a plan that has reached %j is varied: %s', (news, isVaried) => {
-  const plan = planOf('search', {seed: 1});
-  expect(variationsOf('search', plan, [], 10, news).length > 0).toBe(isVaried);
 });
 
 test('the shipped cases that execute a changed function run first, and only once with that seed', () => {

@@ -19,7 +19,7 @@ import type {Block} from '../queue.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {guessedWork} from './guessed-work.ts';
-import {GUIDE_AHEAD, Guide, reachedBy} from './guide.ts';
+import {Guide, jobWithPlan, reachedBy} from './guide.ts';
 import {CASES_LANE, Lanes} from './lanes.ts';
 
 export interface GuidedOptions {
@@ -45,14 +45,17 @@ interface Chosen {
   isTaken: boolean;
 }
 
+/** A run is chosen when the run this number of places before it has ended, with any number of threads. So no more run at once. */
+const AHEAD_MAX = 16;
+
 /** A short campaign has only a few dozen runs, so it must learn from the first ones. A long one can use more threads. */
-const aheadAfter = (learnedCount: number): number => Math.min(GUIDE_AHEAD, 4 + Math.floor(learnedCount / 3));
+const aheadAfter = (learnedCount: number): number => Math.min(AHEAD_MAX, 4 + Math.floor(learnedCount / 3));
 
 export class GuidedQueue {
   private readonly options: GuidedOptions;
   private readonly order: RunOrder;
   private readonly changed: ReadonlySet<string>;
-  private readonly guide: Guide;
+  private readonly guide = new Guide();
   private readonly lanes: Lanes;
   /** The plans of the state that have not run yet, by lane. */
   private readonly stored: ReadonlyMap<string, StoredPlan[]>;
@@ -65,7 +68,6 @@ export class GuidedQueue {
     this.options = options;
     this.order = new RunOrder(spec);
     this.changed = new Set(spec.baseline?.changed);
-    this.guide = new Guide(spec.baseline);
     const releases = releasesWithBinary(engineOf(spec)) ?? [];
     const usable = stored.filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)));
     const changedIn = ({functions}: StoredPlan): string[] => functions.filter((one) => this.changed.has(one));
@@ -108,8 +110,8 @@ export class GuidedQueue {
 
   /** What the line of a run in progress needs in addition. */
   fieldsOf(run: RunKey, result: JobResult): Partial<ResultLine> {
-    const {functions, calls, blocks, eventCount, situations: all} = reachedBy(result);
-    const {faulted = []} = result;
+    const {functions, blocks, situations: all} = reachedBy(result);
+    const {eventCount, calls = {}, faulted = []} = result;
     const {job, lane, knownCount, laneKnownCount, situationCount} = must(
       this.chosenAs(run),
       'only runs in progress have a result',
@@ -148,7 +150,10 @@ export class GuidedQueue {
       counted: spec.baseline?.changed,
       diff: spec.baseline?.diff,
     };
-    const job = guide.choose(drawn, join(out, folderOfRun(run), RECORD_FILE), this.stored.get(lane)?.shift()?.plan);
+    const plan = this.stored.get(lane)?.shift()?.plan;
+    const job = guide.measured(
+      plan === undefined ? drawn : jobWithPlan(drawn, plan, join(out, folderOfRun(run), RECORD_FILE)),
+    );
     const number = must(this.order.numberOf(run), 'it is a run of this shard');
     const counts = {
       knownCount: guide.functions.size,
@@ -159,8 +164,8 @@ export class GuidedQueue {
     return true;
   }
 
-  private learn({job, lane}: Chosen, line: ResultLine): void {
-    const {functions = [], eventCount = 0, calls = {}, situations = [], blocks = [], verdict} = line;
+  private learn({lane}: Chosen, line: ResultLine): void {
+    const {functions = [], eventCount = 0, calls = {}, situations = [], blocks = []} = line;
     this.lanes.learn(line, lane);
     const own = this.lanes.named(lane);
     own.learn({couldRun: !isWithoutRun(line.rule)});
@@ -168,7 +173,7 @@ export class GuidedQueue {
     if (lane !== CASES_LANE && own.cannotRun) this.lanes.shares.remove(lane);
     const {known} = own;
     for (const name of functions) if (!known.has(name)) known.set(name, known.size);
-    this.guide.learn(job, {verdict, eventCount, functions, situations, blocks, calls});
+    this.guide.learn({functions, situations, blocks});
     this.lanes.shares.learn(lane, {work: eventCount, calls});
   }
 }

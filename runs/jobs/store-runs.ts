@@ -10,7 +10,7 @@ import type {Stopper} from '../stopper.ts';
 import type {Job} from './job.ts';
 import {type JobsOptions, runJobs} from './run-jobs.ts';
 
-export interface StoreRunsOptions extends Pick<JobsOptions, 'jobs' | 'threadCount' | 'ahead' | 'program'> {
+export interface StoreRunsOptions extends Pick<JobsOptions, 'jobs' | 'threadCount' | 'program'> {
   readonly stopper: Stopper;
   readonly store: ResultStore;
   /** Failures that do not count; undefined: all count. */

@@ -53,7 +53,7 @@ export interface ResultLine {
   readonly situations?: readonly string[];
   /** The same for blocks of a binary's code, as hashes. */
   readonly blocks?: readonly number[];
-  /** Only the record has the plan: it is an experiment, or a worker of a queue has replaced the plan of the seed. */
+  /** Only the record has the plan: it is an experiment, or a worker of an earlier release has replaced the plan of the seed. */
   readonly isVaried?: boolean;
   /** Of a run that has reached new functions. */
   readonly plan?: Plan;

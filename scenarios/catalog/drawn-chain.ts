@@ -1,5 +1,4 @@
-// A chain that nobody has written out: the seed draws a few parts, and the members that each is about. A guided campaign
-// keeps the sequences that reach something new.
+// A chain that nobody has written out: the seed draws a few parts, and the members that each is about.
 import * as fc from 'fast-check';
 import {Random} from '../../base/random.ts';
 import {drawScript} from '../operations/drawn-script.ts';

@@ -65,23 +65,15 @@ function drawSwarm(plan: Plan, mix: Mix, engine: Engine, random: Random): Swarm 
   };
 }
 
-/** The one that a plan was drawn with. A name that the tables no longer have is ignored. */
-export function swarmOf({subset = []}: Plan): Swarm {
-  const namesIn = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
-    (Object.keys(table) as Name[]).filter((name) => subset.includes(name));
-  const topics = namesIn(TOPICS);
-  return {topics: topics.length === 0 ? ['keys'] : topics, faults: namesIn(FAULTS), episodes: namesIn(EPISODES)};
-}
-
 /** The group that creates the users. Other requests depend on it. */
-export const isSetUp = (move: Move): boolean =>
+const isSetUp = (move: Move): boolean =>
   !isFault(move) &&
   move.calls.some((call) => call.op === 'call' && call.bind?.slot === 'root') &&
   move.calls.some((call) => 'rpc' in call && call.rpc === 'Auth/AuthEnable');
 
 const enablesAuth = ({requests = []}: Plan): boolean => requests.some(isSetUp);
 
-export function sceneOf(plan: Plan, swarm: Swarm, {engine, random}: Pick<Scene, 'engine' | 'random'>): Scene {
+function sceneOf(plan: Plan, swarm: Swarm, {engine, random}: Pick<Scene, 'engine' | 'random'>): Scene {
   const {memberCount, tickMs, electionTicks} = plan.cluster;
   const hasUsers = enablesAuth(plan);
   const features = {...commonFeatures(releasesOf(plan), memberCount, random.below(2)), largeValues: false};
@@ -105,14 +97,14 @@ function drawEpisode(scene: Scene, {draw}: EpisodeEntry): ReturnType<EpisodeEntr
 }
 
 /** What draws the episodes that can come at any time. */
-export function episodeDrawer(scene: Scene, {episodes}: Swarm): () => ReturnType<EpisodeEntry['draw']> {
+function episodeDrawer(scene: Scene, {episodes}: Swarm): () => ReturnType<EpisodeEntry['draw']> {
   const entries = episodes.map((name): EpisodeEntry => EPISODES[name]).filter(({isFirst}) => isFirst !== true);
   const weighted = (entries.length > 0 ? entries : [EPISODES.volley]).map((item) => ({item, weight: item.weight}));
   return () => drawEpisode(scene, scene.random.pickWeighted(weighted));
 }
 
 /** The plan with these moves too, as far as its engine can make them and the constraints allow them. */
-export function withMoves(plan: Plan, moves: readonly Move[], engine: Engine): Plan {
+function withMoves(plan: Plan, moves: readonly Move[], engine: Engine): Plan {
   const possible = moves.filter(
     (move) => obstacleTo(isFault(move) ? move : {...move, kind: 'kill'}, engine) === undefined,
   );
@@ -125,7 +117,7 @@ export function withMoves(plan: Plan, moves: readonly Move[], engine: Engine): P
 }
 
 /** By then the members have a leader. */
-export const firstMoveUs = ({cluster: {memberCount, tickMs, electionTicks}}: Plan): number =>
+const firstMoveUs = ({cluster: {memberCount, tickMs, electionTicks}}: Plan): number =>
   (memberCount === 1 ? 2 : 3) * tickMs * electionTicks * 1_000;
 
 /** The episode begins with the step of this label. */
@@ -160,7 +152,7 @@ export function generatePlan(base: Plan, mix: Mix, engine: Engine, lot: number):
 }
 
 /** Probes, and episodes for the whole run. */
-export function drawMoves(scene: Scene, swarm: Swarm): Move[] {
+function drawMoves(scene: Scene, swarm: Swarm): Move[] {
   const {plan, random} = scene;
   const hasUsers = enablesAuth(plan);
   const startUs = firstMoveUs(plan);

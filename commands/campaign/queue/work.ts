@@ -1,10 +1,7 @@
 // commands/campaign/queue/work.ts: makes the runs of a queue in the threads of this machine, for `campaign` and for
 // `worker`.
 
-import {join} from 'node:path';
 import {must} from '../../../base/assert.ts';
-import {RECORD_FILE} from '../../../base/run-files.ts';
-import {planFileIn} from '../../../history/overrides.ts';
 import {Guide, reachedBy} from '../../../runs/guide/guide.ts';
 import type {GuidedQueue} from '../../../runs/guide/guided-queue.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
@@ -14,7 +11,6 @@ import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
 import {jobOf} from '../../../runs/local-files.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
-import {folderOfRun} from '../../../runs/output/result-store.ts';
 import type {Queue, RunResult} from '../../../runs/queue.ts';
 import type {RunKey} from '../../../runs/spec.ts';
 import {isGuided} from '../../../runs/spec.ts';
@@ -35,7 +31,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const {guided, local} = options;
   const {spec} = queue;
   // A worker of a queue learns only from its own runs.
-  const guide = guided === undefined && isGuided(spec) ? new Guide(spec.baseline) : undefined;
+  const guide = guided === undefined && isGuided(spec) ? new Guide() : undefined;
   const stored = new Set<string>();
   const choose = (run: RunKey): Job => {
     const job = guided?.jobOf(run) ?? {
@@ -43,27 +39,22 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
       counted: spec.baseline?.changed,
       diff: spec.baseline?.diff,
     };
-    return guide?.choose(job, join(folderOfRun(run), RECORD_FILE)) ?? job;
+    return guide?.measured(job) ?? job;
   };
-  const resultOf = (run: RunKey, job: Job, made: JobResult): RunResult => {
+  const resultOf = (run: RunKey, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, stored);
-    guide?.learn(job, reachedBy(made));
-    const isVaried = guide !== undefined && planFileIn(job.overrides)?.plan !== planFileIn(spec.overrides)?.plan;
+    guide?.learn(reachedBy(made));
     // The coordinator divides the work by it.
-    const ofWorker = guide === undefined ? {} : {eventCount: made.eventCount, ...(isVaried ? {isVaried} : {})};
+    const ofWorker = guide === undefined ? {} : {eventCount: made.eventCount};
     return {...result, line: {...result.line, ...guided?.fieldsOf(run, made), ...ofWorker}};
   };
   await runBlocks(async () => {
     const block = guided?.take() ?? (await queue.take());
     if (typeof block === 'string') return block;
-    const chosen = block.runs.map((run) => ({run, job: choose(run)}));
     return {
-      jobs: chosen.map(({job}) => job),
+      jobs: block.runs.map(choose),
       finish: async (made) => {
-        const results = made.map((result, at) => {
-          const {run, job} = must(chosen[at], 'each job has a run');
-          return resultOf(run, job, result);
-        });
+        const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
         for (const result of results) {
           const {reached = [], pairs = [], functions = []} = result.line;

@@ -1,6 +1,5 @@
 // What the generator draws. Nothing runs here.
 import {describe, expect, test} from 'vitest';
-import {Random} from '../../base/random.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {sharedCodec} from '../../cluster/generator/codec.ts';
 import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
@@ -10,7 +9,6 @@ import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {planOf} from '../run-scenario.ts';
 import {avoidedTraffic, constrained} from './constraints.ts';
-import {variedPlan} from './mutate.ts';
 import {EPISODES} from './space/episodes.ts';
 import {FAULTS} from './space/faults.ts';
 import {TOPICS} from './space/topics.ts';
@@ -140,20 +138,5 @@ describe('constraints', () => {
     expect([asksForProgress([release]), asksForProgress([release, NO_EXEMPTIONS_OVERRIDE])]).toEqual([false, true]);
     const unsynced = plansOf(8, [{path: 'cluster.flags', value: {'unsafe-no-fsync': 'true'}}]);
     expect(JSON.stringify(unsynced.map(({faults}) => faults))).not.toContain('power-off');
-  });
-});
-
-describe('variations', () => {
-  const variation = (seed) => ({engine: BINARY, random: Random.fromSeed(seed)});
-
-  test('are valid, keep the configuration and the users, and change the moves', () => {
-    const hasUsers = ({requests}) => apiCallsOf(requests).some(({bind}) => bind?.slot === 'root');
-    const varied = plans.slice(0, 20).map((plan, seed) => [plan, variedPlan(plan, plans[seed + 1], variation(seed))]);
-    for (const [plan, {cluster, requests}] of varied) {
-      expect(cluster).toEqual(plan.cluster);
-      if (hasUsers(plan)) expect(hasUsers({requests})).toBe(true);
-    }
-    const movesOf = ({faults, requests}) => JSON.stringify([faults, requests]);
-    expect(varied.filter(([plan, other]) => movesOf(plan) !== movesOf(other)).length).toBeGreaterThan(16);
   });
 });
