@@ -1,13 +1,12 @@
-// vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs *.long.test.ts: tests that take
-// many seconds, replace modules with vi.mock(), or need something from outside (base/testing/outside.ts). `npm run test:arm64`
-// runs *.arm64.test.ts, which start an emulated machine.
-import {existsSync} from 'node:fs';
+// vitest.config.ts: `npm test` runs the quick tests, which need only the clone. `npm run test:long` runs two more kinds. *.slow.test.ts
+// need only the clone too, but take seconds, as whole simulations do. *.long.test.ts need a process of their own, or something from outside
+// (base/testing/outside.ts). `npm run test:arm64` runs *.arm64.test.ts, which start an emulated machine.
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 
+const SLOW = '**/*.slow.test.ts';
 const LONG = '**/*.long.test.ts';
 const ARM64 = '**/*.arm64.test.ts';
-/** The copy of a mutant has no tools/. */
 const BUNDLER = fileURLToPath(new URL('tools/bundle-checkout.ts', import.meta.url));
 
 const propertySeed = Number(process.env['ETCDSIM_TEST_SEED'] ?? 1);
@@ -16,33 +15,18 @@ if (!Number.isInteger(propertySeed)) throw new Error('ETCDSIM_TEST_SEED must be 
 // The cache of bin/etcdsim.js: types are stripped and code is compiled once, not for each file of tests.
 process.env['NODE_COMPILE_CACHE'] ??= fileURLToPath(new URL('node_modules/.cache/etcdsim', import.meta.url));
 
+/** Loading and optimizing the server again for each file would take longer than most tests. */
+const SHARING = {isolate: false, globalSetup: [BUNDLER], env: {ETCDSIM_TESTS: 'quick'}};
+/** Some take a minute, and several times as long on a busy machine. */
+const PATIENT = {testTimeout: 600_000, hookTimeout: 600_000};
+
 export default defineConfig({
   test: {
     exclude: ['node_modules/**', 'dist/**'],
     projects: [
-      // Loading the server again for each file would take longer than the tests.
-      {
-        extends: true,
-        test: {
-          name: 'quick',
-          include: ['**/*.test.ts'],
-          exclude: [LONG, ARM64],
-          isolate: false,
-          globalSetup: [BUNDLER].filter(existsSync),
-          env: {ETCDSIM_TESTS: 'quick'},
-        },
-      },
-      // Some take a minute, and several times as long on a busy machine.
-      {
-        extends: true,
-        test: {
-          name: 'long',
-          include: [LONG],
-          globalSetup: [BUNDLER].filter(existsSync),
-          testTimeout: 600_000,
-          hookTimeout: 600_000,
-        },
-      },
+      {extends: true, test: {name: 'quick', include: ['**/*.test.ts'], exclude: [SLOW, LONG, ARM64], ...SHARING}},
+      {extends: true, test: {name: 'slow', include: [SLOW], ...SHARING, ...PATIENT}},
+      {extends: true, test: {name: 'long', include: [LONG], globalSetup: [BUNDLER], ...PATIENT}},
       // An emulated processor is 30 to 50 times slower.
       {extends: true, test: {name: 'arm64', include: [ARM64], testTimeout: 7_200_000, hookTimeout: 7_200_000}},
     ],

@@ -1,21 +1,12 @@
-// The tree is tidy, and each kind of finding is detected.
+// Each kind of finding is detected. `npm run tidy` checks the tree itself.
 import {expect, test} from 'vitest';
 import {CODE_NUMBERS} from '../server-core/rpctypes/code.ts';
 import {errorCopies} from './error-copies.ts';
 import {layerBreaches} from './layers.ts';
-import {sourceFiles} from './source-files.ts';
 import {stripLiterals, tidy} from './tidy.ts';
 
 const header = '// a file\n';
 const messages = (path: string, text: string) => tidy([{path, text: header + text}]).map(({message}) => message);
-
-test('the tree is tidy', () => {
-  expect(
-    [...tidy(sourceFiles()), ...errorCopies(sourceFiles())].map(
-      ({file, line, message}) => `${file}:${line}: ${message}`,
-    ),
-  ).toEqual([]);
-});
 
 test.each([
   ['sim/a.ts', "import {x} from '../server-core/raft/node.ts';", 'sim/ must not import server-core/'],
