@@ -4,11 +4,11 @@
 import {createHash} from 'node:crypto';
 import {readFileSync} from 'node:fs';
 import {must} from '../base/assert.ts';
+import {isCasePath} from '../base/case-path.ts';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {InputError} from '../base/input-error.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
 import {type Build, binaryOverride, buildOverridesIn, buildsIn} from '../history/overrides.ts';
-import {isCasePath} from '../library/file/run-file.ts';
 import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';

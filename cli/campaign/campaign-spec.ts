@@ -1,12 +1,12 @@
 // cli/campaign/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here,
 // before anything is written.
 import {randomBytes} from 'node:crypto';
+import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
 import {binaryOverride, type PlanOverride} from '../../history/overrides.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';

@@ -1,13 +1,14 @@
 // cli/campaign/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
 
 import {relative, sep} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError, SetupProblem} from '../../base/input-error.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {clientOf, engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {type PlanOverride, planFileIn, settingsIn} from '../../history/overrides.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
-import {caseNames, isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
+import {caseNames, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {counted} from '../../reports/format.ts';

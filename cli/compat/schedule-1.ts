@@ -1,6 +1,7 @@
 // cli/compat/schedule-1.ts: `run --schedule 1` orders the events as etcdsim 0.3.0 did. That repeats a run only with the same plan.
+
+import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 
 /** Every other scenario draws other plans than it did then. */
 const UNCHANGED = 'healthy';

@@ -1,9 +1,10 @@
 // cli/options/scenario-names.ts: the scenarios and cases that the arguments of `run` name.
 import {statSync} from 'node:fs';
 import {basename} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {engineOf} from '../../history/engine.ts';
-import {isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
+import {namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {counted} from '../../reports/format.ts';
 import {allInOrder, type CasesOfAll, casesOfAll, NO_CASES_NOTE, releasesForCases} from '../../runs/all.ts';
 import {ALL_SCENARIOS, KNOWN_PROBLEMS, scenariosOfAll} from '../../scenarios/catalog.ts';

@@ -1,5 +1,6 @@
 // cli/records/replay-command.ts: `etcdsim replay <run.json>`: the same run again, from its plan and seed, with its full trace if wanted.
 
+import {isCasePath} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
@@ -8,7 +9,6 @@ import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {conclude} from '../../history/conclusion.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import {verdictWords} from '../../reports/run/program-view.ts';

@@ -2,13 +2,13 @@
 
 import pc from 'picocolors';
 import {must} from '../../base/assert.ts';
+import {isCasePath} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';

@@ -3,6 +3,7 @@
 import {randomInt} from 'node:crypto';
 import {statSync} from 'node:fs';
 import {dirname} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
@@ -23,7 +24,7 @@ import {
 } from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
-import {caseNames, isCasePath, namedCase, releaseOn} from '../../library/file/run-file.ts';
+import {caseNames, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {allInOrder} from '../../runs/all.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';

@@ -3,13 +3,13 @@
 
 import {existsSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync} from 'node:fs';
 import {basename, join, normalize} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../../base/run-files.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {binariesIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 
 /** What etcdsim writes to the folder of a run. */
 export const RUN_FILES = [RECORD_FILE, RUN_PAGE_FILE, ERROR_FILE, SMALL_FILE, 'small.case.yaml', 'index.html'];

@@ -30,10 +30,6 @@ import {loadCases} from './load-case.ts';
 import {isNamedCase} from './named-case.ts';
 import {releaseNamed, releasesIn} from './release-range.ts';
 
-/** Does this name a case file, and not a scenario? */
-export const isCasePath = (name: string): boolean =>
-  /\.(ts|mts|js|mjs|ya?ml|json)(#\d+)?$/i.test(name) || /[/\\]/.test(name);
-
 /** The names of all cases in a file: its path, or `path#2` for the second of several. */
 export async function caseNames(path: string, warn?: (line: string) => void): Promise<string[]> {
   const cases = await loadCases(path, warn);

@@ -67,6 +67,33 @@ const OUTCOMES = [
   ['ETCDSIM FAILED  the disk is full', {...PASSED, outcome: 'etcdsim-failed', reason: 'the disk is full'}],
 ];
 
+test('cases that did not run are counted apart from scenarios', () => {
+  const scenarios = [
+    scenario('swarm', 8),
+    scenario('power-loss', 0),
+    scenario('a.case.ts', 1),
+    scenario('b.case.ts', 0),
+  ];
+  expect(finalLines({...PASSED, scenarios})[0]).toContain('; 1 of 2 scenarios did not run; 1 case did not run');
+});
+
+test('a campaign of experiments alone says that they have not ended', () => {
+  const experiments = {
+    madeCount: 89,
+    drawnCount: 0,
+    missedCount: 0,
+    unexaminedCount: 0,
+    lines: [],
+    obstacles: [],
+    hasEnded: false,
+  };
+  const firstLineOf = (scenarios) => finalLines({...PASSED, scenarios, trust: {experiments}})[0];
+  expect(firstLineOf([scenario('experiments', 1)])).toBe(
+    'PASSED  1 run, no failure; the systematic experiments have not ended',
+  );
+  expect(firstLineOf([scenario('experiments', 1), scenario('swarm', 1)])).toBe('PASSED  2 runs, no failure');
+});
+
 test.each(OUTCOMES)('all outputs agree: %s', (line, report) => {
   const isRed = report.outcome !== 'passed';
   expect(finalLines(report)[0]).toBe(line);

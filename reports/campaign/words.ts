@@ -1,5 +1,6 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
 
+import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
@@ -67,19 +68,33 @@ export function nextStep(report: CampaignReport): string[] {
 export function reasonText(report: CampaignReport): string {
   const {scenarios, skipped = [], untested = []} = report;
   const {experiments} = report.trust;
-  const idleCount = idleScenarios(report).length;
+  // In a campaign of one build, they are a part that never ends, unless the user has asked for nothing else.
+  const isAboutExperiments = report.baseline !== undefined || scenarios.length === 1;
   return [
     outcomeText(report),
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
     ...untestedChange(report),
-    ...(report.outcome === 'passed' && report.baseline !== undefined && experiments ? [endText(experiments)] : []),
+    ...(report.outcome === 'passed' && isAboutExperiments && experiments ? [endText(experiments)] : []),
     ...remainingCauses(report),
     ...costWarningText(report.cost),
-    ...(idleCount === 0 ? [] : [`${idleCount} of ${counted(scenarios.length, 'scenario')} did not run`]),
+    ...idleText(report),
     ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
     ...nextStep(report),
   ].join('; ');
+}
+
+/** Cases are counted apart: only --require-all lists the shipped ones that did not run, and it must not change the other numbers. */
+function idleText(report: CampaignReport): string[] {
+  const idle = idleScenarios(report);
+  const caseCount = idle.filter(isCasePath).length;
+  const scenarioCount = report.scenarios.filter(({scenario}) => !isCasePath(scenario)).length;
+  return [
+    ...(idle.length === caseCount
+      ? []
+      : [`${idle.length - caseCount} of ${counted(scenarioCount, 'scenario')} did not run`]),
+    ...(caseCount === 0 ? [] : [`${counted(caseCount, 'case')} did not run`]),
+  ];
 }
 
 /** What need not fail the job, but must not pass silently. */

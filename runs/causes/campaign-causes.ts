@@ -3,6 +3,7 @@
 
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
@@ -12,7 +13,6 @@ import {failedByRace} from '../../history/counted-race.ts';
 import {assertionOf, isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
 import {counted} from '../../reports/format.ts';

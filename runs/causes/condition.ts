@@ -1,7 +1,7 @@
 // runs/causes/condition.ts: "3 of 6 runs fail" looks like chance. Often one property of the cluster decides: then every run with it fails, and no other.
 
+import {isCasePath} from '../../base/case-path.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {counted, listed} from '../../reports/format.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';

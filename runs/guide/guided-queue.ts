@@ -4,10 +4,10 @@
 
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {Job} from '../jobs/job.ts';

@@ -1,9 +1,9 @@
 // runs/guide/lanes.ts: which run of a guided campaign comes next, on one machine and in a queue: first the differential test and the
 // costs, then the audits and cheap cases that execute the change, and then experiments in turns with the scenarios.
 import {must} from '../../base/assert.ts';
+import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';

@@ -3,6 +3,7 @@
 // of the members. A record has no files, so the run is replayed.
 
 import {must} from '../../base/assert.ts';
+import {isCasePath} from '../../base/case-path.ts';
 import {DEFAULTS} from '../../base/defaults.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -13,7 +14,6 @@ import type {KvStep, Operation} from '../../history/operation.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {replayCase} from '../../library/journal/replay.ts';
 import type {RobustnessReport} from '../../reports/run/robustness-report.ts';

@@ -3,6 +3,7 @@
 
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {isCasePath} from '../../base/case-path.ts';
 import {writeText} from '../../base/host/files.ts';
 import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
@@ -20,7 +21,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {failureLines as linesOfFailure, PlacedMistake} from '../../library/file/failure-lines.ts';
 import {isShippedCase} from '../../library/file/named-case.ts';
-import {isCasePath, runCaseFile} from '../../library/file/run-file.ts';
+import {runCaseFile} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {reproduceLine} from '../../reports/reproduce.ts';
 import {runPlan} from '../../scenarios/plan/run-plan.ts';

@@ -5,6 +5,7 @@
 
 import {appendFileSync, closeSync, fstatSync, ftruncateSync, openSync, readSync, statSync} from 'node:fs';
 import {basename, dirname, join} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {errorReport} from '../../base/host/error-report.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
@@ -12,7 +13,6 @@ import {makeFolder, writeWhole} from '../../base/host/write-file.ts';
 import {ERROR_FILE, RECORD_FILE, RUN_PAGE_FILE} from '../../base/run-files.ts';
 import {claimFolder, folderName, releaseFolder, releaseOwnFolders, runFolder} from '../../explain/repeat/run-folder.ts';
 import {exactSignatureOf} from '../../history/findings/same-failure.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import type {RunResult} from '../queue.ts';
 import type {RunKey} from '../spec.ts';

@@ -1,9 +1,9 @@
 // runs/results/make-report.ts: the report of a campaign, a shard, a merge or the seeds of `run`.
 
+import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {engineOf, offers} from '../../history/engine.ts';
 import {buildsIn, namesOfReleases} from '../../history/overrides.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';

@@ -1,10 +1,10 @@
 // runs/results/tally.ts: the totals of a campaign by scenario, and its first failed runs. They do not
 // depend on the order in which results arrive, and their size does not grow with the number of runs.
 
+import {isCasePath} from '../../base/case-path.ts';
 import type {Availability} from '../../history/availability.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../history/left-out.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import type {ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';

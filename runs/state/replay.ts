@@ -1,6 +1,7 @@
 // runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if every run of it does.
 
 import {join} from 'node:path';
+import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
@@ -10,7 +11,6 @@ import {isRace, symptomOf} from '../../history/findings/same-failure.ts';
 import {binariesIn, buildOverridesIn, buildsIn, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {verdictOf} from '../../history/verdict.ts';
-import {isCasePath} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';

@@ -3,10 +3,10 @@
 // its command line.
 import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
+import {isCasePath} from '../../../base/case-path.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import {type Build, binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
-import {isCasePath} from '../../../library/file/run-file.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
 import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../../../runs/spec.ts';
 

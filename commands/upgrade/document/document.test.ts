@@ -154,6 +154,13 @@ test('the job of a downgrade comes before other conditions, and the same advice 
   expect(verdict).toContain('Also if A, or if B: Wait.');
 });
 
+test('the table of a downgrade says that its rows used the job', async () => {
+  const problems = [problemWith('Wait', {cameFrom: '3.4'})];
+  const textFor = async (releases) => textOf(await answerOf(releases, {problems, safety: 'not-safe'}));
+  expect(await textFor(['3.6.14', '3.5.33'])).toMatch(/fails\n+Each of these downgrades used a downgrade job/);
+  expect(await textFor(['3.5.33', '3.6.14'])).not.toContain('Each of these');
+});
+
 test('several flags are listed once, and not in the headline', async () => {
   const problems = [problemWith('Remove --a --b', {flags: {release: '3.7.1', removed: ['--a', '--b'], replaced: []}})];
   const text = textOf(await answerOf(['3.6.14', '3.7.1'], {problems, safety: 'not-safe'}));

@@ -7,6 +7,8 @@ import {PROPERTY_NAMES, usualIn, valuesIn} from '../../../deployment/steps/setti
 import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
 import {bugLabel} from '../../../reports/format.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
+import {hopOf} from '../../../scenarios/operations/paths.ts';
+import {isSince} from '../../../server-core/release/release.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import type {Cause, Occurrence} from '../explore.ts';
 import {isPossible} from '../explore.ts';
@@ -28,8 +30,10 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
       problem,
       answer,
     );
+    const need = downgradeNeed(upgrade);
+    const used = need === undefined ? [] : [paragraph(`Each of these downgrades used ${need}.`)];
     // Directly below another problem, the table would seem to belong to that one.
-    return [{name: 'problem', blocks: blocks.toSpliced(problem === problems[0] ? 0 : 1, 0, routes)}];
+    return [{name: 'problem', blocks: blocks.toSpliced(problem === problems[0] ? 0 : 1, 0, routes, ...used)}];
   });
 }
 
@@ -48,6 +52,17 @@ export function listsSection({outdatedLists: lists, problems}: UpgradeAnswer): A
 
 export const hasManyFlags = ({flags}: Problem): boolean =>
   flags !== undefined && flags.removed.length + flags.replaced.length > 1;
+
+/** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */
+export function downgradeNeed({route, now, by}: Upgrade): string | undefined {
+  if (by === 'restoring') return undefined;
+  const stages = stagesFrom(route, now).map(({release}) => release);
+  const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
+  const needs = left.map((release) =>
+    isSince(release, '3.6.0') ? 'a downgrade job (etcdctl downgrade enable)' : '--next-cluster-version-compatible',
+  );
+  return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
+}
 
 export const pathText = (route: Upgrade['route']): string => route.map(({release}) => release).join(' -> ');
 

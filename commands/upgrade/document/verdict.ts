@@ -7,8 +7,7 @@ import {beginsWith, capitalized, stagesFrom} from '../../../deployment/steps/rou
 import type {Allowed} from '../../../deployment/steps/setting.ts';
 import type {Upgrade} from '../../../deployment/steps/upgrade.ts';
 import {counted, listed} from '../../../reports/format.ts';
-import {hopOf} from '../../../scenarios/operations/paths.ts';
-import {compareReleases, isSince, releaseOf} from '../../../server-core/release/release.ts';
+import {compareReleases, releaseOf} from '../../../server-core/release/release.ts';
 import type {Problem, Safety, UpgradeAnswer} from '../answer.ts';
 import type {Regression} from '../release-notes.ts';
 import {untriedIn} from '../unknown-releases.ts';
@@ -17,7 +16,7 @@ import {configProblemsOf, imageItems, unreadItems} from './configuration.ts';
 import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {downtimeOf, minimumItems, notesOfTargets, regressionsOf} from './notes.ts';
-import {hasManyFlags, otherConditions, pathText, routeText} from './problems.ts';
+import {downgradeNeed, hasManyFlags, otherConditions, pathText, routeText} from './problems.ts';
 import {stateText} from './read.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
@@ -192,17 +191,6 @@ function regressionWarning(all: readonly Regression[], target: string, from: str
   const which = fixes.length < all.length ? `${fixes.length} of them` : all.length === 1 ? 'it' : 'them';
   const fix = ` ${fixes.at(-1)} fixes ${which}.`;
   return [`${target} has ${counted(all.length, 'bug')} that ${from} has not (see below).${fix}`];
-}
-
-/** Without it, members of the older minor do not start on the data. Undefined: the route has no such step. */
-function downgradeNeed({route, now, by}: Upgrade): string | undefined {
-  if (by === 'restoring') return undefined;
-  const stages = stagesFrom(route, now).map(({release}) => release);
-  const left = stages.filter((release, i) => hopOf(release, stages[i + 1] ?? release) === 'down');
-  const needs = left.map((release) =>
-    isSince(release, '3.6.0') ? 'a downgrade job (etcdctl downgrade enable)' : '--next-cluster-version-compatible',
-  );
-  return needs.length === 0 ? undefined : [...new Set(needs)].join(', and then ');
 }
 
 function whyUndecided({safety, undecided: all, states = [], unsimulatedFlags = []}: UpgradeAnswer): string[] {
