@@ -39,16 +39,20 @@ test('run: --max-failures ends at the same seed, and the same failure is explain
   expect([releases, failures[0].releases]).toEqual([[NEWEST_35], [NEWEST_35]]);
 });
 
-test('run --guided changes the same plans', () => {
-  const command = 'run healthy --for 1s --seeds 1..30 --digests --json';
-  const guided = JSON.parse(sameWithAnyJobs(`${command} --guided`));
-  expect(guided.digests).not.toEqual(JSON.parse(sameWithAnyJobs(command)).digests);
+test('run --guided reports the same growth', () => {
+  const {guided} = JSON.parse(sameWithAnyJobs('run healthy --for 1s --seeds 1..6 --guided --digests --json'));
+  expect(guided).toMatchObject({runs: 6, hasStopped: false});
+  expect(guided.lastNewRun).toBeGreaterThan(1);
 });
 
 test('upgrade: the same problems, workarounds and number of runs, with a range of seeds', () => {
-  const command = `upgrade --path 3.5.9,${NEWEST_36} --was none --members 3 --use plain --history fresh,promoted-learner --seeds 5..5 --json`;
+  const command = `upgrade --path ${NEWEST_35},${NEWEST_36},3.7.3 --was none --members 1 --use plain --history fresh,restored --seeds 5..5 --json`;
   const {problems, seeds} = JSON.parse(sameWithAnyJobs(command));
-  expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([{first: 5, last: 5}, ['19557'], 5]);
+  expect([seeds, problems[0].cause.ids, problems[0].cause.ways[0].seed]).toEqual([
+    {first: 5, last: 5},
+    ['v2-entries-in-3.7'],
+    5,
+  ]);
 });
 
 test('bisect: tables come in the order of the cases, rows in that of the releases', () => {
