@@ -2,6 +2,7 @@
 // --force-new-cluster, another cluster begins with a part of the data. Writes that it does not have are lost on purpose, and it may start
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
 
+import {assert} from '../base/assert.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
 import {notesAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
@@ -26,6 +27,7 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
   const states = [...earlier, last];
   return states.map(({untilUs, ...state}, i) => {
     const span = {fromUs: states[i - 1]?.untilUs ?? 0, untilUs};
+    assert(span.fromUs <= untilUs, 'a generation ends before it begins', span);
     const isLast = i === states.length - 1;
     return {
       ...state,

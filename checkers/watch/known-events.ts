@@ -1,6 +1,7 @@
 // checkers/watch/known-events.ts: every event that is known to exist, in order, and the ones of any range of keys.
 // Sources: the writes, and events that watches received. Order: by revision, then by key. The events of a range are collected once for
 // all watches of that range.
+import {assert} from '../../base/assert.ts';
 import {type ByteString, compareByteStrings} from '../../base/byte-string.ts';
 import type {KeyValue} from '../../history/operation.ts';
 import type {Compaction} from '../../history/run-record.ts';
@@ -37,7 +38,11 @@ export class KnownEvents {
     this.events = events;
     this.compactions = compactions && [...compactions].sort((a, b) => a.revision - b.revision || a.atUs - b.atUs);
     for (let place = 0; place < events.length; place++) {
-      const {key} = events[place] as KnownEvent;
+      const {key, modRevision} = events[place] as KnownEvent;
+      assert(
+        place === 0 || (events[place - 1] as KnownEvent).modRevision <= modRevision,
+        'events are not in the order of their revisions',
+      );
       const places = this.byKey.get(key);
       if (places === undefined) this.byKey.set(key, [place]);
       else places.push(place);
