@@ -12,7 +12,7 @@ interface ShortHelp {
 export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
   run: {
     options: 'seed seeds time release binary members for set fail-on accept out junit json',
-    example: 'run my.case.ts --binary 3.6.18',
+    example: 'run my.case.ts --binary 3.6',
   },
   campaign: {
     options: 'time seeds release binary baseline members shard state fail-on accept jobs out json',
@@ -24,7 +24,7 @@ export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
   },
   upgrade: {
     options: 'from to via config data-dir snapshot endpoints members cluster-history steps binary out json',
-    example: 'upgrade --to 3.6.18 --config etcd.yaml --snapshot backup.db --steps',
+    example: 'upgrade --to 3.6 --config etcd.yaml --snapshot backup.db --steps',
   },
   serve: {
     options: 'release binary members config snapshot port chaos seed case fail-on out json',

@@ -300,7 +300,7 @@ function addCompare(program: Command): void {
     .option('--no-shrink', 'do not search for the smallest sequence with a difference')
     .option('--rules', 'print what is not compared, and why')
     .option('--json', 'print one JSON document')
-    .addHelpText('after', '\nExample: etcdsim compare --binary 3.7.5 --members 3 --seed 7 --ops 500')
+    .addHelpText('after', '\nExample: etcdsim compare --binary 3.7 --members 3 --seed 7 --ops 500')
     .action(
       exits(async (given) =>
         (await import('./compare/compare-command.ts')).compareCommand({...given, etcd: given.etcd.at(-1)}),

@@ -82,7 +82,7 @@ export function addUpgrade(program: Command, exits: Exits): void {
       '--cost [requests]',
       "with --rehearse: measure the members' memory and CPU time under the same load before and after (default: 50000 requests)",
     )
-    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6.18')
+    .addHelpText('after', '\nExample: etcdsim upgrade --from 3.5.9 --to 3.6')
     .action(exits(async (given) => (await import('./upgrade-command.ts')).upgradeCommand(given)));
 }
 

@@ -50,7 +50,7 @@ export async function questionOf(
       'upgrade: the configuration does not show the release with its patch; add --from 3.5.9, as `etcd --version` prints it',
     );
   if (to === undefined || lacksFrom)
-    throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6.18');
+    throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6');
   for (const {release, option} of [...releases(from, given.path === undefined ? '--from' : '--path'), ...was])
     requirePatch(release, option);
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
