@@ -4,21 +4,22 @@ import {once} from 'node:events';
 import {cpSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
-import {expect, onTestFinished, test, vi} from 'vitest';
+import {expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
 import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
-import {startEtcdsim} from '../testing/campaigns.ts';
 
+const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 const RELEASES = [...findRealBinaries(), ...findCurrentBinaries()].filter(([release]) => /^3\.[4-7]\./.test(release));
 
 const shellOf = ({lines}) => lines.flatMap(({kind, text}) => (kind === 'shell' ? text : [])).join('\n');
 
-test.each(RELEASES)(
+// The members share nothing, and most of the time is spent waiting for them.
+test.concurrent.for(RELEASES)(
   'on %s, only a write makes the data newer, and deleted keys come back',
-  async (release, binaries) => {
+  async ([release, binaries], {onTestFinished}) => {
     const folder = temporaryFolder();
     const reserved = await reservePorts(2);
     const [clientUrl, peerUrl] = reserved.ports.map((port) => `http://127.0.0.1:${port}`);
@@ -54,10 +55,11 @@ test.each(RELEASES)(
     await asRoot('etcdctl del --prefix /app/');
     await stop();
     cpSync(join(folder, 'one'), join(folder, 'copy'), {recursive: true});
-    const ask = async (...more) =>
-      JSON.parse(
-        (await startEtcdsim(['recover', 'copy', '--release', release, '--json', ...more], folder).end()).stdout,
-      );
+    const ask = async (...more) => {
+      const words = ['recover', 'copy', '--release', release, '--json', ...more];
+      const {stdout} = await promisify(execFile)(PROGRAM, words, {cwd: folder}).catch((failed) => failed);
+      return JSON.parse(stdout);
+    };
     const [healthy, restore] = [await ask(), await ask('--recovery', 'restore-one')];
     const paste = ({steps}, parts, password) =>
       bash(

@@ -5,7 +5,7 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {describe, expect, onTestFinished, test} from 'vitest';
+import {describe, expect, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
@@ -64,7 +64,8 @@ describe('a plan for binaries', () => {
 
 const real = findRealBinaries();
 
-describe.runIf(real.size === 3)('real members', () => {
+// These clusters mostly wait, and share nothing.
+describe.runIf(real.size === 3).concurrent('real members', () => {
   test.each([
     ['healthy', ['3.3.25']],
     ['rolling-upgrade', ['3.4.23', '3.5.16']],
@@ -85,7 +86,10 @@ describe.runIf(real.size === 3)('real members', () => {
     expect(decodeRunRecord(encodeRunRecord(record), scenario).verdict).toBe('ok');
   });
 
-  test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async () => {
+  test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async ({
+    expect,
+    onTestFinished,
+  }) => {
     const program = fileURLToPath(new URL('../../bin/etcdsim', import.meta.url));
     const args = ['run', 'healthy', '--real-time', `3.5.16=${real.get('3.5.16')}`, '--seeds', '1..3', '--for', '60s'];
     const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));

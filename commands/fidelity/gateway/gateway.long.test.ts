@@ -32,7 +32,8 @@ function withEarlyStatus(answer: string): string {
   return answer.endsWith('"code":9}') ? answer.replace(/^400/, '412') : answer;
 }
 
-test.each(BINARIES)('the gateway of $release', async ({release, etcd}) => {
+// A sole real member mostly waits, so the releases run at once.
+test.concurrent.each(BINARIES)('the gateway of $release', async ({release, etcd}) => {
   const {fixes, otherwise} = OF_DEBIAN[release];
   const simulated = await transcriptOf(release, {fixes});
   expect(byRow(simulated.map(otherwise))).toEqual(byRow(await transcriptOf(release, {etcd})));

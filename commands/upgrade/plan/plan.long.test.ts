@@ -2,7 +2,7 @@
 import {copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
-import {afterAll, beforeAll, describe, expect, onTestFinished, test} from 'vitest';
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
@@ -40,8 +40,11 @@ async function clusterFor(route, {size = 1, by = 'in-place', hasHttpUrl = false}
 
 const isParked = ({home}) => !existsSync(join(home, 'manifests/etcd.yaml'));
 
-describe.runIf(HAS_BINARIES)('one static pod', () => {
-  test('it is started as often as the steps say, with the flags of the diffs, and its backup is restored', async () => {
+// Each cluster has its own folder and ports, and mostly waits for its members, so all run at once.
+describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
+  test('it is started as often as the steps say, with the flags of the diffs, and its backup is restored', async ({
+    onTestFinished,
+  }) => {
     const route = [{release: '3.4.23', snapshot: true, urls: true}, {release: '3.5.16'}];
     const {operator, machines, close} = await clusterFor(route);
     onTestFinished(close);
@@ -75,7 +78,9 @@ describe.runIf(HAS_BINARIES)('one static pod', () => {
     expect(output).not.toContain(PASSWORD);
   });
 
-  test('a member that comes back without its data ends the plan, also if the turn is repeated', async () => {
+  test('a member that comes back without its data ends the plan, also if the turn is repeated', async ({
+    onTestFinished,
+  }) => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16', again: true}]);
     onTestFinished(close);
     await operator.follow(2);
@@ -84,7 +89,9 @@ describe.runIf(HAS_BINARIES)('one static pod', () => {
     await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ 2, and are \d+ \d+ 1\./);
   });
 
-  test('the cluster version is read from --listen-client-http-urls, and step 1 rejects a URL for gRPC', async () => {
+  test('the cluster version is read from --listen-client-http-urls, and step 1 rejects a URL for gRPC', async ({
+    onTestFinished,
+  }) => {
     const {operator, machines, http, close} = await clusterFor([{release: '3.5.16'}, {release: '3.6.18'}], {
       hasHttpUrl: true,
     });
@@ -97,7 +104,9 @@ describe.runIf(HAS_BINARIES)('one static pod', () => {
     expect(await ask("''")).toMatchObject({code: 1, output: expect.stringContaining('does not answer /version')});
   });
 
-  test('the keys of the v2 API are saved and then deleted, and a second paste keeps the first file', async () => {
+  test('the keys of the v2 API are saved and then deleted, and a second paste keeps the first file', async ({
+    onTestFinished,
+  }) => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16', emptiesV2: true}]);
     onTestFinished(close);
     const [machine] = machines;
@@ -107,7 +116,9 @@ describe.runIf(HAS_BINARIES)('one static pod', () => {
     expect(readFileSync(join(machine.home, 'v2-keys.json.~1~'), 'utf8')).toContain('"value":"kept"');
   });
 
-  test('--by restoring brings a snapshot to a newer release, and continues after an interrupted swap', async () => {
+  test('--by restoring brings a snapshot to a newer release, and continues after an interrupted swap', async ({
+    onTestFinished,
+  }) => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16'}, {release: '3.6.18'}], {by: 'restoring'});
     onTestFinished(close);
     const [machine] = machines;
@@ -123,7 +134,8 @@ describe.runIf(HAS_BINARIES)('one static pod', () => {
   });
 });
 
-describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
+// These tests share one cluster, and each continues where the one before has left it.
+describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6', () => {
   let operator: PodOperator;
   let machines: ReturnType<typeof realPods>['machines'];
   let close: () => Promise<void>;
@@ -134,7 +146,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
   }, 300_000);
   afterAll(() => close());
 
-  test.each([
+  test.sequential.each([
     ['a missing tool', 'unset -f crictl', PASSWORD, 'crictl is not on the PATH'],
     ['a wrong password', '', 'wrong', 'the password is wrong'],
     ['a wrong directory', 'dir=$PWD', PASSWORD, 'serves, but not from'],
@@ -146,7 +158,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
     expect([isParked(machines[0]), machines[0].starts.length]).toEqual([false, 1]);
   });
 
-  test('a client that fails later stops no member, and shows no alarm as absent', async () => {
+  test.sequential('a client that fails later stops no member, and shows no alarm as absent', async () => {
     const [first, ...others] = turn();
     const failing = [IMPATIENT, 'etcdctl() { return 1; }', 'has_no_alarm || echo unknown'];
     const {output} = await operator.paste(machines[0], [first, ...failing, ...others]);
@@ -154,7 +166,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
     expect([isParked(machines[0]), machines[0].starts.length]).toEqual([false, 1]);
   });
 
-  test('a member is not stopped while another is down, or is missing from all=', async () => {
+  test.sequential('a member is not stopped while another is down, or is missing from all=', async () => {
     const [one, , down] = machines;
     await operator.run(down, ['stop_member']);
     for (const [before, reason] of [
@@ -170,7 +182,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
     await operator.run(down, ['start_changed', 'within health on_each healthy']);
   });
 
-  test('a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest', async () => {
+  test.sequential('a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest', async () => {
     const [machine] = machines;
     const [stop, edit, start] = operator.around('3.2');
     await expect(operator.run(machine, [stop, stop, start])).rejects.toThrow('runs "3.5.16", not 3.6.18');
@@ -182,7 +194,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
     expect(readFileSync(join(machine.home, 'backup.db')).equals(backup)).toBe(true);
   });
 
-  test('a rollback needs to know the cluster version', async () => {
+  test.sequential('a rollback needs to know the cluster version', async () => {
     const [machine] = machines;
     await expect(operator.run(machine, ['curl() { return 22; }', operator.step('4.1')])).rejects.toThrow(
       'is not known',
@@ -192,7 +204,7 @@ describe.runIf(HAS_BINARIES)('three static pods on their way to 3.6', () => {
     expect(machine.starts.at(-1)).toMatch(/^3\.5\.16/);
   });
 
-  test('a restore replaces no data while another member runs', async () => {
+  test.sequential('a restore replaces no data while another member runs', async () => {
     const [machine, other] = machines;
     for (const name of ['backup.db', 'backup.members']) copyFileSync(join(machine.home, name), join(other.home, name));
     const steps = ['discard_writes=yes', operator.step('5.2'), operator.step('5.3')];
