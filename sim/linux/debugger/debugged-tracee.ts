@@ -114,7 +114,8 @@ export class DebuggedTracee extends Tracee {
     for (;;) {
       const status = this.stepOnce(tid, 0);
       if (status === undefined) return true;
-      if (stopSignal(status) !== SIG.XCPU) return stopSignal(status) !== SIG.SEGV;
+      const signal = stopSignal(status);
+      if (signal !== SIG.XCPU) return signal !== SIG.SEGV && signal !== SIG.ILL;
     }
   }
 

@@ -107,12 +107,12 @@ export class Tracee {
     return this.wait(tid);
   }
 
-  /** Executes one instruction, which is no system call. False: it has caused a segmentation fault. */
+  /** Executes one instruction, which is no system call. False: it has caused a segmentation fault, or is illegal. */
   step(tid: number): boolean {
     for (;;) {
       const signal = stopSignal(this.runInstruction(tid, 0));
       // The supervisor has asked for SIGXCPU. An instruction that faults is not executed, and faults again later.
-      if (signal !== SIG.XCPU) return signal !== SIG.SEGV;
+      if (signal !== SIG.XCPU) return signal !== SIG.SEGV && signal !== SIG.ILL;
     }
   }
 

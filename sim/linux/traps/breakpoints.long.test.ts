@@ -7,6 +7,7 @@ import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findGo} from '../../../base/testing/outside.ts';
 import {changedFunctions} from '../executable/go-diff.ts';
 import {tableOf} from '../executable/go-table.ts';
+import {withCodeAt} from '../testing/changed-program.ts';
 import {runProgram} from '../testing/run-program.ts';
 
 const go = findGo();
@@ -77,6 +78,12 @@ describe.runIf(go !== undefined)('a small Go program', () => {
 
   test('a trap that does not act does not change the run', () => {
     expect(run(changed, {at: 'main.admit'})).toMatchObject({place: 'main.admit', digest: run(changed).digest});
+  });
+
+  test.runIf(process.arch === 'x64')('an illegal instruction under a breakpoint ends the program', () => {
+    const path = join(folder, 'illegal');
+    writeFileSync(path, withCodeAt(base, 'main.admit', [0x0f, 0x0b]), {mode: 0o755});
+    expect(run(path, {at: 'main.admit'}).output).toContain('SIGILL');
   });
 
   test('a goroutine stalls alone, and its arguments survive a collection', () => {
