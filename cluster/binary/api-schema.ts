@@ -1,8 +1,9 @@
 // cluster/binary/api-schema.ts: what a binary says about its API: the routes of its gateway, and the RPCs and fields that our
 // .proto files lack. No run sends those, so a campaign must name them. Go's protobuf code contains each file's descriptor.
-import {readFileSync} from 'node:fs';
+
 import {inflateRawSync} from 'node:zlib';
 import {WireError, WireReader} from '../../base/wire.ts';
+import {programBytes} from '../../sim/linux/executable/program-bytes.ts';
 import {sharedCodec} from '../generator/codec.ts';
 
 /** Up to 3.6, descriptors are compressed, always with this header. From 3.7 on, each begins with its name and package. */
@@ -85,7 +86,7 @@ const methodsIn = (files: readonly Parts[]): {readonly rpc: string; readonly met
 
 /** The routes of the JSON gateway, each with its RPC. */
 export const gatewayRoutesOf = (path: string): {readonly rpc: string; readonly route: string}[] =>
-  methodsIn(descriptorsIn(readFileSync(path))).flatMap(({rpc, method}) =>
+  methodsIn(descriptorsIn(programBytes(path))).flatMap(({rpc, method}) =>
     listIn(method, METHOD.options)
       .flatMap((options) => listIn(options, HTTP.option))
       .flatMap((rule) => [rule, ...listIn(rule, HTTP.additional)])
@@ -119,4 +120,4 @@ export function unknownApiIn(binary: Buffer): string[] | undefined {
   return [...unknown].sort();
 }
 
-export const unknownApiOf = (path: string): string[] | undefined => unknownApiIn(readFileSync(path));
+export const unknownApiOf = (path: string): string[] | undefined => unknownApiIn(programBytes(path));

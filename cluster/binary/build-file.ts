@@ -1,7 +1,7 @@
 // cluster/binary/build-file.ts: the file of an etcd binary for the virtual world: what it is, and where it is now.
 
 import {createHash} from 'node:crypto';
-import {accessSync, constants, readFileSync, statSync} from 'node:fs';
+import {accessSync, constants, statSync} from 'node:fs';
 import {delimiter} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
@@ -11,6 +11,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
+import {programBytes} from '../../sim/linux/executable/program-bytes.ts';
 import {ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import {HOST, UNNAMED_PROCESSOR} from '../../sim/linux/processors/processors.ts';
 import {requireAddressSpace} from '../../sim/linux/tracing/host-limits.ts';
@@ -40,7 +41,7 @@ export function sha256Of(path: string): string | undefined {
   const stat = statSync(path, {throwIfNoEntry: false});
   if (stat?.isFile() !== true) return undefined;
   const key = `${stat.ino} ${stat.size} ${stat.mtimeMs} ${stat.ctimeMs} ${path}`;
-  const hash = hashes.get(key) ?? createHash('sha256').update(readFileSync(path)).digest('hex');
+  const hash = hashes.get(key) ?? createHash('sha256').update(programBytes(path)).digest('hex');
   hashes.set(key, hash);
   return hash;
 }
@@ -80,7 +81,7 @@ const goPrograms = new Set<string | undefined>();
 /** Returns the path. Throws InputError: GitHub's artifacts, for example, lose the permission to execute. */
 export function requireGoProgram(file: string, place: string = file): string {
   requireSupervisor(place);
-  const bytes = goPrograms.has(sha256OfReadable(file, place)) ? undefined : readFileSync(file);
+  const bytes = goPrograms.has(sha256OfReadable(file, place)) ? undefined : programBytes(file);
   const problem = bytes && whyNotGoProgram(bytes);
   if (!mayAccess(file, constants.X_OK))
     throw new InputError(`${place}: the file cannot be executed: ${problem ?? 'run chmod +x on it'}`);
@@ -171,7 +172,7 @@ export function inspectBuild(file: string, place: string, baseline?: Build): Bui
   const known = inspected.get(sha256);
   if (known !== undefined) return {...known, file};
   try {
-    const bytes = readFileSync(file);
+    const bytes = programBytes(file);
     requireAddressSpace(ADDRESS_BYTES_OF_MEMBER);
     const ask = (args: readonly string[]): string => supervisedOutput(file, ['etcd', ...args]);
     const output = ask(['--version']);

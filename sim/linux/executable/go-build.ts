@@ -1,6 +1,7 @@
 // sim/linux/executable/go-build.ts: the settings of a Go program's build that matter to the supervisor.
-import {readFileSync, statSync} from 'node:fs';
+import {statSync} from 'node:fs';
 import type {ProgramFile} from '../processors/program.ts';
+import {programBytes} from './program-bytes.ts';
 
 /** An error of Go's entropy source for FIPS mode. Older releases of Go use getrandom, and their runs must not change. */
 const JITTER_SOURCE = 'entropy: repetition count health test failed';
@@ -71,7 +72,7 @@ function factsOf(path: string): BuildFacts | undefined {
   if (stat?.isFile() !== true) return undefined;
   const key = `${stat.ino} ${stat.size} ${stat.ctimeMs} ${path}`;
   if (!known.has(key)) {
-    const file = readFileSync(path);
+    const file = programBytes(path);
     const defaultDebug = buildSetting(file, 'DefaultGODEBUG') ?? '';
     known.set(key, {
       hasRaceDetector: buildSetting(file, '-race') === 'true',

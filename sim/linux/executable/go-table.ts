@@ -1,12 +1,13 @@
 // sim/linux/executable/go-table.ts: the functions of a Go program, with their addresses, files and lines. Go's runtime needs this
 // table for stack traces, so stripped binaries have it too. The layouts are those of debug/gosym and runtime/symtab.go.
 
-import {readFileSync, statSync} from 'node:fs';
+import {statSync} from 'node:fs';
 import type {GoFrame} from '../../function-traps.ts';
 import {get64} from '../calls/abi.ts';
 import type {Instruction} from '../processors/processor.ts';
 import type {Code, FunctionTable, GoFunction} from '../processors/program.ts';
 import {ElfFile} from './elf-file.ts';
+import {programBytes} from './program-bytes.ts';
 
 export type {GoFunction};
 
@@ -300,7 +301,7 @@ export function tableOf(path: string): GoTable | undefined {
   if (kept.has(key)) return kept.get(key);
   if (kept.size >= TABLES_KEPT) kept.delete(kept.keys().next().value ?? '');
   try {
-    kept.set(key, new GoTable(readFileSync(path)));
+    kept.set(key, new GoTable(programBytes(path)));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     kept.set(key, undefined);
