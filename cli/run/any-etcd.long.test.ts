@@ -9,6 +9,7 @@ import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder} from '../testing/campaigns.ts';
+import {etcdsim as inThisProcess} from '../testing/stored.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 const current = findCurrentBinaries().get('3.7.5');
@@ -19,9 +20,10 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 'utf8'});
 const read = (path: string) => readFileSync(join(cwd, path), 'utf8');
 const SHORT = ['--members', '1', '--for', '300ms', '--set', 'traffic.workloads={}'];
+const CALM = ['--set', 'traffic.workloads={}', '--set', 'traffic.operationsPerSecond=5'];
 
 const upgradeThrough = (builds: string[], out: string) =>
-  etcdsim('run', 'rolling-upgrade', '--members', '1', '--seed', '1', ...builds, '--out', out);
+  etcdsim('run', 'rolling-upgrade', '--members', '1', '--seed', '1', ...CALM, ...builds, '--out', out);
 
 const CRASH = [0x0f, 0x0b];
 const LOOP = [0xeb, 0xfe];
@@ -103,9 +105,10 @@ describe.runIf(current !== undefined && unlisted !== undefined)('a binary that i
     ['grpc-keepalive-timout=1s', 'the nearest is --grpc-keepalive-timeout'],
     ['feature-gates=Quick=true', 'has only the gates'],
     ['tls-min-version=TLS9', 'etcd 3.7.99 rejects its flags'],
-  ])('a rejected flag is a problem of the set-up: %s', (flag, message) => {
-    const options = ['--binary', unlisted, '--set', `cluster.flags.${flag}`];
-    const {status, stderr} = etcdsim('run', 'healthy', ...SHORT, '--seed', '1', ...options);
+  ])('a rejected flag is a problem of the set-up: %s', async (flag, message) => {
+    const options = ['--binary', unlisted, '--set', `cluster.flags.${flag}`, '--out', join(cwd, 'rejected')];
+    // This process has asked the binary for its flags already.
+    const {status, stderr} = await inThisProcess('run', 'healthy', ...SHORT, '--seed', '1', ...options);
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
   });
 });
