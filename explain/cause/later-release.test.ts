@@ -2,7 +2,8 @@
 
 import {expect, test} from 'vitest';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
-import {NEWEST_35, NEWEST_36, NEWEST_37} from '../../server-core/release/testing/newest.ts';
+import {newestFrom} from '../../server-core/release/released.ts';
+import {NEWEST_35, NEWEST_36} from '../../server-core/release/testing/newest.ts';
 import {Budget, UNLIMITED} from '../repeat/budget.ts';
 import {searchLaterReleases} from './later-release.ts';
 import {prove} from './proof.ts';
@@ -52,7 +53,7 @@ test('a rare failure is not fixed because its seeds pass on another release', as
   expect(await answerOf('3.6.0', moved, {sample: RARELY})).toMatchObject({
     cure: undefined,
     certainty: 'unknown',
-    alsoIn: [NEWEST_36, NEWEST_37],
+    alsoIn: newestFrom('3.6'),
   });
   const once = {runs: 60, failing: [0]};
   expect(await answerOf('3.6.0', () => 'passes', {sample: once})).toMatchObject({cure: undefined, isUndecided: true});

@@ -2,6 +2,7 @@
 
 import * as fc from 'fast-check';
 import {expect, test} from 'vitest';
+import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import {NEWEST_35} from '../../server-core/release/testing/newest.ts';
 import {describeReleases, releaseNamed, releasesIn} from './release-range.ts';
 
@@ -31,7 +32,7 @@ test('what is printed can be given as a range', () => {
 
 test.each([
   ['', 'no releases given'],
-  ['3.9', "'3.9': 3.0-3.7 are supported"],
+  ['3.99', `'3.99': ${ALL_RELEASES} are supported`],
   ['0.4.8', 'of etcd 0.4, only 0.4.9 is supported'],
   ['3.5.99', "this etcdsim has no etcd release '3.5.99'"],
   ['3.5.1-3.5.2-3.5.3', "write '3.6'"],

@@ -236,7 +236,7 @@ test('options that do not exist', async () => {
     "cluster: there is no option 'member'; the nearest is members",
   );
   await expect(runCase({members: 1, flags: {'snapshot-cont': 5}}, async () => undefined)).rejects.toThrow(
-    '--snapshot-cont: etcd has no such flag from 3.0 to 3.7; the nearest is --snapshot-count',
+    /--snapshot-cont: etcd has no such flag from 3\.0 to 3\.\d+; the nearest is --snapshot-count/,
   );
   const flags = {'max-learners': 2};
   await expect(runCase({members: 1, release: '3.4', flags}, async () => undefined)).rejects.toThrow(

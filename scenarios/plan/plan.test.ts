@@ -73,7 +73,9 @@ test('settings that do not go together are among them, also next to a section wi
   expect(mistakesIn({planVersion: 1, cluster, steps, history: 'nonsense', traffic: {keyCount: 0}}).slice(1)).toEqual([
     'traffic.keyCount: 0 is not supported; use a whole number from 1 to 10000',
     expect.stringContaining('history: nonsense: there is no such history; use fresh, '),
-    'cluster.flags: --max-leaners: etcd has no such flag from 3.0 to 3.7; the nearest is --max-learners',
+    expect.stringMatching(
+      /^cluster\.flags: --max-leaners: etcd has no such flag from 3\.0 to 3\.\d+; the nearest is --max-learners$/,
+    ),
     'cluster.flags: --enable-pprof: the model does not simulate it',
     expect.stringContaining('cluster.flags: etcd 3.6.0 does not start: invalid value "x"'),
     'steps.0: stop: there is no member m9; there are m1, m2, m3',

@@ -23,14 +23,14 @@ test('each minor has its patches from 0 on, in the order of their days', () => {
   }
 });
 
-test('3.0 to 3.7 have the v3 API; 2.x is for those who need no more, and 0.x is only listed', () => {
+test('3.0 and later have the v3 API; 2.x is for those who need no more, and 0.x is only listed', () => {
   expect([isPlayable('3.0.0'), isPlayable(NEWEST_37), isPlayable('2.3.8'), isPlayable('3.5.99')]).toEqual([
     true,
     true,
     false,
     false,
   ]);
-  expect([isReleased('0.4.9'), isReleased('2.3.8'), isReleased('3.8.0')]).toEqual([true, true, false]);
+  expect([isReleased('0.4.9'), isReleased('2.3.8'), isReleased('3.99.0')]).toEqual([true, true, false]);
   expect(newestOf('3.3')).toBe('3.3.27');
   expect(releasesOf('9.9')).toEqual([]);
 });
@@ -40,11 +40,11 @@ test.each([
   ['v3.5.16', '3.5.16'],
   ['3.5.99', NEWEST_35],
   ['3.5.16-rc.1', '3.5.16'],
-  ['3.8.0', NEWEST_37],
+  ['3.99.0', newestOf()],
   ['2.3', '2.3.8'],
   ['0.4.6', '0.4.9'],
   ['1.0.0', '3.0.0'],
-  ['latest', NEWEST_37],
+  ['latest', newestOf()],
 ])('the nearest to %s is %s', (text, nearest) => {
   expect(nearestReleased(text)).toBe(nearest);
 });

@@ -139,7 +139,7 @@ test.each<[string, Flags, string]>([
     'feature gate StopGRPCServiceOnDefrag=true: the model does not simulate it',
   ],
   ['3.5.16', {'experimental-stop-grpc-service-on-defrag': 'true'}, '--experimental-stop-grpc-service-on-defrag=true'],
-  ['3.6.0', {'max-leaners': '2'}, '--max-leaners: etcd has no such flag from 3.0 to 3.7'],
+  ['3.6.0', {'max-leaners': '2'}, '--max-leaners: etcd has no such flag from 3.0 to 3.'],
   ['3.6.0', {'--max-learners': '2'}, '--max-learners: flags are written without dashes in front'],
   ['3.6.0', {'corrupt-check-time': '1us'}, 'the time is simulated in whole milliseconds'],
   ['3.6.0', {'corrupt-check-time': '-1s'}, 'a time below zero is not simulated'],
