@@ -7,9 +7,10 @@ import {basename, dirname, join, resolve} from 'node:path';
 import {describe, expect, test} from 'vitest';
 import {decodeRunRecord} from '../history/record-text.ts';
 import {planOf} from '../scenarios/run-scenario.ts';
-import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../scenarios/testing/plans.ts';
+import {LAGGING_FOLLOWERS, planText} from '../scenarios/testing/plans.ts';
 import {NEWEST_35} from '../server-core/release/testing/newest.ts';
 import {nameIn} from './program-name.ts';
+import {SHORT_OPTIONS, seedOfShortOptions} from './testing/stale-read.ts';
 import {etcdsim as inThisProcess} from './testing/stored.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../bin/etcdsim');
@@ -196,7 +197,7 @@ test("the user's own plan: its steps are executed, and the command to reproduce 
     {kind: 'wait-healthy'},
     {kind: 'downgrade', action: 'cancel', to: '3.5', refused: 'not an error of etcd'},
   ];
-  const own = file('own.json', JSON.stringify({plan: {...plan, faults: [], steps}}));
+  const own = file('own.json', JSON.stringify({plan: {...plan, faults: [], steps, safetyUs: 1_000_000}}));
   const {status, stdout} = etcdsim(['run', '--plan', own, '--seed', '3', '--no-explain']);
   expect(status).toBe(1);
   expect(stdout).toMatch(/cluster-life at .*step 1 \(downgrade cancel 3\.5\)/);
@@ -223,8 +224,8 @@ describe('runs', () => {
   });
 
   test('a deliberate defect is found: exit code 1, the command that reproduces it, record and page', () => {
-    const seed = seedThatFinds('stale-read', 'healthy');
-    const command = `run healthy --seed ${seed} --plant stale-read`;
+    const seed = seedOfShortOptions();
+    const command = `run healthy --seed ${seed} --plant stale-read ${SHORT_OPTIONS}`;
     const {status, stdout} = etcdsim([...command.split(' '), '--no-explain', '--out', 'found']);
     expect(status).toBe(1);
     expect(stdout).toContain(`reproduce: ${PRINTED} ${command}`);
@@ -233,8 +234,8 @@ describe('runs', () => {
     expect(record.findings[0]?.check).toBe('linearizability');
     expect(readFileSync(join(run, 'run.html'), 'utf8')).toContain('<!doctype html>');
     expect(etcdsim(['check', join(run, 'run.json')]).status).toBe(1);
-    const other = seedThatFinds('stale-read', 'healthy', [{path: 'traffic.keyCount', value: 2}]);
-    const changed = `run healthy --seed ${other} --plant stale-read --set traffic.keyCount=2`;
+    const other = seedOfShortOptions({path: 'traffic.keyCount', value: 2});
+    const changed = `run healthy --seed ${other} --plant stale-read ${SHORT_OPTIONS} --set traffic.keyCount=2`;
     const line = `${PRINTED} ${changed}`;
     expect(etcdsim([...changed.split(' '), '--no-explain', '--out', 'changed']).stdout).toContain(`reproduce: ${line}`);
     expect(readFileSync(join(folder, `changed/healthy-${other}-stale-read/run.html`), 'utf8')).toContain(line);
@@ -260,6 +261,7 @@ describe('runs', () => {
       '2..3',
       '--plant',
       'stale-read',
+      '--no-explain',
       '--junit',
       junit,
       '--out',
@@ -275,7 +277,7 @@ describe('runs', () => {
     mkdirSync(join(folder, 'taken'));
     const {status, stderr} = etcdsim([
       'report',
-      file('x.json', etcdsim(['run', 'healthy', '--seed', '1', '--for', '1s', '--json']).stdout),
+      file('x.json', etcdsim(['run', 'healthy', '--seed', '1', '--members', '1', '--for', '100ms', '--json']).stdout),
       '--out',
       'taken',
     ]);

@@ -15,11 +15,19 @@ function etcdsim(args: readonly string[]) {
   return {status, stdout, stderr};
 }
 
-/** Without what differs between two runs of one seed: real time, and the number of seeds that an explanation had time for. */
-const withoutSeconds = (text: string) => text.replaceAll(/ in \d+\.\d s|"seconds":[\d.]+|\nFAILED[\s\S]*/g, '');
+const SMALL = ['--members', '1', '--for', '100ms'];
 
-writeFileSync(join(folder, 'plan.json'), '{"planVersion":1,"cluster":{"release":"v3.5.16"},"safetyUs":1000000}');
-writeFileSync(join(folder, 'plain.json'), '{"planVersion":1,"cluster":{"release":"3.5.16"},"safetyUs":1000000}');
+/** Real time differs between two runs of one seed. */
+const withoutSeconds = (text: string) => text.replaceAll(/ in \d+\.\d s|"seconds":[\d.]+/g, '');
+
+writeFileSync(
+  join(folder, 'plan.json'),
+  '{"planVersion":1,"cluster":{"memberCount":1,"release":"v3.5.16"},"safetyUs":100000}',
+);
+writeFileSync(
+  join(folder, 'plain.json'),
+  '{"planVersion":1,"cluster":{"memberCount":1,"release":"3.5.16"},"safetyUs":100000}',
+);
 const one = etcdsim([
   'run',
   'healthy',
@@ -37,12 +45,13 @@ writeFileSync(join(folder, 'run.json'), one.stdout);
 etcdsim(['data-dir', 'export', 'run.json', 'm1']);
 
 test.each([
-  [['run', 'healthy', '--seed', '1', '--for', '1s', '--release', 'v3.5.16']],
-  [['run', 'healthy', '--seed', '1', '--for', '1s', '--set', 'cluster.release=v3.5.16']],
-  [['run', 'healthy', '--seed', '1', '--for', '1s', '--set', 'cluster.release="v3.5.16"']],
+  [['run', 'healthy', '--seed', '1', ...SMALL, '--release', 'v3.5.16']],
+  [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release=v3.5.16']],
+  [['run', 'healthy', '--seed', '1', ...SMALL, '--set', 'cluster.release="v3.5.16"']],
   [['scenarios', 'show', 'rolling-upgrade', '--path', 'v3.5.16,v3.6.4', '--json']],
   [['scenarios', 'show', 'rolling-upgrade', '--path', '3.5.16,3.6.4', '--history', 'came-from:v3.4.23', '--json']],
-  [['known-bugs', 'find', '18089', '--release', 'v3.5.15']],
+  // This release has the fix, so no time goes into an explanation.
+  [['known-bugs', 'find', '18089', '--release', 'v3.5.16']],
   [['data-dir', 'import', 'm1', '--release', 'v3.5.16']],
 ])('etcdsim %j', (args) => {
   const {status, stdout, stderr} = etcdsim(args);
@@ -70,7 +79,7 @@ test('with real binaries', () => {
 
 test('a minor is its newest patch, and each result names the release', () => {
   const run = (seeds: string, ...more: string[]) =>
-    etcdsim(['run', 'healthy', '--for', '1s', '--release', '3.5', '--seeds', seeds, ...more]).stdout;
+    etcdsim(['run', 'healthy', ...SMALL, '--release', '3.5', '--seeds', seeds, ...more]).stdout;
   expect(run('20')).toMatch(/^--seeds 20 is seed 20 alone.*\nhealthy seed 20: ok, .*, etcd 3\.5\.37\n/);
   expect(run('1..2')).toMatch(/ etcd\nhealthy .* 3\.5\.37\n/);
   expect(JSON.parse(run('1..2', '--json'))).toMatchObject({releases: [NEWEST_35], seeds: {first: 1, last: 2}});
