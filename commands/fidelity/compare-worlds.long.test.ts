@@ -1,14 +1,16 @@
 // `etcdsim run SCENARIO --real-time … --compare`: real and simulated members report the same after every step, and differences are found.
-import {spawn} from 'node:child_process';
+import {execFile, spawn} from 'node:child_process';
 import {existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
+import {promisify} from 'node:util';
 import {afterAll, describe, expect, test, vi} from 'vitest';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import type {SeenStep} from '../../cluster/operator/look.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {compareWorlds, differencesOf} from './compare-worlds.ts';
+import {compareWorlds, differencesOf, type WorldComparison} from './compare-worlds.ts';
 
+const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim.js');
 const folder = mkdtempSync(join(tmpdir(), 'etcdsim-test-'));
 afterAll(() => rmSync(folder, {recursive: true}));
 
@@ -58,16 +60,15 @@ const isAlive = (pid: number): boolean => {
   }
 };
 
-describe('no process outlives the command', () => {
+describe.concurrent('no process outlives the command', () => {
   test.each(['SIGINT', 'SIGTERM'] as const)('ended by %s', async (signal) => {
     // Records its process id and its data directory, and keeps running: only the command can end it.
     const notes = join(folder, `notes-${signal}`);
     const path = join(folder, `etcd-${signal}`);
     const version = `if [ "$1" = --version ]; then echo "etcd Version: 3.4.23"; exit 0; fi`;
     writeFileSync(path, `#!/bin/sh\n${version}\necho "$$ $@" >> ${notes}\nexec sleep 600\n`, {mode: 0o755});
-    const main = join(import.meta.dirname, '../../cli/main.ts');
     const given = ['run', 'healthy', '--seed', '1', '--members', '3', '--real-time', `3.4.23=${path}`];
-    const us = spawn(process.execPath, [main, ...given], {stdio: 'ignore'});
+    const us = spawn(process.execPath, [PROGRAM, ...given], {stdio: 'ignore'});
     const ended = new Promise((done) => us.once('exit', done));
     const noted = (): string[] => (existsSync(notes) ? readFileSync(notes, 'utf8').trim().split('\n') : []);
     await vi.waitUntil(() => noted().length === 3, {timeout: 60_000});
@@ -85,16 +86,25 @@ describe('no process outlives the command', () => {
 
 const real = findRealBinaries();
 
-describe.runIf(real.size === 3)('real and simulated members', () => {
+// Real members mostly wait, so both comparisons run at once. Each is a process of its own, because a simulated run would block the
+// thread that relays the links of the other one's members.
+describe.runIf(real.size === 3).concurrent('real and simulated members', () => {
   test.each([
     ['rolling-upgrade', 1, ['3.3.25', '3.4.23', '3.5.16']],
     ['grow-with-learners', 2, ['3.5.16']],
   ] as const)('%s, seed %i, on %o: every step is equal', async (scenario, seed, releases) => {
     const binaries = releases.map((release) => ({path: `etcd:${release}`, value: real.get(release) ?? ''}));
     const whole = planOf(scenario, {seed, overrides: binaries});
-    const plan = {...whole, steps: whole.steps.slice(0, 20)};
-    const etcd = Object.fromEntries(releases.map((release) => [release, real.get(release) ?? '']));
-    const comparison = await compareWorlds(plan, etcd, seed);
+    const plan = join(folder, `${scenario}.json`);
+    // Steps are compared, so a few requests are enough.
+    const traffic = {...whole.traffic, clientCount: 3, operationsPerSecond: 20};
+    writeFileSync(plan, JSON.stringify({...whole, traffic, steps: whole.steps.slice(0, 20)}));
+    const etcd = releases.flatMap((release) => ['--real-time', `${release}=${real.get(release)}`]);
+    const words = [PROGRAM, 'run', '--plan', plan, '--seed', `${seed}`, ...etcd, '--compare', '--json'];
+    const running = promisify(execFile)(process.execPath, words, {cwd: folder, maxBuffer: Infinity});
+    const {stdout, stderr} = await running.catch((failed) => failed);
+    expect(stdout, stderr).not.toBe('');
+    const comparison: WorldComparison = JSON.parse(stdout);
     expect(comparison.differences).toEqual([]);
     expect([comparison.real.findings, comparison.simulated.findings]).toEqual([[], []]);
     expect([comparison.real.verdict, comparison.simulated.verdict]).toEqual(['ok', 'ok']);
