@@ -1,15 +1,15 @@
 // `bug-report` shrinks a run and writes its files; what is no failed run gets one line. The plan of `--as-case` fails again.
-import {spawnSync} from 'node:child_process';
 import {mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
+import {etcdsim} from '../testing/stored.ts';
 
-const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-bug-report-'));
+// The commands run in this process: a new one for each would take longer than most of them.
+process.chdir(cwd);
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
-const etcdsim = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, encoding: 'utf8'});
 const read = (path: string): string => readFileSync(join(cwd, path), 'utf8');
 
 const call = (rpc: string, request: object) => ({op: 'call', rpc, request});
@@ -35,9 +35,9 @@ const plan = {
 writeFileSync(join(cwd, 'plan.json'), JSON.stringify(plan));
 const RUN = ['run', '--plan', 'plan.json', '--seed', '1', '--no-explain'];
 
-test('a run that was not shrunk becomes a report with the requests that matter', () => {
-  expect(etcdsim(...RUN, '--release', '3.5.15', '--out', 'o').status).toBe(1);
-  const {status, stdout, stderr} = etcdsim('bug-report', 'o/mine-1', '--json');
+test('a run that was not shrunk becomes a report with the requests that matter', async () => {
+  expect((await etcdsim(...RUN, '--release', '3.5.15', '--out', 'o')).status).toBe(1);
+  const {status, stdout, stderr} = await etcdsim('bug-report', 'o/mine-1', '--json');
   expect([status, stderr]).toEqual([0, '']);
   const written = JSON.parse(stdout);
   expect(written).toMatchObject({report: 'o/mine-1/bug-report.md', record: 'o/mine-1/small.json'});
@@ -50,22 +50,22 @@ test('a run that was not shrunk becomes a report with the requests that matter',
   expect(read(written.test).match(/\)\.Put\(/g)).toHaveLength(1);
   expect(read(written.report)).toContain('the known bug 18089 of etcd');
   expect(read('o/mine-1/index.html')).toContain('KV/DeleteRange');
-  expect(etcdsim('bug-report', 'o/mine-1', '--out', 'issue').status).toBe(0);
+  expect((await etcdsim('bug-report', 'o/mine-1', '--out', 'issue')).status).toBe(0);
   expect(read('issue/small.json')).toBe(read('o/mine-1/small.json'));
 });
 
-test('the command that --as-case suggests has the defect of the run', () => {
-  expect(etcdsim(...RUN, '--plant', 'reject-small-requests', '--out', 'o').status).toBe(1);
-  const {stdout} = etcdsim('run', 'o/mine-1-reject-small-requests/run.json', '--as-case');
+test('the command that --as-case suggests has the defect of the run', async () => {
+  expect((await etcdsim(...RUN, '--plant', 'reject-small-requests', '--out', 'o')).status).toBe(1);
+  const {stdout} = await etcdsim('run', 'o/mine-1-reject-small-requests/run.json', '--as-case');
   writeFileSync(join(cwd, 'small.yaml'), stdout);
   const options = /^# .* run FILE (.*)$/m.exec(stdout)?.[1] ?? '';
-  expect(etcdsim('run', 'small.yaml', ...options.split(' '), '--no-explain').status).toBe(1);
+  expect((await etcdsim('run', 'small.yaml', ...options.split(' '), '--no-explain')).status).toBe(1);
 });
 
-test('bad input', () => {
+test('bad input', async () => {
   mkdirSync(join(cwd, 'empty'));
   mkdirSync(join(cwd, 'campaign/causes/stale-read'), {recursive: true});
-  expect(etcdsim(...RUN, '--out', 'ok').status).toBe(0);
+  expect((await etcdsim(...RUN, '--out', 'ok')).status).toBe(0);
   const messages = {
     empty: 'empty: this folder has no small.json or run.json; name the folder of one failed run',
     'ok/mine-1': 'this run has the verdict ok; name the record of a violation',
@@ -74,7 +74,7 @@ test('bad input', () => {
     campaign: 'such as campaign/causes/stale-read',
   };
   for (const [given, message] of Object.entries(messages)) {
-    const {status, stderr} = etcdsim('bug-report', given);
+    const {status, stderr} = await etcdsim('bug-report', given);
     expect([status, stderr]).toEqual([2, expect.stringContaining(message)]);
   }
 });

@@ -23,17 +23,23 @@ const linesIn = (path: string) =>
 
 test.each(STORED_NAMES.filter((name) => /failing|small/.test(name)))('%s is a violation', async (name) => {
   const at = unpackStored();
-  const {status, stdout} = await etcdsim('run', at(name), '--json', '--out', at('out'));
+  const {status, stdout} = await etcdsim('run', at(name), '--json', '--no-explain', '--out', at('out'));
   const {verdict, digest, repeated} = JSON.parse(stdout);
   expect([status, verdict, repeated === undefined]).toEqual([1, 'violation', digest === jsonIn(at(name)).digest]);
 });
 
 test('a failure that its seed has lost is found with another one, by every command', async () => {
   const at = unpackStored();
-  const path = at('format-1/failing-run-passes-now.json');
-  const replay = await etcdsim('replay', path, '--json');
-  const {seed, repeated} = JSON.parse(replay.stdout);
-  expect([replay.status, repeated]).toMatchObject([1, {failure: 'found', recordedSeed: 15}]);
+  const stored = at('format-1/failing-run-passes-now.json');
+  const replay = await etcdsim('replay', stored, '--json');
+  const found = JSON.parse(replay.stdout);
+  expect([replay.status, found.repeated]).toMatchObject([1, {failure: 'found', recordedSeed: 15}]);
+  // Each command would make the same long search. In this copy it begins with the last seed that lacks the failure.
+  const {seed} = found;
+  const path = at('nearer.json');
+  writeFileSync(path, JSON.stringify({...jsonIn(stored), seed: seed - 1}));
+  const {repeated} = JSON.parse((await etcdsim('replay', path, '--json')).stdout);
+  expect(repeated).toMatchObject({failure: 'found', recordedSeed: seed - 1});
   const stderr = expect.stringContaining(`but seed ${seed} has it`);
   for (const args of [
     ['logs', path],
