@@ -1,4 +1,4 @@
-// A small version of `npm run mutate-histories`: every illegal change to a few recorded runs is found, no legal one is reported.
+// A small version of `npm run mutate-histories`: every illegal change to a recorded run is found, no legal one is reported.
 import {expect, test} from 'vitest';
 import {LEASE_MUTATIONS, recordLeases} from './mutated-histories/leases.ts';
 import {MAINTENANCE_MUTATIONS, recordMaintenance} from './mutated-histories/maintenance.ts';
@@ -8,25 +8,23 @@ import {recordUsers, USER_MUTATIONS} from './mutated-histories/users.ts';
 import {recordV2, V2_MUTATIONS} from './mutated-histories/v2.ts';
 
 const RUNS_MAX = 8;
-const LEASE_RUNS = 3;
-const USER_RUNS = 2;
-const SESSION_RUNS = 3;
-const MAINTENANCE_RUNS = 2;
-const V2_RUNS = 2;
 
-test('the checks find every illegal change, from the run and from its record', async () => {
-  const counts = new Map<string, MutationCount>();
-  const rows = () => [...counts.values()];
-  for (let seed = 1; seed <= LEASE_RUNS; seed++) tryMutations(await recordLeases(seed), counts, LEASE_MUTATIONS);
-  for (let seed = 1; seed <= USER_RUNS; seed++) tryMutations(await recordUsers(seed), counts, USER_MUTATIONS);
-  for (let seed = 1; seed <= SESSION_RUNS; seed++) tryMutations(recordSessions(seed), counts, SESSION_MUTATIONS);
-  for (let seed = 1; seed <= MAINTENANCE_RUNS; seed++)
-    tryMutations(recordMaintenance(seed), counts, MAINTENANCE_MUTATIONS);
-  for (let seed = 1; seed <= V2_RUNS; seed++) tryMutations(recordV2(seed), counts, V2_MUTATIONS);
-  const tables = [MUTATIONS, LEASE_MUTATIONS, SESSION_MUTATIONS, USER_MUTATIONS, MAINTENANCE_MUTATIONS, V2_MUTATIONS];
-  const count = tables.flat().length;
-  const isComplete = () => counts.size === count && rows().every(({tried}) => tried > 0);
-  for (let seed = 16; seed < 16 + RUNS_MAX && !isComplete(); seed++) tryMutations(recordRun(seed), counts);
-  expect(rows().filter(({wrongSeeds}) => wrongSeeds.length > 0)).toEqual([]);
-  expect(rows().filter(({tried}) => tried === 0)).toEqual([]);
-});
+test.each([
+  ['leases', LEASE_MUTATIONS, recordLeases, 1],
+  ['users', USER_MUTATIONS, recordUsers, 1],
+  ['sessions', SESSION_MUTATIONS, recordSessions, 1],
+  ['maintenance', MAINTENANCE_MUTATIONS, recordMaintenance, 1],
+  ['the v2 API', V2_MUTATIONS, recordV2, 1],
+  ['keys and watches', MUTATIONS, recordRun, 16],
+] as const)(
+  '%s: the checks find every illegal change, from the run and from its record',
+  async (_, all, record, first) => {
+    const counts = new Map<string, MutationCount>();
+    const untried = () => all.filter(({name}) => !counts.get(name)?.tried);
+    // A run may have no place for a change. Only those changes need another run.
+    for (let seed = first; seed < first + RUNS_MAX && untried().length > 0; seed++)
+      tryMutations(await record(seed), counts, untried());
+    expect([...counts.values()].filter(({wrongSeeds}) => wrongSeeds.length > 0)).toEqual([]);
+    expect(untried().map(({name}) => name)).toEqual([]);
+  },
+);
