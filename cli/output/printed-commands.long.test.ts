@@ -13,8 +13,9 @@ import {
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
-import {LAGGING_FOLLOWERS, planText, seedThatFinds} from '../../scenarios/testing/plans.ts';
+import {seedThatFinds} from '../../scenarios/testing/plans.ts';
 import {nameIn, withProgramName} from '../program-name.ts';
+import {SHORT_OPTIONS, SHORT_PLAN, seedOfShortOptions, seedOfShortPlan} from '../testing/stale-read.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const PROGRAM = join(ROOT, 'bin/etcdsim');
@@ -51,30 +52,30 @@ describe('in a checkout', () => {
 
   beforeAll(() => {
     mkdirSync(odd);
-    writeFileSync(join(odd, 'own plan.json'), planText(LAGGING_FOLLOWERS));
+    writeFileSync(join(odd, 'own plan.json'), SHORT_PLAN);
   });
 
-  const overrides = [
-    {path: 'cluster.flags', value: {}},
-    {path: 'traffic.keyCount', value: 2},
-  ];
   test.each([
     [
       'a value in JSON',
-      `healthy --plant stale-read --set 'cluster.flags={}' --set traffic.keyCount=2`,
-      () => seedThatFinds('stale-read', 'healthy', overrides),
+      `healthy --plant stale-read ${SHORT_OPTIONS} --set 'cluster.flags={}' --set traffic.keyCount=2`,
+      () => seedOfShortOptions({path: 'cluster.flags', value: {}}, {path: 'traffic.keyCount', value: 2}),
     ],
-    ['a path with spaces', `--plant stale-read --plan 'own plan.json'`, () => 1],
+    ['a path with spaces', `--plant stale-read --plan 'own plan.json'`, seedOfShortPlan],
     [
       'a replay of the record',
-      'power-loss --plant ack-before-fsync',
-      () => seedThatFinds('ack-before-fsync', 'power-loss'),
+      'power-loss --plant ack-before-fsync --members 1 --for 4s',
+      () =>
+        seedThatFinds('ack-before-fsync', 'power-loss', [
+          {path: 'cluster.memberCount', value: 1},
+          {path: 'safetyUs', value: 4_000_000},
+        ]),
     ],
   ])('%s', (_name, command, seed) => {
     const first = sh(`${PROGRAM} run ${command} --seed ${seed()} --no-explain --out 'my runs'`, {cwd: odd});
     expect([first.status, first.stderr]).toEqual([1, '']);
     const printed = printedCommands(first.stdout, PROGRAM);
-    expect(printed.length).toBe(command.includes('fsync') ? 2 : 1);
+    expect(printed.length).toBe(command.includes('ack-before-fsync') ? 2 : 1);
     for (const line of printed) {
       const again = sh(withoutExplanation(line), {cwd: odd});
       expect([line, again.stderr, again.status]).toEqual([line, '', 1]);
@@ -92,9 +93,11 @@ test('npm start finds the deliberate defect first, then passes, then prints comm
     /FAILED {2}A client read an old value[\s\S]*The same run without the defect: ok[\s\S]*\d s: ok[\s\S]*Now try/,
   );
   const [defect = '', ...next] = printedCommands(stdout, PROGRAM);
-  expect(sh(defect, {cwd}).status).toBe(1);
+  expect(sh(withoutExplanation(defect), {cwd}).status).toBe(1);
   const small = next.map((line) =>
-    line.replace(/--seeds \S+/, '--seed 1').replace(/ upgrade .*/, '$& --members 1 --history fresh --use plain'),
+    line
+      .replace(/--seeds \S+/, '--seed 1 --for 5s')
+      .replace(/ upgrade .*/, '$& --members 1 --history fresh --use plain --was none'),
   );
   expect(small.map((line) => sh(line, {cwd}).status)).toEqual([0, 0]);
 });
@@ -119,17 +122,18 @@ describe('with an installed package', () => {
       symlinkSync(realpathSync(join(ROOT, 'node_modules', name)), join(modules, name));
     }
     symlinkSync('../etcdsim/bin/etcdsim.js', join(bin, 'etcdsim'));
-    seed = seedThatFinds('stale-read', 'healthy');
+    seed = seedOfShortOptions();
   });
 
   test.each([
     ['npx etcdsim', ENV],
     ['etcdsim', {...ENV, PATH: `${bin}${delimiter}${ENV['PATH']}`}],
   ])('%s', (program, env) => {
-    const first = sh(`${program} run healthy --seed ${seed} --plant stale-read --no-explain`, {cwd: user, env});
+    const command = `${program} run healthy --seed ${seed} --plant stale-read ${SHORT_OPTIONS}`;
+    const first = sh(`${command} --no-explain`, {cwd: user, env});
     expect([first.status, first.stderr]).toEqual([1, '']);
     const printed = printedCommands(first.stdout, program);
-    expect(printed).toEqual([`${program} run healthy --seed ${seed} --plant stale-read`]);
+    expect(printed).toEqual([command]);
     const again = sh(withoutExplanation(printed[0] ?? ''), {cwd: user, env});
     expect(digestOf(again.stdout)).toBe(digestOf(first.stdout));
     expect(sh(`${program} run --help`, {cwd: user, env}).stdout).toContain(`Example: ${program} run swarm`);
