@@ -104,10 +104,11 @@ test('--accept does not count listed failures, and a list can have only hashes',
   const cwd = newFolder();
   const run = (...args: string[]) => spawnSync(PROGRAM, args, {cwd, env, encoding: 'utf8'});
   // A real release with a known bug: deliberate defects are never accepted.
-  const campaign = ['run', 'lost.json', '--seeds', '1..4', '--no-explain', '--json'];
-  const all = JSON.parse(run(...campaign).stdout);
-  const failed: {saved: {record: string}}[] = all.failures;
+  const upTo = (seed: number) => ['run', 'lost.json', '--seeds', `1..${seed}`, '--no-explain', '--json'];
+  const all = JSON.parse(run(...upTo(20), '--max-failures', '2').stdout);
+  const failed: {seed: number; saved: {record: string}}[] = all.failures;
   expect(failed.length).toBeGreaterThan(1);
+  const campaign = upTo(failed.at(-1).seed);
   const lines = failed.map(({saved}) => run('known-bugs', 'accept', saved.record, '--hash').stdout);
   expect(lines.join('')).toMatch(/^([0-9a-f]{64}\n)+$/);
   writeFileSync(join(cwd, 'first.txt'), `# ours\n\n${lines[0]}`);

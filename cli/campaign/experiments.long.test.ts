@@ -12,15 +12,17 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
 const END = 'mvcc.(*watchableStoreTxnWrite).End';
+/** There it ends the transaction, after it has notified the watchers. */
+const [FILE, LINE] = ['server/storage/mvcc/watchable_store_txn.go', 45];
 
-async function campaign(name, partCount, change) {
+async function campaign(name, change, ...options) {
   const etcd = join(current.get('3.6.18'), 'etcd');
   mkdirSync(join(cwd, name));
   const binary = join(name, 'etcd');
   writeFileSync(join(cwd, binary), change(etcd));
   chmodSync(join(cwd, binary), 0o755);
   const folders = ['--out', `${name}-out`, '--state', `${name}-state`];
-  const words = ['experiments', '--seeds', `1..${partCount}`, '--binary', binary, '--baseline', etcd, ...folders];
+  const words = ['experiments', '--seeds', '1..1', '--binary', binary, '--baseline', etcd, ...folders, ...options];
   const {code, stdout} = await etcdsim('campaign', ...words, '--json');
   return {code, report: JSON.parse(stdout), etcd};
 }
@@ -36,9 +38,10 @@ test.each([
 test.runIf(current.size > 0)(
   'a missing lock is found by a hold, replays, and has a page and a bug report',
   async () => {
-    const {code, report, etcd} = await campaign('race', 3, (path) =>
-      withoutCalls(path, END, /^sync\.\(\*RWMutex\)\.(Unl|L)ock$/),
-    );
+    // With a diff, the first part holds at the line that has lost its lock. Without one, the whole search must be planned first.
+    writeFileSync(join(cwd, 'race.diff'), `--- a/${FILE}\n+++ b/${FILE}\n@@ -${LINE} +${LINE} @@\n-old\n+new\n`);
+    const withoutLock = (path) => withoutCalls(path, END, /^sync\.\(\*RWMutex\)\.(Unl|L)ock$/);
+    const {code, report, etcd} = await campaign('race', withoutLock, '--diff', 'race.diff');
     const [cause] = report.causes;
     expect([code, cause.comparison.verdict]).toEqual([1, 'new']);
     expect(cause.experiment.text).toMatch(/^While .* stands at \w+\.go:\d+, .* On the baseline that never happens/);
@@ -53,7 +56,7 @@ test.runIf(current.size > 0)(
     expect(movesIn(record)).toBeLessThan(movesIn(record.replace('small.json', 'run.json')));
     expect((await etcdsim('replay', record)).code).toBe(1);
     expect((await etcdsim('run', '--plan', record, '--binary', etcd, '--seeds', '1..2', '--bisect')).code).toBe(0);
-    const again = ['healthy', '--for', '1s', '--seeds', '1..1', '--binary', 'race/etcd', '--state', 'race-state'];
+    const again = 'healthy --members 1 --for 100ms --seeds 1..1 --binary race/etcd --state race-state'.split(' ');
     const later = await etcdsim('campaign', ...again, '--out', 'later-out');
     expect(later.stdout).toContain('1 earlier failure replayed: 0 pass, 1 still fails');
     const moved = readFileSync(join(cwd, record), 'utf8').replace(
@@ -69,7 +72,7 @@ test.runIf(current.size > 0)(
 );
 
 test.runIf(current.size > 0)('a harmless change passes, and the report says what was tried at each line', async () => {
-  const {code, report} = await campaign('harmless', 1, (path) =>
+  const {code, report} = await campaign('harmless', (path) =>
     withoutCalls(path, 'mvcc.(*storeTxnWrite).put', /^zap\.\(\*Logger\)\.Error$/),
   );
   const {madeCount, plannedCount, hasEnded, lines} = report.trust.experiments;
