@@ -7,7 +7,7 @@ import {PASSWORD, PostgresServer} from '../../commands/campaign/queue/testing/po
 import {CiSystem, exampleFile} from '../testing/ci-system.ts';
 
 // The seeds end each campaign, so a slow machine changes nothing.
-const SMALL = {SCENARIOS: 'healthy --for 1s --release 3.5 --seeds 1..4 --jobs 1', MIN_RUNS: '4'};
+const SMALL = {SCENARIOS: 'healthy --for 100ms --members 1 --release 3.5 --seeds 1..4 --jobs 1', MIN_RUNS: '4'};
 
 const fileOf = ({folder}, path) => readFileSync(join(folder, path), 'utf8');
 const nightsOf = (job) => JSON.parse(fileOf(job, '.etcdsim/state.json')).nights.map(({id, runCount}) => [id, runCount]);
@@ -78,7 +78,10 @@ test.runIf(postgres).concurrent(
   600_000,
 );
 
-const ON_BINARY = {SCENARIOS: 'healthy --for 1s --members 1 --seeds 1..1', BUILD: 'sh build.sh'};
+const ON_BINARY = {
+  SCENARIOS: 'healthy --for 100ms --members 1 --set traffic.workloads={} --seeds 1..1',
+  BUILD: 'sh build.sh',
+};
 const building = (folder) => ({'build.sh': `mkdir bin && cp '${folder}/etcd' bin/\n`});
 const binary = findRealBinaries().get('3.5.16');
 

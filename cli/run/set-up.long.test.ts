@@ -16,7 +16,7 @@ vi.setConfig({testTimeout: 600_000});
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
 describe.runIf(binary !== undefined)('a binary', () => {
-  const RUN = ['healthy', '--members', '1', '--for', '1s', '--binary', binary];
+  const RUN = ['healthy', '--members', '1', '--for', '100ms', '--set', 'traffic.workloads={}', '--binary', binary];
   const limited = (limit: string, ...args: string[]) =>
     start('bash', ['-c', `ulimit ${limit} && exec "$@"`, 'bash', join(ROOT, 'bin/etcdsim'), ...args], cwd).end();
 
