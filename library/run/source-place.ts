@@ -50,7 +50,13 @@ export function withDeepStack<T extends Error>(create: () => T): T {
 }
 
 /** `path:line` of the innermost caller that belongs neither to etcdsim nor to another package. */
-export const userLine = (): string | undefined => lineOfPlace(firstUserFrame(withDeepStack(() => new Error()).stack));
+export const userLine = (): string | undefined => userLineForLater()();
+
+/** As userLine(), for a line that is rarely needed: most of the work is to turn the stack into text, and that waits for the call. */
+export function userLineForLater(): () => string | undefined {
+  const error = withDeepStack(() => new Error());
+  return () => lineOfPlace(firstUserFrame(error.stack));
+}
 
 export const lineOfPlace = (place: SourcePlace | undefined): string | undefined =>
   place && `${place.path}:${place.line}`;
