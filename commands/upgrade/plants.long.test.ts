@@ -12,7 +12,15 @@ import {runCaseFile} from '../../library/file/run-file.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 
-const SEEDS_MAX = 60;
+const SEEDS = Array.from({length: 60}, (_, at) => at + 1);
+
+/** Seeds with which the plan of a defect has found it. They are tried first; if a change moves the failure, the others follow. */
+const KNOWN_SEEDS: Record<string, number> = {
+  'vote-twice': 20,
+  'stale-read': 6,
+  'skip-after-snapshot': 8,
+  'lose-segment-tail': 7,
+};
 
 /** What a case does: traffic, and a fault or some leases in the middle of it. It expects nothing itself. */
 interface Steps {
@@ -63,11 +71,10 @@ const folder = mkdtempSync(join(tmpdir(), 'etcdsim-plants-'));
 afterAll(() => rmSync(folder, {recursive: true}));
 
 /** The first seed whose run fails must pass without the defect. */
-async function expectFound(fails: (seed: number, hasDefect: boolean) => Promise<boolean>) {
-  let seed = 1;
-  while (seed <= SEEDS_MAX && !(await fails(seed, true))) seed++;
-  expect(seed, 'the first seed that finds it').toBeLessThanOrEqual(SEEDS_MAX);
-  expect(await fails(seed, false), 'fails without the defect').toBe(false);
+async function expectFound(fails: (seed: number, hasDefect: boolean) => Promise<boolean>, first = 1) {
+  for (const seed of new Set([first, ...SEEDS]))
+    if (await fails(seed, true)) return expect(await fails(seed, false), 'fails without the defect').toBe(false);
+  expect.fail(`none of ${SEEDS.length} seeds finds it`);
 }
 
 test('the table has every defect', () => {
@@ -82,6 +89,7 @@ describe.each(PLANTS.map((plant) => [plant.name, plant] as const))('%s', (name, 
     expectFound(
       async (seed, hasDefect) =>
         runScenario(plant.scenario, {seed, plant: hasDefect ? name : undefined}).verdict === 'violation',
+      KNOWN_SEEDS[name],
     ));
 
   if (typeof steps !== 'string') {

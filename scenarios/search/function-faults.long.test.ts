@@ -8,27 +8,30 @@ import {runScenario} from '../run-scenario.ts';
 import {runStored} from '../testing/plans.ts';
 
 const real = findRealBinaries();
-const SEEDS_MAX = 150;
+const SEEDS = Array.from({length: 150}, (_, at) => at + 1);
 
-/** The first run of a single member that violates one of these rules. */
-function firstWith(rules, release, ...settings) {
+/**
+ * A run of a single member that violates one of these rules. `known` is a seed that has found it, and is tried first to save
+ * a minute. If a change moves the failure, the other seeds are searched.
+ */
+function runWith(rules, release, known, ...settings) {
   const builds = overridesFor(onBuilds(findBuilds([{path: real.get(release), place: 'the test'}])));
   const overrides = [...builds, {path: 'cluster.memberCount', value: 1}, ...settings];
-  for (let seed = 1; seed <= SEEDS_MAX; seed++) {
+  for (const seed of new Set([known, ...SEEDS])) {
     const record = runScenario('function-faults', {seed, overrides});
     if (record.findings.some(({rule}) => rules.test(rule))) return record;
   }
-  return expect.fail(`no run shows ${rules} with ${SEEDS_MAX} seeds`);
+  return expect.fail(`no run shows ${rules} with ${SEEDS.length} seeds`);
 }
 
 describe.runIf(real.size > 0)('without its case', () => {
   test('#14370: after a crash at a function, a single member of 3.3.25 lacks an entry that it had committed', () => {
-    const {timeline} = firstWith(/write-lost|two-writes|other-entry-committed/, '3.3.25');
+    const {timeline} = runWith(/write-lost|two-writes|other-entry-committed/, '3.3.25', 26);
     expect(timeline.some(({about}) => about?.kind === 'function-hit' && about.how !== 'stall')).toBe(true);
   });
 
   test('#15220: a progress notification of 3.4.23 overtakes events', () => {
-    const {verdict} = firstWith(/event-after-progress/, '3.4.23', NO_EXEMPTIONS_OVERRIDE);
+    const {verdict} = runWith(/event-after-progress/, '3.4.23', 6, NO_EXEMPTIONS_OVERRIDE);
     expect(verdict).toBe('violation');
   });
 });
