@@ -10,7 +10,7 @@ import {storyLines} from '../reports/story/story-text.ts';
 import {parsePlan, parseRecordedPlan} from '../scenarios/plan/plan.ts';
 import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {findSuspect} from './cause/diagnose.ts';
-import {failedRunIn} from './cause/failure.ts';
+import {type FailedRun, failedRunIn} from './cause/failure.ts';
 import {planRepeatable} from './cause/plan-runs.ts';
 import {explainRun} from './explain.ts';
 import {Budget, UNLIMITED} from './repeat/budget.ts';
@@ -91,12 +91,12 @@ const LOST_INDEX = {
   safetyUs: 18000000,
 };
 
-/** The first run of the plan that fails. */
-function firstFailed(fields: object, plant?: string) {
+/** The first run of the plan that fails, and does so in the wanted way. */
+function firstFailed(fields: object, plant?: string, isWanted = (_: FailedRun) => true) {
   const plan = parsePlan({planVersion: 1, ...fields}, 'test');
   for (const seed of SEEDS) {
     const run = failedRunIn(runPlan(plan, {seed, plant}).record, plan);
-    if (run !== undefined) return run;
+    if (run !== undefined && isWanted(run)) return run;
   }
   throw new Error('no run fails');
 }
@@ -238,19 +238,14 @@ test('requests after the failure are removed, and a search that a limit ended sa
 
 test('a read that misses a lost write is not added if it costs hundreds of requests', () => {
   // After its restart, this release rejects all writes, and clients repeat them.
-  const plan = parsePlan(
-    {
-      planVersion: 1,
-      cluster: {memberCount: 1, release: '3.4.20'},
-      traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 1, workloads: {users: 1}},
-      faults: [{kind: 'kill', atUs: 1_399_000, durationUs: 100_000, target: {who: 'all'}}],
-      safetyUs: 1_600_000,
-      continues: true,
-    },
-    'test',
-  );
-  const runs = SEEDS.flatMap((seed) => failedRunIn(runPlan(plan, {seed}).record, plan) ?? []);
-  const run = runs.find(({record, finding}) => {
+  const plan = {
+    cluster: {memberCount: 1, release: '3.4.20'},
+    traffic: {clientCount: 1, keyCount: 1, operationsPerSecond: 1, workloads: {users: 1}},
+    faults: [{kind: 'kill', atUs: 1_399_000, durationUs: 100_000, target: {who: 'all'}}],
+    safetyUs: 1_600_000,
+    continues: true,
+  };
+  const run = firstFailed(plan, undefined, ({record, finding}) => {
     const lost = lostWriteIn(record, finding);
     return lost !== undefined && lost.read === undefined && record.operations.length < 25;
   });
@@ -258,7 +253,7 @@ test('a read that misses a lost write is not added if it costs hundreds of reque
     cure: {kind: 'fixes', ids: ['14355'], needs: [], evidence: 'likely'},
     certainty: 'possible',
   } as const;
-  expect(run && withMissedRead(run, failure, UNLIMITED).record.operations.length).toBeLessThanOrEqual(50);
+  expect(withMissedRead(run, failure, UNLIMITED).record.operations.length).toBeLessThanOrEqual(50);
 });
 
 test('a watch that is rejected for its token belongs to #12385, not to the other fix of the same release', async () => {

@@ -47,7 +47,13 @@ test('members that joined as learners before 3.5.20 need the newest 3.5 first (#
 const SOLE: Allowed = {...QUIET, members: ['1'], past: ['fresh'], use: ['plain', 'health', 'leases']};
 
 test('from 2.3 to 3.0: real servers exit in the same two ways', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh'], trouble: ['none', 'join', 'back']};
+  const only: Allowed = {
+    ...QUIET,
+    members: ['3'],
+    past: ['fresh'],
+    writes: ['many'],
+    trouble: ['none', 'join', 'back'],
+  };
   const {problems} = await answerTo('2.3.8 3.0.17', {only});
   expect(problems.map(({cause}) => cause.ways[0].failure.exit?.message)).toEqual([
     "get database snapshot file path error: snap: snapshot file doesn't exist",
@@ -112,7 +118,7 @@ test('a new machine is on before its member is added, so nothing keeps the next 
 });
 
 test('new machines with the newest 3.5 inherit old records: each needs a restart before 3.6', async () => {
-  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh']};
+  const only: Allowed = {...QUIET, members: ['3'], past: ['fresh'], writes: ['many']};
   const answer = await answerTo(`3.5.16 ${NEWEST_35} ${NEWEST_36}`, {by: 'replacing', only});
   expect(answer.safety).not.toBe('no-problem-found');
   expect(answer.problems[0]?.cause.ids).toEqual(['19557']);

@@ -2,7 +2,8 @@
 import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
-import {afterEach, beforeEach, expect, test, vi} from 'vitest';
+import {expect, onTestFinished, test, vi} from 'vitest';
+import {sizeWithoutZeros} from '../../base/byte-string.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {dataDirImportCommand} from '../../cli/data-dir/data-dir-import.ts';
 import {dataDirInspectCommand} from '../../cli/data-dir/data-dir-inspect.ts';
@@ -26,7 +27,7 @@ function change(member: Member, path: string | undefined, edit: (bytes: Uint8Arr
 }
 
 /** Where the records of a preallocated segment end. */
-const usedBytes = (segment: Uint8Array): number => segment.findLastIndex((byte) => byte !== 0) + 1;
+const usedBytes = (segment: Uint8Array): number => sizeWithoutZeros(segment);
 const segmentOf = (member: Member): string | undefined => named(member, '.wal')[0];
 
 /** The first two children of each branch become the same page. */
@@ -124,7 +125,8 @@ test.runIf(REAL.size > 0).each(RELEASES)('a real %s does what the simulation say
   const cluster = {
     members: 1,
     etcd: {[release]: `${REAL.get(release)}/etcd`},
-    flags: {'snapshot-count': 20},
+    // Each start waits for an election. A sole member cannot lose one, however short the timeout is.
+    flags: {'snapshot-count': 20, 'heartbeat-interval': 10, 'election-timeout': 100},
   };
   const run = await runCase(cluster, async (context) => {
     const [member] = context.cluster.members;
@@ -144,16 +146,12 @@ test.runIf(REAL.size > 0).each(RELEASES)('a real %s does what the simulation say
   expect(run.failure).toBeUndefined();
 });
 
-let folder = '';
-beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'etcdsim-damaged-'));
-});
-afterEach(() => {
-  rmSync(folder, {recursive: true});
-  vi.restoreAllMocks();
-});
-
 test('upgrade, import and inspect say the same, with exit code 1', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-damaged-'));
+  onTestFinished(() => {
+    rmSync(folder, {recursive: true});
+    vi.restoreAllMocks();
+  });
   await runCase({members: 1, release: '3.5.16', flags: {'snapshot-count': 10}}, async (context) => {
     const [member] = context.cluster.members;
     member.files.write(DB, await use(context));
