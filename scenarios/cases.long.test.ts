@@ -13,8 +13,8 @@ import {releasesIn} from '../library/file/release-range.ts';
 import {recordOf} from '../library/journal/record.ts';
 import {replayCase} from '../library/journal/replay.ts';
 import {defaultRelease, releasesFor} from '../library/run/define-case.ts';
-import {runCase} from '../library/run/simulate.ts';
-import {sweep} from '../library/run/sweep.ts';
+import {type CaseRun, runCase} from '../library/run/simulate.ts';
+import {sweepOutcomes} from '../library/run/sweep-outcomes.ts';
 import {minorOf} from '../server-core/release/release.ts';
 import {KNOWN_BUGS} from './known-bugs/catalogue.ts';
 
@@ -42,22 +42,26 @@ function boundariesOf(one: Case): string[] {
 }
 
 const verified = new Set([...KNOWN_BUGS.values()].map((bug) => `${bug.case}.case.ts`));
-const others = cases.filter(({file}) => !verified.has(file));
 
-describe.each(others.map(({one}) => [one.title, one] as const))('%s', (_title, one) => {
-  test('fails where etcd has the bug, and only there', async () => {
-    const surprises: string[] = [];
-    for await (const run of sweep(one, {releases: boundariesOf(one).join(',')})) {
-      if (!isAsExpected(run)) surprises.push(`${run.release}: ${run.verdict} ${run.reason}`);
-    }
-    expect(surprises).toEqual([]);
-  });
-});
+describe.each(cases.map(({file, one}) => [one.title, file, one] as const))('%s', (title, file, one) => {
+  const {options} = one;
+  const release = defaultRelease(one);
+  /** The run on the default release, if the first test has made it for the second. */
+  let made: CaseRun | undefined;
 
-describe.each(cases.map(({one}) => [one.title, one] as const))('%s', (title, one) => {
+  if (!verified.has(file))
+    test('fails where etcd has the bug, and only there', async () => {
+      const surprises: string[] = [];
+      for await (const swept of sweepOutcomes(one, {releases: boundariesOf(one).join(',')})) {
+        if (!isAsExpected(swept)) surprises.push(`${swept.release}: ${swept.verdict} ${swept.reason}`);
+        if (swept.release === release) made = swept.run;
+      }
+      expect(surprises).toEqual([]);
+    });
+
   test('runs again from its record alone', async () => {
-    const {options, run} = one;
-    const done = await runCase({...options, release: defaultRelease(one)}, run);
+    const done = made ?? (await runCase({...options, release}, one.run));
+    made = undefined;
     const record = recordOf(done, {title, name: title, options, seed: options.seed ?? 1, isBroken: false});
     const read = decodeRunRecord(encodeRunRecord(record), title);
     expect(replayCase(read, title, {}).sim.digest()).toBe(done.digest);
