@@ -80,7 +80,10 @@ export async function loadAfter(
   let left = stepsOf(walk.route, walk).length;
   let cost: LoadCost | undefined;
   const afterSection = async (cluster: Cluster): Promise<void> => {
-    if (--left === 0) cost = await cluster.real(() => loadOn(cluster, requestCount, options.site));
+    if (--left !== 0) return;
+    cost = await cluster.real(() => loadOn(cluster, requestCount, options.site));
+    // Nobody asks these members for their status, so the end of the run would wait in vain until they are idle.
+    for (const member of cluster.members) await member.kill();
   };
   const setting = {...walk.setting, writes: 'few', skipsExamination: true} as const;
   // The checks after the load do not know its writes, so only an earlier failure counts.
