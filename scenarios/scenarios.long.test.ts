@@ -83,7 +83,8 @@ describe('plans', () => {
 });
 
 describe('runs', () => {
-  const SEEDS = {search: 2};
+  // For the last three, seed 1 draws a plan that takes two to five times as long.
+  const SEEDS = {search: 2, 'rare-elections': 3, 'upgrade-then-rollback': 4, 'grow-with-learners': 3};
 
   test.each(SCENARIOS.map(({name}) => name))('%s: a seed finds nothing, and gives the same digest twice', (name) => {
     const seed = SEEDS[name] ?? 1;
