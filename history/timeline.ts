@@ -40,6 +40,8 @@ const FAULT_FAMILIES = {
   'fill-quota': 'other',
 } as const satisfies Readonly<Record<string, FaultFamily>>;
 
+export type KindWithFamily = keyof typeof FAULT_FAMILIES;
+
 const FAMILIES: ReadonlyMap<string, FaultFamily> = new Map(Object.entries(FAULT_FAMILIES));
 
 /** The family of a recorded fault; records of other programs may have kinds of their own. */

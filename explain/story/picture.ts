@@ -1,5 +1,6 @@
 // explain/story/picture.ts: the part of a run that its story is about, as data for a drawing.
 
+import {INSTANT_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {operatorSteps} from '../../reports/run/operator-steps.ts';
@@ -111,7 +112,7 @@ export const faultsIn = ({timeline, statistics}: RunRecord, window: Window): Dra
   timeline.flatMap((event) => {
     if (event.kind !== 'fault') return [];
     const {atUs, fault, members} = event;
-    const untilUs = fault === 'reset-connections' ? atUs : (event.untilUs ?? statistics.simulatedUs);
+    const untilUs = INSTANT_FAULTS.includes(fault) ? atUs : (event.untilUs ?? statistics.simulatedUs);
     return overlaps(window, atUs, untilUs) ? [{fromUs: atUs, toUs: untilUs, members, text: faultWords(fault)}] : [];
   });
 

@@ -1,9 +1,13 @@
 // explain/story/words.ts: faults and messages between members, as an operator says it.
 import type {SentMessage} from '../../cluster/evidence/step-recording.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {ClientFaultKind} from '../../cluster/faults/fault-settings.ts';
 import {listed} from '../../reports/format.ts';
 
+type FaultWords = readonly [name: string, one: string, several: string];
+
 /** What a fault is, and what it does to members: 'm1 and m2 lose power'. One member: the first form. */
-const FAULTS: Readonly<Record<string, readonly [name: string, one: string, several: string]>> = {
+const FAULTS: Readonly<Record<string, FaultWords>> = {
   kill: ['kill -9', 'is killed (SIGKILL)', 'are killed (SIGKILL)'],
   'power-off': ['power cut', 'loses power', 'lose power'],
   'power-off-before-fsync': ['power cut before the fsync', 'loses power before an fsync', 'lose power before an fsync'],
@@ -30,7 +34,7 @@ const FAULTS: Readonly<Record<string, readonly [name: string, one: string, sever
   'ignored-directory-fsync': ['ignored fsync', 'has a disk that ignores fsync', 'have disks that ignore fsync'],
   clock: ['clock change', 'has a wrong clock', 'have wrong clocks'],
   failpoint: ['crash at a failpoint', 'stops at a failpoint', 'stop at a failpoint'],
-};
+} satisfies Record<Exclude<Fault['kind'], ClientFaultKind> | 'silence-member', FaultWords>;
 
 /** 'power cut' */
 export const faultWords = (kind: string): string => FAULTS[kind]?.[0] ?? kind;

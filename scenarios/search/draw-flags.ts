@@ -1,8 +1,10 @@
 // scenarios/search/draw-flags.ts: which flags of etcd a run sets, apart from those that a plan has fields for. Drawn apart from the rest of the plan, and each on
 // its own, so that a new one leaves what the seeds of all others draw as it was. coverage.test.ts lists the flags that no run sets.
+
 import {DEFAULTS} from '../../base/defaults.ts';
 import {Random} from '../../base/random.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {KEEP_PAGE_CACHE} from '../../cluster/faults/fault-scope.ts';
 import {maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import {featureGatesOf, gateNamed} from '../../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
@@ -39,17 +41,6 @@ const hasOneRelease = (_: Plan, releases: readonly string[]): boolean => release
 /** Faults after which a disk without fsync has lost acknowledged data. */
 export const losesPageCache = (fault: Fault): boolean =>
   'how' in fault ? fault.how === 'power-off' : !KEEP_PAGE_CACHE.includes(fault.kind);
-const KEEP_PAGE_CACHE: readonly Fault['kind'][] = [
-  'kill',
-  'pause',
-  'partition',
-  'bad-link',
-  'clog',
-  'reset-connections',
-  'slow-disk',
-  'stall-disk',
-  'clock',
-];
 
 const CHOICES: Readonly<Record<string, FlagChoice>> = {
   'pre-vote': {values: flag('pre-vote', 'true', 'false')},

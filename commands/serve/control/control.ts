@@ -6,6 +6,7 @@ import {parseYamlDocuments} from '../../../base/parse-yaml.ts';
 import {printable} from '../../../base/printable.ts';
 import {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {INSTANT_FAULTS} from '../../../cluster/faults/fault-scope.ts';
 import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {addMember, promoteMember, removeMember} from '../../../cluster/operator/procedures.ts';
 import {MEMBERS_MAX} from '../../../cluster/setup/limits.ts';
@@ -194,7 +195,7 @@ export class Control {
   private async fault({fault, on, from, for: time}: FaultCommand): Promise<string> {
     const {cluster, machines} = this;
     const {kind} = fault;
-    const lastingUs = time === undefined ? (kind === 'reset-connections' ? 0 : undefined) : durationUs(time);
+    const lastingUs = time === undefined ? (INSTANT_FAULTS.includes(kind) ? 0 : undefined) : durationUs(time);
     const others = from === undefined ? undefined : await machines.named(from);
     const members = await machines.named(on);
     // These end with start or resume, which the timeline then shows.
