@@ -68,7 +68,7 @@ export class Nemesis {
       );
     }
     const lateCount = pending.size - due.length;
-    if (lateCount > 0) noteIdleFault(port, `${lateCount} would start after the phase with faults`);
+    if (lateCount > 0) noteIdleFault(port, `${lateCount} of the plan's faults would start after the phase with faults`);
   }
 
   /** Ends all active faults. */

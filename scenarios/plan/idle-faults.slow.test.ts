@@ -60,7 +60,7 @@ test('faults that do nothing are notes in the timeline, and no findings', () => 
   expect([verdict, idleFaults(timeline).sort()]).toEqual([
     'ok',
     [
-      'fault without effect: 1 would start after the phase with faults',
+      "fault without effect: 1 of the plan's faults would start after the phase with faults",
       expect.stringMatching(
         /^fault without effect: failpoint beforeApplyOneConfChange was not reached, 0 of 3 hits by m\d$/,
       ),
