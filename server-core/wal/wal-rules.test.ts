@@ -2,6 +2,7 @@
 import {describe, expect, test} from 'vitest';
 import {DiskFault} from '../../base/env/disk.ts';
 import {NEVER, sleepUs} from '../../base/env/fiber.ts';
+import {toMemberId} from '../../base/ids.ts';
 import {WalDecoder} from './decoder.ts';
 import {listSegments} from './names.ts';
 import {purgeLoop, purgeOnce} from './purge.ts';
@@ -288,4 +289,20 @@ test('a segment that another process has locked is not opened', () => {
     yield* wal.close();
     yield* Wal.open(env, testOptions(4_096), NO_SNAPSHOT);
   });
+});
+
+// A member that forgets its vote can give it twice. Raft thesis 3.8; etcd: raft.MustSync.
+test('a vote in a term that was stored earlier survives a power cut', () => {
+  for (let seed = 1; seed <= 10; seed++) {
+    const world = testWorld(seed);
+    const voted = testState(2, 0, toMemberId(3));
+    runOn(world, function* (env) {
+      const wal = yield* Wal.create(env, testOptions(8_192), TEST_METADATA);
+      yield* wal.save(testState(2, 0), []);
+      yield* wal.save(voted, []);
+    });
+    world.machine('m').powerOff();
+    const {content} = runOn(world, (env) => Wal.open(env, testOptions(8_192), NO_SNAPSHOT));
+    expect(content.hardState).toEqual(voted);
+  }
 });
