@@ -20,6 +20,7 @@ export function figureSections(read: (path: string) => string): Sections {
     'track-record-found-count': figure(/^\| known bugs \|.*\| (\d+) found/m),
     'night-failed-count': figure(/\*\*(\d+) of its [\d,]+ runs failed/),
     'night-run-count': figure(/\*\*\d+ of its ([\d,]+) runs failed/),
+    'swarm-speed': figure(/\*\*(\d+) times real time/),
     'compared-call-count': calls.reduce((sum, count) => sum + count),
     'explained-count': explained.length,
     'rightly-explained-count': explained.filter((row) => row.endsWith('| right |')).length,
