@@ -20,7 +20,9 @@ export const PLAN_VERSION = 1;
 
 const ofCluster = DEFAULTS.cluster;
 const cluster = z.strictObject({
-  release: releaseSchema.describe('etcd release of the initial members, with its patch, such as 3.6.4; steps may replace it'),
+  release: releaseSchema.describe(
+    'etcd release of the initial members, with its patch, such as 3.6.4; steps may replace it',
+  ),
   memberCount: z.int().min(1).max(MEMBERS_MAX).default(ofCluster.memberCount).describe('initial members'),
   tickMs: whole(1, 50_000).default(ofCluster.tickMs).describe('--heartbeat-interval'),
   electionTicks: whole(2, 1_000)

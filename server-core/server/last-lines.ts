@@ -187,8 +187,7 @@ function panicking({release, flags}: EndedServer['config'], line: LogLine): read
 }
 
 /** Is this the text with which Go's flag package ends the process, before etcd has a logger? Its exit code is 2. */
-const isOfFlagPackage = (message: string): boolean =>
-  /^(flag provided|invalid (boolean )?value ")/.test(message);
+const isOfFlagPackage = (message: string): boolean => /^(flag provided|invalid (boolean )?value ")/.test(message);
 
 /** An unknown flag or a value of the wrong type is reported by Go's flag package, other values by etcd, a port in use by the system. */
 function flagLine(message: string): LogLine | string {
