@@ -22,7 +22,7 @@ function upgrade(...args: string[]) {
 }
 
 test.each([
-  [['--to', NEWEST_36], '--from 3.5.9 --to 3.6.'],
+  [['--to', NEWEST_36], '--from 3.5.9 --to 3.6'],
   [['--from', '3.5.9', '--to', '3.9.0'], '--to 3.9.0: from 3.5.9, that skips 3.8'],
   [['--from', '3.2.32', '--to', '3.3.27', '--download'], '--binary takes only 3.3 and newer'],
   [['--from', '3.5', '--to', '3.6'], `--from 3.5: add the patch that the cluster runs, as in ${NEWEST_35}`],
