@@ -1,4 +1,4 @@
-// base/case-path.ts: commands and results name scenarios and case files in the same place.
+// base/case-path.ts: tells the path of a case file from the name of a scenario. Commands and results accept both.
 
 /** Does this name a case file, and not a scenario? */
 export const isCasePath = (name: string): boolean =>

@@ -68,7 +68,7 @@ export function nextStep(report: CampaignReport): string[] {
 export function reasonText(report: CampaignReport): string {
   const {scenarios, skipped = [], untested = []} = report;
   const {experiments} = report.trust;
-  // In a campaign of one build, they are a part that never ends, unless the user has asked for nothing else.
+  // A campaign of one build is not expected to finish its experiments, unless they are all that it runs.
   const isAboutExperiments = report.baseline !== undefined || scenarios.length === 1;
   return [
     outcomeText(report),

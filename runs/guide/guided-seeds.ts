@@ -8,7 +8,7 @@ import {Guide, reachedBy} from './guide.ts';
 const QUIET_PARTS = 4;
 const QUIET_MIN = 50;
 
-/** What a guided campaign has reached. */
+/** What the runs have reached so far. */
 export interface Growth {
   readonly runs: number;
   readonly marks: number;

@@ -107,9 +107,7 @@ export const planSchema = z.strictObject({
   subset: z
     .array(z.string())
     .optional()
-    .describe(
-      'the kinds of requests, faults and episodes that the generator has chosen for the plan; only variations read it',
-    ),
+    .describe('the kinds of requests, faults and episodes that the generator has chosen for the plan'),
   history: z
     .string()
     .overwrite(normalizeHistory)
