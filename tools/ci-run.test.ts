@@ -12,7 +12,7 @@ const STAND_INS = ['bin/npm', 'bin/etcdsim', 'bin/micromamba', ...INSTALLERS.map
 const STAND_IN = `#!/bin/sh
 call="\${0##*/} $*"
 echo "$call" >>calls
-! echo "$call" | grep -Eq "$FAILING" || exit 7
+! echo "$call" | grep -Eq "$FAILING" || { echo "error of $call" >&2; exit 7; }
 `;
 const NPM_CI = 'npm ci --no-audit --no-fund';
 
@@ -62,6 +62,13 @@ test('the first command that fails ends its stage, the other stages go on, and t
   expect([status, outcomes]).toEqual([1, {...PASSED, checks: failed, 'known-bugs': failed, fidelity: failed}]);
   expect(calls.filter((call) => /types|fidelity/.test(call))).toHaveLength(1);
   expect(stdout).toMatch(/To repeat: \.ci\/run checks known-bugs fidelity\n$/);
+});
+
+test('the end repeats the last lines of each stage that has failed, and of no other', () => {
+  const {stdout} = run(['checks', 'quick', 'long', 'outages'], '^npm test|test:long');
+  expect(stdout.slice(stdout.indexOf('CI: the last lines'), stdout.indexOf('CI: all stages'))).toBe(
+    'CI: the last lines of quick:\nerror of npm test\nCI: the last lines of long:\nerror of npm run test:long\n',
+  );
 });
 
 test('a failed installation fails the stages that need it, and no others', () => {
