@@ -14,33 +14,28 @@ const worlds: readonly (readonly [string, ClusterOptions])[] = [
   ...binaries.map(([release, path]) => [`real ${release}`, {members: 3, etcd: {[release]: path}}] as const),
 ];
 
-for (const [at, [world, options]] of worlds.entries()) {
-  // Real clusters mostly wait, and share nothing.
-  const concurrent = options.etcd !== undefined;
-
-  test(`${world}: a partitioned leader is replaced, and follows when the partition ends`, {concurrent}, async () => {
-    const {verdict, failure, evidence} = await runCase(options, async ({cluster, client}) => {
-      await client.put('a', '1');
-      const old = await cluster.leader();
-      const partition = await cluster.fault({kind: 'partition', on: old});
-      const next = await cluster.leader({not: old});
-      await next.client.put('a', '2');
-      await assert.rejects(cluster.client({members: [old], timeout: '2s'}).get('a'), {name: 'EtcdError'});
-      partition.stop();
-      assert.equal((await old.client.get('a')).kvs[0]?.value, '2');
-    });
-    expect([verdict, failure]).toEqual(['ok', undefined]);
-    const answered = evidence.operations.flatMap(({outcome}) => (outcome.kind === 'ok' ? outcome.response.member : []));
-    expect(answered.length).toBeGreaterThan(2);
-    for (const member of answered) expect(member).toMatch(/^m[123]$/);
+test.each(worlds)('%s: a partitioned leader is replaced, and follows when the partition ends', async (_, options) => {
+  const {verdict, failure, evidence} = await runCase(options, async ({cluster, client}) => {
+    await client.put('a', '1');
+    const old = await cluster.leader();
+    const partition = await cluster.fault({kind: 'partition', on: old});
+    const next = await cluster.leader({not: old});
+    await next.client.put('a', '2');
+    await assert.rejects(cluster.client({members: [old], timeout: '2s'}).get('a'), {name: 'EtcdError'});
+    partition.stop();
+    assert.equal((await old.client.get('a')).kvs[0]?.value, '2');
   });
+  expect([verdict, failure]).toEqual(['ok', undefined]);
+  const answered = evidence.operations.flatMap(({outcome}) => (outcome.kind === 'ok' ? outcome.response.member : []));
+  expect(answered.length).toBeGreaterThan(2);
+  for (const member of answered) expect(member).toMatch(/^m[123]$/);
+});
 
-  // The other faults are tried in the simulation and on the newest binary.
-  if (at !== 0 && at !== worlds.length - 1) continue;
+const newest = worlds.filter((_, index) => index === 0 || index === worlds.length - 1);
 
-  test(`${world}: slow links delay writes, and writes pass after a reset and after congestion`, {
-    concurrent,
-  }, async () => {
+test.each(newest)(
+  '%s: slow links delay writes, and writes pass after a reset and after congestion',
+  async (_, options) => {
     const {verdict, failure} = await runCase(options, async ({cluster}) => {
       const {client} = await cluster.leader();
       const putMs = async (fromMs = Date.now()): Promise<number> => {
@@ -63,24 +58,24 @@ for (const [at, [world, options]] of worlds.entries()) {
       assert.ok((await putMs(clogMs)) >= 350, 'the leader gets no acknowledgement during the congestion');
     });
     expect([verdict, failure]).toEqual(['ok', undefined]);
-  });
+  },
+);
 
-  test(`${world}: a partition hits members that joined later or started again`, {concurrent}, async () => {
-    const {verdict, failure} = await runCase(options, async ({cluster}) => {
-      const late = await cluster.addMember('m4');
-      await cluster.members[0].restart();
-      for (const member of [late, cluster.members[0]]) {
-        const partition = await cluster.fault({kind: 'partition', on: member});
-        const others = cluster.client({members: cluster.members.filter((one) => one !== member)});
-        await cluster.eventually(() => others.put('a', member.name));
-        await assert.rejects(cluster.client({members: [member], timeout: '1s'}).get('a'), {name: 'EtcdError'});
-        partition.stop();
-        assert.equal((await member.client.get('a')).kvs[0]?.value, member.name);
-      }
-    });
-    expect([verdict, failure]).toEqual(['ok', undefined]);
+test.each(newest)('%s: a partition hits members that joined later or started again', async (_, options) => {
+  const {verdict, failure} = await runCase(options, async ({cluster}) => {
+    const late = await cluster.addMember('m4');
+    await cluster.members[0].restart();
+    for (const member of [late, cluster.members[0]]) {
+      const partition = await cluster.fault({kind: 'partition', on: member});
+      const others = cluster.client({members: cluster.members.filter((one) => one !== member)});
+      await cluster.eventually(() => others.put('a', member.name));
+      await assert.rejects(cluster.client({members: [member], timeout: '1s'}).get('a'), {name: 'EtcdError'});
+      partition.stop();
+      assert.equal((await member.client.get('a')).kvs[0]?.value, member.name);
+    }
   });
-}
+  expect([verdict, failure]).toEqual(['ok', undefined]);
+});
 
 test.each(binaries.slice(-1))(
   'real %s: what only the simulation can do ends the run without a result',

@@ -67,15 +67,13 @@ steps:
 const worlds: [string, ClusterOptions][] = [['simulated', {release: RELEASE}]];
 if (folder !== undefined) worlds.push(['real', {etcd: {[RELEASE]: `${folder}/etcd`}}]);
 
-describe.each(worlds)('%s members', (world, options) => {
-  // Real clusters mostly wait, and share nothing.
-  const concurrent = world === 'real';
+describe.each(worlds)('%s members', (_world, options) => {
   const passes = async (more: ClusterOptions, body: (context: Context) => Promise<void>): Promise<void> => {
     const {failure, findings} = await runCase({...options, ...more}, body);
     expect([failure, findings]).toEqual([undefined, []]);
   };
 
-  test('a member moves to another machine with its data: member update, then a start there', {concurrent}, async () => {
+  test('a member moves to another machine with its data: member update, then a start there', async () => {
     await passes({members: 3}, async ({cluster, client}) => {
       await client.put('a', '1');
       const m3 = cluster.member('m3');
@@ -92,7 +90,7 @@ describe.each(worlds)('%s members', (world, options) => {
     });
   });
 
-  test('a removed member that starts again exits; a new machine takes its name', {concurrent}, async () => {
+  test('a removed member that starts again exits; a new machine takes its name', async () => {
     await passes({members: 3}, async ({cluster, client}) => {
       const m3 = cluster.member('m3');
       await m3.remove();
@@ -106,9 +104,7 @@ describe.each(worlds)('%s members', (world, options) => {
     });
   });
 
-  test('the old data directory of a sole member is put back: later writes are lost, as the case says', {
-    concurrent,
-  }, async () => {
+  test('the old data directory of a sole member is put back: later writes are lost, as the case says', async () => {
     const putBack = async ({cluster, client}: Context, isExpected: boolean): Promise<void> => {
       await client.put('a', '1');
       for (const member of cluster.members) await member.stop();
@@ -126,7 +122,7 @@ describe.each(worlds)('%s members', (world, options) => {
     expect(findings.length).toBeGreaterThan(0);
   });
 
-  test('another cluster has keys, faults and a leader of its own', {concurrent}, async () => {
+  test('another cluster has keys, faults and a leader of its own', async () => {
     await passes({members: 1}, async ({cluster, client}) => {
       const other = await cluster.another({members: 1});
       const elsewhere = other.client();
@@ -142,7 +138,7 @@ describe.each(worlds)('%s members', (world, options) => {
     });
   });
 
-  test('an exit in another cluster is a finding, too', {concurrent}, async () => {
+  test('an exit in another cluster is a finding, too', async () => {
     const {findings} = await runCase({...options, members: 1}, async ({cluster}) => {
       const other = await cluster.another({members: 1});
       await other.members[0].stop();
@@ -153,7 +149,7 @@ describe.each(worlds)('%s members', (world, options) => {
     expect(findings.map(({message}) => message)).toEqual([expect.stringContaining('b1 exited unexpectedly')]);
   });
 
-  test('a flag may be limited to one machine', {concurrent}, async () => {
+  test('a flag may be limited to one machine', async () => {
     await passes({members: 2, flags: {'m2:max-request-bytes': 1000, 'max-request-bytes': 5000}}, async ({cluster}) => {
       const [m1, m2] = cluster.members;
       const value = 'x'.repeat(3000);
@@ -162,8 +158,10 @@ describe.each(worlds)('%s members', (world, options) => {
     });
   });
 
-  test.for(loadData('operations.yaml', YAML))('the same as data: $title', {concurrent}, async (one) => {
-    expect(outcomeOf(await runCase({...one.options, ...options}, one.run), {}).reason).toBe('');
+  test('the same as data', async () => {
+    for (const one of loadData('operations.yaml', YAML)) {
+      expect(outcomeOf(await runCase({...one.options, ...options}, one.run), {}).reason).toBe('');
+    }
   });
 });
 

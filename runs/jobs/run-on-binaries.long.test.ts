@@ -5,7 +5,7 @@ import {mkdtempSync, rmSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
-import {describe, expect, test} from 'vitest';
+import {describe, expect, onTestFinished, test} from 'vitest';
 import {InputError} from '../../base/input-error.ts';
 import {findRealBinaries} from '../../base/testing/outside.ts';
 import {decodeRunRecord, encodeRunRecord} from '../../history/record-text.ts';
@@ -64,8 +64,7 @@ describe('a plan for binaries', () => {
 
 const real = findRealBinaries();
 
-// These clusters mostly wait, and share nothing.
-describe.runIf(real.size === 3).concurrent('real members', () => {
+describe.runIf(real.size === 3)('real members', () => {
   test.each([
     ['healthy', ['3.3.25']],
     ['rolling-upgrade', ['3.4.23', '3.5.16']],
@@ -86,10 +85,7 @@ describe.runIf(real.size === 3).concurrent('real members', () => {
     expect(decodeRunRecord(encodeRunRecord(record), scenario).verdict).toBe('ok');
   });
 
-  test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async ({
-    expect,
-    onTestFinished,
-  }) => {
+  test('Ctrl-C, which a terminal sends to all processes, is no failure of the tester', async () => {
     const program = fileURLToPath(new URL('../../bin/etcdsim', import.meta.url));
     const args = ['run', 'healthy', '--real-time', `3.5.16=${real.get('3.5.16')}`, '--seeds', '1..3', '--for', '60s'];
     const cwd = mkdtempSync(join(tmpdir(), 'etcdsim-'));
