@@ -65,7 +65,7 @@ describe.runIf(parts !== undefined && go !== undefined)('on arm64', () => {
 
   test('no feature and no signature reaches a program, and etcd has pages of 4 kB', () => {
     const {host, ofUser} = current.results;
-    expect(host.output).toMatch(/^counter \d+ \d+\nprocessor 0 0\nsigned 4096\npage 4096\ncapabilities 3\n$/);
+    expect(host.output).toMatch(/^counter \d+ \d+\nprocessor 0 0\nsigned false\npage 4096\ncapabilities 3\n$/);
     expect(ofUser.output).toContain('page 65536\n');
   });
 
