@@ -22,7 +22,7 @@ import {upgradeRepeatable} from './repeatable.ts';
 import {restoreAlternatives} from './restoring.ts';
 import type {Failed, Runs} from './runs.ts';
 import type {Problem} from './solve.ts';
-import {avoidanceOf, conditionOf, problemOf} from './words.ts';
+import {allOf, avoidanceOf, conditionOf, problemOf} from './words.ts';
 
 export interface SearchResult {
   readonly problems: readonly Problem[];
@@ -154,7 +154,7 @@ class Search {
     const texts = [setting.life === 'after-snapshot' ? AFTER_SNAPSHOT : undefined, conditionOf(way, changed)];
     const advice = avoidanceOf(way, changed);
     const stage = stageIn(this.upgrade.route, route, failure.stage);
-    const condition = texts.filter((text) => text !== undefined).join(' and ') || undefined;
+    const condition = allOf(texts.filter((text) => text !== undefined));
     const orders = this.otherOrders().map(({firstMember = 0}) => ({...setting, firstMember}));
     // An exit at the first start on the original files depends on nothing else.
     const isAtFirstStart = setting.life === undefined && failure.stage === 1 && failure.done === 0;

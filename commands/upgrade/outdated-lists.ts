@@ -7,6 +7,7 @@ import {currentStage, outdatesLists} from '../../deployment/steps/route.ts';
 import {stepsOf} from '../../deployment/steps/steps.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
+import {allOf} from './words.ts';
 
 /** The index of the stage on which the lists stay outdated; -1: none. */
 const outdatedStage = (route: readonly Stage[], now: string | undefined): number =>
@@ -33,7 +34,7 @@ export function withRenewedLists(answer: UpgradeAnswer, sizes: readonly number[]
     ...(sizes.includes(1) ? ['the cluster has several members'] : []),
     ...(isOlder && keepsMembers ? ['a member has joined on 3.5'] : []),
   ];
-  const condition = conditions.join(' and ') || undefined;
+  const condition = allOf(conditions);
   const safety = condition === undefined || answer.safety === 'not-safe' ? 'not-safe' : 'not-safe-if';
   const left = outdatedStage(recommended, now);
   const release = recommended[left]?.release ?? to;

@@ -158,7 +158,13 @@ export function conditionOf(way: Occurrence, {route, flags, isPastAssumed}: Upgr
         ? fewWrites({route, flags}, stage, texts.length > 0)
         : wordsOf('writes', way.setting.writes).condition,
     );
-  return texts.length === 0 ? undefined : texts.join(' and ').replaceAll('{from}', releaseAt(route, 0));
+  return allOf(texts)?.replaceAll('{from}', releaseAt(route, 0));
+}
+
+/** Conditions that must all hold; undefined: there are none. Without its comma, `a or b, and c` could mean that `a` is enough. */
+export function allOf(conditions: readonly string[]): string | undefined {
+  const hasAlternatives = conditions.some((text) => text.includes(' or '));
+  return conditions.join(hasAlternatives ? ', and ' : ' and ') || undefined;
 }
 
 function fewWrites({route, flags}: Pick<Upgrade, 'route' | 'flags'>, stage: number, isSecond: boolean): string {
