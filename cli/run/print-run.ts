@@ -97,9 +97,9 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
     lines.push(availabilityText(availability));
   if (verdict !== 'ok' && result.failureLines?.length) lines.unshift(...result.failureLines, '');
   if (verdict === 'ok') lines.push(...coverageLines(result.leftOut));
-  for (const {check, message, atUs, source} of result.findings.slice(0, FAILURES_SHOWN)) {
-    // The code frame above already shows it.
-    if (source !== undefined && result.failureLines?.length) continue;
+  for (const {check, message, atUs, source, excuse} of result.findings.slice(0, FAILURES_SHOWN)) {
+    // The code frame above already shows it, but not why it is no violation.
+    if (source !== undefined && excuse === undefined && result.failureLines?.length) continue;
     lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
   }
   if (result.findings.length > FAILURES_SHOWN)

@@ -4,7 +4,9 @@ import {AssertionError} from 'node:assert';
 import {basename} from 'node:path';
 import {inspect, stripVTControlCharacters} from 'node:util';
 import {printable} from '../../base/printable.ts';
+import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {isWait, ruleOfStepFailure} from '../../history/findings/rules/operator.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
 import type {CaseOptions, CaseRun} from '../api/case.ts';
@@ -33,13 +35,14 @@ export const voidsFailure = (findings: readonly Finding[]): boolean =>
 
 /** The outcome, with the findings that the case accepts taken out. */
 export function outcomeOf(
-  run: Pick<CaseRun, 'failure' | 'virtualUs'> & {readonly findings: readonly Finding[]},
+  run: Pick<CaseRun, 'failure' | 'virtualUs'> & {readonly findings: readonly Finding[]; readonly excuse?: Excuse},
   {accept = []}: CaseOptions,
 ): CaseOutcome {
   const {findings: counted, accepted} = withoutAccepted(run.findings, accept);
   // After a failure of the simulator, the code of the case may have thrown anything.
   const hasFailed = run.findings.some(({rule}) => rule === 'simulator-failed');
-  const own = hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.virtualUs);
+  const thrown = hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.virtualUs);
+  const own = thrown && excused(thrown, run.excuse);
   const causes = isWithoutAnswer(run.failure) ? counted.filter(({check}) => check === 'panic') : [];
   const others = counted.filter((finding) => !causes.includes(finding));
   const findings = [...causes, ...(own === undefined ? [] : [own]), ...others];
@@ -54,6 +57,14 @@ export function outcomeOf(
 function isWithoutAnswer(failure: unknown): boolean {
   if (failure instanceof EtcdError || failure instanceof StepFailed || failure instanceof WaitedInVain) return true;
   return failure instanceof Error && failure.cause instanceof EtcdError;
+}
+
+/** Can slow members alone cause this failure? Late heartbeats cause elections, during which etcd answers `Unavailable`. */
+export function isTimeout(failure: unknown): boolean {
+  if (failure instanceof EtcdError) return ['DeadlineExceeded', 'Unavailable'].includes(failure.code);
+  if (failure instanceof StepFailed) return isWait(ruleOfStepFailure(failure.failure));
+  if (failure instanceof WaitedInVain) return true;
+  return failure instanceof Error && failure.cause instanceof EtcdError && isTimeout(failure.cause);
 }
 
 /** What the case expected says enough; other checks are named. */

@@ -5,6 +5,7 @@ import {LIMITS} from '../../base/limits.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
+import {busyComputer} from '../../cluster/end/run-end.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
 import type {PrivateSite} from '../../cluster/real/private-site.ts';
@@ -12,9 +13,10 @@ import type {Deployment} from '../../cluster/setup/deployment.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
+import type {Excuse} from '../../history/findings/excuse.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
-import {verdictOf} from '../../history/verdict.ts';
+import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type * as api from '../api/case.ts';
@@ -30,7 +32,7 @@ import {endless} from './endless-code.ts';
 import {ForeignCall, MemberExited} from './errors.ts';
 import {CaseEnd} from './judge-case.ts';
 import type {Omissions} from './omissions.ts';
-import {voidsFailure} from './outcome.ts';
+import {isTimeout, voidsFailure} from './outcome.ts';
 import {quietUsMax} from './quiet-time.ts';
 import {rejectionsReported, withRejections} from './rejections.ts';
 import {placeOf, setPlace} from './source-place.ts';
@@ -78,6 +80,8 @@ export interface Context extends apiCluster.Context {
 /** One run of a case, with what a record and a replay need. */
 export interface CaseRun extends api.CaseRun {
   readonly findings: readonly Finding[];
+  /** Why the `failure` may say nothing about etcd. */
+  readonly excuse?: Excuse;
   /** What the findings were made from. */
   readonly evidence: JudgedRecord;
   /** What they do not cover. */
@@ -237,6 +241,8 @@ async function runIn(
   const failed = cluster.programs.find((program) => program.failure !== undefined);
   if (failed !== undefined) failure ??= failureOfProgram(failed);
   failure ??= unmet;
+  // Before the checks, which keep this thread busy.
+  const excuse = isTimeout(failure) ? busyComputer(port) : undefined;
   stage.time.thrown(failure);
   if (stage.time instanceof Turns) stage.time.removeLimit();
   const releases = Object.fromEntries(names.map((name) => [name, cluster.initialRelease(name)]));
@@ -244,12 +250,10 @@ async function runIn(
   const {findings, evidence, leftOut} = await end.judge(stage.time);
   cluster.driver.hasEnded = true;
   return {
-    verdict:
-      failure === undefined || voidsFailure(findings) || verdictOf(findings) === 'error'
-        ? verdictOf(findings)
-        : 'violation',
+    verdict: verdictWith(failure, excuse, findings),
     findings,
     failure,
+    ...(excuse && {excuse}),
     evidence,
     leftOut,
     members: cluster.named,
@@ -259,6 +263,12 @@ async function runIn(
     calls: cluster.driver.log.calls,
     urls: Object.fromEntries(cluster.named.map((name) => [name, port.urls(name)])),
   };
+}
+
+function verdictWith(failure: unknown, excuse: Excuse | undefined, findings: readonly Finding[]): VerdictKind {
+  const ofChecks = verdictOf(findings);
+  if (failure === undefined || voidsFailure(findings) || ofChecks === 'error') return ofChecks;
+  return excuse === undefined || ofChecks === 'violation' ? 'violation' : 'unknown';
 }
 
 const canFinishAfter = (mistake: InputError): boolean =>
