@@ -46,10 +46,10 @@ const MEMBERS = [
 /** As the command of `serve`, which then says that no client has sent a request. */
 const whileServed = (command: string): string => `npx etcdsim serve -- sh -c ${shellWord(`${command} --silent`)}`;
 
-/** A `go` whose test only asks for the version, and so tests nothing. */
+/** A `go` whose test only asks for the version, and so tests nothing. It needs no answer: the seed is random, and a fault may hit that member. */
 const GO = [
   'mkdir stand-ins',
-  `printf '%s\\n' '#!/bin/sh' 'curl --silent "\${ETCDCTL_ENDPOINTS%%,*}/version"' >stand-ins/go`,
+  `printf '%s\\n' '#!/bin/sh' 'curl --silent "\${ETCDCTL_ENDPOINTS%%,*}/version" || true' >stand-ins/go`,
   'chmod +x stand-ins/go',
   'export PATH="$PWD/stand-ins:$PATH"',
 ];
