@@ -16,7 +16,7 @@ import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
 import type {Excuse} from '../../history/findings/excuse.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
-import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
+import {verdictOf} from '../../history/verdict.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type * as api from '../api/case.ts';
@@ -250,7 +250,11 @@ async function runIn(
   const {findings, evidence, leftOut} = await end.judge(stage.time);
   cluster.driver.hasEnded = true;
   return {
-    verdict: verdictWith(failure, excuse, findings),
+    verdict: verdictOf(
+      failure === undefined || voidsFailure(findings)
+        ? findings
+        : [...findings, {kind: excuse ? 'unknown' : 'violation'}],
+    ),
     findings,
     failure,
     ...(excuse && {excuse}),
@@ -263,12 +267,6 @@ async function runIn(
     calls: cluster.driver.log.calls,
     urls: Object.fromEntries(cluster.named.map((name) => [name, port.urls(name)])),
   };
-}
-
-function verdictWith(failure: unknown, excuse: Excuse | undefined, findings: readonly Finding[]): VerdictKind {
-  const ofChecks = verdictOf(findings);
-  if (failure === undefined || voidsFailure(findings) || ofChecks === 'error') return ofChecks;
-  return excuse === undefined || ofChecks === 'violation' ? 'violation' : 'unknown';
 }
 
 const canFinishAfter = (mistake: InputError): boolean =>
