@@ -46,10 +46,13 @@ const MEMBERS = [
 /** As the command of `serve`, which then says that no client has sent a request. */
 const whileServed = (command: string): string => `npx etcdsim serve -- sh -c ${shellWord(`${command} --silent`)}`;
 
-/** A `go` whose test only asks for the version, and so tests nothing. It needs no answer: the seed is random, and a fault may hit that member. */
+/** `serve --chaos` would draw a seed, and some seeds kill the member that the command asks. */
+const withSeed = (command: string): string => command.replace(' -- ', ' --seed 1 -- ');
+
+/** A `go` whose test only asks for the version, and so tests nothing. */
 const GO = [
   'mkdir stand-ins',
-  `printf '%s\\n' '#!/bin/sh' 'curl --silent "\${ETCDCTL_ENDPOINTS%%,*}/version" || true' >stand-ins/go`,
+  `printf '%s\\n' '#!/bin/sh' 'curl --silent "\${ETCDCTL_ENDPOINTS%%,*}/version"' >stand-ins/go`,
   'chmod +x stand-ins/go',
   'export PATH="$PWD/stand-ins:$PATH"',
 ];
@@ -104,7 +107,11 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'npx etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
   },
   'docs/serve.md': {
-    'npx etcdsim serve': executed((command) => `${after(...GO)(command)} 2>&1`, '…Nothing was tested…', EXIT_UNKNOWN),
+    'npx etcdsim serve': executed(
+      (command) => `${after(...GO)(withSeed(command))} 2>&1`,
+      '…Nothing was tested…',
+      EXIT_UNKNOWN,
+    ),
     'npx etcdsim explain': notExecuted('it needs the failure of a client in real time, which does not repeat'),
     'curl "$ETCDSIM_API/command"': executed(whileServed, '…"result":…', EXIT_UNKNOWN),
     'curl "$ETCDSIM_API/status"': executed(whileServed, '…"members":…', EXIT_UNKNOWN),
