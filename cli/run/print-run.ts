@@ -98,7 +98,7 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
   if (verdict !== 'ok' && result.failureLines?.length) lines.unshift(...result.failureLines, '');
   if (verdict === 'ok') lines.push(...coverageLines(result.leftOut));
   for (const {check, message, atUs, source, excuse} of result.findings.slice(0, FAILURES_SHOWN)) {
-    // The code frame above already shows it, but not why it is no violation.
+    // The code frame above already shows the failure, but not the reason for the verdict `unknown`.
     if (source !== undefined && excuse === undefined && result.failureLines?.length) continue;
     lines.push(`${pc.bold(check)}${atUs === undefined ? '' : ` at ${seconds(atUs)}`}: ${message}`);
   }

@@ -16,7 +16,7 @@ func signed(address uint64) uint64
 //go:linkname auxiliary runtime.getAuxv
 func auxiliary() []uintptr
 
-// A signature has as few as 3 bits, and its key is random for each process. So one address alone stays unchanged by chance.
+// A signature has as few as 3 bits, and its key is random for each process. So one address alone can stay unchanged by chance.
 func signsAddresses() bool {
 	for page := uint64(1); page <= 32; page++ {
 		if address := page << 12; signed(address) != address {
