@@ -7,6 +7,7 @@ import {isActive, isViolation} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {causeText, runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
 import {counted, grouped} from '../../reports/format.ts';
+import {printedNameOf} from '../../runs/causes/names.ts';
 import type {Manifest} from '../../runs/output/manifest.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
 
@@ -67,7 +68,7 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
       tell(`${statusWord(cause, report)}  ${cause.title}${origin}`, ...(text === '' ? [] : [text]));
     },
     explaining: (name, number, count) =>
-      tell(`explaining ${number} of ${count}: ${join(out, 'causes', name, 'index.html')}`),
+      tell(`explaining ${number} of ${count}: ${join(out, 'causes', printedNameOf(name), 'index.html')}`),
     progress: (report) => tell(progressText(report)),
     stopped: (signal) =>
       tell(

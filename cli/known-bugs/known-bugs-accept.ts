@@ -16,7 +16,7 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
 import {attribute} from '../../runs/causes/attribute.ts';
-import {fixesOf, nameOfCure, nameOfFinding} from '../../runs/causes/names.ts';
+import {fixesOf, nameOfCure, nameOfFinding, printedNameOf} from '../../runs/causes/names.ts';
 import {acceptedLines, namingFindings} from '../../runs/results/accepted-failures.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from '../exit-code.ts';
@@ -47,7 +47,7 @@ async function linesFor(path: string, hash: boolean): Promise<string[]> {
   // The record of an earlier release lacks the details, but its repetition has them.
   const again = namingFindings(repeated ?? record).filter((one) => isSameFailure(finding, one));
   const naming = finding.detail === undefined && again.length > 0 ? again : namingFindings(record);
-  const nameOf = (one: Finding): string => nameOfFinding(one, record.scenario);
+  const nameOf = (one: Finding): string => printedNameOf(nameOfFinding(one, record.scenario));
   const names = cure === undefined ? naming.filter((one) => !isRace(one)).map(nameOf) : [cure];
   const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
   const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;

@@ -13,6 +13,7 @@ import {failedLine} from '../../reports/story/story-text.ts';
 import {conditionOf, type WholeCampaign} from '../../runs/causes/condition.ts';
 import {entriesOf, groupsOf} from '../../runs/causes/entries.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
+import {printedNameOf} from '../../runs/causes/names.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import type {FailedRun, Tally} from '../../runs/results/tally.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -136,7 +137,7 @@ export function causeLines(causes: readonly ListedCause[], tally: Tally, isOver:
 function differenceFrom(causes: readonly ListedCause[], cause: ListedCause): string[] {
   const {name, explanation, runs} = cause;
   const hasTwin = causes.some((other) => other !== cause && other.explanation?.title === explanation?.title);
-  return explanation !== undefined && hasTwin ? [`This one is ${name}: ${runs[0].finding.message}`] : [];
+  return explanation !== undefined && hasTwin ? [`This one is ${printedNameOf(name)}: ${runs[0].finding.message}`] : [];
 }
 
 function linesOf(cause: ListedCause): string[] {

@@ -5,7 +5,7 @@ import {counted, exactSeconds} from '../format.ts';
 /** In the output of a campaign. */
 export const BASELINE_PAGES_FOLDER = 'both-builds';
 
-/** `name`: of a cause, or of a kind of changed behaviour. */
+/** `name`: the printed one of a cause, or of a kind of changed behaviour. */
 export const baselinePagePath = (name: string): string => `${BASELINE_PAGES_FOLDER}/${name}.html`;
 
 export interface SharedRequest {

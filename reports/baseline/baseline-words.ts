@@ -1,6 +1,7 @@
 // reports/baseline/baseline-words.ts: the sentences about the comparison with the baseline: of a cause, and of the runs that pass.
 
 import type {BaselineComparison, ChangedBehaviour, ChangeSummary} from '../campaign/campaign-report.ts';
+import {nameText} from '../campaign/named.ts';
 import {counted, duration, grouped} from '../format.ts';
 
 /** Sentences, without the last full stop. */
@@ -55,21 +56,15 @@ function runCounts({executedCount, isUnlocated, identicalCount, timingCount, dif
 }
 
 /** Where to see one kind of difference, and how to accept it. */
-export function changeAdvice({
-  name,
-  runCount,
-  example,
-  isAccepted,
-  isOfExperiment,
-  others = [],
-}: ChangedBehaviour): string {
+export function changeAdvice(change: ChangedBehaviour): string {
+  const {runCount, example, isAccepted, isOfExperiment, others = []} = change;
   const runs =
     isOfExperiment === true
       ? `An experiment has shown it${others.length === 0 ? '' : `, together with this: ${others.join('; ')}`}.`
       : `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
   return isAccepted
     ? `${runs} It is accepted.`
-    : `${runs} If it is intended, accept it with the line '${acceptLine(name)}'.`;
+    : `${runs} If it is intended, accept it with the line '${acceptLine(nameText(change))}'.`;
 }
 
 export const changeWithLine = ({text, line}: ChangedBehaviour): string =>

@@ -9,6 +9,7 @@ import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
+import {nameText} from './named.ts';
 import {changedLineOfRace} from './race-line.ts';
 import {causeText, firstLine, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
 
@@ -93,7 +94,7 @@ function annotationOf(cause: ReportedCause, report: CampaignReport): Annotation 
   const lines = [cause.title, causeText(cause, report), share && `Failed runs: ${share}.`, cause.command ?? ''];
   return {
     level: isFailing(cause, report) ? 'error' : ['open', 'undecided'].includes(tagOf(cause)) ? 'warning' : 'notice',
-    title: `${statusWord(cause, report)} ${cause.name}`,
+    title: `${statusWord(cause, report)} ${nameText(cause)}`,
     lines: lines.filter((line) => line !== ''),
     range: rangeOf(changedLineOfRace(cause, report) ?? cause.experiment?.line, report),
   };

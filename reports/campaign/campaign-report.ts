@@ -4,6 +4,7 @@
 import type {RaceAccess} from '../../history/findings/race-report.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
+import type {Named} from './named.ts';
 
 /** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
 export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
@@ -54,9 +55,7 @@ export interface ReportedRun {
   readonly page?: string | undefined;
 }
 
-export interface ReportedCause {
-  /** The same in every night: `14370`, `exit-after-restart`. */
-  readonly name: string;
+export interface ReportedCause extends Named {
   readonly status: CauseStatus;
   /** What failed, in a user's words, without a full stop. */
   readonly title: string;
@@ -100,6 +99,8 @@ export interface ReportedCause {
         readonly operations?: number | undefined;
         readonly steps?: number | undefined;
         readonly requests?: number | undefined;
+        /** A limit has ended the shrinking, so it is not minimal. */
+        readonly isCutShort?: boolean | undefined;
       }
     | undefined;
   /** Some of its runs. */
@@ -134,6 +135,8 @@ export interface Night {
   /** '2026-12-17'. */
   readonly date: string;
   readonly runCount: number;
+  /** The releases that it tested; those of binaries with their commit or hash. Absent in the nights of etcdsim 0.6 and older. */
+  readonly builds?: readonly string[] | undefined;
   /** Runs by the name of the scenario. */
   readonly scenarios?: Readonly<Record<string, number>> | undefined;
   /** Failed runs by the name of the cause; 0: only its small case failed. */
@@ -250,9 +253,7 @@ export interface Trust {
 }
 
 /** One kind of first difference between the builds, in runs that pass. */
-export interface ChangedBehaviour {
-  /** For the accept file. */
-  readonly name: string;
+export interface ChangedBehaviour extends Named {
   /** Of the example, without a full stop. */
   readonly text: string;
   readonly runCount: number;

@@ -10,6 +10,7 @@ import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {isFailing, isViolation} from './failing.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
+import {nameText} from './named.ts';
 import type {TrustRow} from './trust-row.ts';
 import {
   causeText,
@@ -186,7 +187,7 @@ function problemOfCauses(
     const runs = (cause.runs ?? []).filter((run) => run.scenario === scenario);
     const commands = new Set([cause.command, ...runs.map(({command}) => command)]);
     return [
-      `${titleOf(cause)} (${cause.name}, ${counted(runCountOf(cause, scenario), 'run')})`,
+      `${titleOf(cause)} (${nameText(cause)}, ${counted(runCountOf(cause, scenario), 'run')})`,
       causeText(cause, report),
       ...(cause.lines ?? runs.slice(0, 1).map(({message}) => message)),
       ...commands,

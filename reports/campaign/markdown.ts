@@ -16,6 +16,7 @@ import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
 import {missedRanges, missedText} from './coverage-rows.ts';
+import {nameText} from './named.ts';
 import {
   causeText,
   contextParts,
@@ -73,7 +74,7 @@ function causePart(cause: ReportedCause, report: CampaignReport): string {
   const share = shareText(cause, report);
   const small = smallText(cause);
   const facts = [
-    `Name: ${cause.name}.`,
+    `Name: ${nameText(cause)}.`,
     causeText(cause, report),
     share && `Failed runs: ${share}.`,
     small && `Minimal reproduction: ${small}.`,

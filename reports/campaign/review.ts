@@ -8,6 +8,7 @@ import {counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, ChangedBehaviour, ReportedCause} from './campaign-report.ts';
 import {missedRanges, placeOf} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
+import {nameText} from './named.ts';
 import {logCommand, logLine} from './terminal.ts';
 import {
   causeText,
@@ -139,7 +140,7 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
   const names = [
     ...new Set(
       [...openChanges(report), ...(cost?.differences.filter((one) => one.isWarning && !one.isAccepted) ?? [])].map(
-        ({name}) => name,
+        nameText,
       ),
     ),
   ];
@@ -152,7 +153,7 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
   const lines = [
     undecided &&
       cut(`No verdict: ${undecided.scenario} seed ${undecided.seed}: ${undecided.message ?? 'see the report'}`),
-    old.length > 0 && `The baseline fails too: ${someOf(old.map(({name}) => name))}`,
+    old.length > 0 && `The baseline fails too: ${someOf(old.map(nameText))}`,
     names.length > 0 &&
       `If a change is intended, accept it with a line such as '${acceptLine(names[0] ?? '')}'${names.length > 1 ? '; the report has the other names' : ''}`,
     !hasFailed && neverRan.length > 0 && `Never ran: ${someOf(neverRan)}`,

@@ -8,6 +8,7 @@ import {counted, grouped} from '../format.ts';
 import {shellWord} from '../reproduce.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
 import {isFailing} from './failing.ts';
+import {nameText} from './named.ts';
 import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
 
 /** The column in which the numbers of runs end. */
@@ -63,7 +64,7 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
     .map(logLine);
 }
 
-const oldText = (cause: ReportedCause): string => `${cause.name} (${counted(runCountOf(cause), 'run')})`;
+const oldText = (cause: ReportedCause): string => `${nameText(cause)} (${counted(runCountOf(cause), 'run')})`;
 
 const baselinePageLines = (path: string | undefined, folder: string, indent: string): string[] =>
   path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];

@@ -12,6 +12,7 @@ import {bugLabel, counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
+import {nameText} from './named.ts';
 import type {TrustRow} from './trust-row.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
@@ -99,7 +100,7 @@ function idleText(report: CampaignReport): string[] {
 
 /** What need not fail the job, but must not pass silently. */
 function remainingCauses(report: CampaignReport): string[] {
-  const undecided = withVerdict(report, 'undecided').map(({name}) => name);
+  const undecided = withVerdict(report, 'undecided').map(nameText);
   const oldCount = withVerdict(report, 'old').length;
   const differences = report.causes.filter((one) => isActive(one) && one.isDifference && !one.comparison);
   const changeCount = report.change?.differences.filter(({isAccepted}) => !isAccepted).length ?? 0;
@@ -233,7 +234,7 @@ export function causeText(cause: ReportedCause, {date}: CampaignReport): string 
       `First seen ${dayText(firstSeen, date)}`,
     cause.isDifference === true &&
       comparison?.verdict === 'new' &&
-      `If that is intended, accept it with the line '${acceptLine(cause.name)}'`,
+      `If that is intended, accept it with the line '${acceptLine(nameText(cause))}'`,
     isGone && 'Its minimal reproduction passes, and no run has found it again',
   ]
     .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))

@@ -8,6 +8,7 @@ import type {
   ReportedRun,
   ReportedScenario,
 } from '../campaign/campaign-report.ts';
+import {nameText} from '../campaign/named.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {
   causeText,
@@ -80,7 +81,7 @@ function link(path: string | undefined, text: string): HTMLElement {
 }
 
 function causeRow(cause: ReportedCause): HTMLElement {
-  const {name, status, small, command, binary, runs = []} = cause;
+  const {status, small, command, binary, runs = []} = cause;
   const size = smallText(cause);
   const share = shareText(cause, report) || (status === 'resolved' ? '' : 'tonight');
   return h(
@@ -96,7 +97,7 @@ function causeRow(cause: ReportedCause): HTMLElement {
         'p',
         {class: 'note'},
         'Name: ',
-        h('code', {}, name),
+        h('code', {}, nameText(cause)),
         small && ' · ',
         small && link(small.path, 'minimal reproduction'),
         size && `: ${size}`,

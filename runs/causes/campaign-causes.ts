@@ -47,7 +47,7 @@ import {
   symptomsOf,
 } from './groups.ts';
 import {keptRunOf, keptRunsOf} from './kept-runs.ts';
-import {fixesOf, isNameOfFinding, nameOfCure, shortNameOf} from './names.ts';
+import {fixesOf, isNameOfFinding, nameOfCure, printedNameOf, shortNameOf} from './names.ts';
 import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
 
 export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
@@ -213,11 +213,13 @@ export class CampaignCauses {
     for (const {name, runs, counts} of found.causes) {
       const dropped = runCountOf(counts) - runs.filter(({replayOf}) => replayOf === undefined).length;
       const rest = dropped > 0 ? [`# ${counted(dropped, 'longer run')} not listed; results.jsonl has all`] : [];
-      writeText(join(folder, name, SEEDS_FILE), `${[...runs.map(({reproduce}) => reproduce), ...rest].join('\n')}\n`);
+      // The explanation from a shard of etcdsim 0.6 or older has the whole name.
+      const own = existsSync(join(folder, name)) ? name : printedNameOf(name);
+      writeText(join(folder, own, SEEDS_FILE), `${[...runs.map(({reproduce}) => reproduce), ...rest].join('\n')}\n`);
     }
     // An explanation can give the only run of a cause to another one.
     for (const {name, counts} of this.causes.values()) {
-      const own = join(folder, name);
+      const own = join(folder, printedNameOf(name));
       if (counts.length > 0 || !existsSync(own) || namesIn(own).join() !== SEEDS_FILE) continue;
       rmSync(join(own, SEEDS_FILE));
       rmdirSync(own);
@@ -488,7 +490,7 @@ function replayTasks({out, state, spec, local}: CausesOptions): ReplayTask[] {
   if (local === undefined) return [];
   const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
     const isResolved = pastOf([name, ...formerNames], nightsBefore(state, spec.id))?.resolvedOn !== undefined;
-    const folder = join(out, REPLAYS_FOLDER, name);
+    const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
     const bugs = cure?.kind === 'fixes' ? cure.ids : [];
     return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, bugs, isResolved, folder}];
   });

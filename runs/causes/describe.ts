@@ -21,6 +21,7 @@ import {groupsOf, isDifferenceEntry} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
+import {printedNameOf, reportedNames} from './names.ts';
 
 /** Where commands are run. */
 export interface Place {
@@ -165,7 +166,7 @@ export function reportedCause(
       ? undefined
       : `${program} explain ${shellWord(join(out, first.record))}`;
   return {
-    name,
+    ...reportedNames(name),
     status,
     title: facts.title,
     check: facts.check,
@@ -181,7 +182,7 @@ export function reportedCause(
     comparison,
     ...(experiment && {experiment}),
     ...(first?.finding.accesses && {accesses: first.finding.accesses}),
-    ...(isShown && {bothBuilds: baselinePagePath(name)}),
+    ...(isShown && {bothBuilds: baselinePagePath(printedNameOf(name))}),
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,
@@ -206,6 +207,6 @@ export function withDifferences(causes: readonly ReportedCause[]): ReportedCause
     if (!causes.some((other) => other !== cause && other.title === title)) return cause;
     const message = runs?.[0]?.message;
     const own = message === undefined || detail?.includes('Message: ') ? '' : `: ${cut(message, ERROR_LENGTH_MAX)}`;
-    return {...cause, detail: [`This one is ${name}${own}`, detail].filter(Boolean).join('. ')};
+    return {...cause, detail: [`This one is ${printedNameOf(name)}${own}`, detail].filter(Boolean).join('. ')};
   });
 }

@@ -5,7 +5,7 @@ import {RULES} from '../../history/findings/rules.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {AcceptedFailures, acceptedLines, parseAccepted} from '../results/accepted-failures.ts';
 import {bug, STALE} from '../testing/fake-shards.ts';
-import {isNameOfCure, isNameOfFinding, NAME_PATTERN, nameOfCure, nameOfFinding} from './names.ts';
+import {isNameOfCure, isNameOfFinding, NAME_PATTERN, nameOfCure, nameOfFinding, printedNameOf} from './names.ts';
 
 const exit = (error: string) => ({check: 'panic', rule: 'member-exited', message: error, error}) as const;
 const assertion = (message: string) => ({check: 'expectation', rule: 'case-failed', message}) as const;
@@ -143,4 +143,47 @@ test("a bug's number accepts a run only with the result of an experiment, and no
     true,
     false,
   ]);
+});
+
+const NIL = 'member-exited-runtime-error-invalid-memory-address-or-nil-pointer-dereference';
+const LONG_NAMES = [
+  `${NIL}.lease-lessor-renew-etcdserver-etcd-server-lease-renew`,
+  `${NIL}.lease-lessor-renew-leasehttp-lease-handler-serve-http`,
+  'member-exited-failed-to-find-database-snapshot-file',
+  'data-race.mvcc-watchablestore-syncwatchers-and-mvcc-watchablestore-cancelwatcher-1f2e',
+  'case-a-lease-survives-the-restart-of-all-its-members-line-12',
+  'changed-maintenance-status-response-downgrade-info-target-version',
+];
+
+test('a long name is printed as its telling words and a hash', () => {
+  expect(['state-differs.leases', ...LONG_NAMES].map(printedNameOf)).toMatchInlineSnapshot(`
+    [
+      "state-differs.leases",
+      "member-exited-nil-pointer-lease-lessor-bfef8e",
+      "member-exited-nil-pointer-lease-lessor-b16e4d",
+      "member-exited-find-database-snapshot-file-4d5d54",
+      "data-race.mvcc-watchablestore-syncwatchers-4a8d1f",
+      "case-lease-survives-restart-all-members-a40ab2",
+      "changed-maintenance-status-response-f33d57",
+    ]
+  `);
+});
+
+test('every printed name fits, and accepts what the whole name accepts', () => {
+  const ofRules = Object.keys(RULES).map((rule) => `${rule}-${'many-words-'.repeat(5)}end.some-long-detail`);
+  const ids = [...KNOWN_BUGS.keys()];
+  const names = [...LONG_NAMES, ...ofRules, ...ids, ids.slice(0, 12).join('+')];
+  for (const name of names) {
+    const printed = printedNameOf(name);
+    expect(printed).toMatch(/^\w[\w+.-]{0,49}$/);
+    for (const line of [name, `Etcdsim-Accept: ${printed}`]) {
+      const accepted = new AcceptedFailures(parseAccepted(line, 'accepted.txt'));
+      expect(accepted.hasCause(name), line).toBe(true);
+    }
+  }
+});
+
+test.each(LONG_NAMES)('the printed form of %s accepts no other name', (name) => {
+  const accepted = new AcceptedFailures([printedNameOf(name)]);
+  expect(LONG_NAMES.filter((one) => accepted.hasCause(one))).toEqual([name]);
 });

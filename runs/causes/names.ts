@@ -7,6 +7,7 @@ import {RULES} from '../../history/findings/rules.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
 import {assertionOf, isRace, signatureOf} from '../../history/findings/same-failure.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
+import type {Named} from '../../reports/campaign/named.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 
@@ -69,9 +70,50 @@ export function shortNameOf(name: string): string {
   return short !== name && isNameOfFinding(name) ? short : name;
 }
 
-/** Is the name one of these, with or without its detail? */
+const PRINTED_LENGTH_MAX = 50;
+const HASH_LENGTH = 6;
+/** Words that many names have. Users accept printed names, so this list must not change. */
+const FILLERS: ReadonlySet<string> = new Set(
+  `a an and at be by for from has in is it its of on or that the this to was with
+  address code dereference desc error etcd etcdserver failed invalid memory panic rpc runtime server`.split(/\s+/),
+);
+
+/** The first words that fit, each with a separator. */
+function wordsWithin(words: readonly string[], lengthMax: number): string[] {
+  return words.filter((_, at) => words.slice(0, at + 1).join('-').length < lengthMax);
+}
+
+/**
+ * The name for folders and for readers, with at most 50 characters. A longer one keeps its rule and the first telling
+ * words of its error and of its detail, and ends with a hash of the whole name. It has a dot only if the part before
+ * the dot is whole, because users can accept that part.
+ */
+export function printedNameOf(name: string): string {
+  if (name.length <= PRINTED_LENGTH_MAX) return name;
+  const hash = fingerprintOf(name).slice(0, HASH_LENGTH);
+  const lengthMax = PRINTED_LENGTH_MAX - HASH_LENGTH;
+  if (name.includes(AND)) return [...wordsWithin(partsOf(name), lengthMax), hash].join(AND);
+  const [head = '', detail = ''] = name.split(DETAIL);
+  const starts = head.split('-').map((_, at, words) => words.slice(0, at + 1).join('-'));
+  const rule = starts.find((one) => Object.hasOwn(RULES, one)) ?? '';
+  const telling = (text: string): string[] =>
+    [...new Set(text.split('-'))].filter((word) => word !== '' && !FILLERS.has(word));
+  const ofDetail = telling(detail);
+  const reserved = wordsWithin(ofDetail, (lengthMax - rule.length) / 2).join('-').length;
+  const ofHead = [rule, ...telling(head.slice(rule.length))].filter(Boolean);
+  const start = wordsWithin(ofHead, lengthMax - (reserved && reserved + 1)).join('-');
+  const end = [...wordsWithin(ofDetail, lengthMax - start.length - 1), hash].join('-');
+  return start === '' ? end : `${start}${start === head ? DETAIL : '-'}${end}`;
+}
+
+/** The names of a cause or a change in a report. */
+export const reportedNames = (name: string): Named =>
+  name === printedNameOf(name) ? {name} : {name, printedName: printedNameOf(name)};
+
+/** Is the name one of these: whole or as it is printed, with or without its detail? */
 export const isAmong = (name: string, names: readonly string[]): boolean =>
-  names.includes(name) || names.includes(shortNameOf(name));
+  names.length > 0 &&
+  [name, shortNameOf(name)].some((one) => names.includes(one) || names.includes(printedNameOf(one)));
 
 /** Do two names say that different things are wrong, by the same rule? */
 export const haveOtherDetails = (a: string, b: string): boolean =>
@@ -114,6 +156,10 @@ export const partsOf = (name: string): string[] => name.split(AND);
 
 /** Does only an experiment give a run this name? */
 export const isNameOfCure = (name: string): boolean => partsOf(name).every((id) => KNOWN_BUGS.has(id) || isFixable(id));
+
+/** Is it what printedNameOf() makes of many bugs together? */
+export const isPrintedNameOfCure = (name: string): boolean =>
+  /\+[0-9a-f]{6}$/.test(name) && isNameOfCure(name.slice(0, name.lastIndexOf(AND)));
 
 /** In an accept file or after `Etcdsim-Accept:`, it lets a change pass that no run can reach, such as one of the gRPC proxy. */
 export const UNTESTED_CHANGE = 'untested-change';

@@ -32,7 +32,7 @@ import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
 import type {SavedExplanation, SmallCase} from './found.ts';
-import {nameOfCure} from './names.ts';
+import {nameOfCure, printedNameOf} from './names.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
 export interface RunSource {
@@ -168,7 +168,7 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
     wanted: join(
       out,
       CAUSES_FOLDER,
-      task.keepsName || failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName),
+      printedNameOf(task.keepsName || failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName)),
     ),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),

@@ -8,7 +8,7 @@ import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import {type BehaviourChange, rpcOf} from '../../reports/baseline/differential-summary.ts';
 import {sharedTexts} from '../../reports/baseline/differential-words.ts';
 import type {ChangedBehaviour, ChangeSummary} from '../../reports/campaign/campaign-report.ts';
-import {nameOfChange, nameOfFinding} from '../causes/names.ts';
+import {nameOfChange, nameOfFinding, printedNameOf, reportedNames} from '../causes/names.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 
@@ -74,12 +74,12 @@ export class ChangeTally {
       const {scenario, seed} = keyOfLine(line);
       const example = {scenario, seed, command: line.reproduce};
       return {
-        name,
+        ...reportedNames(name),
         text,
         ...(line.experiments !== undefined && {isOfExperiment: true}),
         runCount,
         example,
-        ...(shown.includes(name) && {bothBuilds: baselinePagePath(name)}),
+        ...(shown.includes(name) && {bothBuilds: baselinePagePath(printedNameOf(name))}),
         isAccepted: accepted.hasCause(name),
       };
     });
@@ -111,7 +111,7 @@ export class ChangeTally {
       const text = [...new Set(sharedTexts(changes).values())].join('. ');
       const {scenario, seed} = keyOfLine(line);
       return {
-        name,
+        ...reportedNames(name),
         text,
         sharedTexts: [...new Set(changes.flatMap((one) => shared.get(one) ?? []))],
         line: first.line,

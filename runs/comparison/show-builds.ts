@@ -7,6 +7,7 @@ import type {RunRecord} from '../../history/run-record.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import {renderBaselinePage} from '../../reports/bundle.ts';
 import {baselinePageOf, type PageRunsOptions} from '../baseline/runs/page-runs.ts';
+import {printedNameOf} from '../causes/names.ts';
 
 export interface ShowOptions extends PageRunsOptions {
   /** `about`: the signature of its failure, if it has one. */
@@ -23,5 +24,5 @@ export async function showBuilds(record: RunRecord, task: ShowOptions): Promise<
   const own = record.findings.filter((one) => signatureOf(one) === run.about);
   const finding = run.about === undefined ? undefined : mainFinding(own.length > 0 ? {findings: own} : record);
   const page = {...(await baselinePageOf(record, finding, task)), scenario: run.scenario, command};
-  writeText(join(out, baselinePagePath(name)), await renderBaselinePage(page));
+  writeText(join(out, baselinePagePath(printedNameOf(name))), await renderBaselinePage(page));
 }

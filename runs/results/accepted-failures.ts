@@ -15,8 +15,10 @@ import {
   isAmong,
   isNameOfCure,
   isNameOfFinding,
+  isPrintedNameOfCure,
   nameOfFinding,
   partsOf,
+  printedNameOf,
   shortNameOf,
   UNTESTED_CHANGE,
 } from '../causes/names.ts';
@@ -122,8 +124,12 @@ export class AcceptedFailures {
     );
     const pairs = [
       ...names
-        .map((name): [string, string] => [shortNameOf(name), name])
-        .filter(([short]) => this.names.includes(short)),
+        .filter((name) => name !== shortNameOf(name))
+        .flatMap((name) =>
+          this.names
+            .filter((line) => isAmong(shortNameOf(name), [line]))
+            .map((line): [string, string] => [line, printedNameOf(name)]),
+        ),
       ...sets.flatMap((set) =>
         this.listedHashes(set, releases).map(({hash, minor}): [string, string] => [hash, hashOf(set, minor, textOf)]),
       ),
@@ -144,7 +150,11 @@ export class AcceptedFailures {
 }
 
 const isEntry = (word: string): boolean =>
-  HASH.test(word) || isNameOfCure(word) || isNameOfFinding(word) || word === UNTESTED_CHANGE;
+  HASH.test(word) ||
+  isNameOfCure(word) ||
+  isPrintedNameOfCure(word) ||
+  isNameOfFinding(word) ||
+  word === UNTESTED_CHANGE;
 
 /**
  * Reads a list: a name or a hash in each line, then any text. Empty lines and lines with # are skipped. `warn` gets a

@@ -3,7 +3,7 @@
 import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {engineOf, offers} from '../../history/engine.ts';
-import {buildsIn, namesOfReleases} from '../../history/overrides.ts';
+import {buildsIn} from '../../history/overrides.ts';
 import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
@@ -14,7 +14,7 @@ import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
-import {isAmong, partsOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {isAmong, partsOf, printedNameOf, UNTESTED_CHANGE} from '../causes/names.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
@@ -67,14 +67,14 @@ export function makeReport(input: ReportInput): CampaignReport {
     command,
     codeVersion: spec.code,
     releases: tally.releases,
-    ...(buildsIn(spec.overrides) && {builds: namesOfReleases(tally.releases, spec.overrides)}),
+    ...(buildsIn(spec.overrides) && {builds: tonight.builds}),
     date: hasState ? tonight.date : undefined,
     seconds,
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
     causes,
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
     ...skippedOf(spec, tally),
-    nights: nights.map(({date, runCount, scenarios, causes}) => ({date, runCount, scenarios, causes})),
+    nights: nights.map(({date, runCount, builds, scenarios, causes}) => ({date, runCount, builds, scenarios, causes})),
     trust: {
       selfCheck: selfCheck && {
         defect: selfCheck.plant,
@@ -178,7 +178,7 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
       replay?.result === 'fails'
         ? 'its minimal reproduction fails for another reason'
         : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
-    return `The cause ${name} stays open: ${why}.`;
+    return `The cause ${printedNameOf(name)} stays open: ${why}.`;
   });
   if (file.spec.baseline?.isTooDifferent === true)
     warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');

@@ -1,5 +1,6 @@
 // runs/state/record-night.ts: adds a night to the state. Guarantee: a night that runs or is merged twice is there once.
 
+import {namesOfReleases} from '../../history/overrides.ts';
 import {factsOf} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry} from '../causes/entries.ts';
@@ -30,6 +31,7 @@ export function nightOf({file, tally}: NightInput, entries: readonly Entry[]): S
     id: file.spec.id,
     date: file.startedAt.slice(0, 'YYYY-MM-DD'.length),
     runCount: tally.total('runCount'),
+    builds: namesOfReleases(tally.releases, file.spec.overrides),
     scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
     causes: Object.fromEntries(found.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))])),
     resolved: entries.filter(({status}) => status === 'resolved').map(({name}) => name),

@@ -50,6 +50,8 @@ const night = z.object({
   id: z.string(),
   date: z.iso.date(),
   runCount: count,
+  /** See `Night` of the report. */
+  builds: z.array(z.string()).optional(),
   scenarios: z.record(z.string(), count),
   /** Failed runs by cause; 0: only its small case failed. */
   causes: z.record(nameSchema, count),

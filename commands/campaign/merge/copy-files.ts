@@ -1,9 +1,9 @@
 // commands/campaign/merge/copy-files.ts: copies what a merge keeps of its shards: the explanation of each cause,
 // the pages with both builds, and replays that fail.
 import {posix} from 'node:path';
-import {BASELINE_PAGES_FOLDER} from '../../../reports/baseline/baseline-page.ts';
-import {REPLAYS_FOLDER} from '../../../runs/causes/campaign-causes.ts';
+import {BASELINE_PAGES_FOLDER, baselinePagePath} from '../../../reports/baseline/baseline-page.ts';
 import type {Found, Group, KeptRun, Replay, SavedExplanation} from '../../../runs/causes/found.ts';
+import {printedNameOf} from '../../../runs/causes/names.ts';
 import type {ShardFiles} from './shard-files.ts';
 
 function movedExplanation({lines, binary, ...rest}: SavedExplanation, {moved}: ShardFiles): SavedExplanation {
@@ -33,11 +33,11 @@ export function copyFound(files: ShardFiles, found: Found, explained: Set<string
     return isCopied ? {...group, explanation: movedExplanation(explanation, files)} : group;
   };
   const [causes, waiting] = [found.causes.map(movedGroup), found.waiting.map(movedGroup)];
-  const replays = found.replays.map((replay): Replay => {
-    const {name, failed} = replay;
-    if (failed === undefined || !files.copy(`${REPLAYS_FOLDER}/${name}`)) return replay;
-    return {...replay, failed: movedRun(failed)};
-  });
+  const replays = found.replays.map(
+    (replay): Replay => (replay.failed === undefined ? replay : {...replay, failed: movedRun(replay.failed)}),
+  );
   const shown = files.copy(BASELINE_PAGES_FOLDER) ? found.shown : undefined;
+  // The pages of etcdsim 0.6 and older have the whole name.
+  for (const name of shown ?? []) files.rename(baselinePagePath(name), baselinePagePath(printedNameOf(name)));
   return {...found, causes, waiting, replays, shown};
 }

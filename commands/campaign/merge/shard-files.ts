@@ -1,6 +1,6 @@
 // commands/campaign/merge/shard-files.ts: copies folders of a shard into the merged one, and moves the paths in commands with them.
 // Guarantee: a path of the shard in a line, a page or a record leads into the merged folder, and its file is there.
-import {copyFileSync, existsSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {copyFileSync, existsSync, readdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {extname, join, posix} from 'node:path';
 import {makeFolder} from '../../../base/host/write-file.ts';
 import {CAUSES_FOLDER} from '../../../explain/save-explanation.ts';
@@ -41,6 +41,11 @@ export class ShardFiles {
     for (const entry of readdirSync(join(shard, folder), {withFileTypes: true}))
       if (entry.isFile()) this.copyFile(join(shard, folder, entry.name), join(out, folder, entry.name));
     return true;
+  }
+
+  /** Renames a file that was copied, if there is one. */
+  rename(from: string, to: string): void {
+    if (existsSync(join(this.out, from))) renameSync(join(this.out, from), join(this.out, to));
   }
 
   /** The line with its paths in `out`. It does not matter which command has them. */
