@@ -1,6 +1,6 @@
 // What the releases from 0.3.0 on stored about runs on a binary, Debian's 3.3.25 or a build of 3.7.5, opens whole and replays.
 import {execFileSync} from 'node:child_process';
-import {appendFileSync, cpSync, readdirSync, symlinkSync} from 'node:fs';
+import {appendFileSync, cpSync, readdirSync, readFileSync, symlinkSync, writeFileSync} from 'node:fs';
 import {delimiter, join} from 'node:path';
 import {afterEach, beforeEach, describe, expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
@@ -73,6 +73,20 @@ test.each([
   expect(readdirSync(at(`out/${kept}`))).toEqual(readdirSync(at(`campaign/${kept}`)));
 });
 
+test('the differential test of 0.6.0 is read whole, and its merge has the same cause and changes', async () => {
+  const at = unpackArchive('0.6.0/campaign-of-differential-test.tar');
+  expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
+  expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
+  expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
+  expect(await etcdsim('campaign', 'merge', at('campaign'), '--state', at('state'), '--out', at('out'))).toMatchObject({
+    status: 1,
+    stdout: expect.stringContaining('FAILED  1 new cause in 16 runs; 6 changes of behaviour'),
+  });
+  const moved = JSON.stringify(resultsIn(at('campaign'))).replaceAll('d/campaign/runs/', `${at('out/runs')}/`);
+  expect(resultsIn(at('out'))).toEqual(JSON.parse(moved));
+  expect(readdirSync(at('out/causes'))).toHaveLength(1);
+});
+
 /** Another release of Go builds another binary from the same modules. */
 function isRecordedBuild(): boolean {
   if (newest === undefined) return false;
@@ -97,6 +111,21 @@ test.runIf(isRecordedBuild())(
     expect(await resultOf('replay', STORED_EXPERIMENT.record)).toMatchObject({digest, verdict, operations});
   },
 );
+
+test.runIf(isRecordedBuild())('the minimal reproduction of 0.6.0 has its digest on the changed build', async () => {
+  const at = unpackStored();
+  cpSync(newest, at('3.7.5b'), {recursive: true, dereference: true});
+  const binary = readFileSync(at('3.7.5b/etcd'));
+  binary.write('etcdserver: key is NOT provided', binary.indexOf('etcdserver: key is not provided'));
+  writeFileSync(at('3.7.5b/etcd'), binary);
+  const record = at('0.6.0/differential-run.json');
+  const named = readdirSync(at('3.7.5b')).map((name) => at(`3.7.5b/${name}`));
+  const variables = {[BINARIES_VARIABLE]: named.join(delimiter), XDG_STATE_HOME: at('named')};
+  const {stdout, stderr} = await startEtcdsim(['replay', record, '--json'], at('.'), variables).end();
+  expect(stdout, stderr).not.toBe('');
+  const {digest, verdict, operations} = jsonIn(record);
+  expect(JSON.parse(stdout)).toMatchObject({digest, verdict, operations});
+});
 
 describe.runIf(folder !== undefined)('with that binary', () => {
   beforeEach(

@@ -102,6 +102,7 @@ test.each([
   ['0.2.0', '--history fresh --flags=--max-wals=7 --plan'],
   ['0.3.0', '--cluster-history fresh --was none --steps'],
   ['0.4.0', '--cluster-history fresh --was none --steps'],
+  ['0.6.0', '--cluster-history fresh --was none --steps'],
 ])('the same question about an upgrade has the answer and steps of %s', async (version, options) => {
   const {safety, problems, recommended, steps} = jsonIn(unpackStored()(`${version}/upgrade.json`));
   const question = `--from 3.4.20 --to 3.4.23 --members 1 --use plain ${options} --json`;

@@ -4,11 +4,19 @@ import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {expect, test} from 'vitest';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {parseAccepted} from '../../runs/results/accepted-failures.ts';
-import {etcdsim, jsonIn, STORED_EXPERIMENT, STORED_NAMES, STORED_OF_BINARIES, unpackStored} from '../testing/stored.ts';
+import {
+  etcdsim,
+  jsonIn,
+  STORED_EXPERIMENT,
+  STORED_NAMES,
+  STORED_OF_BINARIES,
+  STORED_OF_OWN_BUILDS,
+  unpackStored,
+} from '../testing/stored.ts';
 
 const RECORDS = STORED_NAMES.filter((name) => /run.*\.json$|small\.json$/.test(name));
 
-test('all stored records are tested', () => expect([RECORDS.length, STORED_OF_BINARIES.length]).toEqual([26, 9]));
+test('all stored records are tested', () => expect([RECORDS.length, STORED_OF_BINARIES.length]).toEqual([28, 9]));
 
 test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async (name) => {
   const at = unpackStored();
@@ -25,7 +33,7 @@ test.each(RECORDS)('%s is read whole, keeps its verdict, and has a page', async 
   if (stored.formatVersion === 1) expect(report.stderr).toContain('differs from the recorded one');
 });
 
-test.each([...STORED_OF_BINARIES, STORED_EXPERIMENT.record])(
+test.each([...STORED_OF_BINARIES, ...STORED_OF_OWN_BUILDS, STORED_EXPERIMENT.record])(
   '%s is read whole, and keeps its verdict without its binary',
   async (name) => {
     const at = unpackStored();
@@ -34,6 +42,14 @@ test.each([...STORED_OF_BINARIES, STORED_EXPERIMENT.record])(
     expect((await etcdsim('check', at(name))).status).toBe(stored.verdict === 'violation' ? 1 : 0);
   },
 );
+
+test('the Go test of 0.6.0 has a page without its binary, and a replay asks for the binary', async () => {
+  const at = unpackStored();
+  const path = at('0.6.0/stress-run.json');
+  expect((await etcdsim('report', path, '--out', at('page.html'))).status).toBe(0);
+  expect(readFileSync(at('page.html'), 'utf8')).toContain(jsonIn(path).digest);
+  expect(await etcdsim('replay', path)).toMatchObject({status: 2, stderr: expect.stringContaining('sleep.test')});
+});
 
 test('a passing record of another version passes, with a notice from each command', async () => {
   const at = unpackStored();

@@ -24,9 +24,12 @@ export const STORED_OF_BINARIES = ALL_NAMES.filter((name) =>
 /** A record and its plan, which need a build of 3.7.5. */
 export const STORED_EXPERIMENT = {record: '0.5.0/experiment-run.json', plan: '0.5.0/plan-experiment.json'} as const;
 
+/** Records that need a changed build of 3.7.5, and the binary of a Go test. */
+export const STORED_OF_OWN_BUILDS = ['0.6.0/differential-run.json', '0.6.0/stress-run.json'] as const;
+
 /** All other files. */
 export const STORED_NAMES = ALL_NAMES.filter(
-  (name) => ![...STORED_OF_BINARIES, ...Object.values(STORED_EXPERIMENT)].includes(name),
+  (name) => ![...STORED_OF_BINARIES, ...STORED_OF_OWN_BUILDS, ...Object.values(STORED_EXPERIMENT)].includes(name),
 );
 
 /** A folder for one test, with all stored files. Returns the function that gives a path in it. */

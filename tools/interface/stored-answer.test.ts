@@ -1,5 +1,5 @@
-// An answer of `recover --json` that 0.5.0 printed for two of three real members and a backup. Programs of users read
-// its fields, so today's answer for such an outage must have them all.
+// Answers of `recover --json` that releases printed for real members and a backup. Programs of users read
+// their fields, so today's answer for such an outage must have them all.
 import {join} from 'node:path';
 import {expect, test} from 'vitest';
 import {etcdsim, jsonIn, unpackStored} from '../../cli/testing/stored.ts';
@@ -8,9 +8,16 @@ import {fieldsOf} from './outputs.ts';
 
 const listOf = (document: unknown) => new Map([['recover', fieldsOf(document, '$', '')]]);
 
-test('recover prints each field of the answer of 0.5.0, with its type', async () => {
-  const stored = jsonIn(unpackStored()('0.5.0/recover.json'));
+test('recover prints each field of the answers of 0.5.0 and 0.6.0, with its type', async () => {
+  const at = unpackStored();
   const inputs = ['m1.tar.gz', 'm3.tar.gz', 'backup.db.gz'].map((name) => join(import.meta.dirname, 'inputs', name));
-  const {stdout} = await etcdsim('recover', ...inputs, '--json');
-  expect(missingEntries(listOf(stored), listOf(JSON.parse(stdout)))).toEqual([]);
+  const printed = listOf(JSON.parse((await etcdsim('recover', ...inputs, '--json')).stdout));
+  const missingOf = (version: string): string[] =>
+    missingEntries(listOf(jsonIn(at(`${version}/recover.json`))), printed);
+  expect(missingOf('0.5.0')).toEqual([]);
+  // The directories of that outage were old. These are not, so two lists are empty.
+  expect([...new Set(missingOf('0.6.0'))]).toEqual([
+    'recover | $.inputs[]: problems[] string',
+    'recover | $.recoveries[]: doubts[] string',
+  ]);
 });
