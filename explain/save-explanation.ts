@@ -14,6 +14,7 @@ import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
+import {reproductionTitle} from '../reports/format.ts';
 import {debugLineFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
@@ -42,9 +43,14 @@ export const EXPLAIN_SECONDS_MIN = 15;
 /** In the output of a campaign; it has a folder for each cause. */
 export const CAUSES_FOLDER = 'causes';
 
+export interface ExplainedDiagnosis extends Diagnosis {
+  /** Of a binary: the known bugs with which the model fails in the same way. They name and accept nothing. */
+  readonly bugsOnModel?: readonly string[] | undefined;
+}
+
 export interface ExplainedRun {
   readonly story: Story;
-  readonly failure: Diagnosis;
+  readonly failure: ExplainedDiagnosis;
   readonly lines: readonly string[];
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;
@@ -100,7 +106,7 @@ async function explainPlanRun(
       const own = planFileOverride(record, small.plan);
       writeText(record, encodeRunRecord(withCommit({...small, overrides: [own, ...overridesFor(run.engine)]})));
       const places = [
-        {label: 'minimal reproduction', href: SMALL_FILE},
+        {label: reproductionTitle(story.small.isUnfinished).toLowerCase(), href: SMALL_FILE},
         {label: 'original run', href: RUN_PAGE_FILE},
       ];
       const bisect = bisectLine(program, ['--plan', record], binary);
@@ -110,9 +116,10 @@ async function explainPlanRun(
       writeText(page, await renderStoryPage(story, links));
       await writeRunPage(run.record, folder, program);
       const shrink = `${program} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
+      const onModel = story.binary?.model?.cause;
       return {
         story,
-        failure,
+        failure: onModel?.kind === 'known-bug' ? {...failure, bugsOnModel: onModel.ids} : failure,
         lines: storyLines(story, {page, reproduce, shrink, debug, bisect, logs}),
         page,
         debug,

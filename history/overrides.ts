@@ -41,6 +41,9 @@ export const nameOfBuild = ({
 }: Pick<Build, 'version' | 'sha256'> & {readonly commit?: string | undefined}): string =>
   `${version} (${commit === undefined ? `SHA-256 ${sha256.slice(0, 8)}` : `commit ${commit.slice(0, 9)}`})`;
 
+/** The commit or hash in such a name; undefined: it is a release of the model. */
+export const idOfBuild = (name: string): string | undefined => / (\w+)\)$/.exec(name)?.[1];
+
 /** The releases of a run for people: those that were binaries have the names of their builds. */
 export function namesOfReleases(releases: readonly string[], overrides: readonly PlanOverride[] = []): string[] {
   const builds = new Map(Object.entries(buildsIn(overrides) ?? {}));

@@ -143,6 +143,7 @@ const finding = z.strictObject({
   because: optional(z.string()),
   error: optional(z.string()),
   detail: optional(z.string()),
+  reason: optional(z.string()),
   linearizations: optional(z.array(z.array(count))),
   stack: optional(z.string()),
   accesses: optional(z.array(z.strictObject({kind: z.enum(['read', 'write']), stack: stackSchema}))),

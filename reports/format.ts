@@ -70,3 +70,7 @@ export function sizeText(bytes: number): string {
   const precision = units[power] === 'GiB' ? 100 : 10;
   return `${Math.round((precision * bytes) / 1024 ** power) / precision} ${units[power]}`;
 }
+
+/** `isCutShort`: a limit has ended the shrinking. */
+export const reproductionTitle = (isCutShort = false): string =>
+  `${isCutShort ? 'Partly shrunk' : 'Minimal'} reproduction`;

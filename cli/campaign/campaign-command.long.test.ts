@@ -57,8 +57,10 @@ test('a cause is printed and reported when it is found, --stop-after ends the ru
   child.kill('SIGTERM');
   const {code, stdout, stderr} = await end();
   expect([code, stderr]).toEqual([1, '']);
-  expect(stdout).toMatch(/^\d\d:\d\d {2}NEW {2}.* \(power-loss seed \d+\)\n {12}.*etcd #14370, fixed in 3\.4\.21/m);
-  expect(stdout).toMatch(/\nFAILED {2}1 cause in \d runs?\n[\s\S]*Not yet explained/);
+  expect(stdout).toMatch(/^\d\d:\d\d {2}NEW {2}.*\n {12}.* · power-loss seed \d+\n {12}.* replay .*run\.json$/m);
+  expect(stdout).toMatch(
+    /\nFAILED {2}1 cause in \d runs?\n[\s\S]*etcd #14370, fixed in 3\.4\.21[\s\S]* replay .*run\.json/,
+  );
   const failed = resultsIn(out).filter(({verdict}) => verdict === 'violation');
   expect(failed.map(({folder = ''}) => existsSync(join(out, folder, 'run.json')))).toEqual([true]);
 });

@@ -1,15 +1,21 @@
-// cli/campaign/campaign-log.ts: what `etcdsim campaign` prints while it runs: one line for each new cause, one every few
-// minutes, and no progress bar.
+// cli/campaign/campaign-log.ts: what `etcdsim campaign` prints while it runs: a short entry for each new cause, a line of
+// progress now and then, and no progress bar.
 import {join} from 'node:path';
 import type {CampaignLog} from '../../commands/campaign/coordinator.ts';
+import {comparisonText} from '../../reports/baseline/baseline-words.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
+import {dotted, labelText, TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {isActive, isViolation} from '../../reports/campaign/failing.ts';
-import {logLine} from '../../reports/campaign/terminal.ts';
-import {causeText, runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
+import {logCommand, logLine} from '../../reports/campaign/terminal.ts';
+import {runCountOf, statusWord, totalOf} from '../../reports/campaign/words.ts';
 import {counted, grouped} from '../../reports/format.ts';
+import {clipped, filled} from '../../reports/wrap.ts';
 import {printedNameOf} from '../../runs/causes/names.ts';
 import type {Manifest} from '../../runs/output/manifest.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
+
+/** What a line of 120 characters leaves beside the clock. */
+const TEXT_WIDTH = 105;
 
 /** The first line. `where`: the threads, or the queue. */
 export function headLine({id, code, shard, seeds, limits}: CampaignSpec, where: string): string {
@@ -59,13 +65,17 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
       tell(`${counted(count, 'earlier failure')} replayed: ${parts.join(', ')}`);
     },
     cause: (cause, report) => {
-      const [run] = cause.runs ?? [];
-      const origin = run === undefined ? '' : ` (${run.scenario} seed ${run.seed})`;
-      if (cause.comparison?.isUnfinished === true)
-        return tell(`FOUND  ${cause.title}${origin}`, 'It is not yet compared with the baseline.');
-      // Its explanation is yet to come.
-      const text = causeText({...cause, isExplained: true}, report);
-      tell(`${statusWord(cause, report)}  ${cause.title}${origin}`, ...(text === '' ? [] : [text]));
+      const {title, comparison, experiment, command, runs: [run] = []} = cause;
+      const isWaiting = comparison?.isUnfinished === true;
+      const evidence = isWaiting
+        ? 'It is not yet compared with the baseline'
+        : (experiment?.text ?? (comparison && comparisonText(comparison)));
+      tell(
+        `${isWaiting ? 'FOUND' : statusWord(cause, report)}  ${clipped(title, TITLE_LENGTH_MAX)}`,
+        dotted(labelText(cause), run === undefined ? '' : `${run.scenario} seed ${run.seed}`),
+        ...(evidence === undefined ? [] : filled(`${evidence}.`.split(' '), TEXT_WIDTH)),
+        ...(command === undefined ? [] : [logCommand(command)]),
+      );
     },
     explaining: (name, number, count) =>
       tell(`explaining ${number} of ${count}: ${join(out, 'causes', printedNameOf(name), 'index.html')}`),

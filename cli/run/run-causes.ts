@@ -152,10 +152,11 @@ function linesOf(cause: ListedCause): string[] {
     rest.push(`  these runs can have other failures too: ${seedsText(doubtful, first)}`);
   if (explanation !== undefined) return [...explanation.lines, ...rest];
   const {finding, line, saved} = first;
-  const title = diagnosis?.cure === undefined ? guaranteeOf(finding).title : labelOf(cause);
+  const title = diagnosis?.cure === undefined || isUnproven(cause) ? guaranteeOf(finding).title : labelOf(cause);
   return [
-    `${isUnproven(cause) ? 'possibly ' : ''}${title}: ${condition ?? counted(runs.length, 'run')}`,
+    `${title}: ${condition ?? counted(runs.length, 'run')}`,
     `  ${finding.check}: ${finding.message}`,
+    ...(isUnproven(cause) ? [`  possibly ${labelOf(cause)}`] : []),
     saved?.record === undefined
       ? `  reproduce    ${must(line.reproduce, 'a failed run has a command')}`
       : `  explain      ${programName()} explain ${shellWord(saved.record)}`,

@@ -176,11 +176,11 @@ export class ResponseComparison {
   private report(appliedIndex: number, pending: Pending): void {
     const {member, call, closest, refusal} = pending;
     const {answer, atUs, request} = call;
-    const {field, got, expected} = closest ??
-      (refusal && differenceOf(pending, refusal)) ?? {
-        ...mismatch('the result', outcomeOf(answer), undefined),
-        expected: 'no entry of this request, and no reason to reject it',
-      };
+    const found = closest ?? (refusal && differenceOf(pending, refusal));
+    const {field, got, expected} = found ?? {
+      ...mismatch('the result', outcomeOf(answer), undefined),
+      expected: 'no entry of this request, and no reason to reject it',
+    };
     const method = call.method.replace(/^.*\./, '');
     const user = this.owners.get(call.token ?? '');
     const shown = show('password' in request ? {...request, password: undefined} : withoutDefaults(request));
@@ -190,6 +190,7 @@ export class ResponseComparison {
         release: this.state.config.release,
         expectation: field.endsWith(OTHER_REVISION) ? OTHER_REVISION : `${method} ${kindOfField(field)}`,
         detail: field === RESULT ? masked(outcomeOf(call.answer)) : undefined,
+        reason: reasonOf(method, found),
         call: `${method} ${shown}${user === undefined ? '' : ` of the user ${user}`}`,
         error: answer.kind === 'error' ? answer.message : undefined,
         ...{field, got, expected, atUs, user, appliedIndex},
@@ -203,3 +204,13 @@ const DEFAULTS: readonly unknown[] = ['', 0, false, 'none', '0000000000000000'];
 /** A request for a message. */
 export const withoutDefaults = (request: object): unknown =>
   JSON.parse(JSON.stringify(request, (_name, value) => (DEFAULTS.includes(value) ? undefined : value)));
+
+/** `found` undefined: the model has no response to compare. */
+function reasonOf(method: string, found: Mismatch | undefined): string {
+  if (found === undefined) return 'no entry in the log';
+  const {field, got, expected} = found;
+  if (field === RESULT) return masked(`${got} instead of ${expected}`).replaceAll('"', '');
+  if (field.endsWith(OTHER_REVISION)) return OTHER_REVISION;
+  // A transaction contains the responses of other requests. Another service means something else by the same field.
+  return `${kindOfField(field).replace(/^responses\./, '')} of ${method.replace(/\/.*/, '')}`;
+}

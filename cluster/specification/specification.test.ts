@@ -85,6 +85,18 @@ describe('a response', () => {
     expect(found()).toEqual(field === undefined ? [] : [`response-differs: ${field}`]);
   });
 
+  test('has a reason that names no request', () => {
+    const {call, specification} = afterTwoPuts();
+    call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(4), prevKv: undefined});
+    call('/etcdserverpb.KV/Range', rangeRequest('a'), read(1));
+    call('/etcdserverpb.KV/Range', rangeRequest(''), read(2));
+    expect(specification.differences()?.map(({reason}) => reason)).toEqual([
+      'no entry in the log',
+      'kvs.value of KV',
+      'success instead of InvalidArgument: etcdserver: key is not provided',
+    ]);
+  });
+
   test('after one with another revision is not reported, because it follows from that', () => {
     const {call, found} = afterTwoPuts();
     call('/etcdserverpb.KV/Put', put('v3').request, {header: revisionHeader(3), prevKv: undefined}, put('v3'));

@@ -150,7 +150,13 @@ export class Specification {
     // Once the revisions differ, nearly every response does, and one defect would look like many.
     const apart = all.findIndex(({expectation}) => expectation === OTHER_REVISION);
     const own = apart < 0 ? all : all.slice(0, apart + 1);
-    return [...groupBy(own, signatureOf).values()].flatMap((same) => same.slice(0, 1)).slice(0, DIFFERENCES_MAX);
+    const distinct = [...groupBy(own, (one) => `${signatureOf(one)} ${one.reason}`).values()].flatMap((same) =>
+      same.slice(0, 1),
+    );
+    // One reason can be accepted, so its many requests must not push another one out.
+    return distinct.filter(
+      ({reason}, at) => at < DIFFERENCES_MAX || distinct.findIndex((one) => one.reason === reason) === at,
+    );
   }
 
   private compare(state: ModelState, firstIndex: number, group: readonly SeenProcess[]): Finding[] {

@@ -35,6 +35,7 @@ const KEPT = [
   'expectation',
   'error',
   'detail',
+  'reason',
   'linearizations',
   'stack',
   'accesses',

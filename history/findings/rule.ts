@@ -27,6 +27,8 @@ export interface Subject {
    * was drawn. The name of a cause ends with it, so a released one never changes.
    */
   readonly detail?: string | undefined;
+  /** How a response differs from the model's, whichever request shows it. Names of causes contain it too. */
+  readonly reason?: string | undefined;
 }
 
 /** Facts that are numbers, and facts that are names. */

@@ -17,6 +17,7 @@ export type Identity = Pick<
   | 'expectation'
   | 'error'
   | 'detail'
+  | 'reason'
   | 'watch'
   | 'excuse'
   | 'member'
@@ -34,12 +35,13 @@ export function identityOf({
   expectation,
   error,
   detail,
+  reason,
   watch,
   excuse,
   member,
   accesses,
 }: Identity): Identity {
-  const known = Object.entries({step, expectation, error, detail, watch, excuse, member}).filter(
+  const known = Object.entries({step, expectation, error, detail, reason, watch, excuse, member}).filter(
     ([, value]) => value !== undefined,
   );
   const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));

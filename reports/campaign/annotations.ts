@@ -7,11 +7,12 @@ import type {ReportedCost} from '../baseline/cost-summary.ts';
 import {costAdvice, costCells, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
 import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
+import {causeText, shareText} from './cause-words.ts';
 import {type MissedRange, missedRanges} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
 import {nameText} from './named.ts';
 import {changedLineOfRace} from './race-line.ts';
-import {causeText, firstLine, shareText, sortedCauses, statusWord, tagOf} from './words.ts';
+import {firstLine, sortedCauses, statusWord, tagOf} from './words.ts';
 
 const LEVELS = ['error', 'warning', 'notice'] as const;
 /** GitHub keeps this number for each level and step, and drops the others silently. */

@@ -61,15 +61,23 @@ export interface ReportedCause extends Named {
   readonly title: string;
   /** The check that found it; it selects the test in JUnit. */
   readonly check: string;
-  /** Which runs fail, or what else is known, without a full stop: 'One member, etcd 3.4.20'. */
+  /** Which runs fail, or what else is known, without a full stop: 'Fails in every cluster of one member'. */
   readonly detail?: string | undefined;
   /** `ids`: of the catalogue. `fixedIn`: '3.4.21'. */
   readonly knownBug?:
     | {readonly ids: readonly string[]; readonly title?: string | undefined; readonly fixedIn?: string | undefined}
     | undefined;
-  /** Of `knownBug`: anything but `proven` is printed as "possibly". */
+  /** Of a binary: the model fails in the same way because of this bug, which proves nothing. */
+  readonly bugOnModel?: ReportedCause['knownBug'];
+  /** It is no known bug, but this later release passes. */
+  readonly fixedIn?: string | undefined;
+  /** The deliberate defect that causes it. */
+  readonly defect?: string | undefined;
+  /** Those of its failed runs. */
+  readonly releases?: readonly string[] | undefined;
+  /** Of `knownBug` and `fixedIn`: anything but `proven` is printed as "possibly". */
   readonly certainty: 'proven' | 'possible' | 'unknown';
-  /** False: "not yet explained", and `command` explains it. */
+  /** False: "not yet explained". */
   readonly isExplained: boolean;
   /** These runs only share a symptom: no search for their cause has ended. They do not count as a cause. */
   readonly hasNoCauseYet?: boolean | undefined;
@@ -89,8 +97,10 @@ export interface ReportedCause extends Named {
   readonly scenarios: readonly {readonly scenario: string; readonly runCount: number}[];
   /** The date of its first night: '2026-12-03'. */
   readonly firstSeen?: string | undefined;
-  /** Replays or explains it; quoted for a shell. */
+  /** Replays it; quoted for a shell. */
   readonly command?: string | undefined;
+  /** The command that explains it, if the campaign has not. */
+  readonly explain?: string | undefined;
   readonly page?: string | undefined;
   readonly small?:
     | {

@@ -8,12 +8,12 @@ import {DIFFERENTIAL, type DifferentialSummary} from '../baseline/differential-s
 import {leftOutText} from '../baseline/differential-words.ts';
 import {counted} from '../format.ts';
 import type {CampaignReport, ReportedCause, ReportedScenario} from './campaign-report.ts';
+import {causeText} from './cause-words.ts';
 import {isFailing, isViolation} from './failing.ts';
 import {OTHER_TEST, TEST_NAMES, testOf} from './junit-names.ts';
 import {nameText} from './named.ts';
 import type {TrustRow} from './trust-row.ts';
 import {
-  causeText,
   firstLine,
   runCountOf,
   selfCheckRow,
@@ -185,7 +185,7 @@ function problemOfCauses(
   const titleOf = (cause: ReportedCause) => `${statusWord(cause, report)}  ${cause.title}`;
   const textOf = (cause: ReportedCause) => {
     const runs = (cause.runs ?? []).filter((run) => run.scenario === scenario);
-    const commands = new Set([cause.command, ...runs.map(({command}) => command)]);
+    const commands = new Set([cause.command, cause.explain, ...runs.map(({command}) => command)]);
     return [
       `${titleOf(cause)} (${nameText(cause)}, ${counted(runCountOf(cause, scenario), 'run')})`,
       causeText(cause, report),

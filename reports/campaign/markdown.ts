@@ -13,21 +13,24 @@ import {
   shownCosts,
 } from '../baseline/cost-words.ts';
 import {triedLines} from '../baseline/experiment-words.ts';
-import {counted, grouped} from '../format.ts';
+import {grouped} from '../format.ts';
+import {clipped, WIDTH} from '../wrap.ts';
 import type {CampaignReport, ReportedCause} from './campaign-report.ts';
-import {missedRanges, missedText} from './coverage-rows.ts';
-import {nameText} from './named.ts';
 import {
-  causeText,
-  contextParts,
-  dayText,
-  firstLine,
+  buildsText,
+  commandsOf,
+  dotted,
+  foldedText,
+  labelText,
+  nightsText,
+  rateText,
   shareText,
   smallText,
-  sortedCauses,
-  statusWord,
-  trustRows,
-} from './words.ts';
+  smallTitle,
+} from './cause-words.ts';
+import {missedRanges, missedText} from './coverage-rows.ts';
+import {nameText} from './named.ts';
+import {contextParts, dayText, firstLine, scenariosText, sortedCauses, statusWord, trustRows} from './words.ts';
 
 /** GitHub drops a larger summary of a step completely. */
 export const SUMMARY_BYTES_MAX = 1024 * 1024;
@@ -49,9 +52,8 @@ export function summaryMarkdown(report: CampaignReport, bytesMax = SUMMARY_BYTES
     experimentLines(report),
     scenarioTable(report),
   ].filter((part) => part !== '');
-  const causes = sortedCauses(report).map((cause) => causePart(cause, report));
   const reserved = Math.min(bytesOf(rest.join('')), bytesMax / 2);
-  const start = within([head, ...causes], bytesMax - reserved);
+  const start = within([head, ...causeParts(report)], bytesMax - reserved);
   return start + within(rest, bytesMax - bytesOf(start));
 }
 
@@ -70,19 +72,42 @@ function within(parts: readonly string[], bytesMax: number): string {
   return parts.slice(0, count).join('') + CUT;
 }
 
-function causePart(cause: ReportedCause, report: CampaignReport): string {
+/** A table with a row for each cause, and then the folded details of each. */
+function causeParts(report: CampaignReport): string[] {
+  const causes = sortedCauses(report);
+  if (causes.length === 0) return [];
+  const rows = causes.map((cause) =>
+    tableRow([
+      statusWord(cause, report),
+      `<b>${text(cause.title)}</b><br>${text(labelText(cause))}`,
+      rateText(cause, report),
+      [nightsText(cause, report), buildsText(cause, report)].filter(Boolean).map(text).join('<br>'),
+    ]),
+  );
+  const head = table(['status', 'cause', 'rate', 'seen'], [], '---');
+  return [`\n${head}`, ...rows, ...causes.map((cause) => causeDetails(cause, report))];
+}
+
+function causeDetails(cause: ReportedCause, report: CampaignReport): string {
   const share = shareText(cause, report);
   const small = smallText(cause);
   const facts = [
     `Name: ${nameText(cause)}.`,
-    causeText(cause, report),
-    share && `Failed runs: ${share}.`,
-    small && `Minimal reproduction: ${small}.`,
+    foldedText(cause),
+    share && `Runs: ${share}.`,
+    small && `${smallTitle(cause)}: ${small}.`,
   ];
-  const {events = [], debug, bisect} = cause.binary ?? {};
-  const commands = [cause.command, debug, bisect].filter((one) => one !== undefined);
-  const command = `${codeBlock(events, 'text')}${codeBlock(commands, 'sh')}`;
-  return `\n### ${statusWord(cause, report)} · ${text(cause.title)}\n\n${facts.filter(Boolean).map(text).join(' ')}\n${command}`;
+  const blocks = `${codeBlock(commandsOf(cause), 'sh')}${codeBlock(cause.binary?.events ?? [], 'text')}`;
+  return folded(
+    dotted(statusWord(cause, report), cause.title),
+    `\n${facts.filter(Boolean).map(text).join(' ')}\n${blocks}`,
+  );
+}
+
+/** The title is in HTML, where a backslash escapes nothing. */
+function folded(title: string, body: string): string {
+  const summary = clipped(printable(title), WIDTH).replace(/[<>&]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  return `\n<details><summary>${summary}</summary>\n${body}\n</details>\n`;
 }
 
 function changePart({change}: CampaignReport): string {
@@ -131,21 +156,23 @@ function foldedList(title: string, all: readonly string[]): string {
   if (all.length === 0) return '';
   const more = all.length > RANGES_SHOWN ? [`and ${grouped(all.length - RANGES_SHOWN)} more: see index.html`] : [];
   const list = codeBlock([...all.slice(0, RANGES_SHOWN), ...more], 'text');
-  return `\n<details><summary>${title}</summary>\n${list}\n</details>\n`;
+  return folded(title, list);
 }
 
-function scenarioTable({scenarios}: CampaignReport): string {
-  const rows = scenarios.map((row) => [
+function scenarioTable(report: CampaignReport): string {
+  const rows = report.scenarios.map((row) => [
     row.scenario,
     ...[row.runCount, row.violationCount, row.acceptedCount, row.errorCount + row.unknownCount].map(grouped),
   ]);
   const body = table(['scenario', 'runs', 'failed', 'accepted', 'no verdict'], rows, '--:');
-  return `\n<details><summary>What ran: ${counted(scenarios.length, 'scenario')}</summary>\n\n${body}\n</details>\n`;
+  return folded(`What ran: ${scenariosText(report)}`, `\n${body}`);
 }
+
+const tableRow = (cells: readonly string[]): string => `| ${cells.join(' | ')} |\n`;
 
 function table(head: readonly string[], rows: readonly (readonly string[])[], alignment: string): string {
   const rule = head.map((_, at) => (at === 0 ? '---' : alignment));
-  return [head, rule, ...rows.map((row) => row.map(text))].map((cells) => `| ${cells.join(' | ')} |\n`).join('');
+  return [head, rule, ...rows.map((row) => row.map(text))].map(tableRow).join('');
 }
 
 /** Users' text inside a line: no markup, link, emoji or formula. */

@@ -106,14 +106,16 @@ test.each(OUTCOMES)('all outputs agree: %s', (line, report) => {
 test('the final text begins with what changed', () => {
   expect(finalLines(NIGHT, 'out/index.html').join('\n')).toBe(`FAILED  2 causes in 3,388 runs
 
-  NEW       An acknowledged write was lost after a power cut                7 runs
-            One member, etcd 3.4.20. Known bug: etcd #14370, fixed in 3.4.21.
+  NEW       An acknowledged write was lost after a power cut     7 of 803 runs
+            Known bug: etcd #14370, fixed in 3.4.21 · first seen tonight · etcd 3.4.20
+            Fails in every cluster of one member.
             etcdsim replay out/causes/14370/small.json   # 1 fault, 18 operations
-  OPEN      A member exited after a restart                                14 runs
-            Not yet explained. First seen 4 December.
-            etcdsim explain out/causes/exit-after-restart/run.json
-  RESOLVED  A watch missed an event
-            Possibly a known bug: etcd #17529. First seen 4 December. Its minimal reproduction passes, and no run has found it again.
+  OPEN      A member exited after a restart                   14 of 2,585 runs
+            Not yet explained · 14 of 14 nights, first 4 December · etcd 3.4.20
+            Name: exit-after-restart
+            etcdsim replay out/runs/swarm-12/run.json
+  RESOLVED  A watch missed an event                              replay passes
+            Possibly a known bug: etcd #17529 · 9 of 14 nights, last 12 December
 
 swarm 2,585 runs, power-loss 803.  Report: out/index.html`);
 });
@@ -129,7 +131,7 @@ test('a failed campaign still says that it is incomplete', () => {
 });
 
 test('a failure of real members is not called not yet explained', () => {
-  expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[3]).toMatch(
+  expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[4]).toMatch(
     /^ +The run was in real time, so it cannot/,
   );
 });
@@ -195,7 +197,7 @@ test('the summary stays within its limit, and keeps the new causes and the trust
   const text = summaryMarkdown(report);
   expect(Buffer.byteLength(text)).toBeLessThanOrEqual(SUMMARY_BYTES_MAX);
   expect(text).toMatch(
-    /^## FAILED.*\n\n.*\n\n### NEW[\s\S]*does not fit[\s\S]*Can it be trusted\?[\s\S]*<\/details>\n$/,
+    /^## FAILED.*\n\n.*\n\n\| status.*\n.*\n\| NEW[\s\S]*does not fit[\s\S]*Can it be trusted\?[\s\S]*<\/details>\n$/,
   );
   for (let limit = 0; limit < 2500; limit += 97)
     expect(Buffer.byteLength(summaryMarkdown(NIGHT, limit))).toBeLessThanOrEqual(limit);
@@ -231,7 +233,7 @@ describe("users' text stays text", () => {
     for (const line of finalLines(report, MARKUP)) expect(line).not.toMatch(/^\s*::|##\[|\p{Cc}/u);
     const path = "##[a] it's $(b) `c`";
     const lines = finalLines({...NIGHT, causes: [{...LOST_WRITE, command: `printf %s ${shellWord(path, false)}`}]});
-    expect(spawnSync('sh', ['-c', lines[4]], {encoding: 'utf8'}).stdout).toBe(path);
+    expect(spawnSync('sh', ['-c', lines[5]], {encoding: 'utf8'}).stdout).toBe(path);
   });
 });
 
@@ -239,5 +241,5 @@ test('a cause that nothing explains has the label of the guide, and its size cou
   const small = {path: 'small.json', faults: 4, steps: 1, operations: 0, requests: 8};
   const cause = {...LOST_WRITE, knownBug: undefined, certainty: 'unknown', isExplained: true, small};
   const text = finalLines({...NIGHT, causes: [cause]}).join('\n');
-  expect(text).toMatch(/Root cause: unknown\..*# 4 faults, 1 step, 8 requests/s);
+  expect(text).toMatch(/Root cause: unknown · .*# 4 faults, 1 step, 8 requests/s);
 });

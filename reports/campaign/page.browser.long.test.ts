@@ -4,6 +4,7 @@ import {expect, test} from 'vitest';
 import {renderCampaignPage} from '../bundle.ts';
 import {inChromium} from '../testing/browser.ts';
 import {MARKUP, NIGHT, reportWith, SAMPLE_COST, scenario} from './testing/sample-report.ts';
+import {TEN_CAUSES} from './testing/ten-causes.ts';
 
 /** Elements that reach beyond the screen or hide a part of their content, and texts of the chart that overlap. */
 const CUT = `(() => {
@@ -48,8 +49,8 @@ inChromium((browser) => {
     expect(await browser.page.locator('h3 a').getAttribute('href')).toBe('causes/14370/index.html');
     expect(await texts('.history p')).toEqual([
       'first seen tonight',
-      'seen in 14 of 14 nights',
-      'last seen 12 December',
+      '14 of 14 nights, first 4 December',
+      '9 of 14 nights, last 12 December',
     ]);
     expect(await browser.page.locator('.cause').last().locator('rect:not(.none)').count()).toBe(9);
     expect((await texts('.trust > div')).join('\n')).toMatch(
@@ -72,6 +73,21 @@ inChromium((browser) => {
     await unfold();
     expect(await browser.page.evaluate(CUT)).toEqual([]);
     expect(await browser.page.evaluate('getComputedStyle(document.documentElement).backgroundColor')).toBe(background);
+  });
+
+  test('ten causes of a binary fit on one screen, and a click shows the commands of one', async () => {
+    await browser.page.emulateMedia({colorScheme: 'light'});
+    await show(TEN_CAUSES);
+    const folder = process.env['ETCDSIM_SCREENSHOTS'];
+    if (folder) await browser.page.screenshot({path: join(folder, 'campaign-ten-causes.png')});
+    const {y, height} = await browser.page.locator('.cause').nth(9).boundingBox();
+    expect(y + height).toBeLessThanOrEqual(900);
+    await browser.page.locator('.cause > details > summary').first().click();
+    expect(await texts('.cause .command code:visible')).toEqual(
+      ['replay', 'debug', '--bisect'].map((word) => expect.stringContaining(word)),
+    );
+    await unfold();
+    expect(await browser.page.evaluate(CUT)).toEqual([]);
   });
 
   test('an interrupted first night says so, and shows the scenarios without a run first', async () => {

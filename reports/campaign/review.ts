@@ -6,12 +6,12 @@ import {amountText, changeText, costText, MEASURE_WORDS, mainCosts, whereText} f
 import {capitalized, leftOutText} from '../baseline/differential-words.ts';
 import {counted, grouped, listed, someOf} from '../format.ts';
 import type {CampaignReport, ChangedBehaviour, ReportedCause} from './campaign-report.ts';
+import {causeText} from './cause-words.ts';
 import {missedRanges, placeOf} from './coverage-rows.ts';
 import {isFailing} from './failing.ts';
 import {nameText} from './named.ts';
 import {logCommand, logLine} from './terminal.ts';
 import {
-  causeText,
   hasReachedChange,
   nextStep,
   OUTCOME_WORDS,

@@ -6,13 +6,15 @@ import {costAdvice, costCells, costText, placeLines, pprofCommand, shownCosts} f
 import {triedLines} from '../baseline/experiment-words.ts';
 import {counted, grouped} from '../format.ts';
 import {shellWord} from '../reproduce.ts';
+import {clipped, filled, WIDTH, wrapped} from '../wrap.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
+import {factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
 import {isFailing} from './failing.ts';
 import {nameText} from './named.ts';
-import {causeText, firstLine, runCountOf, smallText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
+import {firstLine, runCountOf, scenariosText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
 
-/** The column in which the numbers of runs end. */
-const WIDTH = 82;
+/** The notes of causes are shown as far as the whole text stays within this. */
+const LINES_MAX = 50;
 const SCENARIOS_NAMED = 6;
 const UNDECIDED_SHOWN = 3;
 const TRIED_SHOWN = 20;
@@ -33,58 +35,83 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   // They are not the author's, and would push the rest off the screen. The page and the job summary have them whole.
   const old = all.filter((cause) => tagOf(cause) === 'old' && !isFailing(cause, report));
   const causes = all.filter((cause) => !old.includes(cause));
-  const margin = Math.max(0, ...causes.map((cause) => statusWord(cause, report).length)) + 2;
   // Every campaign misses some situations; the page lists them.
   const doubts = trustRows(report).filter(
     ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
   );
   const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
   const folder = page?.replace(/[^/\\]*$/, '') ?? '';
-  const parts = [
-    [firstLine(report)],
-    causes.flatMap((cause) => causeLines(cause, report, margin, folder)),
+  const rest = [
     old.length === 0
       ? []
-      : [`  OLD  the baseline has ${old.length === 1 ? 'it' : 'them'} too: ${old.map(oldText).join(', ')}`],
+      : wrapped(`the baseline has ${old.length === 1 ? 'it' : 'them'} too: ${old.map(oldText).join(', ')}`, '  OLD  '),
     report.change === undefined ? [] : changeLines(report.change, folder),
     costLines(report, folder),
     [
-      ...doubts.map(({label, text}) => `  ${label}: ${text}`),
+      ...doubts.flatMap(({label, text}) => wrapped(`${label}: ${text}`, '  ', '    ')),
       ...experimentLines(report),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
-        `  ${scenario} seed ${seed}: ${message}`,
+        ...wrapped(`${scenario} seed ${seed}: ${message}`, '  ', '    '),
         ...(command === undefined ? [] : [`    ${logCommand(command)}`]),
       ]),
     ],
-    [`${runsText(report)}.${page === undefined ? '' : `  Report: ${page}`}`],
-  ];
-  return parts
-    .filter((lines) => lines.length > 0)
-    .flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
-    .map(logLine);
+    filled([...`${runsText(report)}.`.split(' '), ...(page === undefined ? [] : [` Report: ${page}`])], WIDTH),
+  ].flatMap(paragraph);
+  const head = filled(firstLine(report).split(/(?<=;) /), WIDTH);
+  const room = LINES_MAX - head.length - rest.length - 1;
+  return [...head, ...paragraph(causeLines(causes, report, folder, room)), ...rest].map(logLine);
 }
+
+const paragraph = (lines: readonly string[]): string[] => (lines.length === 0 ? [] : ['', ...lines]);
 
 const oldText = (cause: ReportedCause): string => `${nameText(cause)} (${counted(runCountOf(cause), 'run')})`;
 
 const baselinePageLines = (path: string | undefined, folder: string, indent: string): string[] =>
   path === undefined ? [] : [`${indent}Both builds side by side: ${folder}${path}`];
 
-function causeLines(cause: ReportedCause, report: CampaignReport, margin: number, folder: string): string[] {
-  const indent = ' '.repeat(margin + 2);
-  const runs = cause.status === 'resolved' ? '' : counted(runCountOf(cause), 'run');
-  const text = causeText(cause, report);
-  const small = smallText(cause);
-  const {events = [], debug, bisect} = cause.binary ?? {};
-  return [
-    `${`  ${statusWord(cause, report).padEnd(margin)}${cause.title}  `.padEnd(WIDTH - runs.length)}${runs}`.trimEnd(),
-    ...(text === '' ? [] : [`${indent}${text}`]),
-    ...(events.length === 0 ? [] : ['', ...events.map((line) => `${indent}${line}`.trimEnd()), '']),
-    ...baselinePageLines(cause.bothBuilds, folder, indent),
-    // The size is a comment, so that the whole line can be pasted.
-    ...(cause.command === undefined ? [] : [`${indent}${logCommand(cause.command)}${small && `   # ${small}`}`]),
-    ...(debug === undefined ? [] : [`${indent}${logCommand(debug)}`]),
-    ...(bisect === undefined ? [] : [`${indent}${logCommand(bisect)}   # for git bisect run`]),
-  ];
+/** Three lines for each cause. The first causes also get their notes, as far as `room` has lines left. */
+function causeLines(causes: readonly ReportedCause[], report: CampaignReport, folder: string, room: number): string[] {
+  const widthOf = (textOf: (cause: ReportedCause, report: CampaignReport) => string): number =>
+    Math.max(0, ...causes.map((cause) => textOf(cause, report).length));
+  const indent = ' '.repeat(widthOf(statusWord) + 4);
+  const rateWidth = widthOf(rateText) + 2;
+  const titleWidth = Math.min(
+    widthOf(({title}) => title),
+    WIDTH - indent.length - rateWidth,
+  );
+  const entries = causes.map((cause) => {
+    const status = `  ${statusWord(cause, report)}`.padEnd(indent.length);
+    const title = clipped(cause.title, titleWidth).padEnd(titleWidth);
+    const name = nameText(cause);
+    const isNamed = cause.status === 'resolved' || `${cause.title} ${labelText(cause)} ${cause.command}`.includes(name);
+    const notes = `${notesText(cause)}${isNamed ? '' : ` Name: ${name}`}`.trim();
+    return {
+      head: [
+        `${status}${title}${rateText(cause, report).padStart(rateWidth)}`,
+        ...wrapped(factsText(cause, report), indent),
+      ],
+      notes: [...(notes === '' ? [] : wrapped(notes, indent)), ...baselinePageLines(cause.bothBuilds, folder, indent)],
+      command: commandLines(cause, indent),
+      // What the baseline has shown is why the job fails.
+      needsNotes: cause.comparison !== undefined && cause === causes[0],
+    };
+  });
+  let left = room - entries.flatMap(({head, command}) => [...head, ...command]).length;
+  return entries.flatMap(({head, notes, command, needsNotes}) => {
+    const shown = needsNotes || notes.length <= left ? notes : [];
+    left -= shown.length;
+    return [...head, ...shown, ...command];
+  });
+}
+
+/** A command is never cut or wrapped, and the size is a comment, so that the whole line can be pasted. */
+function commandLines(cause: ReportedCause, indent: string): string[] {
+  if (cause.command === undefined) return [];
+  const command = logCommand(cause.command);
+  const line = `${indent.slice(0, Math.max(4, WIDTH - command.length))}${command}`;
+  const size = `${cause.small?.isCutShort === true ? 'partly shrunk: ' : ''}${smallText(cause)}`;
+  const whole = `${line}   # ${size}`;
+  return [size === '' || whole.length > WIDTH ? line : whole];
 }
 
 function changeLines(change: ChangeSummary, folder: string): string[] {
@@ -122,13 +149,14 @@ function experimentLines({outcome, trust: {experiments}}: CampaignReport): strin
     : ['  experiments at the changed lines:', ...[...all.slice(0, TRIED_SHOWN), ...more].map((line) => `    ${line}`)];
 }
 
-function runsText({scenarios}: CampaignReport): string {
+function runsText(report: CampaignReport): string {
+  const {scenarios} = report;
   const counts = scenarios.map(({runCount}) => runCount);
   if (scenarios.length === 0) return 'No runs';
   if (scenarios.length > SCENARIOS_NAMED) {
     const [least, most] = [Math.min(...counts), Math.max(...counts)];
     if (most === 0) return 'No runs';
-    return `${scenarios.length} scenarios, ${least === most ? '' : `${grouped(least)} to `}${counted(most, 'run')} each`;
+    return `${scenariosText(report)}, ${least === most ? '' : `${grouped(least)} to `}${counted(most, 'run')} each`;
   }
   return scenarios
     .map(({scenario, runCount}, at) => `${scenario} ${at === 0 ? counted(runCount, 'run') : grouped(runCount)}`)

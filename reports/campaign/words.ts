@@ -3,12 +3,11 @@
 import {isCasePath} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
-import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
-import {bugLabel, counted, grouped, listed, someOf} from '../format.ts';
+import {counted, grouped, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
 import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
@@ -65,14 +64,16 @@ export function nextStep(report: CampaignReport): string[] {
     : ['raise --time, or name fewer scenarios'];
 }
 
-/** The first line after its first word. Whatever the outcome is, it says how many scenarios were not tried. */
-export function reasonText(report: CampaignReport): string {
+/** The first line after its first word. */
+export const reasonText = (report: CampaignReport): string => [outcomeText(report), ...remarksOf(report)].join('; ');
+
+/** Whatever the outcome is, they say how many scenarios were not tried. */
+export function remarksOf(report: CampaignReport): string[] {
   const {scenarios, skipped = [], untested = []} = report;
   const {experiments} = report.trust;
   // A campaign of one build is not expected to finish its experiments, unless they are all that it runs.
   const isAboutExperiments = report.baseline !== undefined || scenarios.length === 1;
   return [
-    outcomeText(report),
     ...(report.baseline?.isSameFile === true ? ['both builds are the same file'] : []),
     ...untestedChange(report),
     ...(report.outcome === 'passed' && isAboutExperiments && experiments ? [endText(experiments)] : []),
@@ -82,7 +83,7 @@ export function reasonText(report: CampaignReport): string {
     ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => scenario))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
     ...nextStep(report),
-  ].join('; ');
+  ];
 }
 
 /** Cases are counted apart: only --require-all lists the shipped ones that did not run, and it must not change the other numbers. */
@@ -172,7 +173,7 @@ function shortageText(report: CampaignReport): string {
 
 const NAMES_SHOWN = 5;
 
-const fewOf = (names: readonly string[]): string => someOf(names, NAMES_SHOWN);
+export const fewOf = (names: readonly string[]): string => someOf(names, NAMES_SHOWN);
 
 const idleScenarios = ({scenarios}: CampaignReport): string[] =>
   scenarios.filter(({runCount}) => runCount === 0).map(({scenario}) => scenario);
@@ -201,7 +202,7 @@ export const tagOf = ({status, comparison, isDifference}: ReportedCause): (typeo
 
 /** What changed comes first. Within a status, causes that are no known bug come first, then the frequent ones. */
 export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
-  const isKnown = ({knownBug}: ReportedCause) => Number(knownBug !== undefined);
+  const isKnown = ({knownBug, bugOnModel}: ReportedCause) => Number((knownBug ?? bugOnModel) !== undefined);
   return causes.toSorted(
     (a, b) =>
       TAGS.indexOf(tagOf(a)) - TAGS.indexOf(tagOf(b)) ||
@@ -215,70 +216,12 @@ export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
 export const statusWord = (cause: ReportedCause, {date}: CampaignReport): string =>
   tagOf(cause) === 'new' && date === undefined ? 'FOUND' : tagOf(cause).toUpperCase();
 
-/** What is known about a cause, in sentences. */
-export function causeText(cause: ReportedCause, {date}: CampaignReport): string {
-  const {status, detail, firstSeen, isExplained, comparison} = cause;
-  const isGone = status === 'resolved';
-  return [
-    cause.experiment?.text ?? (comparison && comparisonText(comparison)),
-    detail,
-    knownBugText(cause) ?? unknownCauseText(cause),
-    cause.binary?.model.join(' '),
-    !isExplained &&
-      ['new', 'open'].includes(tagOf(cause)) &&
-      (cause.isReal ? 'The run was in real time, so it cannot be replayed and explained' : 'Not yet explained'),
-    // An earlier failure with this name cannot have come from the change.
-    status !== 'new' &&
-      comparison?.verdict !== 'new' &&
-      firstSeen !== undefined &&
-      `First seen ${dayText(firstSeen, date)}`,
-    cause.isDifference === true &&
-      comparison?.verdict === 'new' &&
-      `If that is intended, accept it with the line '${acceptLine(nameText(cause))}'`,
-    isGone && 'Its minimal reproduction passes, and no run has found it again',
-  ]
-    .flatMap((sentence) => (sentence ? [sentence.endsWith('.') ? sentence : `${sentence}.`] : []))
-    .join(' ');
-}
-
-/** With a baseline, or with what the model shows of a binary's failure, the report says something more exact. */
-function unknownCauseText(cause: ReportedCause): string | undefined {
-  const {isExplained, certainty, comparison, isDifference, experiment} = cause;
-  const isOpen = isExplained && certainty === 'unknown' && ['new', 'open'].includes(tagOf(cause));
-  return isOpen && !(comparison || isDifference || experiment || cause.binary?.model.length)
-    ? 'Root cause: unknown'
-    : undefined;
-}
-
-function knownBugText({knownBug, certainty}: ReportedCause): string | undefined {
-  if (knownBug === undefined) return undefined;
-  const {ids, title, fixedIn} = knownBug;
-  const labels = [...new Set(ids.flatMap((id) => bugLabel(id) ?? []))];
-  const name = labels.length === 0 ? (title ?? listed(ids)) : listed(labels);
-  const fix = fixedIn === undefined ? '' : `, fixed in ${fixedIn}`;
-  return `${certainty === 'proven' ? 'Known bug' : 'Possibly a known bug'}: ${name}${fix}`;
-}
-
-/** '7 of 40 runs of power-loss', for each of its most frequent scenarios. */
-export function shareText(cause: ReportedCause, {scenarios}: CampaignReport): string {
-  const shares = cause.scenarios
-    .toSorted((a, b) => b.runCount - a.runCount)
-    .map(({scenario, runCount}) => {
-      const all = scenarios.find((row) => row.scenario === scenario)?.runCount ?? runCount;
-      return `${grouped(runCount)} of ${grouped(all)} in ${scenario}`;
-    });
-  return fewOf(shares);
-}
-
-/** '1 fault, 18 operations'; empty if that is not known. */
-export function smallText({small}: ReportedCause): string {
-  const {faults, operations, steps = 0, requests} = small ?? {};
-  return [
-    ...(faults === undefined ? [] : [counted(faults, 'fault')]),
-    ...(steps === 0 ? [] : [counted(steps, 'step')]),
-    ...(requests === undefined ? [] : [counted(requests, 'request')]),
-    ...(operations === undefined || requests !== undefined ? [] : [counted(operations, 'operation')]),
-  ].join(', ');
+/** '40 scenarios and 1 case'. Cases are counted apart, as in the first line. */
+export function scenariosText({scenarios}: CampaignReport): string {
+  const caseCount = scenarios.filter(({scenario}) => isCasePath(scenario)).length;
+  const others = counted(scenarios.length - caseCount, 'scenario');
+  if (caseCount === 0) return others;
+  return `${caseCount === scenarios.length ? '' : `${others} and `}${counted(caseCount, 'case')}`;
 }
 
 /** What ran, when and with what, in short parts. */

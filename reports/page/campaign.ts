@@ -1,39 +1,27 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
 import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
-import type {
-  CampaignReport,
-  ChangeSummary,
-  ReportedCause,
-  ReportedRun,
-  ReportedScenario,
-} from '../campaign/campaign-report.ts';
-import {nameText} from '../campaign/named.ts';
+import type {CampaignReport, ChangeSummary, ReportedScenario} from '../campaign/campaign-report.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
 import {
-  causeText,
   contextParts,
-  dayText,
-  firstLine,
   OUTCOME_WORDS,
-  reasonText,
-  runCountOf,
-  shareText,
-  smallText,
-  sortedCauses,
-  statusWord,
+  outcomeText,
+  remarksOf,
+  scenariosText,
   tagOf,
   totalOf,
   trustRows,
 } from '../campaign/words.ts';
 import {counted, grouped} from '../format.ts';
+import {causeList} from './campaign-causes.ts';
 import {costList} from './campaign-cost.ts';
+import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
 import {nightBars, nightsChart} from './campaign-nights.ts';
 import {appElement, commandLine, h, readData} from './dom.ts';
 
 /** With more scenarios, the rest is folded. */
 const SCENARIOS_SHOWN = 8;
-const BOTH_BUILDS = 'both builds side by side';
 
 const report = readData<CampaignReport>();
 const hasNights = report.nights.length > 1;
@@ -43,8 +31,7 @@ appElement().append(
     'main',
     {},
     header(),
-    report.causes.length > 0 &&
-      h('section', {class: 'card', 'aria-label': 'Causes'}, ...sortedCauses(report).map(causeRow)),
+    report.causes.length > 0 && causeList(report),
     report.change !== undefined && section('What the change does', changeList(report.change)),
     report.cost !== undefined && section('Cost', costList(report.cost)),
     hasNights && section('Nights', nightsChart(report)),
@@ -64,81 +51,15 @@ function header(): HTMLElement {
   const tone = outcome === 'passed' ? 'good' : outcome === 'failed' ? 'bad' : 'warn';
   const [lead, rest] = isNews
     ? [counted(newCount, 'new cause'), `in ${counted(totalOf(report, 'runCount'), 'run')}`]
-    : [OUTCOME_WORDS[outcome], reasonText(report)];
+    : [OUTCOME_WORDS[outcome], outcomeText(report)];
+  const remarks = [...(isNews ? [`${OUTCOME_WORDS[outcome]}: ${outcomeText(report)}`] : []), ...remarksOf(report)];
   return h(
     'header',
     {},
     h('h1', {}, h('span', {class: tone}, lead), ` ${rest}`),
-    h('p', {}, [...(isNews ? [firstLine(report)] : []), ...contextParts(report)].join(' · ')),
+    remarks.length > 0 && h('p', {}, remarks.join('; ')),
+    h('p', {class: 'note'}, contextParts(report).join(' · ')),
   );
-}
-
-/** A link to a file of the folder. Whatever the path is, it names no other host and no script. */
-function link(path: string | undefined, text: string): HTMLElement {
-  if (path === undefined) return h('span', {}, text);
-  const parts = path.replace(/\p{Cs}/gu, '\ufffd').split('/');
-  return h('a', {href: parts.filter(Boolean).map(encodeURIComponent).join('/')}, text);
-}
-
-function causeRow(cause: ReportedCause): HTMLElement {
-  const {status, small, command, binary, runs = []} = cause;
-  const size = smallText(cause);
-  const share = shareText(cause, report) || (status === 'resolved' ? '' : 'tonight');
-  return h(
-    'article',
-    {class: 'cause'},
-    h('span', {class: `tag ${tagOf(cause)}`}, statusWord(cause, report)),
-    h(
-      'div',
-      {class: 'what'},
-      h('h3', {}, link(cause.page, cause.title)),
-      h('p', {class: 'note'}, causeText(cause, report)),
-      h(
-        'p',
-        {class: 'note'},
-        'Name: ',
-        h('code', {}, nameText(cause)),
-        small && ' · ',
-        small && link(small.path, 'minimal reproduction'),
-        size && `: ${size}`,
-        cause.bothBuilds && ' · ',
-        cause.bothBuilds && link(cause.bothBuilds, BOTH_BUILDS),
-      ),
-    ),
-    h('div', {class: 'count'}, h('b', {}, counted(runCountOf(cause), 'run')), h('p', {class: 'note'}, share)),
-    hasNights && causeHistory(cause),
-    (command !== undefined || runs.length > 0) &&
-      h(
-        'div',
-        {class: 'more'},
-        binary && h('pre', {tabindex: 0}, binary.events.join('\n')),
-        command !== undefined && commandLine(command),
-        binary?.debug !== undefined && commandLine(binary.debug),
-        binary?.bisect !== undefined && commandLine(binary.bisect),
-        runs.length > 0 && runList(runs),
-      ),
-  );
-}
-
-function causeHistory({name, status}: ReportedCause): HTMLElement {
-  const countIn = ({causes}: CampaignReport['nights'][number]) =>
-    Object.hasOwn(causes, name) ? causes[name] : undefined;
-  const seen = report.nights.filter((night) => countIn(night) !== undefined);
-  const last = seen.at(-1);
-  const note =
-    status === 'new'
-      ? 'first seen tonight'
-      : status === 'resolved' && last !== undefined
-        ? `last seen ${dayText(last.date, report.date)}`
-        : `seen in ${seen.length} of ${counted(report.nights.length, 'night')}`;
-  return h('div', {class: 'history'}, nightBars(report, countIn, 'failed run'), h('p', {class: 'note'}, note));
-}
-
-function runList(runs: readonly ReportedRun[]): HTMLElement {
-  const items = runs.map(({scenario, seed, message, command, page}) =>
-    h('li', {}, link(page, `${scenario} seed ${seed}`), message && `: ${message}`, command && commandLine(command)),
-  );
-  return h('details', {}, h('summary', {}, `Show ${counted(runs.length, 'run')}`), h('ul', {class: 'runs'}, ...items));
 }
 
 function changeList(change: ChangeSummary): HTMLElement {
@@ -176,7 +97,7 @@ function scenarioTable(): HTMLElement {
     body.append(...rows);
     button.remove();
   };
-  const button = h('button', {type: 'button', class: 'all', click: showAll}, `Show all ${rows.length} scenarios`);
+  const button = h('button', {type: 'button', class: 'all', click: showAll}, `Show all ${scenariosText(report)}`);
   const head = h(
     'tr',
     {},

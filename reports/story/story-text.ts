@@ -1,7 +1,7 @@
 // reports/story/story-text.ts: a story in lines for a terminal or a log. The order is that of every answer: what failed, the events that matter, what etcd
 // guarantees, what makes it pass, the cause, what to do, where to continue.
 
-import {counted} from '../format.ts';
+import {counted, reproductionTitle} from '../format.ts';
 import {isOnlyExpected, promiseOf} from '../guarantees.ts';
 import {shellWord} from '../reproduce.ts';
 import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
@@ -39,7 +39,7 @@ export const OWN_ASSERTION = "What failed is an expectation of the case itself, 
 export const failedLine = ({title}: Pick<Story, 'title'>, runs?: string): string =>
   `FAILED  ${title}${runs === undefined ? '' : ` (${runs})`}.`;
 
-export const CHANGED_TITLE = 'Changed functions that the minimal reproduction executes';
+export const CHANGED_TITLE = 'Changed functions that the reproduction executes';
 const CHANGED_SHOWN = 10;
 
 function frameLines(frames: readonly StoryFrame[], indent: number): string[] {
@@ -67,7 +67,7 @@ export function eventLines({events, binary}: Story): string[] {
   ];
 }
 
-export const ACTIONS_TITLE = 'The actions of the minimal reproduction';
+export const ACTIONS_TITLE = 'The actions of the reproduction';
 
 export const actionLines = ({actions}: Story): string[] =>
   actions === undefined ? [] : ['', `${ACTIONS_TITLE}:`, ...actions.map((line) => `  ${line}`)];
@@ -112,7 +112,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect
   const isSmall = isReduced(story) || (small.trials > 0 && small.isUnfinished !== true);
   lines.push(
     '',
-    `${isSmall ? 'Minimal reproduction' : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
+    `${isSmall ? reproductionTitle(small.isUnfinished) : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
   );
   if (page !== undefined) lines.push(`  open       ${shellWord(page)}`);
   lines.push(

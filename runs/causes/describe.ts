@@ -2,16 +2,20 @@
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
-import {cut} from '../../explain/story/causality/phrases.ts';
+import type {ExplainedDiagnosis} from '../../explain/save-explanation.ts';
+import {cutInside} from '../../explain/story/causality/phrases.ts';
+import {checkNamed} from '../../history/findings/checks.ts';
 import {assertionOf, isRace} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {isActive} from '../../reports/campaign/failing.ts';
 import {dayText} from '../../reports/campaign/words.ts';
-import {counted, listed} from '../../reports/format.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
+import {counted} from '../../reports/format.ts';
+import {guaranteeOf, headline} from '../../reports/guarantees.ts';
 import {replayLine, shellWord} from '../../reports/reproduce.ts';
+import {clipped} from '../../reports/wrap.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
@@ -21,7 +25,8 @@ import {groupsOf, isDifferenceEntry} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
 import {runCountOf} from './found.ts';
 import {KEPT_MAX, shortestFirst} from './groups.ts';
-import {printedNameOf, reportedNames} from './names.ts';
+import {nameOfFinding, printedNameOf, reportedNames} from './names.ts';
+import {titleOf, withoutPreamble} from './titles.ts';
 
 /** Where commands are run. */
 export interface Place {
@@ -32,8 +37,7 @@ export interface Place {
 const BY_NUMBER = new Intl.Collator('en', {numeric: true});
 const ERROR_LENGTH_MAX = 160;
 /** Its message ends with the two values. */
-const DIFFERENCE_LENGTH_MAX = 600;
-const RELEASES_SHOWN = 4;
+const DIFFERENCE_LENGTH_MAX = 300;
 
 export const inOrder = (releases: Iterable<string>): string[] => [...new Set(releases)].sort(BY_NUMBER.compare);
 
@@ -50,19 +54,9 @@ export function factsOf(entry: Entry) {
     explanation === undefined && earlier?.cure !== undefined && earlier.name === entry.name
       ? {cure: earlier.cure, certainty: earlier.certainty}
       : own?.diagnosis;
-  const plain = () => {
-    const {finding, scenario} = must(first, 'a cause has a run or a past');
-    if (assertionOf(finding) !== undefined) return `The case ${scenario} failed`;
-    const {title, isForClients} = guaranteeOf(finding);
-    // A rule between members says little to a user.
-    return isForClients ? title : knownBugOf(diagnosis?.cure, [])?.title || title;
-  };
-  const isPlain = first !== undefined && explanation?.title === guaranteeOf(first.finding).title;
-  const told = isPlain ? plain() : explanation?.title;
   const releases = inOrder(likesOf(entry).flatMap((run) => run.releases));
   return {
-    // A title that readers know stays.
-    title: (earlier?.isExplained === true ? earlier.title : told) ?? earlier?.title ?? plain(),
+    title: titleOfEntry(entry, first, diagnosis?.certainty === 'proven' ? diagnosis.cure : undefined),
     check: earlier?.check ?? first?.finding.check ?? '',
     cure: diagnosis?.cure,
     certainty: diagnosis?.certainty ?? 'unknown',
@@ -71,20 +65,42 @@ export function factsOf(entry: Entry) {
   };
 }
 
+const isTitleOfBug = (title: string): boolean =>
+  [...KNOWN_BUGS.values()].some((bug) => title === bug.title || title.startsWith(`${bug.title}; `));
+
+/** Only a `proven` bug gives its title to a failure. A state of etcdsim 0.6 or older can have that of a possible one. */
+function titleOfEntry(entry: Entry, first: KeptRun | undefined, proven: Cure | undefined): string {
+  const {earlier} = entry;
+  const stored =
+    earlier === undefined || (proven === undefined && isTitleOfBug(earlier.title)) ? undefined : earlier.title;
+  if (first === undefined)
+    return stored ?? headline(checkNamed(must(earlier, 'a cause has a run or a past').check).title).title;
+  // A title that readers know stays.
+  const known = (earlier?.isExplained === true ? stored : undefined) ?? explanationOf(entry)?.title ?? stored;
+  const {title, isForClients} = guaranteeOf(first.finding);
+  const told = known === title ? undefined : known;
+  // A rule between members says little to a user.
+  const ofBug = isForClients ? undefined : knownBugOf(proven, [])?.title;
+  return ofBug && (told ?? ofBug) === ofBug ? ofBug : titleOf(first.finding, first.scenario, told);
+}
+
 function knownBugOf(cure: Cure | undefined, releases: readonly string[]): ReportedCause['knownBug'] {
   if (cure?.kind === 'later-release')
     return cure.change === undefined ? undefined : {ids: [cure.change], fixedIn: cure.release};
-  if (cure?.kind !== 'fixes') return undefined;
-  const bugs = cure.ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
+  return cure?.kind === 'fixes' ? reportedBug(cure.ids, releases) : undefined;
+}
+
+function reportedBug(ids: readonly string[], releases: readonly string[]): ReportedCause['knownBug'] {
+  const bugs = ids.flatMap((id) => KNOWN_BUGS.get(id) ?? []);
   const affected = bugs.flatMap((bug) => releasesIn(bug.releases, bug.title));
   const last = releases.map(versionOf).findLast((release) => affected.includes(release));
   const later = last === undefined ? [] : RELEASED.slice(RELEASED.findIndex(({release}) => release === last));
   const fixedIn = later.find(({release}) => !affected.includes(release))?.release;
-  return {ids: cure.ids, title: bugs.map(({title}) => title).join('; '), fixedIn};
+  return {ids, title: bugs.map(({title}) => title).join('; '), fixedIn};
 }
 
 /** Sentences, without the last full stop. */
-function detailOf(entry: Entry, {cure, certainty, releases}: ReturnType<typeof factsOf>, date: string): string {
+function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date: string): string {
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
@@ -98,20 +114,15 @@ function detailOf(entry: Entry, {cure, certainty, releases}: ReturnType<typeof f
   const unsure = runCountOf(resembling.filter((one) => one.name !== name).flatMap(({counts}) => counts));
   const withOther = own?.counts.filter(({like}) => like.hasOther === true) ?? [];
   const example = withOther[0]?.like;
-  const shown = releases.length > RELEASES_SHOWN ? `${releases[0]} to ${releases.at(-1)}` : listed(releases);
+  const ofRequest = isDifferenceEntry(entry) && finding !== undefined ? nameOfFinding(finding, '') : name;
   return [
-    releases.length > 0 && `${status === 'resolved' ? 'Found on' : 'On'} etcd ${shown}`,
-    said && `Message: ${cut(said, lengthMax)}`,
-    cure?.kind === 'no-defect' && `It is the deliberate defect ${likes[0]?.plant ?? name}`,
-    cure?.kind === 'later-release' &&
-      cure.change === undefined &&
-      `${certainty === 'proven' ? 'Fixed' : 'Possibly fixed'} in ${cure.release}`,
+    said &&
+      !clipped(title, TITLE_LENGTH_MAX).includes(withoutPreamble(said)) &&
+      `Message: ${cutInside(said, lengthMax)}`,
+    ofRequest !== name && `To accept it for this request only, use ${printedNameOf(ofRequest)}`,
     status === 'new' &&
       past?.resolvedOn !== undefined &&
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
-    likes.some(({replayOf}) => replayOf !== undefined) &&
-      entry.own?.comparison?.verdict !== 'new' &&
-      `The ${entry.earlier?.small?.isSmall === false ? 'failed run' : 'minimal reproduction'} of an earlier campaign fails`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
     example !== undefined &&
       `A second bug makes ${counted(runCountOf(withOther), 'run')} fail even if this one is fixed or accepted, such as ${example.scenario} seed ${example.seed}. ` +
@@ -161,10 +172,11 @@ export function reportedCause(
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
   const {faults, operations, steps, requests} = explanation ?? {};
-  const explain =
-    first?.record === undefined || isReal || isDifference
-      ? undefined
-      : `${program} explain ${shellWord(join(out, first.record))}`;
+  // The record of a difference from the model passes.
+  const record = isReal || isDifference ? undefined : first?.record;
+  const replayed = small ?? record;
+  const {cure, releases} = facts;
+  const diagnosis: ExplainedDiagnosis | undefined = entry.own?.diagnosis;
   return {
     ...reportedNames(name),
     status,
@@ -175,7 +187,11 @@ export function reportedCause(
         .filter(Boolean)
         .join('. ') || undefined,
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
-    knownBug: knownBugOf(facts.cure, facts.releases),
+    knownBug: knownBugOf(cure, releases),
+    ...(diagnosis?.bugsOnModel && {bugOnModel: reportedBug(diagnosis.bugsOnModel, releases)}),
+    ...(cure?.kind === 'later-release' && cure.change === undefined && {fixedIn: cure.release}),
+    ...(cure?.kind === 'no-defect' && {defect: likesOf(entry)[0]?.plant ?? name}),
+    releases,
     certainty: facts.certainty,
     isExplained: explanation !== undefined || status === 'resolved',
     ...(isDifference ? {isDifference} : {}),
@@ -186,7 +202,8 @@ export function reportedCause(
     isReal,
     scenarios,
     firstSeen: past?.firstSeen ?? date,
-    command: small === undefined ? (explain ?? first?.reproduce) : replayLine({program, record: join(out, small)}),
+    command: replayed === undefined ? first?.reproduce : replayLine({program, record: join(out, replayed)}),
+    ...(small === undefined && record !== undefined && {explain: `${program} explain ${shellWord(join(out, record))}`}),
     page: explanation && `${explanation.folder}/index.html`,
     small: small === undefined ? undefined : {path: small, faults, operations, steps, requests},
     runs: runs.map(({scenario, seed, finding, reproduce}) => ({
@@ -198,15 +215,4 @@ export function reportedCause(
     lines: explanation?.lines,
     binary: explanation?.binary,
   };
-}
-
-/** A reader must see why causes with the same title are not one, so each of them gets the message of its first run. */
-export function withDifferences(causes: readonly ReportedCause[]): ReportedCause[] {
-  return causes.map((cause) => {
-    const {name, title, detail, runs} = cause;
-    if (!causes.some((other) => other !== cause && other.title === title)) return cause;
-    const message = runs?.[0]?.message;
-    const own = message === undefined || detail?.includes('Message: ') ? '' : `: ${cut(message, ERROR_LENGTH_MAX)}`;
-    return {...cause, detail: [`This one is ${printedNameOf(name)}${own}`, detail].filter(Boolean).join('. ')};
-  });
 }

@@ -8,7 +8,7 @@ import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {type AcceptedFailures, namingFindings} from '../results/accepted-failures.ts';
 import type {KeptRun} from './found.ts';
 import {onlyDiffers} from './groups.ts';
-import {nameOfFinding} from './names.ts';
+import {nameOfFinding, nameOfReason} from './names.ts';
 
 interface Context {
   readonly plant: string | undefined;
@@ -26,7 +26,7 @@ export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, 
   const findings = given.map((one) => ({...one, kind: verdict}) as const);
   const {scenario, release, seed} = keyOfLine(line);
   const naming = namingFindings({findings});
-  const open = naming.find((one) => !accepted.hasCause(nameOfFinding(one, scenario)));
+  const open = naming.find((one) => !accepted.hasFinding(one, scenario));
   const finding = must(open ?? naming[0], 'a failed run has a finding');
   return {
     ...{scenario, release, seed, plant, finding, eventCount, reproduce},
@@ -40,13 +40,26 @@ export function keptRunOf(line: ResultLine, given: readonly Identity[], {plant, 
   };
 }
 
+/**
+ * The run counts once for each reason, however many of its requests show it. A difference that is accepted by its own
+ * name keeps that name, and so accepts no other. With a baseline nothing is merged, because each has its own verdict.
+ */
+function byReason(differing: readonly KeptRun[], {accepted}: Context): KeptRun[] {
+  const named = differing.map((run): KeptRun => {
+    const shared = nameOfReason(run.finding);
+    return shared === undefined || (run.isAccepted && !accepted.hasCause(shared)) ? run : {...run, findingName: shared};
+  });
+  return named.filter((run, at) => named.findIndex(({findingName}) => findingName === run.findingName) === at);
+}
+
 function ofDifferences(line: ResultLine, context: Context): KeptRun[] {
   const all = (line.differences ?? []).map((one) => {
     const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
     return keptRunOf({...line, reproduce: [line.reproduce, ...option].join(' ')}, [one], context);
   });
   // One that every run has must hide no other, and without a baseline nothing says which that is.
-  if (!context.hasBaseline || line.twin === undefined) return all;
+  if (!context.hasBaseline) return byReason(all, context);
+  if (line.twin === undefined) return all;
   const isOpen = ({twinVerdict, isAccepted}: KeptRun): boolean => twinVerdict !== 'old' && !isAccepted;
   const first = all.find(isOpen);
   return all.filter((one) => one === first || !isOpen(one));

@@ -64,6 +64,10 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
   return withDetail(rest === '' ? rule : `${rule}-${rest}`, finding.detail);
 }
 
+/** The name that all differences from the model with this reason share; undefined: the finding has no reason. */
+export const nameOfReason = ({rule, reason}: Identity): string | undefined =>
+  reason === undefined ? undefined : `${rule}-${slugOf(reason)}`;
+
 /** The name of a finding without its detail. It stands for all details, and is what 0.5.0 and earlier releases have called the failure. */
 export function shortNameOf(name: string): string {
   const [short = name] = name.split(DETAIL);

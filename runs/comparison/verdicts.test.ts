@@ -92,7 +92,9 @@ test('a comparison that the time limit ends leaves the cause undecided, and says
   const answerTo = ({isQuick}) => (isQuick ? RARE : undefined);
   const {report, line, failingCount} = campaign({fails: [STALE], answerTo, failOn: 'undecided'});
   expect([line, failingCount]).toEqual(['FAILED  no new cause in 30 runs; 1 undecided: stale-read', 0]);
-  expect(finalLines(report).join('\n')).toContain('the time limit came before the comparison had finished');
+  expect(finalLines(report).join(' ').replace(/\s+/g, ' ')).toContain(
+    'the time limit came before the comparison had finished',
+  );
   const warning = expect.stringMatching(/^::warning title=UND/);
   expect(annotationLines(campaign({fails: [STALE], failOn: 'new'}).report)).toEqual([warning]);
   const error = expect.stringMatching(/^::error title=etcdsim campaign::UNDECIDED/);
@@ -138,17 +140,15 @@ test('differences from the model fail the job if they are new and not accepted, 
 
   const {line, tasks, report} = judged({failOn: 'any', spec: {baseline: undefined}});
   expect([line, tasks]).toEqual(['PASSED  30 runs, no failure; 2 differences from the model', []]);
-  expect(finalLines(report).join('\n')).toMatch(/DIFFERS .* 30 runs\n.*\n *run --fail-on 'difference=Range kvs'/);
+  expect(finalLines(report).join('\n')).toMatch(
+    /DIFFERS .* 30 of 30 runs\n.*\n.*Name: response-differs-range-kvs\n *run --fail-on 'difference=Range kvs'/,
+  );
 });
 
-test('causes with one title say how they differ, and old ones take one line together', () => {
+test('the titles of two exits say how they differ, and old ones take one line together', () => {
   const fails = [EXIT, {...EXIT, message: 'm2 exited unexpectedly: no space', error: 'no space'}];
   const {causes} = campaign({fails, answerTo: () => NEW}).report;
-  expect(new Set(causes.map(({title}) => title)).size).toBe(1);
-  expect(causes.map(({detail}) => detail.split('.')[0]).toSorted()).toEqual([
-    'This one is member-exited-bad-crc',
-    'This one is member-exited-no-space',
-  ]);
+  expect(causes.map(({title}) => title)).toEqual(['A member exited: bad crc', 'A member exited: no space']);
   const lines = finalLines(campaign({fails, answerTo: () => OLD}).report).filter((line) => line.includes('OLD'));
   expect(lines).toEqual([
     '  OLD  the baseline has them too: member-exited-bad-crc (1 run), member-exited-no-space (1 run)',

@@ -109,7 +109,8 @@ export function identitiesOf({verdict, findings}: Pick<JobResult, 'verdict' | 'f
   const bySignature = new Map<string, Identity>();
   for (const finding of findings.filter(({kind}) => kind === verdict)) {
     const identity = decidingIdentity({verdict, findings: [finding]});
-    const signature = exactSignatureOf(identity);
+    // One reason can be accepted, and must not hide another.
+    const signature = `${exactSignatureOf(identity)} ${identity.reason}`;
     if (!bySignature.has(signature)) bySignature.set(signature, identityOf(identity));
   }
   return bySignature.size === 0 ? [decidingIdentity({verdict, findings})] : [...bySignature.values()];

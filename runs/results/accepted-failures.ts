@@ -7,7 +7,13 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {assertionOf, exactSignatureOf, isRace, signatureOf} from '../../history/findings/same-failure.ts';
+import {
+  assertionOf,
+  exactSignatureOf,
+  type Identity,
+  isRace,
+  signatureOf,
+} from '../../history/findings/same-failure.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -17,6 +23,7 @@ import {
   isNameOfFinding,
   isPrintedNameOfCure,
   nameOfFinding,
+  nameOfReason,
   partsOf,
   printedNameOf,
   shortNameOf,
@@ -92,6 +99,13 @@ export class AcceptedFailures {
     return isAmong(name, this.names) || partsOf(name).every((id) => this.names.includes(id));
   }
 
+  /** Is the finding listed by its own name, or by that of its reason? */
+  hasFinding(finding: Identity, scenario: string): boolean {
+    return [nameOfFinding(finding, scenario), nameOfReason(finding)].some(
+      (name) => name !== undefined && this.hasCause(name),
+    );
+  }
+
   /**
    * Is the run accepted: by the names of its findings, by the hashes of its violations together or each alone, or by the
    * cause that an experiment has found? A deliberate defect is never accepted, because the run tests the checks.
@@ -106,7 +120,7 @@ export class AcceptedFailures {
     const isListed = (some: readonly Finding[]) => this.listedHashes(some, releases).length > 0;
     return failures.every((violations) => {
       const naming = namingFindings({findings: violations});
-      if (this.names.length > 0 && naming.every((one) => this.hasCause(nameOfFinding(one, scenario)))) return true;
+      if (this.names.length > 0 && naming.every((one) => this.hasFinding(one, scenario))) return true;
       if (cause !== undefined && this.hasCause(cause) && !violations.some(isRace)) return true;
       return isListed(violations) || violations.every((finding) => isListed([finding]));
     });

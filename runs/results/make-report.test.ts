@@ -5,8 +5,10 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {symptomOf} from '../../history/findings/same-failure.ts';
-import {causeText, reasonText} from '../../reports/campaign/words.ts';
-import {readState} from '../state/state.ts';
+import {causeText} from '../../reports/campaign/cause-words.ts';
+import {reasonText} from '../../reports/campaign/words.ts';
+import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
+import {changeState, readState} from '../state/state.ts';
 import {attributeAll, bug, fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
 import {AcceptedFailures} from './accepted-failures.ts';
 import {CampaignResults} from './campaign-results.ts';
@@ -138,7 +140,7 @@ test('a cause stays open if its small case is not replayed, or fails for another
   const state = newFolder();
   night(state, 1, {fails: [STALE]});
   expect(night(state, 2, {replay: 'not-run'}).trust.warnings).toEqual([
-    'The cause 14370 stays open: its minimal reproduction has no result: no such flag.',
+    'The cause 14370 stays open: its reproduction has no result: no such flag.',
   ]);
   expect(night(state, 3, {replay: 'fails', diagnosis: bug('13766')}).says).toBe('failed, new 13766');
   expect(night(state, 4).says).toBe('passed, resolved 13766, resolved 14370');
@@ -245,4 +247,17 @@ test.each([
   expect(() => readState(stateFolder)).toThrow(`${path}: ${message}`);
   expect(() => running.record(fakeFile(fakeSpec()))).toThrow(message);
   expect(readFileSync(path, 'utf8')).toBe(text);
+});
+
+test('only a proven bug gives its title to a failure, whatever an older state has stored', () => {
+  const {title} = KNOWN_BUGS.get('14370');
+  const hidden = {check: 'state-agreement', rule: 'state-differs', message: 'they differ'};
+  const possible = {fails: [hidden], diagnosis: {...bug('14370'), certainty: 'possible'}};
+  expect(night(newFolder(), 1, {fails: [hidden]}).causes[0].title).toBe(title);
+  const state = newFolder();
+  for (const [at, given] of [possible, possible, {}].entries()) {
+    expect(night(state, at + 1, given).causes[0].title).not.toContain(title);
+    changeState(state, (old) => ({...old, causes: old.causes.map((one) => ({...one, title, isExplained: true}))}));
+  }
+  expect(readState(state).nights[0].builds).toEqual(['3.4.20']);
 });

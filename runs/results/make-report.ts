@@ -9,12 +9,13 @@ import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {skippedLines} from '../all.ts';
-import {reportedCause, withDifferences} from '../causes/describe.ts';
+import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
 import {entriesOf, groupsOf, isDifferenceEntry, isOpen, namesOf, replayOf} from '../causes/entries.ts';
 import {runCountOf} from '../causes/found.ts';
 import {findingNamesOf} from '../causes/groups.ts';
-import {isAmong, partsOf, printedNameOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {isAmong, nameOfReason, partsOf, printedNameOf, UNTESTED_CHANGE} from '../causes/names.ts';
+import {withDistinctTitles} from '../causes/titles.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
@@ -43,7 +44,7 @@ export function makeReport(input: ReportInput): CampaignReport {
   const resultCount = (result: string) => found.replays.filter((one) => one.result === result).length;
   const {baseline} = spec;
   const context = {date: tonight.date, isReal: !isSimulated, hasBaseline: baseline !== undefined};
-  const causes = withDifferences(entries.map((entry) => reportedCause(entry, input, context)));
+  const causes = withDistinctTitles(entries.map((entry) => reportedCause(entry, input, context)));
   const cost = costOf(input);
   return {
     ...outcomeOf(input, entries, causes, cost),
@@ -176,8 +177,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   const warnings = unchecked(input, entries).map(({name, replay}) => {
     const why =
       replay?.result === 'fails'
-        ? 'its minimal reproduction fails for another reason'
-        : `its minimal reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
+        ? 'its reproduction fails for another reason'
+        : `its reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
     return `The cause ${printedNameOf(name)} stays open: ${why}.`;
   });
   if (file.spec.baseline?.isTooDifferent === true)
@@ -185,6 +186,8 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
   for (const [name, why] of input.tally.skipped)
     if (hasRun(name, input.tally)) warnings.push(`Some seeds of ${name} were not tested: ${why}.`);
   const used = entries.flatMap((one) => [one.name, ...partsOf(one.name), ...groupsOf(one).flatMap(findingNamesOf)]);
+  const likes = entries.flatMap(groupsOf).flatMap(({counts}) => counts);
+  used.push(...likes.flatMap(({like}) => nameOfReason(like.finding) ?? []));
   used.push(...input.tally.change.summary(accepted).differences.map(({name}) => name));
   used.push(UNTESTED_CHANGE, ...(cost?.differences ?? []).map(({name}) => name));
   const unused = accepted.names.filter((name) => !used.some((one) => isAmong(one, [name])));

@@ -30,7 +30,7 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
   const {record, finding} = seen;
   const plan = isCasePlan(record.plan) ? undefined : parseRecordedPlan(record.plan, 'the record');
   const {untilUs, operations, call} = subjectOf(seen);
-  const all = [...clusterActions(record, transcript), ...requestActions(seen, transcript, untilUs)]
+  const all = [...clusterActions(seen, transcript), ...requestActions(seen, transcript, untilUs)]
     // A client can send its next request at the moment of the wrong response.
     .filter(({atUs, kind}) => (kind === 'request' ? atUs < untilUs : atUs <= untilUs))
     .toSorted((a, b) => a.atUs - b.atUs);

@@ -11,6 +11,7 @@ import type {Note, TimelineEvent} from '../../../history/timeline.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {memberFlags} from '../../bug-report/member-flags.ts';
+import type {Seen} from '../seen.ts';
 import {faultText, faultWords} from '../words.ts';
 import {durationText, type ListedAction} from './action.ts';
 
@@ -65,10 +66,20 @@ function settingsOf({world, cluster: {walSegmentBytes, bootstrap, goVariables = 
     .map(([name, value]) => `${name}=${value}`);
 }
 
-export function clusterActions(record: RunRecord, {remarks}: Transcript): ListedAction[] {
+export function clusterActions({record, finding}: Seen, {remarks}: Transcript): ListedAction[] {
   const isExperiment = record.plan['experiments'] !== undefined;
+  // The last line of the list says that.
+  const failure =
+    finding.rule === 'member-exited'
+      ? record.timeline.find(
+          (one) =>
+            one.kind === 'stop' && one.how === 'panic' && one.member === finding.member && one.atUs === finding.atUs,
+        )
+      : undefined;
   return [
-    ...record.timeline.flatMap((event) => actionsOf(event, record.members.length > 1, isExperiment)),
+    ...record.timeline
+      .filter((event) => event !== failure)
+      .flatMap((event) => actionsOf(event, record.members.length > 1, isExperiment)),
     ...processActions(record),
     ...remarks.map(({atUs, text}): ListedAction => ({atUs, kind: 'step', text})),
   ];
@@ -85,7 +96,9 @@ function actionsOf(event: TimelineEvent, hasPeers: boolean, isExperiment: boolea
   const {fault, members, detail, untilUs, failpoint} = event;
   const isArmed = failpoint !== undefined || fault === 'power-off-before-fsync';
   const what = isArmed ? `a fault is armed on ${listed(members)}` : faultText(fault, members);
-  const begin = {atUs, kind: 'fault', text: `${what}${detail === '' ? '' : `: ${detail}`}`} as const;
+  // The detail of a plain crash only repeats its kind.
+  const isSaid = detail === '' || (!isArmed && (fault === 'kill' || fault === 'power-off'));
+  const begin = {atUs, kind: 'fault', text: isSaid ? what : `${what}: ${detail}`} as const;
   if (untilUs === undefined || untilUs === atUs || CRASHES.test(fault)) return [begin];
   return [begin, {atUs: untilUs, kind: 'remark', text: `that fault ends: ${faultWords(fault)} of ${listed(members)}`}];
 }

@@ -19,7 +19,7 @@ export const LOST_WRITE: ReportedCause = {
   status: 'new',
   title: 'An acknowledged write was lost after a power cut',
   check: 'durability',
-  detail: 'One member, etcd 3.4.20',
+  detail: 'Fails in every cluster of one member',
   knownBug: {ids: ['14370'], fixedIn: '3.4.21'},
   certainty: 'proven',
   isExplained: true,
@@ -40,7 +40,7 @@ export const EXIT: ReportedCause = {
   isExplained: false,
   scenarios: [{scenario: 'swarm', runCount: 14}],
   firstSeen: '2026-12-04',
-  command: 'etcdsim explain out/causes/exit-after-restart/run.json',
+  command: 'etcdsim replay out/runs/swarm-12/run.json',
 };
 
 const GONE: ReportedCause = {

@@ -120,7 +120,7 @@ export function storyFooter({run}: Story, {places, trace, debug, bisect}: StoryL
     {},
     h('p', {}, ...places.flatMap(({label, href}, index) => [index === 0 ? '' : ' · ', h('a', {href}, label)])),
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
-    trace !== undefined && h('div', {class: 'again'}, 'Trace of the minimal reproduction:', commandLine(trace)),
+    trace !== undefined && h('div', {class: 'again'}, 'Trace of the reproduction:', commandLine(trace)),
     debug !== undefined && h('div', {class: 'again'}, 'Open it in Delve:', commandLine(debug)),
     bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),

@@ -1,0 +1,148 @@
+// reports/campaign/cause-words.ts: the words about one cause. Its entry has a title, a label, a rate, and the nights and builds
+// in which it was seen. Its notes are folded, or are shown where there is room.
+
+import {idOfBuild} from '../../history/overrides.ts';
+import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
+import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
+import type {CampaignReport, Night, ReportedCause} from './campaign-report.ts';
+import {nameText} from './named.ts';
+import {dayText, fewOf, runCountOf, tagOf} from './words.ts';
+
+/** What a line of 120 characters leaves beside the longest status and a usual rate. */
+export const TITLE_LENGTH_MAX = 86;
+const RELEASES_SHOWN = 3;
+
+/** What is known about the root cause. The guide has a table that says what to do for each label. */
+export function labelText(cause: ReportedCause): string {
+  const {knownBug, bugOnModel, defect, fixedIn, certainty} = cause;
+  const isProven = certainty === 'proven';
+  if (knownBug !== undefined) return bugText(knownBug, isProven);
+  if (bugOnModel !== undefined) return bugText(bugOnModel, false);
+  if (defect !== undefined) return `Deliberate defect: ${defect}`;
+  if (fixedIn !== undefined) return `${isProven ? 'Fixed' : 'Possibly fixed'} in ${fixedIn}`;
+  if (cause.isDifference === true) return 'No guarantee is broken';
+  return cause.isExplained || cause.isReal === true ? 'Root cause: unknown' : 'Not yet explained';
+}
+
+function bugText({ids, title, fixedIn}: NonNullable<ReportedCause['knownBug']>, isProven: boolean): string {
+  const labels = [...new Set(ids.flatMap((id) => bugLabel(id) ?? []))];
+  const name = labels.length === 0 ? title || listed(ids) : listed(labels);
+  const fix = fixedIn === undefined ? '' : `, fixed in ${fixedIn}`;
+  return `${isProven ? 'Known bug' : 'Possibly a known bug'}: ${name}${fix}`;
+}
+
+/** '7 of 803 runs', of the scenarios in which it has occurred. */
+export function rateText(cause: ReportedCause, report: CampaignReport): string {
+  if (cause.scenarios.length === 0) return cause.status === 'resolved' ? 'replay passes' : 'replay fails';
+  const all = cause.scenarios.reduce((sum, row) => sum + allRunsOf(row, report), 0);
+  return `${grouped(runCountOf(cause))} of ${counted(all, 'run')}`;
+}
+
+const allRunsOf = ({scenario, runCount}: ReportedCause['scenarios'][number], {scenarios}: CampaignReport): number =>
+  scenarios.find((row) => row.scenario === scenario)?.runCount ?? runCount;
+
+/** '7 of 40 in power-loss', for each of its most frequent scenarios. */
+export const shareText = ({scenarios}: ReportedCause, report: CampaignReport): string =>
+  fewOf(
+    scenarios
+      .toSorted((a, b) => b.runCount - a.runCount)
+      .map((row) => `${grouped(row.runCount)} of ${grouped(allRunsOf(row, report))} in ${row.scenario}`),
+  );
+
+/** If a change has brought the cause, an earlier failure with its name was another one. */
+const nightsWith = ({name, comparison}: ReportedCause, {nights}: CampaignReport): Night[] =>
+  comparison?.verdict === 'new' ? [] : nights.filter(({causes}) => Object.hasOwn(causes, name));
+
+/** '3 of 7 nights, first 4 December'. Empty: no night keeps it, as with `run` or for a difference from the model. */
+export function nightsText(cause: ReportedCause, report: CampaignReport): string {
+  const {nights, date} = report;
+  const seen = nightsWith(cause, report);
+  const last = seen.at(-1);
+  if (last === undefined) return '';
+  const {status, firstSeen = last.date} = cause;
+  if (status !== 'resolved' && seen.length === 1 && firstSeen === date) return 'first seen tonight';
+  const day = status === 'resolved' ? `last ${dayText(last.date, date)}` : `first ${dayText(firstSeen, date)}`;
+  return `${seen.length} of ${counted(nights.length, 'night')}, ${day}`;
+}
+
+/** Of a night with several builds, those count that have one of the cause's releases. */
+function ownBuilds({releases}: ReportedCause, builds: readonly string[] = []): readonly string[] {
+  if (builds.length === 1 || releases === undefined) return builds;
+  return builds.filter((build) => releases.some((release) => `${build} `.startsWith(`${release} `)));
+}
+
+/** 'etcd 3.4.20', or the first and the last of several builds: 'builds 8e9129811 to 03fc21d77'. */
+export function buildsText(cause: ReportedCause, report: CampaignReport): string {
+  const tonight = cause.status === 'resolved' ? [] : [report.builds ?? report.releases];
+  const tested = [...nightsWith(cause, report).map(({builds}) => builds), ...tonight];
+  const seen = [...new Set(tested.flatMap((builds) => ownBuilds(cause, builds)))];
+  const all = seen.length > 0 ? seen : (cause.releases ?? []);
+  const ids = all.flatMap((build) => idOfBuild(build) ?? []);
+  if (ids.length > 1) return `builds ${ids[0]} ${ids.length === 2 ? 'and' : 'to'} ${ids.at(-1)}`;
+  if (ids.length === 1 && all.length === 1) return `build ${ids[0]}`;
+  if (all.length === 0) return '';
+  return `etcd ${all.length > RELEASES_SHOWN ? `${all[0]} to ${all.at(-1)}` : listed(all)}`;
+}
+
+export const dotted = (...parts: readonly string[]): string => parts.filter(Boolean).join(' · ');
+
+/** The line below the title. */
+export const factsText = (cause: ReportedCause, report: CampaignReport): string =>
+  dotted(labelText(cause), nightsText(cause, report), buildsText(cause, report));
+
+/** A line for each night in which it was seen, the newest first. */
+export const nightLines = (cause: ReportedCause, report: CampaignReport): string[] =>
+  nightsWith(cause, report)
+    .toReversed()
+    .map(({date, builds, causes}) => {
+      const count = causes[cause.name] ?? 0;
+      const failed = count === 0 ? 'only its replay failed' : counted(count, 'failed run');
+      return dotted(dayText(date, report.date), failed, listed(ownBuilds(cause, builds)));
+    });
+
+const sentences = (...parts: readonly (string | false | undefined)[]): string =>
+  parts.flatMap((part) => (part ? [part.endsWith('.') ? part : `${part}.`] : [])).join(' ');
+
+/** What else a reader should know, in sentences. Most causes have none. */
+export function notesText(cause: ReportedCause): string {
+  const {experiment, comparison, detail, isReal, isDifference} = cause;
+  return sentences(
+    experiment?.text ?? (comparison && comparisonText(comparison)),
+    detail,
+    isReal === true &&
+      ['new', 'open'].includes(tagOf(cause)) &&
+      'The run was in real time, so it cannot be replayed and explained',
+    isDifference === true &&
+      comparison?.verdict === 'new' &&
+      `If that is intended, accept it with the line '${acceptLine(nameText(cause))}'`,
+  );
+}
+
+/** The sentences that an entry folds. */
+export const foldedText = (cause: ReportedCause): string =>
+  sentences(
+    notesText(cause),
+    cause.binary?.model.join(' '),
+    cause.status === 'resolved' && 'Its reproduction passes, and no run has found it again',
+  );
+
+/** All that is known about a cause, for outputs that cannot fold. */
+export const causeText = (cause: ReportedCause, report: CampaignReport): string =>
+  sentences(foldedText(cause), factsText(cause, report));
+
+export const smallTitle = ({small}: ReportedCause): string => reproductionTitle(small?.isCutShort);
+
+/** '1 fault, 18 operations'; empty if that is not known. */
+export function smallText({small}: ReportedCause): string {
+  const {faults, operations, steps = 0, requests} = small ?? {};
+  return [
+    ...(faults === undefined ? [] : [counted(faults, 'fault')]),
+    ...(steps === 0 ? [] : [counted(steps, 'step')]),
+    ...(requests === undefined ? [] : [counted(requests, 'request')]),
+    ...(operations === undefined || requests !== undefined ? [] : [counted(operations, 'operation')]),
+  ].join(', ');
+}
+
+/** The one that replays it comes first. */
+export const commandsOf = ({command, explain, binary}: ReportedCause): string[] =>
+  [command, explain, binary?.debug, binary?.bisect].filter((one) => one !== undefined);

@@ -1,0 +1,54 @@
+// Each cause is one short entry, with its status, its label, its rate, and where it was seen.
+import {expect, test} from 'vitest';
+import {factsText, labelText} from './cause-words.ts';
+import {summaryMarkdown} from './markdown.ts';
+import {finalLines} from './terminal.ts';
+import {EXIT, LOST_WRITE, NIGHT} from './testing/sample-report.ts';
+import {TEN_CAUSES} from './testing/ten-causes.ts';
+
+test('ten causes of a binary fit in 50 lines of 120 characters', () => {
+  const lines = finalLines(TEN_CAUSES, 'report/index.html');
+  expect(lines.length).toBeLessThanOrEqual(50);
+  expect(lines.filter(({length}) => length > 120)).toEqual([]);
+  const text = lines.join('\n');
+  for (const {title, command = ''} of TEN_CAUSES.causes)
+    for (const part of [title.slice(0, 70), command]) expect(text).toContain(part);
+  expect(text).toMatch(/20 of 40 scenarios did not run.*\n40 scenarios and 1 case, /s);
+});
+
+test('the summary has a row for each cause, and folds the commands and the actions', () => {
+  const whole = summaryMarkdown(TEN_CAUSES);
+  const shown = whole.replaceAll(/<details>.*?<\/details>/gs, '');
+  expect(shown.match(/^\| [A-Z]+ \|/gm)).toHaveLength(10);
+  for (const part of ['KV/Txn', 'etcdsim debug', '--bisect'])
+    expect([whole.includes(part), shown.includes(part)]).toEqual([true, false]);
+});
+
+test.each([
+  [0, 'Root cause: unknown · first seen tonight · build 6e91f2986'],
+  [3, 'Not yet explained · 2 of 7 nights, first 16 December · builds 5e91f2985 and 6e91f2986'],
+  [6, 'Possibly a known bug: etcd #18089 · 4 of 7 nights, first 14 December · builds 3e91f2983 to 6e91f2986'],
+  [9, 'Root cause: unknown · 6 of 7 nights, last 16 December · builds 0e91f2980 to 5e91f2985'],
+])('cause %i: %s', (at, text) => {
+  expect(factsText(TEN_CAUSES.causes[at], TEN_CAUSES)).toBe(text);
+});
+
+test('of several releases, only those that fail are named', () => {
+  const report = {...NIGHT, releases: ['3.4.2', '3.4.20', '3.5.0']};
+  expect(factsText({...EXIT, releases: ['3.4.2']}, report)).toMatch(/ · etcd 3\.4\.2$/);
+});
+
+test.each([
+  [{fixedIn: '3.5.1', certainty: 'proven'}, 'Fixed in 3.5.1'],
+  [{fixedIn: '3.5.1', certainty: 'possible'}, 'Possibly fixed in 3.5.1'],
+  [{isDifference: true}, 'No guarantee is broken'],
+  [{isReal: true}, 'Root cause: unknown'],
+])('%j has the label %s', (fields, label) => {
+  expect(labelText({...EXIT, ...fields})).toBe(label);
+});
+
+test('a reproduction whose shrinking was cut short is not called minimal', () => {
+  const report = {...NIGHT, causes: [{...LOST_WRITE, small: {...LOST_WRITE.small, isCutShort: true}}]};
+  for (const text of [finalLines(report).join('\n'), summaryMarkdown(report)])
+    expect(text.match(/minimal|partly shrunk/gi)?.map((one) => one.toLowerCase())).toEqual(['partly shrunk']);
+});

@@ -1,0 +1,94 @@
+// reports/page/campaign-causes.ts: the causes on the page of a campaign. Each is one low row, so that ten fit on a screen.
+import type {CampaignReport, Night, ReportedCause} from '../campaign/campaign-report.ts';
+import {
+  buildsText,
+  commandsOf,
+  dotted,
+  foldedText,
+  labelText,
+  nightLines,
+  nightsText,
+  rateText,
+  shareText,
+  smallText,
+  smallTitle,
+} from '../campaign/cause-words.ts';
+import {nameText} from '../campaign/named.ts';
+import {sortedCauses, statusWord, tagOf} from '../campaign/words.ts';
+import {counted} from '../format.ts';
+import {BOTH_BUILDS, link, runList} from './campaign-links.ts';
+import {nightBars} from './campaign-nights.ts';
+import {commandLine, h} from './dom.ts';
+
+/** So few causes leave room for their details. */
+const UNFOLDED_MAX = 2;
+
+export const causeList = (report: CampaignReport): HTMLElement =>
+  h(
+    'section',
+    {class: 'card', 'aria-label': 'Causes'},
+    ...sortedCauses(report).map((cause) => causeRow(cause, report)),
+  );
+
+const note = (text: string): HTMLElement | false => text !== '' && h('p', {class: 'note'}, text);
+
+function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
+  const {page, title, scenarios} = cause;
+  const where = scenarios.length > 1 ? counted(scenarios.length, 'scenario') : scenarios[0]?.scenario;
+  return h(
+    'article',
+    {class: 'cause'},
+    h('span', {class: `tag ${tagOf(cause)}`}, statusWord(cause, report)),
+    h(
+      'div',
+      {class: 'what'},
+      h('h3', {}, link(page, title)),
+      note(dotted(labelText(cause), buildsText(cause, report))),
+    ),
+    h('div', {class: 'count'}, h('b', {}, rateText(cause, report)), where !== undefined && note(`in ${where}`)),
+    report.nights.length > 1 && causeHistory(cause, report),
+    h(
+      'details',
+      report.causes.length <= UNFOLDED_MAX ? {open: ''} : {},
+      h('summary', {}, 'details'),
+      causeDetails(cause, report),
+    ),
+  );
+}
+
+function causeHistory(cause: ReportedCause, report: CampaignReport): HTMLElement {
+  const countIn = ({causes}: Night): number | undefined =>
+    Object.hasOwn(causes, cause.name) ? causes[cause.name] : undefined;
+  const text = nightsText(cause, report);
+  return h('div', {class: 'history'}, text !== '' && nightBars(report, countIn, 'failed run'), note(text));
+}
+
+const foldedLines = (summary: string, lines: readonly string[]): HTMLElement =>
+  h('details', {}, h('summary', {}, summary), h('pre', {}, lines.join('\n')));
+
+function causeDetails(cause: ReportedCause, report: CampaignReport): HTMLElement {
+  const {small, bothBuilds, binary, scenarios, runs = []} = cause;
+  const size = smallText(cause);
+  const nights = nightLines(cause, report);
+  return h(
+    'div',
+    {class: 'more'},
+    note(foldedText(cause)),
+    h(
+      'p',
+      {class: 'note'},
+      'Name: ',
+      h('code', {}, nameText(cause)),
+      small && ' · ',
+      small && link(small.path, smallTitle(cause)),
+      size && `: ${size}`,
+      bothBuilds && ' · ',
+      bothBuilds && link(bothBuilds, BOTH_BUILDS),
+      scenarios.length > 1 && ` · ${shareText(cause, report)}`,
+    ),
+    ...commandsOf(cause).map(commandLine),
+    binary && foldedLines('Show the events and actions', binary.events),
+    nights.length > 1 && foldedLines(`Show ${nights.length} nights`, nights),
+    runs.length > 0 && runList(runs),
+  );
+}

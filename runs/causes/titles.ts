@@ -1,0 +1,40 @@
+// runs/causes/titles.ts: the title of a cause. It fits into a line beside its status and its rate, and tells the cause from the others.
+import {assertionOf, type Identity, isDifference, isRace} from '../../history/findings/same-failure.ts';
+import type {ReportedCause} from '../../reports/campaign/campaign-report.ts';
+import {TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
+import {nameText} from '../../reports/campaign/named.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
+import {clipped} from '../../reports/wrap.ts';
+
+/** What Go and gRPC put before every message. */
+const PREAMBLE = /^(?:panic: |fatal error: |runtime error: |invalid memory address or |rpc error: code = \w+ desc = )+/;
+
+export const withoutPreamble = (error: string): string => error.replace(PREAMBLE, '');
+
+/** `told`: the title from a story or from an earlier night. It gets the facts of the finding, unless it has some. */
+export function titleOf(finding: Identity, scenario: string, told?: string): string {
+  if (told?.includes(': ') === true) return told;
+  const {rule, detail, reason, expectation} = finding;
+  const error = withoutPreamble(finding.error ?? '');
+  const general = guaranteeOf(finding).title;
+  const withFact = (title: string, fact: string | undefined): string =>
+    fact ? `${title}: ${clipped(fact.replaceAll(/\s+/g, ' '), TITLE_LENGTH_MAX)}` : title;
+  const assertion = assertionOf(finding);
+  if (assertion !== undefined) return withFact(told ?? `The case ${scenario} failed`, assertion);
+  if (isRace(finding)) return withFact('Data race', expectation);
+  if (reason !== undefined) return withFact('A response differs from the model', reason);
+  if (isDifference(finding)) return withFact('The binary differs from the model', expectation);
+  if (rule === 'member-exited' && error && (told ?? general).startsWith(general))
+    return withFact(detail === undefined ? 'A member exited' : `Panic in ${detail}`, error);
+  return withFact(told ?? general, rule === 'member-exited' ? error : (detail ?? error));
+}
+
+/** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */
+export function withDistinctTitles(causes: readonly ReportedCause[]): ReportedCause[] {
+  const shown = causes.map(({title}) => clipped(title, TITLE_LENGTH_MAX));
+  return causes.map((cause, at) => {
+    if (!shown.some((title, other) => other !== at && title === shown[at])) return cause;
+    const end = ` (${nameText(cause)})`;
+    return {...cause, title: `${clipped(cause.title, TITLE_LENGTH_MAX - end.length)}${end}`};
+  });
+}
