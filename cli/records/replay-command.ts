@@ -7,6 +7,7 @@ import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {conclude} from '../../history/conclusion.ts';
+import {isRace} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
@@ -96,8 +97,10 @@ export function differenceLines({scenario, seed, plant, overrides}: RunJob): str
   return ['the first event that differs:', `  first run:  ${first}`, `  second run: ${second}`];
 }
 
-function print({scenario, seed, verdict, findings, releases}: RunRecord): void {
+function print({scenario, seed, verdict, findings, differences = [], releases}: RunRecord): void {
   const etcd = releases.length === 0 ? '' : `, etcd ${releases.join(', ')}`;
   console.log(`${scenario} seed ${seed}: ${verdictWords({verdict, findings})}${etcd}`);
-  for (const {check, message} of findings) console.log(`${check}: ${message}`);
+  // A campaign offers the replay of a run that passes, and only differs from the model.
+  const shown = findings.every(isRace) ? [...findings, ...differences] : findings;
+  for (const {check, message} of shown) console.log(`${check}: ${message}`);
 }

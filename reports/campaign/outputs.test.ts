@@ -132,7 +132,7 @@ test('a failed campaign still says that it is incomplete', () => {
 
 test('a failure of real members is not called not yet explained', () => {
   expect(finalLines({...NIGHT, causes: [{...EXIT, isReal: true}]})[4]).toMatch(
-    /^ +The run was in real time, so it cannot/,
+    / The run was in real time, so it cannot/,
   );
 });
 

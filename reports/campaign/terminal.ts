@@ -8,7 +8,7 @@ import {counted, grouped} from '../format.ts';
 import {shellWord} from '../reproduce.ts';
 import {clipped, filled, WIDTH, wrapped} from '../wrap.ts';
 import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-report.ts';
-import {factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
+import {dotted, factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
 import {isFailing} from './failing.ts';
 import {nameText} from './named.ts';
 import {firstLine, runCountOf, scenariosText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
@@ -84,7 +84,7 @@ function causeLines(causes: readonly ReportedCause[], report: CampaignReport, fo
     const title = clipped(cause.title, titleWidth).padEnd(titleWidth);
     const name = nameText(cause);
     const isNamed = cause.status === 'resolved' || `${cause.title} ${labelText(cause)} ${cause.command}`.includes(name);
-    const notes = `${notesText(cause)}${isNamed ? '' : ` Name: ${name}`}`.trim();
+    const notes = dotted(isNamed ? '' : `Name: ${name}`, notesText(cause));
     return {
       head: [
         `${status}${title}${rateText(cause, report).padStart(rateWidth)}`,
@@ -107,8 +107,7 @@ function causeLines(causes: readonly ReportedCause[], report: CampaignReport, fo
 /** A command is never cut or wrapped, and the size is a comment, so that the whole line can be pasted. */
 function commandLines(cause: ReportedCause, indent: string): string[] {
   if (cause.command === undefined) return [];
-  const command = logCommand(cause.command);
-  const line = `${indent.slice(0, Math.max(4, WIDTH - command.length))}${command}`;
+  const line = `${indent}${logCommand(cause.command)}`;
   const size = `${cause.small?.isCutShort === true ? 'partly shrunk: ' : ''}${smallText(cause)}`;
   const whole = `${line}   # ${size}`;
   return [size === '' || whole.length > WIDTH ? line : whole];

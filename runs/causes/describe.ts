@@ -171,9 +171,9 @@ export function reportedCause(
   const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
-  const {faults, operations, steps, requests} = explanation ?? {};
-  // The record of a difference from the model passes.
-  const record = isReal || isDifference ? undefined : first?.record;
+  const {faults, operations, steps, requests, isCutShort}: Partial<ReportedCause['small']> = explanation ?? {};
+  // The record of a difference from the model passes. With a baseline it can fail the job, and so must its command.
+  const record = isReal || (isDifference && hasBaseline) ? undefined : first?.record;
   const replayed = small ?? record;
   const {cure, releases} = facts;
   const diagnosis: ExplainedDiagnosis | undefined = entry.own?.diagnosis;
@@ -203,9 +203,11 @@ export function reportedCause(
     scenarios,
     firstSeen: past?.firstSeen ?? date,
     command: replayed === undefined ? first?.reproduce : replayLine({program, record: join(out, replayed)}),
-    ...(small === undefined && record !== undefined && {explain: `${program} explain ${shellWord(join(out, record))}`}),
+    ...(small === undefined &&
+      record !== undefined &&
+      !isDifference && {explain: `${program} explain ${shellWord(join(out, record))}`}),
     page: explanation && `${explanation.folder}/index.html`,
-    small: small === undefined ? undefined : {path: small, faults, operations, steps, requests},
+    small: small === undefined ? undefined : {path: small, faults, operations, steps, requests, isCutShort},
     runs: runs.map(({scenario, seed, finding, reproduce}) => ({
       scenario,
       seed,

@@ -141,7 +141,7 @@ test('differences from the model fail the job if they are new and not accepted, 
   const {line, tasks, report} = judged({failOn: 'any', spec: {baseline: undefined}});
   expect([line, tasks]).toEqual(['PASSED  30 runs, no failure; 2 differences from the model', []]);
   expect(finalLines(report).join('\n')).toMatch(
-    /DIFFERS .* 30 of 30 runs\n.*\n.*Name: response-differs-range-kvs\n *run --fail-on 'difference=Range kvs'/,
+    /DIFFERS .* 30 of 30 runs\n.*\n.*Name: response-differs-range-kvs.*\n *run --fail-on 'difference=Range kvs'/,
   );
 });
 
