@@ -8,7 +8,7 @@ import {InputError} from '../../base/input-error.ts';
 import {mergedFile, mergeShards} from '../../commands/campaign/merge/merge.ts';
 import {findShards} from '../../commands/campaign/merge/shards.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
-import {isActive} from '../../reports/campaign/failing.ts';
+import {isViolation} from '../../reports/campaign/failing.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {shardRow} from '../../reports/campaign/words.ts';
 import {counted} from '../../reports/format.ts';
@@ -75,7 +75,7 @@ export async function campaignMergeCommand(folders: readonly string[], given: Me
     const totals = [
       counted(tally.total('runCount'), 'run'),
       counted(tally.total('violationCount'), 'failure'),
-      counted(report.causes.filter(isActive).length, 'cause'),
+      counted(report.causes.filter(isViolation).length, 'cause'),
     ];
     print(`${shardRow(report)?.text.replace(/^\d+ of \d+/, '$& shards')}. ${totals.join(', ')}.\n`);
     if (json) console.log(JSON.stringify(report));

@@ -20,7 +20,7 @@ export function labelText(cause: ReportedCause): string {
   if (bugOnModel !== undefined) return bugText(bugOnModel, false);
   if (defect !== undefined) return `Deliberate defect: ${defect}`;
   if (fixedIn !== undefined) return `${isProven ? 'Fixed' : 'Possibly fixed'} in ${fixedIn}`;
-  if (cause.isDifference === true) return 'No guarantee is broken';
+  if (cause.isDifference === true) return 'No violation was found';
   return cause.isExplained || cause.isReal === true ? 'Root cause: unknown' : 'Not yet explained';
 }
 

@@ -41,7 +41,7 @@ test('of several releases, only those that fail are named', () => {
 test.each([
   [{fixedIn: '3.5.1', certainty: 'proven'}, 'Fixed in 3.5.1'],
   [{fixedIn: '3.5.1', certainty: 'possible'}, 'Possibly fixed in 3.5.1'],
-  [{isDifference: true}, 'No guarantee is broken'],
+  [{isDifference: true}, 'No violation was found'],
   [{isReal: true}, 'Root cause: unknown'],
 ])('%j has the label %s', (fields, label) => {
   expect(labelText({...EXIT, ...fields})).toBe(label);

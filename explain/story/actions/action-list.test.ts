@@ -13,6 +13,7 @@ import {failedRunIn} from '../../cause/failure.ts';
 import {explainRun} from '../../explain.ts';
 import {Budget} from '../../repeat/budget.ts';
 import {caseStory} from '../case-story.ts';
+import {clusterActions} from './cluster-actions.ts';
 
 const withoutTimes = (story: Story | undefined) => story?.actions?.map((line) => line.replace(/^ *[\d.]+ s {2}/, ''));
 
@@ -69,4 +70,13 @@ test('the story of a case has the compaction and the revisions as they were sent
     ),
     expect.stringMatching(/^FAILURE: .*compacted/),
   ]);
+});
+
+test('a crash is said once, and the exit that is the failure is left to the last line', () => {
+  const timeline = [
+    {kind: 'fault', atUs: 1, fault: 'power-off', members: ['m1'], detail: 'power lost'},
+    ...['m1', 'm2'].map((member) => ({kind: 'stop', atUs: 2, member, how: 'panic', message: 'bad crc'})),
+  ];
+  const seen = {record: {plan: {}, members: [], timeline}, finding: {rule: 'member-exited', member: 'm2', atUs: 2}};
+  expect(clusterActions(seen, {remarks: []}).map(({text}) => text)).toEqual(['m1 loses power', 'm1 exits: bad crc']);
 });
