@@ -159,6 +159,8 @@ export interface GuestProcess {
   readonly serves: Promised<void>;
   /** With its exit code or signal, in words. */
   readonly ended: Promised<string>;
+  /** Its last message, if it has ended with a crash, and not on purpose. */
+  crash(): string | undefined;
   /** SIGTERM. */
   terminate(): void;
 }

@@ -35,7 +35,7 @@ import {locateBuild} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {goNoticesOf} from './go-notices.ts';
 import {GuestPrograms} from './guest-programs.ts';
-import {isAboutFlags, isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
+import {isAboutFlags, isDiskExit, reasonOfExit} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
 import {tlsFiles, withTlsListener} from './program-tls.ts';
@@ -322,7 +322,7 @@ export class BinaryProgram implements MemberProgram {
           : finding('thread-spins', {member, innermost: stack.slice(0, 4), stack: stack.join('\n'), ...place});
       return {how, message: end.message, hadStarted, cause: 'tester', finding: failure};
     }
-    const message = reasonIn(lastWordsIn(output.text)) || error.message;
+    const message = reasonOfExit(output.text, error.message);
     const {stack} = output;
     if (!hadStarted && stack === undefined && this.hasRejectedFlags(etcd)) {
       const problem = `etcd ${this.versionOf(release)} rejects its flags: ${printable(message)}`;
@@ -330,7 +330,7 @@ export class BinaryProgram implements MemberProgram {
     }
     // etcd notices damaged data at many places, each with a message of its own.
     const isOfDisk =
-      (etcd.hasDiskFailed && isDiskExit(output.text, accepting.has(CLIENT_PORT))) ||
+      (etcd.hasDiskFailed && isDiskExit(output.text, accepting.has(CLIENT_PORT), error.message)) ||
       this.cluster.sim.machine(member).disk.hasLied;
     return {
       how,

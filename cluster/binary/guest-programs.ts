@@ -3,6 +3,7 @@
 
 import {posix} from 'node:path';
 import {Promised} from '../../base/env/sync.ts';
+import {isCrashMessage} from '../../history/findings/crash-site.ts';
 import type {Build} from '../../history/overrides.ts';
 import {type LinuxProcess, ProgramExited, startLinuxProcess} from '../../sim/linux/linux-process.ts';
 import type {Machine} from '../../sim/machine.ts';
@@ -15,6 +16,7 @@ import {KEY_FILES} from '../setup/token-key.ts';
 import {unsupportedPlatform} from './binary-flags.ts';
 import {locateBuild, requireGoProgram} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
+import {reasonOfExit} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
 import type {RaceLog} from './race-log.ts';
 import {toolNextTo} from './tool-commands.ts';
@@ -74,12 +76,15 @@ export class GuestPrograms implements Guests {
       output: (text) => output.write(text),
       accepts: (port) => void (port === CLIENT_PORT && serves.resolve()),
     });
+    let crash: string | undefined;
     const finish = (end: ProcessEnd): void => {
       output.end();
+      const reason = reasonOfExit(output.text, exitOf(end));
+      if (end.how === 'panic' && isCrashMessage(reason)) crash = reason;
       ended.resolve(exitOf(end));
     };
     this.running.set(host, {process, ended: finish});
-    return {serves, ended, terminate: () => process.terminate()};
+    return {serves, ended, crash: () => crash, terminate: () => process.terminate()};
   }
 
   /** Must be called when a process has ended. True: it was one of these. */

@@ -1,6 +1,6 @@
 // The reason of an exit, from logs of real servers (original lines, shortened) and from messages of simulated ones.
 import {expect, test} from 'vitest';
-import {isDiskExit, lastWordsIn, reasonIn} from './last-words.ts';
+import {isDiskExit, lastWordsIn, reasonIn, reasonOfExit} from './last-words.ts';
 
 const CANNOT = 'cluster cannot be downgraded (current version: 3.3.25 is lower than determined cluster version: 3.4).';
 
@@ -49,8 +49,17 @@ test.each([
   ['{"level":"fatal","msg":"failed to save Raft hard state","error":"no space left on device"}', true, true],
   ['panic: tocommit(7) is out of range', true, false],
   [NIL, true, false],
+  ['panic: assignment to entry in nil map', false, false],
+  ['SIGBUS: bus error', false, false],
+  ['{"level":"panic","msg":"execute job failed","panic":"runtime error: index out of range"}', false, false],
+  ['panic: cannot write: input/output error', true, true],
   [NIL, false, false],
   ['{"level":"fatal","msg":"discovery failed","error":"snap: no available snapshot"}', false, true],
 ])('after a disk error, is %s its result? It has served: %s', (words, hasServed, expected) => {
   expect(isDiskExit(SURVIVED + words, hasServed)).toBe(expected);
+});
+
+test('a signal without last words is a crash, whatever was logged before it', () => {
+  expect([reasonOfExit(SURVIVED, 'signal 11'), isDiskExit(SURVIVED, true, 'signal 11')]).toEqual(['signal 11', false]);
+  expect(reasonOfExit('panic: no WAL', 'signal 6')).toBe('no WAL');
 });

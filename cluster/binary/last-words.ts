@@ -2,6 +2,8 @@
 // decoration, so that it can be compared with the message of a simulated member. Loggers: capnslog (3.3 and the default
 // of 3.4) and zap's JSON (3.5 on).
 
+import {isCrashMessage} from '../../history/findings/crash-site.ts';
+
 const ENDING =
   /^flag provided but not defined:|^invalid value |^panic:|^fatal error:|^SIG[A-Z]+: |"level":"(panic|fatal)"| [CF] \| |(etcdmain: |"error":")failed to join discovery/;
 /** Also Go's own logger, which 2.0 and 2.1 have. */
@@ -21,16 +23,20 @@ export function lastWordsIn(log: string): string {
 
 /** Go's texts for EIO and ENOSPC. */
 const DISK_ERROR = /input\/output error|no space left on device/;
-const RUNTIME_ERROR = /runtime error: |^fatal error: /;
 
 /**
  * Has a disk error caused the exit of a process that had received one? Its last words must say so, because etcd survives
  * many such errors, and may later exit for another reason. Only while it reads its files at the start can etcd skip one
- * that is unreadable, and then refuse to go on in words of its own.
+ * that is unreadable, and then refuse to go on in words of its own. `exit`: see reasonOfExit().
  */
-export function isDiskExit(log: string, hasServed: boolean): boolean {
+export function isDiskExit(log: string, hasServed: boolean, exit = ''): boolean {
+  return !isCrashMessage(reasonOfExit(log, exit)) && (!hasServed || DISK_ERROR.test(lastWordsIn(log)));
+}
+
+/** `exit`: such as `exit code 1` or `signal 11`. A signal can end a process after any line, which is then not the reason. */
+export function reasonOfExit(log: string, exit: string): string {
   const words = lastWordsIn(log);
-  return DISK_ERROR.test(words) || (!hasServed && !RUNTIME_ERROR.test(words));
+  return isCrashMessage(exit) && !ENDING.test(words) ? exit : reasonIn(words) || exit;
 }
 
 /** The sentence in such a line, or in the exit message of a simulated process. */

@@ -6,6 +6,7 @@ import {after, type Fiber, select, sleepUs} from '../../base/env/fiber.ts';
 import {DATA_DIR} from '../members/member-program.ts';
 import type {GuestProcess, Guests} from '../port.ts';
 import type {MoveOf} from './experiment-schema.ts';
+import {crashResult} from './outcome.ts';
 import type {Site} from './reset.ts';
 
 /** Where a tool finds the copy of a member's data directory. */
@@ -19,6 +20,12 @@ const START_US = 3_000_000;
 const LISTENERS_US = 20_000;
 const STOP_US = 3_000_000;
 const KEEPS_RUNNING = 'keeps running';
+
+function resultOf(guest: GuestProcess): string {
+  if (!guest.ended.ready()) return KEEPS_RUNNING;
+  const crash = guest.crash();
+  return crash === undefined ? guest.ended.take() : crashResult(crash);
+}
 
 export class Commands {
   private readonly hands: Site;
@@ -49,7 +56,7 @@ export class Commands {
       yield* select(env, {ended, late, served: guest.serves});
       yield* sleepUs(env.clock, LISTENERS_US);
     } else yield* select(env, {ended, late});
-    if (ended.ready()) return ended.take();
+    if (ended.ready()) return resultOf(guest);
     if (!isServer) this.guests.machine(host).kill();
     return KEEPS_RUNNING;
   }
@@ -58,10 +65,11 @@ export class Commands {
   *end(): Fiber<Map<string, string>> {
     const {env} = this.hands;
     const ends = new Map<string, string>();
-    for (const [name, {ended, terminate}] of [...this.servers].reverse()) {
+    for (const [name, guest] of [...this.servers].reverse()) {
+      const {ended, terminate} = guest;
       if (!ended.ready()) terminate();
       yield* select(env, {ended, late: after(env.clock, STOP_US)});
-      ends.set(name, ended.ready() ? ended.take() : KEEPS_RUNNING);
+      ends.set(name, resultOf(guest));
     }
     for (const host of this.hosts) {
       const machine = this.guests.machine(host);

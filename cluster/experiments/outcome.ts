@@ -18,6 +18,16 @@ export const HANGS = 'no response';
 /** A request that a fault has interrupted. It may have taken effect or not. */
 export const INTERRUPTED = 'interrupted';
 
+/** The result of a command that has crashed. Its exit code would not tell, because a rejected flag has the same. */
+export const crashResult = (message: string): string => `exit by a crash: ${masked(message)}`;
+
+/** The message in such a result. Undefined: it is another result. */
+export const crashIn = (result: unknown): string | undefined =>
+  typeof result === 'string' ? /^exit by a crash: (.*)/.exec(result)?.[1] : undefined;
+
+/** The same question for a result as JSON. */
+export const isCrashText = (text: string): boolean => text.startsWith('"') && crashIn(JSON.parse(text)) !== undefined;
+
 const INCIDENTAL: ReadonlySet<string> = new Set([
   'clusterId',
   'raftTerm',

@@ -1,6 +1,8 @@
 // From differences to causes. A pair of builds is a function that says what each shows for a script and a seed.
+
 import {expect, test} from 'vitest';
 import {observe} from '../../../cluster/experiments/observations.ts';
+import {crashResult} from '../../../cluster/experiments/outcome.ts';
 import {sharedTexts} from '../../../reports/baseline/differential-words.ts';
 import {ONE, THREE} from '../experiments/draft.ts';
 import {CauseFinder} from './causes.ts';
@@ -18,7 +20,7 @@ const [put, read, compact, list, status] = [
 const DENIED = {error: 'etcdserver: permission denied'};
 
 /** `show` gets a function that notes an observation. Each request succeeds unless it says otherwise. */
-function textsOf(script, show) {
+function examined(script, show, known = new Set<string>()) {
   let seed = 0;
   const runOf = (own, isBuild, isShared) => {
     const observed = new Map();
@@ -31,8 +33,14 @@ function textsOf(script, show) {
     seed++;
     return scripts.map((one, at) => differencesOf(one, runOf(one, true, at > 0), runOf(one, false)));
   };
-  const finder = new CauseFinder(compare, new Set());
-  finder.examine([{script, differences: compare([script])[0]}]);
+  const finder = new CauseFinder(compare, known);
+  const suspects = [{script, differences: compare([script])[0]}];
+  finder.examine(suspects);
+  return {finder, judged: finder.scriptsToJudge(suspects)};
+}
+
+function textsOf(script, show) {
+  const {finder} = examined(script, show);
   return [...new Set(sharedTexts(finder.causes.map((cause) => changeOf(cause, undefined))).values())];
 }
 
@@ -120,4 +128,42 @@ test('a start with many settings is reduced to the one that matters', () => {
   expect(textsOf({site: ONE, actions: [], server: {options, channel: 'in a file', release: '3.6.18'}}, show)).toEqual([
     'A start of etcd, with --d=1 in a file: now ends with exit code 2; before, it kept running',
   ]);
+});
+
+const CRASH = 'runtime error: index out of range';
+
+test.each([
+  [CRASH, undefined, 1],
+  [CRASH, 'input/output error', 1],
+  ['signal #', undefined, 1],
+  ['input/output error', undefined, 0],
+  ['input/output error', CRASH, 0],
+])('after a failed call, an exit with %s instead of %s gives the judge %i scripts', (own, before, count) => {
+  const show = ({see, isBuild, failedCall}) => {
+    const words = isBuild ? own : before;
+    if (failedCall !== undefined && words !== undefined) see('exit', 'm1', words, true);
+  };
+  const failedCall = {call: 'write in wal.Save', member: 'm1', hit: 1, move: 0};
+  expect(examined({site: ONE, actions: [put], failedCall}, show).judged).toHaveLength(count);
+});
+
+test('a start that is refused does not hide one that crashes', () => {
+  const start = {site: ONE, actions: [], server: {options: [], channel: 'in a file', release: '3.6.18'}};
+  const known = new Set<string>();
+  const counts = ['exit code 2', crashResult(CRASH)].map((result) => {
+    const show = ({see, isBuild, server}) =>
+      server && see('response', 'a start of etcd', '', isBuild ? result : 'keeps running');
+    return examined(start, show, known).judged.length;
+  });
+  expect(counts).toEqual([0, 1]);
+});
+
+test('what a server no longer logs after its crash is no further change', () => {
+  const show = ({see, isBuild, server}) => {
+    if (server === undefined) return;
+    see('response', 'a start of etcd', '', isBuild ? crashResult(CRASH) : 'keeps running');
+    if (!isBuild) see('log', 'a start of etcd', 'info: serving', true);
+  };
+  const start = {site: ONE, actions: [], server: {options: [], channel: 'in a file', release: '3.6.18'}};
+  expect(examined(start, show).finder.causes).toMatchObject([{differences: [{source: 'response'}]}]);
 });

@@ -5,8 +5,8 @@ import {groupBy} from '../../../base/group-by.ts';
 import type {Source} from '../../../cluster/experiments/observations.ts';
 import {rpcOf} from '../../../reports/baseline/differential-summary.ts';
 import {ONE} from '../experiments/draft.ts';
-import {causeOf, type Difference, identityOf} from './differences.ts';
-import type {Script} from './script.ts';
+import {causeOf, type Difference, identityOf, isNewCrash} from './differences.ts';
+import {draftOf, type Script} from './script.ts';
 import {shrunk} from './shrink.ts';
 
 export interface Suspect {
@@ -32,6 +32,9 @@ const SINGLES_MAX = 60;
 const DECISIVE: readonly Source[] = ['exit', 'response', 'stored'];
 
 const EMPTY: Script = {site: ONE, actions: []};
+
+const canFailJob = ({script, differences}: Suspect): boolean =>
+  differences.some(draftOf(script).failsOnlyByCrash === true ? isNewCrash : ({source}) => DECISIVE.includes(source));
 
 export class CauseFinder {
   readonly causes: Cause[] = [];
@@ -64,6 +67,21 @@ export class CauseFinder {
       if (count++ >= SHRUNK_MAX) this.unexaminedCount++;
       else this.confirm([shrunk(script, difference, this.compare)], () => true);
     }
+  }
+
+  /** After examine(), with its suspects: the scripts that the judge must see. */
+  scriptsToJudge(suspects: readonly Suspect[]): Script[] {
+    const firstWith = (fits: (difference: Difference) => boolean): Suspect[] =>
+      suspects
+        .filter(({differences: [first]}) => first !== undefined && fits(first) && this.isNew(first))
+        .filter(canFailJob)
+        .slice(0, 1);
+    // An exit is worth the checks even if it has not repeated with every seed.
+    const exits = [
+      ...firstWith(isNewCrash),
+      ...firstWith(({source, build}) => source === 'exit' && build !== undefined),
+    ];
+    return [...new Set([...this.causes.filter(canFailJob), ...exits])].map(({script}) => script);
   }
 
   /** The gateway and the proxy pass on what an RPC does. */

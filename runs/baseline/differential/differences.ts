@@ -1,12 +1,16 @@
 // runs/baseline/differential/differences.ts: in what two runs of one script differ.
+
 import {allMovesOf, disturbs, type Move} from '../../../cluster/experiments/experiment-schema.ts';
 import {AFTER_SIGTERM} from '../../../cluster/experiments/moves.ts';
 import {type Observation, SOURCES, type Source} from '../../../cluster/experiments/observations.ts';
+import {crashIn} from '../../../cluster/experiments/outcome.ts';
 import {kindOfField} from '../../../cluster/specification/first-difference.ts';
+import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import {type Action, SETTLE} from '../experiments/actions/action.ts';
 import {experimentOf} from '../experiments/draft.ts';
 import type {ScriptRun} from './run-scripts.ts';
 import {allActionsOf, draftOf, type Script} from './script.ts';
+import {START_OF_SERVER} from './server-start.ts';
 
 export interface Difference extends Pick<Observation, 'source' | 'place' | 'subject'> {
   /** Of a response or of stored data, as `kvs[2].lease`. Empty: the whole. */
@@ -32,6 +36,12 @@ export const errorIn = (value: unknown): string | undefined =>
   isObject(value) && typeof value['error'] === 'string' ? value['error'] : undefined;
 const isByMember = (value: unknown): value is Readonly<Record<string, unknown>> =>
   isObject(value) && Object.keys(value).length > 0 && Object.keys(value).every((name) => /^m\d+$/.test(name));
+
+/** Has a member or a command crashed on the build, and not in that way on the baseline? */
+export const isNewCrash = ({source, subject, build, baseline}: Difference): boolean =>
+  source === 'exit'
+    ? build !== undefined && isCrashMessage(subject)
+    : crashIn(build) !== undefined && crashIn(baseline) === undefined;
 
 type Field = Pick<Difference, 'field' | 'build' | 'baseline'>;
 
@@ -130,6 +140,9 @@ export function differencesOf(script: Script, build: ScriptRun, baseline: Script
       kind: kindOf(seen, one.field, moves.get(place)),
     }));
   });
+  // All that such a server no longer logs or answers follows from its crash.
+  const crashedStart = all.find((one) => one.place === START_OF_SERVER && isNewCrash(one));
+  if (crashedStart !== undefined) return [crashedStart];
   const messages = new Set(all.filter(({source}) => source === 'log').map(({subject}) => subject));
   const metrics = all.filter(({source}) => source === 'metric name').map(({subject}) => subject);
   const isRepeated = ({source, subject}: Difference): boolean =>
@@ -140,6 +153,7 @@ export function differencesOf(script: Script, build: ScriptRun, baseline: Script
     .filter((one) => !isRepeated(one))
     .sort(
       (a, b) =>
+        Number(isNewCrash(b)) - Number(isNewCrash(a)) ||
         SOURCES.indexOf(a.source) - SOURCES.indexOf(b.source) ||
         Number(a.action === undefined) - Number(b.action === undefined) ||
         order.indexOf(a.place) - order.indexOf(b.place),
@@ -151,7 +165,10 @@ export const identityOf = ({source, place, subject, field, build, baseline}: Dif
   JSON.stringify([source, place, subject, field, build, baseline]);
 
 /** Equal for differences that are reported as one. Two errors of one RPC are two changes. */
-export function causeOf({kind, source, build, baseline}: Difference): string {
+export function causeOf(difference: Difference): string {
+  const {kind, source, build, baseline} = difference;
+  // A harmless change of the same kind must not hide it.
+  if (isNewCrash(difference)) return `${kind} crash`;
   const isOfError = source === 'response' && (errorIn(build) ?? errorIn(baseline)) !== undefined;
   return isOfError ? `${kind} ${errorIn(build)}` : kind;
 }

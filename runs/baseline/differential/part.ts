@@ -1,7 +1,6 @@
 // runs/baseline/differential/part.ts: one batch as a run of a campaign: on the build, on the baseline if it has executed the change, and
 // then the causes of what differs.
 import {must} from '../../../base/assert.ts';
-import {isUnseen} from '../../../cluster/experiments/experiment-schema.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {DifferentialPart} from '../../../reports/baseline/differential-summary.ts';
 import {type Lab, labsOf} from '../experiments/lab.ts';
@@ -58,12 +57,6 @@ function lineOf({script, difference}: Cause, run: ScriptRun | undefined): string
   return [...(run?.reachedOtherwise ?? []), ...(run?.reached.flat() ?? []), ...own].findLast(isLine);
 }
 
-/** The checks and the judge know only members, and the responses and exits that come without an error of a file. */
-const canFailJob = ({script, differences}: Suspect): boolean =>
-  script.failedCall === undefined &&
-  !draftOf(script).moves.some(isUnseen) &&
-  differences.some(({source}) => source === 'exit' || source === 'response' || source === 'stored');
-
 const actionCountOf = (scripts: readonly Script[]): number => scripts.flatMap(allActionsOf).length;
 
 function compareBatch(
@@ -90,11 +83,7 @@ function compareBatch(
   };
   const finder = new CauseFinder(compare, stage.known);
   finder.examine(suspects);
-  // An exit is worth the checks even if it has not repeated with every seed.
-  const exits = suspects.filter(
-    ({differences: [first]}) => first?.source === 'exit' && first.build !== undefined && !stage.known.has(first.kind),
-  );
-  search.judgeDrafts([...finder.causes, ...exits.slice(0, 1)].filter(canFailJob).map(({script}) => draftOf(script)));
+  search.judgeDrafts(finder.scriptsToJudge(suspects).map(draftOf));
   const runs = rounds.flatMap((round) => round.runs);
   return {
     actionCount: actionCountOf(rounds[0]?.scripts ?? []),

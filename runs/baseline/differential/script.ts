@@ -1,5 +1,5 @@
 // runs/baseline/differential/script.ts: one experiment of the differential test, in parts that can be removed one by one.
-import {disturbs, type FailedCall, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {disturbs, type FailedCall, isUnseen, type Move} from '../../../cluster/experiments/experiment-schema.ts';
 import {type Action, SETTLE} from '../experiments/actions/action.ts';
 import {HEAL} from '../experiments/actions/events.ts';
 import type {Draft} from '../experiments/draft.ts';
@@ -32,8 +32,17 @@ export function draftOf(script: Script): Draft {
   const moves: Move[] = [...actions.flatMap((action) => action.moves), SETTLE];
   if (failedCall === undefined) {
     // What a fault has left would show in the log and the metrics of later experiments.
-    return {site, actions, moves, looks, isAlone: setup.some((action) => action.moves.some(disturbs))};
+    const isAlone = setup.some((action) => action.moves.some(disturbs));
+    return {site, actions, moves, looks, isAlone, failsOnlyByCrash: moves.some(isUnseen)};
   }
   const move = moves.length - 1 - (actions.at(-1)?.moves.length ?? 0) + failedCall.move;
-  return {site, actions, moves: [...moves, HEAL], looks, failedCall: {...failedCall, move}, isAlone: true};
+  return {
+    site,
+    actions,
+    moves: [...moves, HEAL],
+    looks,
+    failedCall: {...failedCall, move},
+    isAlone: true,
+    failsOnlyByCrash: true,
+  };
 }

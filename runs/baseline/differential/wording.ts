@@ -1,6 +1,8 @@
 // runs/baseline/differential/wording.ts: a cause as a change of behaviour, in the parts of a sentence.
+
 import {groupBy} from '../../../base/group-by.ts';
-import {HANGS} from '../../../cluster/experiments/outcome.ts';
+import {crashIn, HANGS} from '../../../cluster/experiments/outcome.ts';
+import {isCrashMessage} from '../../../history/findings/crash-site.ts';
 import type {BehaviourChange} from '../../../reports/baseline/differential-summary.ts';
 import {someOf} from '../../../reports/format.ts';
 import {callsOf} from '../experiments/actions/action.ts';
@@ -34,6 +36,8 @@ function verbsOf(result: unknown): readonly [string, string] {
   const status: unknown = Object(result).status;
   if (typeof status === 'number' && status >= FIRST_HTTP_ERROR)
     return [`fails with status ${status}`, `failed with status ${status}`];
+  const crash = crashIn(result);
+  if (crash !== undefined) return [`crashes with "${cut(crash)}"`, `crashed with "${cut(crash)}"`];
   if (result === HANGS) return ['gets no response', 'got no response'];
   if (result === 'keeps running') return ['keeps running', 'kept running'];
   if (typeof result === 'string' && /^(exit code|signal) /.test(result))
@@ -64,7 +68,7 @@ function effectOf(all: readonly Difference[]): string {
     case 'response':
       return changeOfValue(first);
     case 'exit':
-      return `${first.place} ${now} exits with "${cut(subject)}"`;
+      return `${first.place} ${now} ${isCrashMessage(subject) ? 'crashes' : 'exits'} with "${cut(subject)}"`;
     case 'output':
       return [
         added.length > 0 && `now prints ${someOf(added)}`,

@@ -1,7 +1,7 @@
 // runs/baseline/experiments/comment.ts: a confirmed outcome as a comment of a review, and as what its record must not show.
 
 import type {Move, Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
-import {HANGS} from '../../../cluster/experiments/outcome.ts';
+import {crashIn, HANGS, isCrashText} from '../../../cluster/experiments/outcome.ts';
 import {RECOVERY} from '../../../cluster/experiments/trial.ts';
 import {firstDifference, kindOfField, type Mismatch} from '../../../cluster/specification/first-difference.ts';
 import {masked} from '../../../history/findings/masked.ts';
@@ -25,6 +25,9 @@ const isByMember = (value: unknown): value is Readonly<Record<string, unknown>> 
   isObject(value) && Object.keys(value).length > 0 && Object.keys(value).every((name) => /^m\d+$/.test(name));
 
 const wordsOf = (value: unknown): string => {
+  const crash = crashIn(value);
+  if (crash !== undefined) return `crashes with "${crash}"`;
+  if (typeof value === 'string' && value.startsWith('exit code ')) return `ends with ${value}`;
   if (value === HANGS) return 'gets no response';
   if (isObject(value) && typeof value['error'] === 'string') return `fails with "${value['error']}"`;
   return 'succeeds';
@@ -33,7 +36,7 @@ const wordsOf = (value: unknown): string => {
 /** As wordsOf(), for the name of a cause. */
 function endOf(value: unknown): string {
   if (value === HANGS) return 'no response';
-  return isObject(value) && typeof value['error'] === 'string' ? masked(value['error']) : 'success';
+  return isObject(value) && typeof value['error'] === 'string' ? masked(value['error']) : (crashIn(value) ?? 'success');
 }
 
 /** Outcomes omit empty fields, so either side can lack one. */
@@ -91,13 +94,14 @@ function clauseOf(name: string, got: unknown, expected: unknown): Clause {
 }
 
 function situationOf({draft, pair}: Pick<Confirmed, 'draft' | 'pair'>): string {
-  const {site, hold, actions, moves} = draft;
+  const {site, hold, actions, moves, failedCall} = draft;
   const where = site.setting.length === 0 ? '' : `With ${nameOfSetting(site.setting)}: `;
   if (hold === undefined || pair === undefined) {
     const names = moves.filter((move) => move.do !== 'wait' || move.us >= 1_000_000).map(({name}) => name);
+    const failed = failedCall === undefined ? '' : ` if ${failedCall.call} fails,`;
     const all =
       names.length > ACTIONS_NAMED ? [...new Set(actions.map(({name}) => name))].slice(0, ACTIONS_NAMED) : names;
-    return `${where}${where === '' ? 'After' : 'after'} ${listed(all.length === 0 ? ['the start'] : all)},`;
+    return `${where}${where === '' ? 'After' : 'after'} ${listed(all.length === 0 ? ['the start'] : all)},${failed}`;
   }
   const {first, second} = pair;
   const move = heldMoveOf(pair);
@@ -140,11 +144,11 @@ export function unexpectedOf(confirmed: Omit<Confirmed, 'seed'>, hasBaseline: bo
         ? `, without a hold${holds}`
         : `, in either order${holds}`;
   const isQuiet = draft.hold === undefined && !hasFaults(draft);
-  const hangs = Object.values(novelty).some((text) => text.includes(HANGS));
+  const hangsOrCrashes = Object.values(novelty).some((text) => text.includes(HANGS) || isCrashText(text));
   const held = draft.hold && result.stack?.[0]?.name;
   const detail = `${held === undefined ? '' : kind} ${end}`.trim();
   return {
-    rule: hasBaseline ? (isQuiet && !hangs ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
+    rule: hasBaseline ? (isQuiet && !hangsOrCrashes ? 'changed-outcome' : 'new-outcome') : 'outcome-of-no-order',
     results: problem === undefined ? {...novelty} : {},
     expectation: held ?? kind,
     ...(problem === undefined && detail !== '' && {detail}),

@@ -34,6 +34,8 @@ export interface Draft {
   readonly moves: readonly Move[];
   readonly hold?: Hold | undefined;
   readonly failedCall?: FailedCall | undefined;
+  /** Every other difference from the baseline can be intended, and the checks cannot tell. */
+  readonly failsOnlyByCrash?: boolean;
   /** What a race leaves in a cache shows only if the same is asked again. That follows the reads, because it can repair the state. */
   readonly again?: readonly Move[] | undefined;
   /** `none`: only the lines that it reaches matter. `restart`: also after a restart of all members. */

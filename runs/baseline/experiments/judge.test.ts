@@ -1,7 +1,10 @@
 // What the judge makes of an odd outcome. Both builds are functions from a draft and a seed to a result.
+
 import {expect, test} from 'vitest';
+import {crashResult} from '../../../cluster/experiments/outcome.ts';
 import {allRequests} from './actions/catalog.ts';
 import {restartOf} from './actions/events.ts';
+import {unexpectedOf} from './comment.ts';
 import {inOrder, ONE} from './draft.ts';
 import {Judge} from './judge.ts';
 
@@ -16,6 +19,9 @@ const place = (line) => ({line: `kv.go:${line}`, member: 'm1', hit: 1, alike: []
 const HOLD = {distance: 0, pair, lines: [], sequences: [inOrder(pair, 0), inOrder(pair, 1)], places: [place(1)]};
 const sequence = (...moves) => ({distance: 0, lines: [], places: [], sequences: [{site: ONE, actions: [put], moves}]});
 const PLAIN = sequence(...put.moves);
+const UNCHECKED = {...PLAIN, sequences: [{...PLAIN.sequences[0], failsOnlyByCrash: true}]};
+const CRASH = exit('runtime error: index out of range');
+const crashed = (message: string): string => JSON.stringify(crashResult(message));
 const RESTART = sequence(...put.moves, ...restartOf('m1'));
 
 /** `behave` returns a value of the read, or a finding. It also gets the number of the call. */
@@ -67,8 +73,16 @@ test.each([
   ['a broken guarantee each second time', PLAIN, every(2, STALE), right, 'found'],
   ['a broken guarantee on both builds', PLAIN, () => STALE, () => STALE, 'nothing'],
   ['an exit that only the build has', PLAIN, () => exit('closed'), right, 'found'],
-  ['an exit with other last words', PLAIN, () => exit('closed'), () => exit('nil pointer'), 'nothing'],
-  ['another failure beside an exit of the baseline', PLAIN, () => STALE, () => exit('nil pointer'), 'found'],
+  ['an exit with other last words', PLAIN, () => exit('closed'), () => exit('no WAL'), 'nothing'],
+  ['a crash where the baseline exits on purpose', PLAIN, () => CRASH, () => exit('closed'), 'found'],
+  ['an exit on purpose where the baseline crashes', PLAIN, () => exit('closed'), () => CRASH, 'nothing'],
+  ['a crash with other last words', PLAIN, () => CRASH, () => exit('fatal error: fault'), 'nothing'],
+  ['beyond the checks, a crash', UNCHECKED, () => CRASH, right, 'found'],
+  ['beyond the checks, an exit on purpose', UNCHECKED, () => exit('closed'), right, 'nothing'],
+  ['beyond the checks, another result', UNCHECKED, () => 'other', right, 'nothing'],
+  ['a command that crashes', UNCHECKED, () => crashed('fault'), right, crashed('fault')],
+  ['a command that crashes on both builds', UNCHECKED, () => crashed('fault'), () => crashed('other'), 'nothing'],
+  ['another failure beside an exit of the baseline', PLAIN, () => STALE, () => exit('no WAL'), 'found'],
   ['without a baseline, a result of neither order', HOLD, whenHeld('torn'), undefined, 'torn with a hold'],
   [
     'without a baseline, a result of one order',
@@ -80,4 +94,14 @@ test.each([
   ['without a baseline, a broken guarantee', PLAIN, () => STALE, undefined, 'found'],
 ])('%s', (_, set, build, baseline, expected) => {
   expect(verdictOn(set, build, baseline)).toBe(expected);
+});
+
+test('a command that crashes is a failure without any fault', () => {
+  const [build, baseline] = [runner(() => crashed('fault')), runner(() => '"exit code 2"')];
+  const judge = new Judge({build, baseline, seed: 1});
+  expect(unexpectedOf(judge.examine(judge.make([UNCHECKED], []).suspects[0]), true)).toMatchObject({
+    rule: 'new-outcome',
+    what: expect.stringContaining('crashes with "fault"'),
+    otherwise: expect.stringContaining('it ends with exit code 2'),
+  });
 });

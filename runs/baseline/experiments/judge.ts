@@ -1,8 +1,11 @@
 // runs/baseline/experiments/judge.ts: makes the experiments of some sets, and examines each outcome that is odd. The oracle is that of
 // Line-Up (Burckhardt and others, PLDI 2010): what the same actions give in some order. With a baseline, what it gives with any
 // hold is allowed too. Guarantee: a finding has repeated alone in new clusters, and the baseline has never shown it.
+
 import {disturbs} from '../../../cluster/experiments/experiment-schema.ts';
-import type {Outcome} from '../../../cluster/experiments/outcome.ts';
+import {isCrashText, type Outcome} from '../../../cluster/experiments/outcome.ts';
+import {isCrashMessage} from '../../../history/findings/crash-site.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
 import {isExit, signatureOf} from '../../../history/findings/same-failure.ts';
 import {AFTER_RESTART} from './actions/looks.ts';
 import type {BaselineHolds} from './baseline-holds.ts';
@@ -92,6 +95,24 @@ const isProblem = (novelty: Novelty): boolean => Object.keys(novelty).some((name
 const isCostly = (draft: Draft): boolean =>
   needsOwnCluster(draft) || (draft.site.memberCount > 1 && draft.moves.some(disturbs));
 
+const isMemberCrash = (one: Finding): boolean => isExit(one) && isCrashMessage(one.error ?? '');
+
+/**
+ * The part of a result that can be new, given these results of the baseline. One exit can have other last words in
+ * another build, so it excuses them all. But only a crash excuses a crash. Other experiments can still show a new one.
+ */
+function judgedPartOf(result: Result, {failsOnlyByCrash = false}: Draft, others: readonly Result[]): Result {
+  const exits = others.flatMap(({problems}) => problems.filter(isExit));
+  const problems = result.problems.filter((one) =>
+    isMemberCrash(one) ? !exits.some(isMemberCrash) : !failsOnlyByCrash && !(isExit(one) && exits.length > 0),
+  );
+  if (!failsOnlyByCrash) return {...result, problems};
+  const crashes = Object.entries(result.outcome).filter(
+    ([name, text]) => isCrashText(text) && !others.some(({outcome}) => isCrashText(outcome[name] ?? '')),
+  );
+  return {...result, problems, outcome: Object.fromEntries(crashes)};
+}
+
 export class Judge {
   /** The signatures of what the checks have found on the baseline. */
   readonly old = new Set<string>();
@@ -160,9 +181,7 @@ export class Judge {
 
   /** Empty: what has been made since explains it. */
   noveltiesIn({draft, result, reference}: Pick<Suspect, 'draft' | 'result' | 'reference'>): Novelty[] {
-    // One crash can have other last words in another build. Other experiments can still show a new one.
-    const mayExit = this.baseline !== undefined && reference.results.some(({problems}) => problems.some(isExit));
-    const own = this.outcomeOf({...result, problems: result.problems.filter((one) => !(mayExit && isExit(one)))});
+    const own = this.outcomeOf(judgedPartOf(result, draft, this.baseline === undefined ? [] : reference.results));
     const others = reference.results.filter(({obstacle}) => obstacle === undefined).map((one) => this.outcomeOf(one));
     const judged = this.baseline === undefined ? withoutDocumented(own, draft) : own;
     return noveltiesOf(judged, others.length === 0 && this.baseline === undefined ? [{}] : others);
