@@ -1,6 +1,6 @@
 // runs/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
 // defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
-// divided by the time of one of its runs. A campaign on binaries chooses its own order (guide/shares.ts).
+// divided by the time of one of its runs. A campaign chooses its own order (schedule/).
 
 import {basename} from 'node:path';
 import {type Engine, MODEL} from '../history/engine.ts';

@@ -8,13 +8,21 @@ import {isCasePath} from '../base/case-path.ts';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {InputError} from '../base/input-error.ts';
 import {findEtcd} from '../cluster/binary/etcd-binary.ts';
-import {type Build, binaryOverride, buildOverridesIn, buildsIn} from '../history/overrides.ts';
+import {
+  type Build,
+  binaryOverride,
+  buildOverridesIn,
+  buildsIn,
+  type PlanOverride,
+  planFileIn,
+} from '../history/overrides.ts';
+import {compareReleases, releaseOf} from '../server-core/release/release.ts';
 import {minorsBetween} from '../server-core/release/released.ts';
 import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.ts';
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
 import type {Job, RunJob} from './jobs/job.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
-import {isOwnBaseline, isPart} from './spec.ts';
+import {isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -82,11 +90,11 @@ export function subjectOf(
 }
 
 function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): ExperimentsTask {
-  const {limits, seeds, plant} = spec;
+  const {limits, plant} = spec;
   return {
     ...subjectOf(spec, local, run.release),
     sharedFolder: local.sharedFolder,
-    index: (limits.firstPart ?? 0) + run.seed - seeds.first,
+    index: partIndexOf(spec, run),
     accepted: plant === undefined ? (limits.accepted ?? []) : [],
   };
 }
@@ -98,13 +106,25 @@ export function jobOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
   return {scenario, seed, plant, overrides, isOneOfMany, experiments: experimentsOf(spec, run, local)};
 }
 
+/** The search gets a path from the campaign's next older release, so that some of its runs begin there and upgrade. */
+function releaseChoice({targets, overrides}: CampaignSpec, scenario: string, release: string): PlanOverride {
+  const compare = (a: string, b: string): number => compareReleases(releaseOf(a), releaseOf(b));
+  const drawsUpgrades = scenario === SEARCH && planFileIn(overrides) === undefined;
+  const older = (drawsUpgrades ? targets : [])
+    .flatMap((target) => (target.scenario === scenario ? (target.release ?? []) : []))
+    .filter((other) => compare(other, release) < 0 && minorsBetween(other, release) <= 1)
+    .sort(compare)
+    .at(-1);
+  return older === undefined ? {path: 'cluster.release', value: release} : {path: 'path', value: `${older},${release}`};
+}
+
 /** A failed run returns its record, and no page: its cause gets one. */
 export function runJobOf(spec: CampaignSpec, {scenario, release, seed}: RunKey, local: LocalFiles): RunJob {
   const [, file = scenario, number = ''] = /^(.*)(#\d+)$/.exec(scenario) ?? [];
   const path = local.cases?.[file];
   const overrides = [
     ...(isCasePath(scenario) ? buildOverridesIn(spec.overrides) : spec.overrides),
-    ...(release === undefined ? [] : [{path: 'cluster.release', value: release}]),
+    ...(release === undefined ? [] : [releaseChoice(spec, scenario, release)]),
     ...spec.binaries.map((one) =>
       binaryOverride(one.release, must(local.binaries?.[one.release], 'each binary has a local path')),
     ),

@@ -7,7 +7,6 @@ import {z} from 'zod';
 import {must} from '../base/assert.ts';
 import {fingerprintOf} from '../base/host/fingerprint.ts';
 import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
-import {engineOf, offers} from '../history/engine.ts';
 import {buildsIn, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
@@ -20,7 +19,7 @@ export const SPEC_SCHEMA = z.object({
   /** Version and commit of etcdsim, see codeName(). */
   code: z.string(),
   /**
-   * Each seed runs on all of them, in this order. A case has its path from the folder of the command as its name.
+   * Each seed runs on all of them. A case has its path from the folder of the command as its name.
    * Without a release: its own. `takesTurns`: see RunOrder.
    */
   targets: z
@@ -37,8 +36,6 @@ export const SPEC_SCHEMA = z.object({
   /** Settings for the scenarios; cases have their own. */
   overrides: z.array(z.object({path: z.string(), value: z.unknown()})),
   plant: z.string().optional(),
-  /** Only for the model; see isGuided(). */
-  guided: z.literal(true).optional(),
   /** The build before the change. */
   baseline: z
     .object({
@@ -90,8 +87,12 @@ export interface RunKey {
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
 export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
 
-/** Does it choose its runs by shares and results? Runs of binaries are too expensive to let all scenarios take equal turns. */
-export const isGuided = (spec: CampaignSpec): boolean => spec.guided === true || offers(engineOf(spec), 'functions');
+/** The scenario that finds the most, and has the largest part of a campaign. */
+export const SEARCH = 'search';
+
+/** Does the campaign pass only if each of its scenarios has run? */
+export const needsEveryScenario = ({limits}: Pick<CampaignSpec, 'limits'>): boolean =>
+  limits.requireAll ?? limits.minRuns === undefined;
 
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
@@ -109,6 +110,10 @@ export const PARTS: readonly string[] = [DIFFERENTIAL, COST, EXPERIMENTS];
 /** Is it one of those? A plan of the user can have that name too. */
 export const isPart = ({overrides}: Pick<CampaignSpec, 'overrides'>, scenario: string): boolean =>
   PARTS.includes(scenario) && planFileIn(overrides) === undefined;
+
+/** Counts from 0 over all shards. */
+export const partIndexOf = ({limits, seeds}: CampaignSpec, {seed}: RunKey): number =>
+  (limits.firstPart ?? 0) + seed - seeds.first;
 
 /** The scenarios and cases, each once. */
 export const scenariosOf = ({targets}: Pick<CampaignSpec, 'targets'>): string[] => [
@@ -141,7 +146,7 @@ export function firstSeedOf(id: string): number {
 const TURN_PARTS = 8;
 
 /**
- * The runs of one shard, numbered from 0 in the order in which they start. Shard 3/16 has the third seed and every 16th
+ * The runs of one shard, numbered from 0; schedule/ decides when each starts. Shard 3/16 has the third seed and every 16th
  * after it. The first seed of the campaign runs on all targets. Later seeds have only the next few of those that take
  * turns: the many shipped cases, in which a seed changes only the timing.
  */

@@ -31,7 +31,7 @@ export interface Scenario {
   readonly isComplete?: boolean;
   /** It draws only what the engine of the run can do. */
   readonly fitsEngine?: boolean;
-  /** Its part of a guided campaign, in parts of other scenarios. Absent: 1. */
+  /** Its weight among the scenarios beside `search` in a campaign. Absent: 1. */
   readonly share?: number | undefined;
   /** Members get another binary. `--release` names the newer one, and the other is the newest patch of the minor before it. */
   readonly changesRelease?: boolean;

@@ -10,6 +10,7 @@ import {showEvent} from '../base/current-event.ts';
 import {Digest} from '../base/digest.ts';
 import type {Random} from '../base/random.ts';
 import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
+import {countWork, WORK} from '../base/work.ts';
 
 /** An event at a point in time. One object may be scheduled many times; `argument` identifies the occurrence. */
 export interface KernelEvent {
@@ -50,6 +51,7 @@ export class Kernel {
   private slotCount = 0;
 
   constructor(schedule: Random, version: ScheduleVersion = SCHEDULE_VERSION) {
+    countWork(WORK.world);
     this.version = version;
     this.schedule_ = schedule;
   }
@@ -101,6 +103,7 @@ export class Kernel {
     this.free[this.freeCount++] = slot;
     this.nowUs = asInteger(timeUs);
     this.eventCount++;
+    countWork(WORK.event);
     this.digest.u32(timeUs | 0);
     this.digest.u32(event.traceId);
     showEvent(this.eventCount);

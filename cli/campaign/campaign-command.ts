@@ -1,29 +1,24 @@
 // cli/campaign/campaign-command.ts: `etcdsim campaign`: checks the options, takes the output folder, and lets the coordinator
 // run the campaign.
 
-import {join} from 'node:path';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {requireFolder} from '../../base/host/files.ts';
 import {lockFolder} from '../../base/host/folder-lock.ts';
 import {makeFolder} from '../../base/host/write-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {RECORD_FILE} from '../../base/run-files.ts';
 import {Coordinator} from '../../commands/campaign/coordinator.ts';
 import type {Address} from '../../commands/campaign/queue/postgres-address.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
 import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {readFound} from '../../runs/causes/found.ts';
-import {jobWithPlan} from '../../runs/guide/guide.ts';
-import {GuidedQueue} from '../../runs/guide/guided-queue.ts';
-import {jobOf} from '../../runs/local-files.ts';
 import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
-import {folderOfRun} from '../../runs/output/result-store.ts';
 import {printReport} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
+import {jobsWithFolders, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
-import {isGuided, isPart, lastBuildOf} from '../../runs/spec.ts';
+import {isPart, lastBuildOf} from '../../runs/spec.ts';
 import {firstPartOf, readState} from '../../runs/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
 import {Stopper} from '../../runs/stopper.ts';
@@ -139,11 +134,12 @@ async function runIn(
   const print = json || isReview ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
   const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
-  const guided = isGuided(spec) && queue === undefined ? new GuidedQueue({spec, local, out, stored}) : undefined;
+  // Workers do not have the state.
+  const jobOf = jobsWithFolders(spec, {out, local, stored: queue === undefined ? stored : []});
   const reproduce = (run: RunKey, isVaried = false): string => {
-    const job = guided?.jobOf(run) ?? jobOf(spec, run, local);
+    const job = jobOf(run);
     // The command names only the file.
-    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, join(out, folderOfRun(run), RECORD_FILE)) : job);
+    return reproduceLine(run, isVaried ? jobWithPlan(job, {}, out, run) : job);
   };
   const program = programName();
   const command = [program, ...process.argv.slice(2).map((word) => shellWord(word))].join(' ');
@@ -156,6 +152,7 @@ async function runIn(
     command,
     spec,
     local,
+    jobOf,
     saved: [saved],
     stateFolder: given.state,
   });
@@ -175,7 +172,7 @@ async function runIn(
     onSignal: log.stopped,
   });
   try {
-    const options = {...claimed, out, results, local, guided, threadCount, stopper, seconds, reproduce, log, warn};
+    const options = {...claimed, out, results, local, jobOf, threadCount, stopper, seconds, reproduce, log, warn};
     const report = await new Coordinator({...options, openQueue: queue?.opener(stopper)}).run();
     if (json) console.log(JSON.stringify(report));
     else print('');

@@ -1,5 +1,5 @@
 // cli/campaign/campaign-program.ts: the command `campaign` and its options.
-import type {Command} from 'commander';
+import {type Command, Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
 import {PLANTS} from '../../cluster/plants.ts';
 import type {Exits} from '../data-dir/data-dir-program.ts';
@@ -132,10 +132,7 @@ function addLimits(campaign: Command): void {
     .addOption(seedsOption('default: those that --id selects'))
     .option('--id <text>', 'selects the seeds (default: GITHUB_RUN_ID or CI_PIPELINE_ID, else a new id)')
     .option('--shard <i/n>', "this machine's part of the seeds, as in 3/16")
-    .option(
-      '--guided',
-      'on the model too, divide the work by the shares of the scenarios, not in turns (always on with --binary)',
-    )
+    .addOption(new Option('--guided', 'has no effect: every campaign divides its work by weights').hideHelp())
     .option('--stop-after <n>', 'stop after this number of causes that fail the job', '10')
     .option('--min-runs <n>', 'do not pass with fewer runs (default: one run of each scenario)')
     .option('--require-all', 'even with --min-runs, do not pass unless every scenario and case has run, or was skipped')

@@ -11,7 +11,7 @@ import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
-import {type CampaignSpec, endsByItself, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
+import {type CampaignSpec, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
 import {overridesOf, type PlanGiven, viewOverride} from '../options/plan-options.ts';
 import {type ProgramGiven, programOverrides} from '../options/program-option.ts';
@@ -34,7 +34,6 @@ export interface SpecArguments
   readonly etcd: readonly string[];
   readonly binary?: readonly string[];
   readonly plant?: string;
-  readonly guided?: boolean;
   readonly time?: string;
   readonly seeds?: string;
   readonly id?: string;
@@ -81,8 +80,6 @@ export async function wantedCampaign(
       '--fail-on changed-behaviour compares each run with the baseline: add --baseline PATH, and use no --queue',
     );
   const namedId = idOf(given, shard, env);
-  if (given.guided === true && given.etcd.length > 0)
-    throw new InputError('--guided needs the virtual clock; use --binary in place of --real-time');
   if (given.plant !== undefined) findPlant(given.plant);
   if (given.plant !== undefined && given.etcd.length > 0)
     throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
@@ -100,10 +97,6 @@ export async function wantedCampaign(
   const missing = real.length === 0 ? undefined : releases.find((release) => !real.includes(release));
   if (missing !== undefined)
     throw new InputError(`--release ${missing}: add its binary with ${optionForBinary(engine, missing)}`);
-  if (endsByItself(typed) && given.queue !== undefined && seeds === undefined)
-    throw new InputError(
-      `${typed.join(' with ')} alone ends by itself within minutes, which a queue cannot do: leave out --queue`,
-    );
   const program = programOverrides(given);
   if (program.length > 0 && (typed.some(isCasePath) || given.queue !== undefined))
     throw new InputError('a program after -- is for scenarios on this machine: give no case, plan or --queue with it');
@@ -124,7 +117,6 @@ export async function wantedCampaign(
     binaries: binaries.map(({release, hash}) => ({release, hash})),
     overrides,
     ...(given.plant === undefined ? {} : {plant: given.plant}),
-    ...(given.guided === true ? {guided: true as const} : {}),
     ...(baseline === undefined ? {} : {baseline: baseline.inSpec}),
   };
   return {

@@ -52,8 +52,6 @@ export function addPullRequest(program: Command, exits: Exits): void {
   for (const name of ['--binary', '--baseline']) optionOf(name).helpGroup('Builds:');
   // It is rejected with a reason, which is more useful than `unknown option`.
   optionOf('--real-time').hideHelp();
-  // Runs of binaries are always guided.
-  optionOf('--guided').hideHelp();
   for (const [name, value] of [['--stop-after', '1'] as const, ['--out', undefined] as const])
     command.setOptionValueWithSource(optionOf(name).default(value).attributeName(), value, 'default');
 }

@@ -6,7 +6,6 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from '../../runs/causes/cause-threads.ts';
-import type {GuidedQueue} from '../../runs/guide/guided-queue.ts';
 import {type BlocksOptions, jobPool} from '../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../runs/local-files.ts';
 import type {ClaimedFolder} from '../../runs/output/claim-folder.ts';
@@ -17,9 +16,10 @@ import {writeReports} from '../../runs/output/write-reports.ts';
 import type {PlannedQueue} from '../../runs/queue.ts';
 import type {CampaignResults} from '../../runs/results/campaign-results.ts';
 import type {RunKey} from '../../runs/spec.ts';
+import {nightsBefore} from '../../runs/state/state.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 import {FolderQueue} from './queue/folder-queue.ts';
-import {work} from './queue/work.ts';
+import {type WorkOptions, work} from './queue/work.ts';
 import {mayRunAfter, selfCheck} from './self-check.ts';
 
 /** What a user wants to know while it runs. */
@@ -37,8 +37,8 @@ export interface CoordinatorOptions extends ClaimedFolder {
   readonly out: string;
   readonly results: CampaignResults;
   readonly local: LocalFiles;
-  /** For binaries, unless workers make the runs. */
-  readonly guided?: GuidedQueue | undefined;
+  /** See WorkOptions. */
+  readonly jobOf?: WorkOptions['jobOf'];
   readonly threadCount: number;
   readonly stopper: Stopper;
   /** Workers make the runs. Absent: this machine does. */
@@ -115,7 +115,8 @@ export class Coordinator {
   /** Returns the last report, which is in the folder. If it throws, the same command continues the campaign. */
   async run(): Promise<CampaignReport> {
     const {out, file, results, reproduce, warn, log, seconds, isContinued} = this.options;
-    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, onLine: (line) => this.add(line)});
+    const nights = nightsBefore(results.options.state, file.spec.id);
+    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, nights, onLine: (line) => this.add(line)});
     this.folder = folder;
     // A full disk can have lost the line of a failed run, and the same seed need not fail again on real members.
     for (const line of (results.options.saved ?? []).flatMap(failedLinesIn)) folder.add({line});
@@ -167,7 +168,7 @@ export class Coordinator {
       'abandon' | 'program'
     >,
   ): Promise<Manifest['ended']> {
-    const {stopper, log, openQueue, local, guided, threadCount, results} = this.options;
+    const {stopper, log, openQueue, local, jobOf, threadCount, results} = this.options;
     const {stop, pool} = threads;
     if (this.file.selfCheck === undefined) {
       const result = await selfCheck(threads, this.file.spec.overrides);
@@ -179,14 +180,14 @@ export class Coordinator {
     await this.threads.drain(() => results.causes.isReplaying);
     this.checkLimits();
     if (openQueue === undefined)
-      await work(folder, {...threads, threadCount, local, guided, lentCount: () => this.threads.busyCount});
+      await work(folder, {...threads, threadCount, local, jobOf, lentCount: () => this.threads.busyCount});
     // The search for causes has threads of its own.
     await pool.close();
     if (openQueue !== undefined) {
       // Also if no run is left: an attempt that was killed can have left jobs, and workers that wait.
       this.queue = await openQueue(folder);
       await this.queue.plan();
-      while (!folder.isComplete && !stop()) {
+      while (!folder.scheduler.hasEnded && !stop()) {
         await sleepMs(PLAN_EVERY_MS);
         await this.queue.plan();
       }
@@ -200,7 +201,6 @@ export class Coordinator {
 
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
-    this.options.guided?.add(line);
     this.options.results.add(line);
     if (line.verdict !== 'violation' && line.differences === undefined) return;
     this.isChanged = true;

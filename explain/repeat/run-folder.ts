@@ -133,7 +133,7 @@ function ownerOf(folder: string): string | undefined {
   }
 }
 
-/** A guided run names its own record as its plan file, before its folder is known. */
+/** A run with a kept plan names its own record as its plan file, before its folder is known. */
 export function withOwnPlanFile(overrides: readonly PlanOverride[], wanted: string, folder: string): PlanOverride[] {
   const pathIn = (place: string) => planFileOverride(join(place, RECORD_FILE), undefined).path;
   return overrides.map((one) => (one.path === pathIn(wanted) ? {...one, path: pathIn(folder)} : one));

@@ -3,6 +3,9 @@
 /** Its name among the scenarios of a campaign. */
 export const DIFFERENTIAL = 'differential';
 
+/** A part of the experiments is planned from so many of the first batches. Two take about as long as the part must wait for its turn. */
+export const batchCountFor = (partIndex: number): number => 2 * partIndex + 1;
+
 /** One cause, in the parts of a sentence, so that those with the same effect can share one. */
 export interface BehaviourChange {
   /** Its name for the accept file is made from this. */
@@ -25,7 +28,7 @@ export interface DifferentialPart {
   readonly index: number;
   /** Of all batches. */
   readonly titles: readonly string[];
-  /** So many batches come before the costs: all requests, in all states. */
+  /** The costs take their actions from so many of the first batches: all requests, in all states. */
   readonly beforeCostsCount: number;
   /** Programs that are not at hand. */
   readonly lacks: readonly string[];

@@ -3,7 +3,7 @@ import {expect, onTestFinished, test, vi} from 'vitest';
 import {fakeFile, fakeResults} from '../testing/fake-shards.ts';
 import {saveProfiles} from './cost-tally.ts';
 
-const PART = {index: 0, partCount: 1, actionCount: 2, comparedCount: 1, work: 1, skipped: [], differences: []};
+const PART = {index: 0, partCount: 1, actionCount: 2, comparedCount: 1, skipped: [], differences: []};
 
 function reportOf(cost) {
   const results = fakeResults(['cost']);

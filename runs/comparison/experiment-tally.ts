@@ -14,6 +14,7 @@ export class ExperimentTally {
   private readonly alsoReached = new Set<string>();
   private readonly counts = {madeCount: 0, drawnCount: 0, missedCount: 0, unexaminedCount: 0};
   private plan: PartSummary['plan'];
+  private planIndex = -1;
   private partCount: number | undefined;
 
   add(tried: PartSummary): void {
@@ -23,9 +24,8 @@ export class ExperimentTally {
     this.partCount ??= tried.partCount;
     for (const line of tried.alsoReached ?? []) this.alsoReached.add(line);
     for (const obstacle of tried.obstacles ?? []) this.obstacles.add(obstacle);
-    const sizeOf = (one: PartSummary['plan']): number =>
-      one === undefined ? -1 : one.plannedCount + Number(one.isComplete);
-    if (sizeOf(plan) > sizeOf(this.plan)) this.plan = plan;
+    // A plan only grows.
+    if (plan !== undefined && index > this.planIndex) [this.plan, this.planIndex] = [plan, index];
     counts.unexaminedCount += unexaminedCount;
     if (number === undefined) {
       counts.drawnCount += madeCount;

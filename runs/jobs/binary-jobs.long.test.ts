@@ -3,6 +3,7 @@ import {mkdirSync, mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, describe, expect, test} from 'vitest';
+import {hashText} from '../../base/digest.ts';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
 import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
 import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
@@ -11,7 +12,6 @@ import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
-import {reachedBy} from '../guide/guide.ts';
 import {runJob} from './run-job.ts';
 
 const RELEASE = '3.7.5';
@@ -92,7 +92,7 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     const first = await measured();
     expect(first.newBlocks).toContain('etcdserver.(*EtcdServer).Put@1');
     expect(first.newBlocks.length).toBeGreaterThan(3 * first.functions.length);
-    known.add(reachedBy(first).blocks.slice(0, -100));
+    known.add(first.newBlocks.map((name) => hashText(name)).slice(0, -100));
     const second = await measured();
     expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
     const {digest} = await run(current, plan);

@@ -21,6 +21,8 @@ export interface BasicResult {
   readonly findings: readonly Finding[];
   /** Real time, in contrast to `simulatedUs`. */
   readonly seconds: number;
+  /** All that was simulated for it, such as a second run on the baseline; see base/work.ts. */
+  readonly work?: number;
   readonly simulatedUs: number;
   readonly eventCount: number;
   readonly operationCount: number;

@@ -7,6 +7,7 @@ import {isCasePath} from '../../base/case-path.ts';
 import {writeText} from '../../base/host/files.ts';
 import {FileNotNamed, HostLimit, InputError, MissingProgram} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import {WORK, workOfThread} from '../../base/work.ts';
 import {withView} from '../../cluster/binary/current-view.ts';
 import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../cluster/faults/idle-faults.ts';
@@ -56,6 +57,13 @@ const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => 
 
 /** Runs the job in this thread. Rejects only with an InputError: then the user's case has a mistake, or the plan of this seed cannot be changed as requested. */
 export async function runJob(job: Job): Promise<JobResult> {
+  const before = workOfThread();
+  const result = await resultOf(job);
+  const isSimulated = binariesIn(job.overrides) === undefined;
+  return {...result, work: isSimulated ? workOfThread() - before : Math.round(result.seconds * WORK.realSecond)};
+}
+
+async function resultOf(job: Job): Promise<JobResult> {
   const startedMs = performance.now();
   const seconds = () => (performance.now() - startedMs) / 1000;
   try {

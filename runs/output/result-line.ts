@@ -32,8 +32,10 @@ export interface ResultLine {
    * Of a run that is not ok: one finding of each signature and detail that has the kind of the verdict, the deciding one first.
    */
   readonly findings?: readonly Identity[];
-  /** Of such a run, and of each run of a guided campaign: what it costs to repeat it. */
+  /** Of such a run, and of each run of a campaign: what it costs to repeat it. */
   readonly eventCount?: number;
+  /** Of a run of a campaign: what the scheduler charges for it; see base/work.ts. */
+  readonly work?: number | undefined;
   /**
    * Marks that the run reached. Those that an earlier line has can be omitted, so only all lines together say
    * something.
@@ -47,12 +49,8 @@ export interface ResultLine {
   readonly functions?: readonly string[];
   /** How often those that differ from the baseline were called, and changed lines (`file:line`) ran, up to a limit. */
   readonly calls?: Readonly<Record<string, number>>;
-  /** Of a run of a guided campaign: the functions at which a fault has acted. */
+  /** Of a campaign on binaries: the functions at which a fault has acted. */
   readonly faulted?: readonly string[];
-  /** Of such a run: the situations that the guide did not know when it chose the run. */
-  readonly situations?: readonly string[];
-  /** The same for blocks of a binary's code, as hashes. */
-  readonly blocks?: readonly number[];
   /** Only the record has the plan: it is an experiment, or a worker of an earlier release has replaced the plan of the seed. */
   readonly isVaried?: boolean;
   /** Of a run that has reached new functions. */

@@ -10,7 +10,7 @@ import {counted} from '../../reports/format.ts';
 import type {Entry} from '../causes/entries.ts';
 import {UNTESTED_CHANGE} from '../causes/names.ts';
 import {isFinished} from '../output/manifest.ts';
-import {hasOnlyCost} from '../spec.ts';
+import {hasOnlyCost, needsEveryScenario} from '../spec.ts';
 import type {ReportInput} from './report-input.ts';
 
 type Judged = Pick<CampaignReport, 'outcome' | 'reason'>;
@@ -25,7 +25,7 @@ export function outcomeOf(
   cost: CostSummary | undefined,
 ): Judged {
   const {file, tally, interruption, doubts: [doubt] = []} = input;
-  const {minRuns, requireAll = minRuns === undefined} = file.spec.limits;
+  const {minRuns} = file.spec.limits;
   const {isFound, failure} = file.selfCheck ?? {};
   if (isFound === false && failure === undefined) return {outcome: 'etcdsim-failed'};
   if (causes.some((cause) => isFailing(cause, input))) return {outcome: 'failed'};
@@ -40,7 +40,8 @@ export function outcomeOf(
   if (cost?.failure !== undefined) return undecided(`only the build fails while costs are counted: ${cost.failure}`);
   if (input.passesUndecided !== true && causes.some(isUndecided))
     return undecided('a guarantee was broken, and it is not shown whether by this change');
-  if (requireAll && tally.scenarios.some(({runCount}) => runCount === 0)) return {outcome: 'not-enough'};
+  if (needsEveryScenario(file.spec) && tally.scenarios.some(({runCount}) => runCount === 0))
+    return {outcome: 'not-enough'};
   if (tally.total('runCount') < (minRuns ?? 1)) return {outcome: 'not-enough'};
   if (tally.total('unknownCount') > 0) return {outcome: 'undecided'};
   const inDoubt = entries.flatMap((one) => one.inDoubt).reduce((sum, {count}) => sum + count, 0);

@@ -8,10 +8,11 @@ import {ERROR_FILE, RECORD_FILE} from '../../../base/run-files.ts';
 import {keyOfLine, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
 import {ResultStore} from '../../../runs/output/result-store.ts';
 import type {Block, FailureFiles, Queue, RunResult} from '../../../runs/queue.ts';
+import {Scheduler, type SchedulerOptions} from '../../../runs/schedule/scheduler.ts';
 import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import {NumberSet} from './number-set.ts';
 
-export interface FolderQueueOptions {
+export interface FolderQueueOptions extends Pick<SchedulerOptions, 'nights'> {
   /** The command that repeats a run. */
   readonly reproduce: (run: RunKey) => string;
   readonly warn: (line: string) => void;
@@ -22,17 +23,17 @@ export interface FolderQueueOptions {
 export class FolderQueue implements Queue {
   readonly spec: CampaignSpec;
   readonly store: ResultStore;
+  /** It learns each result. The planner of a database takes its runs from it too. */
+  readonly scheduler: Scheduler;
   private readonly options: FolderQueueOptions;
   private readonly order: RunOrder;
   private readonly done = new NumberSet();
-  /** Taken, and given back without a result. */
-  private readonly returned: number[] = [];
-  private next = 0;
 
   private constructor(out: string, spec: CampaignSpec, options: FolderQueueOptions) {
     this.spec = spec;
     this.options = options;
     this.order = new RunOrder(spec);
+    this.scheduler = new Scheduler(spec, {nights: options.nights, isDone: (run) => this.has(run)});
     this.store = new ResultStore({...options, out, program: ''});
   }
 
@@ -57,7 +58,12 @@ export class FolderQueue implements Queue {
 
   /** Has every run a result? */
   get isComplete(): boolean {
-    return this.done.size >= this.order.count;
+    return this.leftCount <= 0;
+  }
+
+  /** The runs without a result, at most. */
+  get leftCount(): number {
+    return this.order.count - this.done.size;
   }
 
   has(run: RunKey): boolean {
@@ -66,18 +72,14 @@ export class FolderQueue implements Queue {
 
   /** A block is one run, so that each result is stored when it is known. */
   async take(): Promise<Block | 'later' | 'never'> {
-    let number = this.returned.pop();
-    if (number === undefined) {
-      number = this.done.firstMissing(this.next);
-      if (number >= this.order.count) return this.isComplete ? 'never' : 'later';
-      this.next = number + 1;
-    }
+    const number = this.scheduler.take();
+    if (number === undefined) return this.scheduler.hasEnded ? 'never' : 'later';
     return {id: String(number), runs: [this.order.at(number)]};
   }
 
   async finish({id}: Block, results: readonly RunResult[]): Promise<void> {
     for (const result of results) this.add(result);
-    if (!this.done.has(Number(id))) this.returned.push(Number(id));
+    this.scheduler.giveBack([Number(id)]);
   }
 
   /** Stores a result, unless the folder has one for its run. */
@@ -104,6 +106,8 @@ export class FolderQueue implements Queue {
 
   private markDone(line: ResultLine): boolean {
     const number = this.order.numberOf(keyOfLine(line));
-    return number !== undefined && this.done.add(number);
+    const isNew = number !== undefined && this.done.add(number);
+    if (isNew) this.scheduler.learn(line);
+    return isNew;
   }
 }

@@ -6,9 +6,8 @@ import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import {keyOfLine} from '../../../runs/output/result-line.ts';
 import type {PlannedQueue} from '../../../runs/queue.ts';
-import {type CampaignSpec, campaignKey, RunOrder} from '../../../runs/spec.ts';
+import {type CampaignSpec, campaignKey} from '../../../runs/spec.ts';
 import type {FolderQueue} from './folder-queue.ts';
-import {PlannedOrder} from './planned-order.ts';
 import {type Database, DatabaseProblem} from './postgres-database.ts';
 import {PostgresQueue} from './postgres-queue.ts';
 import {type CampaignState, JOBS_SCHEMA, type JobData, SCHEMA} from './postgres-schema.ts';
@@ -40,9 +39,7 @@ export class PostgresPlanner implements PlannedQueue {
   private readonly database: Database;
   private readonly folder: FolderQueue;
   private readonly shared: PostgresQueue;
-  private readonly order: RunOrder;
   private readonly coordinator = randomUUID();
-  private planned: PlannedOrder;
   /** The last result that was copied. */
   private cursor = 0;
   private waitingCount = 0;
@@ -71,8 +68,6 @@ export class PostgresPlanner implements PlannedQueue {
     this.database = database;
     this.folder = folder;
     this.shared = new PostgresQueue(database, this.key, spec);
-    this.order = new RunOrder(spec);
-    this.planned = new PlannedOrder(spec);
   }
 
   /** Calls take turns: between planning and inserting, a second one would see no jobs, and plan all runs again. */
@@ -114,9 +109,10 @@ export class PostgresPlanner implements PlannedQueue {
     await database.retried(() => database.boss.supervise(key));
     const [{waiting = 0, active = 0} = {}] = await database.rows<{waiting: number; active: number}>(JOB_COUNTS, [key]);
     await this.copy();
-    // All runs are planned and no job is left, but results are missing: the database has lost them, as in a failover.
-    if (waiting + active === 0 && this.planned.leftCount === 0 && !this.folder.isComplete) {
-      this.planned = new PlannedOrder(this.spec);
+    // No job is left, but results are missing: the database has lost them, as in a failover.
+    const {scheduler} = this.folder;
+    if (waiting + active === 0 && scheduler.runningCount > 0) {
+      scheduler.giveBack();
       this.cursor = 0;
     }
     // An empty queue means that the workers could have taken more jobs than it had, so plan for twice as many.
@@ -140,6 +136,7 @@ export class PostgresPlanner implements PlannedQueue {
     await database.retried(() => database.boss.createQueue(key, QUEUE_OPTIONS));
     // Those of a coordinator that was killed. Workers can still store their results.
     await this.deleteJobs();
+    this.folder.scheduler.giveBack();
     await this.setState('running');
   }
 
@@ -172,7 +169,6 @@ export class PostgresPlanner implements PlannedQueue {
     const {folder, shared} = this;
     for await (const {line, cursor} of shared.results(this.cursor)) {
       this.runSeconds = 0.98 * (this.runSeconds ?? line.seconds) + 0.02 * line.seconds;
-      this.planned.learn(line);
       if (!folder.has(keyOfLine(line))) {
         const {omittedCount} = folder.store;
         folder.add({line, ...(line.verdict === 'ok' ? {} : await shared.failure(line))});
@@ -184,18 +180,20 @@ export class PostgresPlanner implements PlannedQueue {
   }
 
   private nextJobs(count: number): JobData[] {
-    const {order, planned} = this;
+    const {scheduler, leftCount} = this.folder;
     const jobs: JobData[] = [];
     const fitting = Math.min(BLOCK_LENGTH_MAX, BLOCK_SECONDS / (this.runSeconds ?? BLOCK_SECONDS));
-    while (jobs.length < count && planned.leftCount > 0) {
+    while (jobs.length < count) {
       // The last jobs are shorter, so that all threads end at about the same time.
-      const length = Math.max(1, Math.floor(Math.min(fitting, planned.leftCount / WAITING_MIN)));
+      const length = Math.max(1, Math.floor(Math.min(fitting, (leftCount - scheduler.runningCount) / WAITING_MIN)));
       const runs: number[] = [];
-      while (runs.length < length && planned.leftCount > 0) {
-        const number = planned.take();
-        if (!this.folder.has(order.at(number))) runs.push(number);
+      while (runs.length < length) {
+        const number = scheduler.take();
+        if (number === undefined) break;
+        runs.push(number);
       }
-      if (runs.length > 0) jobs.push({code: this.spec.code, runs});
+      if (runs.length === 0) break;
+      jobs.push({code: this.spec.code, runs});
     }
     return jobs;
   }

@@ -2,23 +2,22 @@
 // `worker`.
 
 import {must} from '../../../base/assert.ts';
-import {Guide, reachedBy} from '../../../runs/guide/guide.ts';
-import type {GuidedQueue} from '../../../runs/guide/guided-queue.ts';
+import {isCasePath} from '../../../base/case-path.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
 import type {JobResult} from '../../../runs/jobs/job-result.ts';
 import type {BlocksOptions} from '../../../runs/jobs/run-jobs.ts';
 import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
-import {jobOf} from '../../../runs/local-files.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
 import type {Queue, RunResult} from '../../../runs/queue.ts';
+import {measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
 import type {RunKey} from '../../../runs/spec.ts';
-import {isGuided} from '../../../runs/spec.ts';
+import {planOf} from '../../../scenarios/run-scenario.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;
-  /** Present: it chooses the runs and their plans, and the queue only stores the results. */
-  readonly guided?: GuidedQueue | undefined;
+  /** Present on the machine that has the state. A run that reaches new functions then has its plan in its line. */
+  readonly jobOf?: ((run: RunKey) => Job) | undefined;
   /** After it is stored. */
   readonly onResult?: (result: RunResult) => void;
 }
@@ -28,31 +27,21 @@ export interface WorkOptions extends BlocksOptions {
  * InputError if the options of the campaign do not fit a seed.
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
-  const {guided, local} = options;
   const {spec} = queue;
-  // A worker of a queue learns only from its own runs.
-  const guide = guided === undefined && isGuided(spec) ? new Guide() : undefined;
+  const {local, jobOf = (run: RunKey): Job => measuredJob(spec, run, local)} = options;
   const stored = new Set<string>();
-  const choose = (run: RunKey): Job => {
-    const job = guided?.jobOf(run) ?? {
-      ...jobOf(spec, run, local),
-      counted: spec.baseline?.changed,
-      diff: spec.baseline?.diff,
-    };
-    return guide?.measured(job) ?? job;
-  };
+  const changed = new Set(spec.baseline?.changed);
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
-    const result = runResultOf(made, run.release, stored);
-    guide?.learn(reachedBy(made));
-    // The coordinator divides the work by it.
-    const ofWorker = guide === undefined ? {} : {eventCount: made.eventCount};
-    return {...result, line: {...result.line, ...guided?.fieldsOf(run, made), ...ofWorker}};
+    const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)});
+    const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
+    if (!reachesMore || options.jobOf === undefined || isCasePath(run.scenario)) return result;
+    return {...result, line: {...result.line, plan: planOf(run.scenario, jobOf(run))}};
   };
   await runBlocks(async () => {
-    const block = guided?.take() ?? (await queue.take());
+    const block = await queue.take();
     if (typeof block === 'string') return block;
     return {
-      jobs: block.runs.map(choose),
+      jobs: block.runs.map(jobOf),
       finish: async (made) => {
         const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
@@ -67,8 +56,12 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
 }
 
 /** `stored`: marks, pairs and functions that the queue has. All of them in each line would make it twenty times as long. */
-export function runResultOf(result: JobResult, release: string | undefined, stored: ReadonlySet<string>): RunResult {
-  const {verdict, record, logs, findings, calls = {}, counts = {}} = result;
+export function runResultOf(
+  result: JobResult,
+  release: string | undefined,
+  stored: Pick<ReadonlySet<string>, 'has'>,
+): RunResult {
+  const {verdict, record, logs, findings, calls = {}, counts = {}, faulted = []} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
@@ -77,6 +70,9 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     run,
     release,
     ...rest,
+    eventCount: result.eventCount,
+    work: result.work,
+    ...(faulted.length === 0 ? {} : {faulted}),
     ...(reached.length === 0 ? {} : {reached}),
     ...(pairs.length === 0 ? {} : {pairs}),
     ...(Object.keys(counts).length === 0 ? {} : {counts}),
@@ -89,14 +85,13 @@ export function runResultOf(result: JobResult, release: string | undefined, stor
     ...(result.differential && {differential: result.differential}),
     ...((result.experiments ?? result.differential) !== undefined && record !== undefined && {isVaried: true}),
   };
-  const {differences = [], eventCount} = result;
+  const {differences = []} = result;
   const differing =
     differences.length === 0
       ? line
       : {...line, differences: identitiesOf({verdict: 'violation', findings: differences})};
   if (isPlainPass(differing)) return {line};
-  const whole = {...differing, eventCount};
-  if (verdict === 'ok') return {line: whole, record};
+  if (verdict === 'ok') return {line: differing, record};
   const error = findings.find(({kind}) => kind === 'error');
-  return {line: whole, record, logs, stack: error?.stack ?? error?.message};
+  return {line: differing, record, logs, stack: error?.stack ?? error?.message};
 }

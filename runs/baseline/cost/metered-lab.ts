@@ -1,5 +1,6 @@
 // runs/baseline/cost/metered-lab.ts: makes experiments on metered members of one build, and reads the meters between their moves.
 import {must} from '../../../base/assert.ts';
+import {countWork, workOfThread} from '../../../base/work.ts';
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
@@ -11,7 +12,7 @@ import {onBuilds} from '../../../history/engine.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
 import {pause} from '../experiments/actions/action.ts';
-import {costOf, costOfStart, type Draft} from '../experiments/draft.ts';
+import type {Draft} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';
 import {Gauge} from './gauge.ts';
 
@@ -48,11 +49,6 @@ function planOf(lab: Lab, all: readonly Metered[], seed: number): Plan {
   };
 }
 
-const callCountOf = (moves: readonly Move[]): number =>
-  moves
-    .flatMap((move) => (move.do === 'requests' ? move.calls : []))
-    .reduce((sum, call) => sum + (call.op === 'call' ? (call.times ?? 1) : 1), 0);
-
 /** They must all need the same cluster. Returns why not all were made; undefined: they were. */
 export function meter(lab: Lab, all: readonly Metered[], seed: number): string | undefined {
   const {release, build} = lab.side;
@@ -69,6 +65,7 @@ export function meter(lab: Lab, all: readonly Metered[], seed: number): string |
     }
   }
   const experiments = {lines: [], made, measure, isEnough: () => obstacle !== undefined};
+  const before = workOfThread();
   try {
     const [finding] = runUnchecked(planOf(lab, all, seed), {
       engine: onBuilds({[release]: build}),
@@ -82,10 +79,9 @@ export function meter(lab: Lab, all: readonly Metered[], seed: number): string |
     if (!(error instanceof InputError)) throw error;
     obstacle = error.message;
   }
+  countWork(Math.round((SLOWDOWN - 1) * (workOfThread() - before)));
   for (const [at, {outcome}] of made.entries()) {
-    const {draft, bulk = [], ended} = must(all[at], 'it was planned');
-    lab.cost +=
-      SLOWDOWN * (costOf(draft) + callCountOf(bulk) * draft.site.memberCount + (at === 0 ? costOfStart(draft) : 0));
+    const {ended} = must(all[at], 'it was planned');
     if (outcome !== undefined && obstacle === undefined) ended?.(outcome);
   }
   return obstacle ?? (made.length < all.length ? 'the cluster has not recovered' : undefined);

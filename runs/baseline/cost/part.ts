@@ -26,8 +26,6 @@ export interface CostPart {
   /** Of all parts. */
   readonly actionCount: number;
   readonly comparedCount: number;
-  /** In the units of costOf(). */
-  readonly work: number;
   readonly skipped: readonly {readonly action: string; readonly why: string}[];
   /** What has stopped only the build. */
   readonly failure?: string | undefined;
@@ -60,14 +58,13 @@ export function compareCosts(task: ExperimentsTask, seed: number): CostPart {
   const {index} = task;
   const all = {index, partCount: groups.length, actionCount: groups.flatMap(({actions}) => actions).length};
   const group = groups[index];
-  if (group === undefined) return {...all, comparedCount: 0, work: 0, skipped: [], differences: []};
+  if (group === undefined) return {...all, comparedCount: 0, skipped: [], differences: []};
   const {build, baseline} = labsOf(task);
   const labs = {build, baseline: must(baseline, 'costs are compared with a baseline')};
   const sensitivity = areReleases(task) || task.change?.isTooDifferent === true ? OF_RELEASES : OF_CHANGE;
   const comparison = new Comparison({labs, sensitivity, changed: task.change?.diff?.lines ?? []}, group);
   const differences = stored(comparison.differences(seed));
   const skipped = [...comparison.skipped].map(([action, why]) => ({action, why}));
-  const work = Math.round(labs.build.cost + labs.baseline.cost);
   const comparedCount = group.actions.length - skipped.length;
-  return {...all, comparedCount, work, skipped, failure: comparison.failureOfBuild, differences};
+  return {...all, comparedCount, skipped, failure: comparison.failureOfBuild, differences};
 }

@@ -1,5 +1,5 @@
 // runs/baseline/differential/batches.ts: all of the differential test, in batches of a few CPU seconds. Each is one run of a campaign.
-// Guarantee: their number and order depend only on the binaries, so threads, shards and workers can divide them.
+// Guarantee: their number and order depend only on the binaries and the change, so threads, shards and workers can divide them.
 import {dirname, join} from 'node:path';
 import {gatewayRoutesOf} from '../../../cluster/binary/api-schema.ts';
 import {locateBuild, sha256Of, supervisedOutput} from '../../../cluster/binary/build-file.ts';
@@ -12,6 +12,7 @@ import {minorBefore} from '../experiments/actions/steps.ts';
 import {ONE, THREE} from '../experiments/draft.ts';
 import {flagsInHelp} from '../experiments/settings.ts';
 import {OTHER_BINARIES, type Side, type Subject} from '../experiments/task.ts';
+import {nearestFirst} from './nearest-first.ts';
 import type {Script} from './script.ts';
 import {CHANNELS} from './server-start.ts';
 import type {Groups} from './setting-groups.ts';
@@ -47,6 +48,8 @@ export interface Batch {
   readonly topic: 'requests' | 'callers' | 'faults' | 'states' | 'settings' | 'versions' | 'tools' | 'errors';
   /** What a report calls it if it is left out. */
   readonly title: string;
+  /** The topics from whose results it makes its scripts. */
+  readonly needs?: readonly Batch['topic'][];
   /** Its clusters have several members. That costs several times as much, so it comes later. */
   readonly hasPeers?: boolean;
   /** The search for holds takes its actions from such batches. */
@@ -204,6 +207,7 @@ export function batchesOf(subject: Subject): Batches {
     ...STATES.map(
       (state): Batch => ({
         topic: 'states',
+        needs: ['requests', 'callers'],
         title: `requests with ${state.name}`,
         hasPeers: state.site.memberCount > 1,
         compares: state.site === THREE && state.setup === undefined ? undefined : 'own',
@@ -224,12 +228,19 @@ export function batchesOf(subject: Subject): Batches {
     ...toolBatches(subject, tools),
   ];
   all.sort((a, b) => Number(a.hasPeers === true) - Number(b.hasPeers === true));
-  all.push(...slices({topic: 'errors', title: 'errors of files', scripts: (earlier) => earlier.failedCalls()}));
+  all.push(
+    ...slices({
+      topic: 'errors',
+      title: 'errors of files',
+      needs: ['requests', 'faults'],
+      scripts: (earlier) => earlier.failedCalls(),
+    }),
+  );
   const lacks = [
     ...TOOLS.filter((name) => !tools.includes(name)),
     ...OTHER_BINARIES.slice(1)
       .filter((name) => others[name] === undefined)
       .map((name) => `the ${name}`),
   ];
-  return {all, lacks};
+  return {all: nearestFirst(all, subject.change?.changed ?? []), lacks};
 }

@@ -92,10 +92,10 @@ export class Stage implements Earlier {
   }
 
   /** Of the batches that fit, and from which holds are planned. */
-  executions(fits: (batch: Batch) => boolean): Execution[] {
+  executions(fits: (batch: Batch, index: number) => boolean): Execution[] {
     if (!this.probe.knowsChange) return [];
     return this.batches.all
-      .filter((batch) => batch.plansHolds === true && fits(batch))
+      .filter((batch, index) => batch.plansHolds === true && fits(batch, index))
       .flatMap((batch) => this.keep(this.keyOf(batch), () => executionsOfRounds(this.runOnBuild(batch))));
   }
 

@@ -100,7 +100,7 @@ const FURTHER_MEMBER = 0.75;
 const scaleOf = ({memberCount}: Site): number => 1 + FURTHER_MEMBER * (memberCount - 1);
 
 /** Of a new cluster, with the checks at its end. */
-export const costOfStart = ({site}: Pick<Draft, 'site'>): number => CPU_MS.cluster * scaleOf(site);
+const costOfStart = ({site}: Pick<Draft, 'site'>): number => CPU_MS.cluster * scaleOf(site);
 
 /** Roughly the CPU milliseconds of one experiment, on one build. */
 export function costOf(draft: Draft): number {

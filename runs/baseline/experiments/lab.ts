@@ -20,7 +20,7 @@ import {problemsOf, timeOf} from '../runs/judge-pair.ts';
 import {pause} from './actions/action.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
-import {costOf, costOfStart, type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
+import {type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
 import {clusterFieldsOf, nameOfSetting, timerUsOf} from './settings.ts';
 import {type LabOptions, OTHER_BINARIES, type OtherBinary, type Side, type Subject} from './task.ts';
 
@@ -95,8 +95,6 @@ export class Lab {
   readonly side: Side;
   /** Of all its runs. */
   readonly totals = {experimentCount: 0, eventCount: 0, simulatedUs: 0, operationCount: 0};
-  /** Of all its experiments, in the units of costOf(). */
-  cost = 0;
   private readonly options: LabOptions;
   private readonly clusters = new Map<
     string,
@@ -186,8 +184,6 @@ export class Lab {
       if (!(error instanceof InputError)) throw error;
       return [{...nothing, obstacle: error.message}];
     }
-    const own = drafts.slice(0, Math.max(1, made.length));
-    this.cost += own.reduce((sum, draft) => sum + costOf({...draft, isAlone: false}), costOfStart(own[0] as Draft));
     const failure = record.findings.find(({kind}) => kind === 'error');
     const problems = problemsOf(record).map((finding) => {
       const atUs = timeOf(finding, record);

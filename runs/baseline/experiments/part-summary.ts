@@ -21,8 +21,6 @@ export interface PartSummary {
   readonly number?: number | undefined;
   /** Present once the last part is known. */
   readonly partCount?: number | undefined;
-  /** In the units of costOf(), with the planning before it and the examination of odd outcomes. */
-  readonly cost?: number | undefined;
   /** Those whose outcome was judged. */
   readonly madeCount: number;
   /** By changed line. */
@@ -50,7 +48,7 @@ export interface PartSummary {
     | undefined;
 }
 
-export interface SummaryInput extends Pick<PartSummary, 'index' | 'number' | 'partCount' | 'cost'> {
+export interface SummaryInput extends Pick<PartSummary, 'index' | 'number' | 'partCount'> {
   readonly search: PartSearch;
   readonly places: Places;
   readonly plan: ExperimentPlan;
@@ -101,16 +99,7 @@ export const findingsOf = ({old, shown}: PartSearch): Pick<PartSummary, 'old' | 
   comment: shown && {text: textOf(shown), line: shown.line},
 });
 
-export function summaryOf({
-  index,
-  number,
-  partCount,
-  cost,
-  search,
-  places,
-  plan,
-  isPlanNew,
-}: SummaryInput): PartSummary {
+export function summaryOf({index, number, partCount, search, places, plan, isPlanNew}: SummaryInput): PartSummary {
   const {runs, unexamined, changed} = search;
   const isChanged = (line: string): boolean => places.get(line)?.distance === 'changed';
   const open = new Set(unexamined.map(({result}) => result));
@@ -129,7 +118,6 @@ export function summaryOf({
     index,
     number,
     partCount,
-    cost,
     ...findingsOf(search),
     madeCount: judged.length,
     made: Object.fromEntries([...countsOf(judged.map(({lines}) => lines))].filter(([line]) => isChanged(line))),

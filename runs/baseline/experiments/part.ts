@@ -31,7 +31,6 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
   );
   const isLast = plan.isComplete && planner.part(index + 1) === undefined;
   const earlier = index === 0 ? undefined : planner.part(index - 1)?.plan;
-  const planningCost = part === undefined ? 0 : plan.cost - (earlier?.cost ?? 0);
   const summary = summaryOf({
     search,
     places,
@@ -40,7 +39,6 @@ export function makePart(task: ExperimentsTask, seed: number, isAccepted: (findi
     index,
     number: part && index,
     partCount: isLast ? planner.partCount : undefined,
-    cost: Math.round(planningCost + labs.build.cost + (labs.baseline?.cost ?? 0)),
   });
   return {summary, search};
 }

@@ -3,6 +3,7 @@
 // Guarantee: the parts are a function of the binaries and the change, so all threads, shards and workers have the same.
 import {narrowed} from '../../../base/halves.ts';
 import {MissingProgram} from '../../../base/input-error.ts';
+import {batchCountFor} from '../../../reports/baseline/differential-summary.ts';
 import {stageOf} from '../differential/stage.ts';
 import {Catalog} from './actions/catalog.ts';
 import {isStart, setsOfCrashes} from './crashes.ts';
@@ -28,8 +29,6 @@ export interface ExperimentPlan {
   readonly traces: readonly Trace[];
   readonly sets: readonly ExperimentSet[];
   readonly isComplete: boolean;
-  /** Of making it, in the units of costOf(). */
-  readonly cost: number;
 }
 
 export interface PlannedPart {
@@ -48,7 +47,8 @@ export class Planner {
   private readonly choice = new TriggerChoice();
   private readonly queue = new ExperimentQueue();
   private readonly parts: PlannedPart[] = [];
-  private plan: ExperimentPlan = {traces: [], sets: [], isComplete: false, cost: 0};
+  private hasCrashes = false;
+  private plan: ExperimentPlan = {traces: [], sets: [], isComplete: false};
 
   /** Throws InputError. */
   constructor(subject: PlannedFor) {
@@ -62,12 +62,13 @@ export class Planner {
     this.isAimed = [...this.places.values()].some((line) => isAimedAt(line) && !isInitializer(line));
   }
 
-  /** Undefined: there are fewer. The first one has only requests on one member, so that a short campaign need not plan the rest. */
+  /** Undefined: there are fewer. The plan grows with each of the first parts, so that those need not wait for all of it. */
   part(index: number): PlannedPart | undefined {
     while (this.parts.length <= index) {
-      if (!this.plan.isComplete) this.extend(this.parts.length > 0);
+      const wasComplete = this.plan.isComplete;
+      if (!wasComplete) this.extend(this.parts.length);
       const sets = this.queue.take(PART_COST);
-      if (sets.length === 0 && this.parts.length > 1) return undefined;
+      if (sets.length === 0 && wasComplete) return undefined;
       this.parts.push({sets, plan: this.plan});
     }
     return this.parts[index];
@@ -78,9 +79,10 @@ export class Planner {
     return this.parts.length;
   }
 
-  private extend(isComplete: boolean): void {
+  private extend(index: number): void {
     const {catalog, places, isAimed} = this;
-    const candidates = isAimed ? this.executing(isComplete) : this.usual(isComplete ? THREE : ONE);
+    const isComplete = isAimed ? batchCountFor(index) >= this.planningBatchCount : index > 0;
+    const candidates = isAimed ? this.executing(batchCountFor(index)) : this.usual(isComplete ? THREE : ONE);
     const traced = this.choice.choose(candidates).flatMap((trigger) => {
       const {site, action, distance} = this.withFewOptions(trigger);
       return trace(this.lab, site, [action], [...places.keys()]).map((one) => ({trace: one, distance}));
@@ -88,10 +90,12 @@ export class Planner {
     const isNear = ({lines}: Trace): boolean => !isAimed || lines.some(({line}) => this.isAimedAt(line));
     const near = traced.filter((one) => isNear(one.trace));
     const firsts = near.filter((one, at) => near.findIndex((other) => other.trace.action === one.trace.action) === at);
+    const startsNow = !this.hasCrashes && near.some((one) => one.distance === 0 && isStart(one.trace));
+    this.hasCrashes ||= startsNow;
     const sets = [
       ...near.flatMap((one) => setsOfHolds(one.trace, one.distance, {places, catalog, isAimed})),
       ...firsts.flatMap((one) => setsOfRecovery(one.trace, one.distance, catalog)),
-      ...(near.some((one) => one.distance === 0 && isStart(one.trace)) ? setsOfCrashes(this.lab, catalog) : []),
+      ...(startsNow ? setsOfCrashes(this.lab, catalog) : []),
     ].filter(({distance, sequences}) => distance <= DISTANCE_MAX && sequences.length > 0);
     this.queue.add(sets);
     const {plan} = this;
@@ -99,7 +103,6 @@ export class Planner {
       traces: [...plan.traces, ...near.map((one) => one.trace)],
       sets: [...plan.sets, ...sets],
       isComplete,
-      cost: this.lab.cost,
     };
   }
 
@@ -108,13 +111,17 @@ export class Planner {
     return line !== undefined && isAimedAt(line) && !isInitializer(line);
   }
 
-  /** From the differential test. */
-  private executing(isComplete: boolean): Candidate[] {
+  private get planningBatchCount(): number {
+    return stageOf(this.subject).batches.all.findLastIndex(({plansHolds}) => plansHolds === true) + 1;
+  }
+
+  /** From the first batches of the differential test. */
+  private executing(batchCount: number): Candidate[] {
     const functions = new Set(
       [...this.places.values()].filter(({name}) => this.isAimedAt(name)).map((line) => line.function),
     );
     return stageOf(this.subject)
-      .executions(({topic}) => isComplete || topic === 'requests')
+      .executions((_, index) => index < batchCount)
       .map((one) => ({...one, names: one.names.filter((name) => functions.has(name) || this.isAimedAt(name))}))
       .filter(({names, action}) => names.length > 0 && action.kind !== 'state');
   }

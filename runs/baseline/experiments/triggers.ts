@@ -17,7 +17,7 @@ export interface Trigger extends Candidate {
 }
 
 /** For each size of cluster. Further triggers mostly meet the same races, and each adds hundreds of experiments. */
-const SECOND_CHOICES_MAX = 4;
+const SECOND_CHOICES_MAX = 6;
 
 /** A held write stops all other writes, but they overtake a held read or watch. Locks and events make requests of their own. */
 function roleOf(action: Action): 'write' | 'read' | 'watch' | 'composite' {
@@ -49,6 +49,8 @@ function plainestFirst(a: Candidate, b: Candidate): number {
 export class TriggerChoice {
   private readonly covered = new Set<string>();
   private readonly kinds = new Set<string>();
+  /** By the size of the cluster. */
+  private readonly secondCounts = new Map<number, number>();
 
   choose(candidates: readonly Candidate[]): Trigger[] {
     const {covered, kinds} = this;
@@ -60,13 +62,12 @@ export class TriggerChoice {
       const needsNewLine = role === 'composite' || site.setting.length > 0;
       const isFirst = names.some((name) => !covered.has(needsNewLine ? name : `${role} ${name}`));
       const kind = `${site.memberCount} ${action.kind}`;
-      const secondCount = triggers.filter(
-        (other) => other.distance > 0 && other.site.memberCount === site.memberCount,
-      ).length;
+      const secondCount = this.secondCounts.get(site.memberCount) ?? 0;
       const isSecond = !kinds.has(kind) && site.setting.length === 0 && secondCount < SECOND_CHOICES_MAX;
       if (!isFirst && !isSecond) continue;
       for (const name of names) covered.add(name).add(`${role} ${name}`);
       kinds.add(kind);
+      if (!isFirst) this.secondCounts.set(site.memberCount, secondCount + 1);
       triggers.push({...one, distance: isFirst ? 0 : 1});
     }
     return triggers;

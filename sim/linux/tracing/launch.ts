@@ -1,6 +1,7 @@
 // sim/linux/tracing/launch.ts: starts a program and leaves it stopped at its entry point, with a stack, a vDSO and a seccomp
 // filter that the supervisor has made.
 
+import {countWork, WORK} from '../../../base/work.ts';
 import {get64, getWord, PAGE_BYTES, SIG, setWord, words} from '../calls/abi.ts';
 import {SEGMENT_HEADER_BYTES} from '../executable/elf-file.ts';
 import {mappingsBaseOf} from '../go-runtime/race-detector.ts';
@@ -48,6 +49,7 @@ type Auxiliary = Map<number, number>;
 
 /** Throws CannotSupervise. */
 export function launch(spec: LaunchSpec, traceeOf = (pid: number): Tracee => new Tracee(pid)): Tracee {
+  countWork(WORK.process);
   const AF_UNIX = 1;
   const STREAM_CLOEXEC = 0x80001;
   const pair = scratch();

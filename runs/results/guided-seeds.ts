@@ -1,8 +1,10 @@
-// runs/guide/guided-seeds.ts: what the runs of `run --guided` have reached, and whether more runs still reach something new.
+// runs/results/guided-seeds.ts: what the runs of `run --guided` have reached, and whether more runs still reach something new.
 
+import {hashText} from '../../base/digest.ts';
+import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
+import {engineOf, offers} from '../../history/engine.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';
-import {Guide, reachedBy} from './guide.ts';
 
 /** Growth has stopped if this part of all runs, and at least QUIET_MIN, reach nothing new in a row. */
 const QUIET_PARTS = 4;
@@ -27,22 +29,31 @@ export class GuidedSeeds {
   private readonly marks = new Set<string>();
   private readonly situations = new Set<string>();
   private readonly pairs = new Set<string>();
-  private readonly guide = new Guide();
+  private readonly functions = new Set<string>();
+  private readonly blocks = new KnownBlocks();
   private runs = 0;
   private lastNewRun = 0;
 
+  /** The job, which on a binary also reports the code that it reaches. */
   measured(job: RunJob): RunJob {
-    return this.guide.measured(job);
+    return offers(engineOf(job), 'functions') ? {...job, measuresCoverage: true, knownBlocks: this.blocks.hashes} : job;
   }
 
   /** Remembers what the run has reached. */
   learn(result: JobResult): void {
-    const {marks, situations = [], pairs = []} = result;
+    const {marks, situations = [], pairs = [], functions = [], newBlocks = []} = result;
+    const before = this.reachedCount;
     this.runs++;
     for (const mark of Object.keys(marks)) this.marks.add(mark);
     for (const situation of situations) this.situations.add(situation);
     for (const pair of pairs) this.pairs.add(pair);
-    if (this.guide.learn(reachedBy(result)) > 0) this.lastNewRun = this.runs;
+    for (const name of functions) this.functions.add(name);
+    this.blocks.add(newBlocks.map((name) => hashText(name)));
+    if (this.reachedCount > before) this.lastNewRun = this.runs;
+  }
+
+  private get reachedCount(): number {
+    return this.marks.size + this.situations.size + this.pairs.size + this.functions.size + this.blocks.count;
   }
 
   get growth(): Growth {
@@ -53,7 +64,7 @@ export class GuidedSeeds {
       marks: this.marks.size,
       situations: this.situations.size,
       pairs: this.pairs.size,
-      ...(this.guide.functions.size === 0 ? {} : {functions: this.guide.functions.size}),
+      ...(this.functions.size === 0 ? {} : {functions: this.functions.size}),
       lastNewRun,
       hasStopped,
     };

@@ -1,0 +1,36 @@
+import {mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {expect, onTestFinished, test} from 'vitest';
+import {buildOverride} from '../../history/overrides.ts';
+import {releasesOf} from '../../scenarios/plan/plan.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
+import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
+import {fakeSpec} from '../testing/fake-shards.ts';
+import {jobsWithFolders, measuredJob} from './campaign-jobs.ts';
+
+test.each([
+  ['3.7.5', ['3.6.18 3.7.5', '3.7.5']],
+  ['3.6.18', ['3.6.18']],
+])('search on %s draws upgrades from the next older release of the campaign, and skips no minor', (release, paths) => {
+  const targets = ['3.7.5', '3.4.23', '3.6.18'].map((one) => ({scenario: 'search', release: one}));
+  const drawn = Array.from({length: 30}, (_, seed) => {
+    const job = measuredJob(fakeSpec({targets}), {scenario: 'search', release, seed}, {});
+    return releasesOf(planOf('search', job)).join(' ');
+  });
+  expect([...new Set(drawn)].sort()).toEqual(paths);
+});
+
+test('kept plans take turns with new ones, and the one that reaches the change is the first', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'etcdsim-state-'));
+  onTestFinished(() => rmSync(folder, {recursive: true}));
+  const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
+  const drawn = (seed) => planOf('healthy', {seed, overrides});
+  const kept = (seed, ...functions) => ({scenario: 'healthy', plan: drawn(seed), functions});
+  storePlans(folder, [kept(101, 'main.main'), kept(102, 'wal.changed')]);
+  storePlans(folder, [kept(103, 'main.main')]);
+  const spec = fakeSpec({overrides, seeds: {first: 1}, baseline: {changed: ['wal.changed']}});
+  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: readStoredPlans(folder)});
+  const plans = [1, 2, 3, 4, 5, 6].map((seed) => planOf('healthy', jobOf({scenario: 'healthy', seed})));
+  expect(plans).toEqual([1, 102, 3, 103, 5, 6].map(drawn));
+});

@@ -1,0 +1,59 @@
+// runs/schedule/campaign-jobs.ts: the job of a campaign's run, with what the report needs measured, and with a plan that the
+// state has kept. Guarantee: it depends only on the run, so it is the same on any thread and in a campaign that is continued.
+import {join} from 'node:path';
+import {groupBy} from '../../base/group-by.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
+import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
+import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
+import {releasesOf} from '../../scenarios/plan/plan.ts';
+import type {Job} from '../jobs/job.ts';
+import {jobOf, type LocalFiles} from '../local-files.ts';
+import {folderOfRun} from '../output/result-store.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
+import type {StoredPlan} from '../state/stored-plans.ts';
+
+/** In the output folder; see ExperimentsTask. */
+const SHARED_FOLDER = 'reached';
+
+/** For any machine. */
+export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
+  const measuresCoverage = offers(engineOf(spec), 'functions');
+  return {...jobOf(spec, run, local), measuresCoverage, counted: spec.baseline?.changed, diff: spec.baseline?.diff};
+}
+
+interface Folders {
+  readonly out: string;
+  readonly local: LocalFiles;
+  /** From the state. */
+  readonly stored: readonly StoredPlan[];
+}
+
+/** For the machine that has the output folder and the state. */
+export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folders): (run: RunKey) => Job {
+  const {shard, seeds, baseline} = spec;
+  const releases = planFileIn(spec.overrides) === undefined ? (releasesWithBinary(engineOf(spec)) ?? []) : [];
+  const changedCount = ({functions}: StoredPlan): number =>
+    functions.filter((name) => baseline?.changed.includes(name)).length;
+  const own = stored
+    .filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)))
+    .filter((_, index) => index % shard.count === shard.index - 1)
+    .sort((a, b) => changedCount(b) - changedCount(a));
+  const plans = groupBy(own, ({scenario}) => scenario);
+  const files = {...local, sharedFolder: join(out, SHARED_FOLDER)};
+  return (run) => {
+    const job = measuredJob(spec, run, files);
+    if (!offers(engineOf(spec), 'functions')) return job;
+    // Every second run, because a scenario with one run in a night would otherwise never get a new plan.
+    const round = Math.floor((run.seed - seeds.first) / shard.count);
+    const plan = round % 2 === 1 ? plans.get(run.scenario)?.[(round - 1) / 2]?.plan : undefined;
+    const fits = plan !== undefined && (run.release === undefined || releasesOf(plan).at(-1) === run.release);
+    return {...(fits ? jobWithPlan(job, plan, out, run) : job), wantLogs: true};
+  };
+}
+
+/** The job with this plan. Printed commands name the plan by the record of the run. */
+export function jobWithPlan(job: Job, plan: object, out: string, run: RunKey): Job {
+  // The plan has the user's settings already.
+  const others = job.overrides.filter((one) => !['setting', 'plan-file'].includes(choiceOf(one).kind));
+  return {...job, overrides: [planFileOverride(join(out, folderOfRun(run), RECORD_FILE), plan), ...others]};
+}
