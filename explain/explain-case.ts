@@ -20,7 +20,7 @@ import {shrinkText, storyLines} from '../reports/story/story-text.ts';
 import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
 import {diagnose} from './cause/diagnose.ts';
 import type {Diagnosis} from './cause/failure.ts';
-import type {Verdict} from './cause/proof.ts';
+import type {Sample, Verdict} from './cause/proof.ts';
 import {repeatableOf} from './cause/record-repeatable.ts';
 import {without} from './cause/repeatable.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
@@ -50,6 +50,7 @@ export async function explainCase(
   | {
       readonly story: Story;
       readonly failure: Diagnosis;
+      readonly sample: Sample | undefined;
       readonly lines: readonly string[];
       readonly page: string;
       readonly debug: string | undefined;
@@ -117,6 +118,7 @@ export async function explainCase(
   return {
     story,
     failure,
+    sample: known?.sample,
     page,
     debug,
     bisect,

@@ -23,6 +23,7 @@ import {parseRecordedPlan} from '../scenarios/plan/plan.ts';
 import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn, mainFinding} from './cause/failure.ts';
+import type {Sample} from './cause/proof.ts';
 import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {explainExperiment} from './explain-experiment.ts';
@@ -52,6 +53,8 @@ export interface ExplainedRun {
   readonly story: Story;
   readonly failure: ExplainedDiagnosis;
   readonly lines: readonly string[];
+  /** Other seeds of the reproduction. */
+  readonly sample?: Sample | undefined;
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;
   /** Of binaries: the commands for Delve and for `git bisect run`. */
@@ -120,6 +123,7 @@ async function explainPlanRun(
       return {
         story,
         failure: onModel?.kind === 'known-bug' ? {...failure, bugsOnModel: onModel.ids} : failure,
+        sample,
         lines: storyLines(story, {page, reproduce, shrink, debug, bisect, logs}),
         page,
         debug,

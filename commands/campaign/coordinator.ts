@@ -6,11 +6,12 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from '../../runs/causes/cause-threads.ts';
+import {searchFirst, type Turns} from '../../runs/causes/search-first.ts';
 import {type BlocksOptions, jobPool} from '../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../runs/local-files.ts';
 import type {ClaimedFolder} from '../../runs/output/claim-folder.ts';
 import {failedLinesIn} from '../../runs/output/failed-lines.ts';
-import {type Manifest, writeManifest} from '../../runs/output/manifest.ts';
+import {addSpent, type Manifest, writeManifest} from '../../runs/output/manifest.ts';
 import type {ResultLine} from '../../runs/output/result-line.ts';
 import {writeReports} from '../../runs/output/write-reports.ts';
 import type {PlannedQueue} from '../../runs/queue.ts';
@@ -59,12 +60,7 @@ const SAVE_EVERY_SECONDS = 5;
 /** Looking for new causes builds a whole report. That would be too slow after each run if most runs fail. */
 const CAUSES_EVERY_SECONDS = 1;
 const REPORT_EVERY_SECONDS = 60;
-const FIRST_PROGRESS_SECONDS = 60;
-const PROGRESS_EVERY_SECONDS = 300;
-/** Explanations get half of the threads' time, and this much more, so that the first one is explained at once. */
-const HEAD_START_SECONDS = 60;
-/** In the last third of the time, and at most this long, explanations come before runs. */
-const CAUSES_FIRST_SECONDS = 90;
+const PROGRESS_EVERY_SECONDS = 60;
 /**
  * If failures are to be expected, no run begins in the last tenth, and at most this long: a failure needs time to get
  * its cause.
@@ -79,8 +75,11 @@ export class Coordinator {
   private folder: FolderQueue | undefined;
   private queue: PlannedQueue | undefined;
   private file: Manifest;
-  /** Of this attempt. */
   private runSeconds = 0;
+  /** Of this attempt, until the self-check has ended. */
+  private startSeconds: number | undefined;
+  /** No more runs will begin, and not for lack of time. */
+  private areRunsOver = false;
   private explainedCount = 0;
   /** A run has failed, or a task has ended, since the last look at the causes. */
   private isChanged = false;
@@ -97,6 +96,7 @@ export class Coordinator {
       threadCount,
       stopper,
       warn,
+      turns: () => this.turns(),
       onStart: (task) => {
         if (task.kind !== 'explain') return;
         if (this.tellCauses()) this.due.report = 0;
@@ -120,9 +120,8 @@ export class Coordinator {
     this.folder = folder;
     // A full disk can have lost the line of a failed run, and the same seed need not fail again on real members.
     for (const line of (results.options.saved ?? []).flatMap(failedLinesIn)) folder.add({line});
-    this.runSeconds = 0;
     if (isContinued) log.continued(results.tally.total('runCount'));
-    this.due.progress = seconds() + FIRST_PROGRESS_SECONDS;
+    this.due.progress = seconds() + PROGRESS_EVERY_SECONDS;
     let isAtWork = true;
     const watching = (async () => {
       for (; isAtWork; await sleepMs(TICK_MS)) await this.look();
@@ -138,7 +137,7 @@ export class Coordinator {
     isAtWork = false;
     await Promise.all([watching, this.threads.close()]);
     if (this.failure !== undefined) ended = 'interrupted';
-    this.file = {...this.file, seconds: seconds(), ended};
+    this.file = {...this.file, ...this.timesAt(seconds()), ended};
     const report = results.report(this.file);
     this.tellCauses();
     await this.write(report);
@@ -168,7 +167,7 @@ export class Coordinator {
       'abandon' | 'program'
     >,
   ): Promise<Manifest['ended']> {
-    const {stopper, log, openQueue, local, jobOf, threadCount, results} = this.options;
+    const {stopper, log, openQueue, local, jobOf, threadCount, seconds} = this.options;
     const {stop, pool} = threads;
     if (this.file.selfCheck === undefined) {
       const result = await selfCheck(threads, this.file.spec.overrides);
@@ -177,7 +176,7 @@ export class Coordinator {
       log.selfCheck(result);
     }
     if (!mayRunAfter(this.file.selfCheck)) return 'self-check';
-    await this.threads.drain(() => results.causes.isReplaying);
+    this.startSeconds = seconds() - this.options.file.seconds;
     this.checkLimits();
     if (openQueue === undefined)
       await work(folder, {...threads, threadCount, local, jobOf, lentCount: () => this.threads.busyCount});
@@ -193,6 +192,7 @@ export class Coordinator {
       }
       await this.queue.stop(false);
     }
+    this.areRunsOver = folder.scheduler.hasEnded || stopper.reason !== '--time';
     await this.threads.drain(() => this.failure === undefined);
     if (stopper.isInterrupted) return 'interrupted';
     if (folder.isComplete) return 'seeds';
@@ -202,26 +202,40 @@ export class Coordinator {
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
     this.options.results.add(line);
-    if (line.verdict !== 'violation' && line.differences === undefined) return;
-    this.isChanged = true;
-    // Start its experiment now, before the thread of this run takes the next run.
+    this.isChanged ||= line.verdict === 'violation' || line.differences !== undefined;
+    // Start what is due now, such as its experiment, before the thread of this run takes the next run.
     this.share();
   }
 
-  /**
-   * Experiments always come before runs: a failed run without its cause leaves the campaign undecided. Explanations get
-   * their share.
-   */
   private share(): void {
-    const {threadCount, stopper, openQueue} = this.options;
-    if (this.folder === undefined || !mayRunAfter(this.file.selfCheck)) return;
-    const isLate = stopper.secondsLeft < Math.min(CAUSES_FIRST_SECONDS, this.limitSeconds / 3);
-    const hasShare = this.threads.explainedSeconds < this.runSeconds + HEAD_START_SECONDS;
-    const needsNoThreadForRuns = isLate || openQueue !== undefined;
-    // Without a time limit, explanations follow the last run. Then no timing decides which run each one takes.
-    if (!Number.isFinite(stopper.secondsLeft)) this.threads.fill(0);
-    else if (needsNoThreadForRuns) this.threads.fill(threadCount);
-    else this.threads.fill(hasShare ? Math.ceil(threadCount / 2) : 0);
+    if (this.startSeconds !== undefined) this.threads.fill();
+  }
+
+  private turns(): Turns {
+    const {threadCount, stopper, openQueue, file} = this.options;
+    const {limitSeconds, runSeconds, threads} = this;
+    if (this.areRunsOver) return {};
+    // Workers make the runs, so the threads of this machine take no time from them.
+    if (openQueue !== undefined) return {explains: Number.isFinite(limitSeconds)};
+    const promised = addSpent({all: 0, start: 0, ...threads.seconds({isPromised: true})}, file.spent);
+    return searchFirst({
+      threadCount,
+      limitSeconds,
+      secondsLeft: stopper.secondsLeft,
+      runSeconds,
+      promised,
+      longCount: threads.longCount,
+    });
+  }
+
+  /** With the earlier attempts. */
+  private timesAt(seconds: number): Pick<Manifest, 'seconds' | 'spent'> {
+    const {file, threadCount, openQueue} = this.options;
+    const elapsed = seconds - file.seconds;
+    // How long workers have waited is not known.
+    const all = openQueue === undefined ? elapsed * threadCount : 0;
+    const start = (this.startSeconds ?? elapsed) * threadCount;
+    return {seconds, spent: addSpent({all, start, ...this.threads.seconds()}, file.spent)};
   }
 
   private get limitSeconds(): number {
@@ -240,7 +254,7 @@ export class Coordinator {
     const {results, stopper, log, seconds} = this.options;
     const {due} = this;
     const now = seconds();
-    this.file = {...this.file, seconds: now};
+    this.file = {...this.file, ...this.timesAt(now)};
     this.checkLimits();
     this.share();
     // A second signal ends the process at any moment, so everything is written as soon as the first one has come.

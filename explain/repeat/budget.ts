@@ -21,9 +21,34 @@ export function endSearchesWhen(isOver: () => boolean): void {
   isOutOfTime = isOver;
 }
 
+/** The first runs of a thread are slow, which must not hurry a search that has time enough. */
+const WARM_UP_MS = 2_000;
+
+/** Of the search that has a time limit. `due`: the least that `eventCount` may be by now. */
+let pace: {readonly due: () => number; isBehind: boolean; isCutShort: boolean} | undefined;
+
+/**
+ * Fits a search into a time: while it runs, each second costs at least so many events. All its phases then get less, where a
+ * deadline would leave nothing to the last ones. `isHurried` says whether that has ended a phase early.
+ */
+export async function atPace<T>(eventsPerSecond: number, search: (isHurried: () => boolean) => Promise<T>): Promise<T> {
+  const [start, startedMs] = [eventCount, performance.now() + WARM_UP_MS];
+  const due = (): number => start + (eventsPerSecond * (performance.now() - startedMs)) / 1000;
+  const own = {due, isBehind: false, isCutShort: false};
+  pace = own;
+  try {
+    return await search(() => own.isCutShort);
+  } finally {
+    pace = undefined;
+  }
+}
+
 /** Charges an experiment to every budget that is in use. */
 export function spend(events: number): void {
   eventCount += events;
+  if (pace === undefined || eventCount >= pace.due()) return;
+  eventCount = Math.round(pace.due());
+  pace.isBehind = true;
 }
 
 /** What a run costs, as a number of events. `bytes`: of its requests, times the members that store them. */
@@ -51,6 +76,7 @@ export class Budget {
   }
 
   get isSpent(): boolean {
+    if (pace?.isBehind === true && this.used >= this.events) pace.isCutShort = true;
     return this.used >= this.events || (Number.isFinite(this.events) && isOutOfTime());
   }
 
@@ -90,6 +116,9 @@ const BINARY_EXPLANATION_EVENTS = 900_000;
 
 export const explanationEvents = ({program}: Pick<Engine, 'program'>): number =>
   program === 'model' ? EXPLANATION_EVENTS : BINARY_EXPLANATION_EVENTS;
+
+export const eventsPerSecondOf = ({program}: Pick<Engine, 'program'>): number =>
+  program === 'model' ? EVENTS_PER_SECOND : EVENTS_PER_SECOND / 4;
 
 /** To try the failure of a binary on the model. */
 export const MODEL_CAUSE_EVENTS: number = 10 * EVENTS_PER_SECOND;

@@ -2,14 +2,16 @@
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its data races.
 
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
-import {join, relative, sep} from 'node:path';
+import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
+import {eventsPerSecondOf} from '../../explain/repeat/budget.ts';
 import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {failedByRace} from '../../history/counted-race.ts';
+import {engineOf} from '../../history/engine.ts';
 import {assertionOf, isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
@@ -30,12 +32,14 @@ import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {smallCaseOf} from '../state/replay.ts';
+import {replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
 import {isOpen} from './entries.ts';
+import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
-import {runCountOf, writeFound} from './found.ts';
+import {pathInside, runCountOf, writeFound} from './found.ts';
 import {
   countIn,
   findingNamesOf,
@@ -48,7 +52,8 @@ import {
 } from './groups.ts';
 import {keptRunOf, keptRunsOf} from './kept-runs.ts';
 import {fixesOf, isNameOfFinding, nameOfCure, printedNameOf, shortNameOf} from './names.ts';
-import type {CauseAnswer, CauseTask, Explained, RunSource} from './tasks.ts';
+import {secondsToExplain, type Turns} from './search-first.ts';
+import type {CauseAnswer, CauseTask, ExplainTask, RunSource} from './tasks.ts';
 
 export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
   readonly out: string;
@@ -60,6 +65,8 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
   /** Makes a run again, if that is not the job that `spec` gives it. */
   readonly jobOf?: ((run: RunKey) => Job) | undefined;
   readonly state: State;
+  /** It has the explanations of earlier nights. */
+  readonly stateFolder?: string | undefined;
   readonly accepted: AcceptedFailures;
   readonly failOn: FailOn;
   /** What readFound() returns for the folder of a campaign that is continued, or for each shard. Their experiments and replays are not made again. */
@@ -70,7 +77,6 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
-export const REPLAYS_FOLDER = 'replays';
 const SEEDS_FILE = 'seeds.txt';
 
 export class CampaignCauses {
@@ -87,9 +93,13 @@ export class CampaignCauses {
   private readonly comparisons = new Comparisons();
   private readonly pages: PagesToShow;
   private readonly toReplay: ReplayTask[];
+  /** The open causes that this campaign or its shards should replay. */
+  private readonly dueReplays: readonly string[];
+  private readonly explanations: Explanations;
 
   constructor(options: CausesOptions) {
     this.options = options;
+    this.explanations = new Explanations(options);
     const saved = (options.saved ?? []).flatMap((one) => one ?? []);
     // A continued campaign resumes the work that was ended; a merge cannot.
     if (options.local === undefined) this.endedBy = saved.find(({endedBy}) => endedBy)?.endedBy;
@@ -112,9 +122,12 @@ export class CampaignCauses {
       sourceOf: (run) => this.sourceOf(run),
     });
     this.toReplay = replayTasks(options).filter(({name}) => !this.replays.has(name));
+    this.dueReplays =
+      options.local === undefined
+        ? saved.flatMap(({unreplayed = []}) => unreplayed)
+        : this.toReplay.filter(({isResolved}) => !isResolved).map(({name}) => name);
   }
 
-  /** Earlier failures run first: seeds wait until this is false. */
   get isReplaying(): boolean {
     return this.toReplay.length > 0 || [...this.running.keys()].some(({kind}) => kind === 'replay');
   }
@@ -142,6 +155,7 @@ export class CampaignCauses {
       causes: filled(this.causes),
       waiting: filled(this.waiting),
       replays: [...this.replays.values()],
+      unreplayed: this.dueReplays.filter((name) => !this.replays.has(name)),
       decided: [...this.decided].map(([key, decision]) => [key, ...decision]),
       ...this.pages.found,
       endedBy: this.endedBy,
@@ -162,22 +176,23 @@ export class CampaignCauses {
 
   /**
    * The next task for a thread (cause-worker.ts); undefined: none now, but an answer or a run can bring one. Replays
-   * come first, then the experiments that name causes or compare them with the baseline, then the pages with both builds and the explanations, unless `explains` is false.
+   * come first, then the experiments that name causes or compare them with the baseline, then the pages with both builds and the explanations, as far as `turns` allows.
    * An explanation takes the shortest run of its cause, so it waits until every run has its cause: then the choice
    * depends on no timing. With `isEarly` it does not wait, because a time limit could end the campaign first.
    */
-  take(secondsLeft: number, {explains = true, isEarly = false} = {}): CauseTask | undefined {
-    const replay = this.toReplay.shift();
+  take(secondsLeft: number, turns: Turns & {readonly isEarly?: boolean} = {}): CauseTask | undefined {
+    const {explains = true, compares = explains, isEarly = false} = turns;
+    const replay = this.nextReplay(secondsLeft, turns);
     const isSorting = [...this.running.keys()].some(({kind}) => kind !== 'explain' && kind !== 'show');
     const mayExplain = explains && secondsLeft >= EXPLAIN_SECONDS_MIN && (isEarly || !isSorting);
     const explanation = (isWanted: (group: Group) => boolean) =>
-      mayExplain ? this.nextExplanation(isWanted) : undefined;
+      mayExplain ? this.nextExplanation(isWanted, secondsLeft, turns) : undefined;
     const next = () =>
       this.nextAttribution(isEarly) ??
       this.nextComparison({isQuick: true}) ??
-      (explains && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
+      (compares && (isEarly || !isSorting) ? this.pages.next(this.causes.values()) : undefined) ??
       explanation(({comparison}) => comparison?.verdict !== 'undecided') ??
-      (explains ? this.nextComparison({isQuick: false}) : undefined) ??
+      (compares ? this.nextComparison({isQuick: false}) : undefined) ??
       explanation(() => true) ??
       this.nextAttribution(false);
     const [task, run] = replay === undefined ? (next() ?? []) : [replay];
@@ -201,7 +216,7 @@ export class CampaignCauses {
       removeFrom(groupIn(this.waiting, run.findingName), run);
       this.settle(run, answer);
     } else if (run !== undefined && task.kind === 'explain' && answer?.kind === 'explain')
-      this.finishExplanation(groupIn(this.causes, task.name), run, answer);
+      this.finishExplanation(task, run, answer);
   }
 
   /** Writes causes.json, and the seeds of each cause. Throws InputError. */
@@ -241,10 +256,6 @@ export class CampaignCauses {
     }
   }
 
-  private inside(path: string): string {
-    return relative(this.options.out, path).replaceAll(sep, '/');
-  }
-
   private hasUnacceptedRun({name, counts}: Group): boolean {
     const isListed = this.options.spec.plant === undefined && this.options.accepted.hasCause(name);
     return counts.some(({like}) => !like.isAccepted && (!isListed || like.hasOther === true));
@@ -279,6 +290,7 @@ export class CampaignCauses {
     keepIn(group, [run]);
     // A merge cannot compare, so there the verdicts of the shards stand.
     if (baselineOf(this.options.spec, this.options.local) !== undefined) this.comparisons.update(group);
+    if (isFirst && this.replays.get(name)?.result !== 'passes') this.explanations.reuse(group);
     if (isFirst && !isQuiet) this.options.onCause?.(name);
   }
 
@@ -369,62 +381,81 @@ export class CampaignCauses {
     return [...changes.values()];
   }
 
-  private nextExplanation(isWanted: (group: Group) => boolean): [CauseTask, KeptRun] | undefined {
-    const {out, program, state, spec, local} = this.options;
+  private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
+    const openCount = this.toReplay.filter(({isResolved}) => !isResolved).length;
+    const task = replaySeconds > 0 ? this.toReplay.shift() : undefined;
+    if (task === undefined || !Number.isFinite(replaySeconds)) return task;
+    // A replay that the time limit ends has no result at all.
+    return {...task, secondsMax: Math.min(replaySeconds / Math.max(1, openCount), secondsLeft / 2)};
+  }
+
+  /** New causes come first, then those that no night has explained, and then explanations that were cut short. */
+  private nextExplanation(
+    isWanted: (group: Group) => boolean,
+    secondsLeft: number,
+    turns: Turns,
+  ): [CauseTask, KeptRun] | undefined {
+    const {program, state, spec, local} = this.options;
     const {baseline} = spec;
     // A merge may lack the binaries.
     if (baseline !== undefined && local === undefined) return undefined;
-    const isEarlier = ({name}: Group) => Number(state.causes.some((one) => one.name === name));
-    for (const group of [...this.causes.values()].sort((a, b) => isEarlier(a) - isEarlier(b))) {
-      const isReady = baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
-      if (group.explanation !== undefined || !isReady || this.tried.has(group) || !isWanted(group)) continue;
-      if (!this.hasUnacceptedRun(group) || !this.needsExplanation(group)) continue;
+    const placeOf = ({name, explanation}: Group): number =>
+      Number(state.causes.some((one) => one.name === name)) + Number(explanation !== undefined);
+    const waiting = [...this.causes.values()].filter(
+      (group) => isWanted(group) && this.awaitsExplanation(group, turns),
+    );
+    for (const group of waiting.sort((a, b) => placeOf(a) - placeOf(b))) {
       const decided = this.comparisons.decidedBy(group);
-      const run = decided?.run ?? group.runs.find((one) => this.sourceOf(one) !== undefined);
+      const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
+      const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
+      const rivalCount = waiting.filter((one) => placeOf(one) === placeOf(group)).length;
+      const runSeconds = run.eventCount / eventsPerSecondOf(engineOf(spec));
+      const secondsMax = secondsToExplain(turns, {secondsLeft, runSeconds, rivalCount});
+      if (secondsMax === 0) continue;
       this.tried.add(group);
       const names = {name: group.name, findingName: run.findingName, keepsName: baseline !== undefined};
       const known = {reduced: decided?.reduced, changed: baseline?.changed};
-      return [{kind: 'explain', run: source, out, program, ...names, ...known}, run];
+      const out = this.explanations.outFor(group);
+      return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
     }
     return undefined;
   }
 
-  private finishExplanation(
-    asked: Group,
-    run: KeptRun,
-    {diagnosis, folder, story, lines, small, binary}: Explained,
-  ): void {
+  private awaitsExplanation(group: Group, {expectsCauses = false}: Turns): boolean {
+    const {spec} = this.options;
+    const isReady = spec.baseline === undefined ? group.diagnosis !== undefined : !this.comparisons.isRunning(group);
+    if (!isReady || this.tried.has(group) || !this.hasUnacceptedRun(group) || !this.needsExplanation(group))
+      return false;
+    // Only the shard that has replayed it continues it.
+    return (
+      group.explanation === undefined ||
+      (!expectsCauses && this.replays.has(group.name) && canContinue(group.explanation, spec))
+    );
+  }
+
+  /** The run of an earlier explanation's reproduction, from which that explanation is continued. */
+  private failedReplayIn({name, explanation, counts}: Group): KeptRun | undefined {
+    return explanation && counts.find(({like}) => like.replayOf === name)?.like;
+  }
+
+  private finishExplanation(task: ExplainTask, run: KeptRun, explained: Explained): void {
+    const {diagnosis} = explained;
+    const asked = groupIn(this.causes, task.name);
     let group = asked;
     // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
-    const isBetter = diagnosis.isUndecided !== true;
-    if (
-      isBetter &&
-      this.options.spec.baseline === undefined &&
-      (nameOfCure(diagnosis) ?? run.findingName) !== asked.name
-    ) {
+    const decides = diagnosis.isUndecided !== true && !task.keepsName;
+    const isProven = asked.explanation !== undefined && asked.diagnosis?.certainty === 'proven';
+    if (decides && !isProven && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
       removeFrom(asked, run);
       asked.small = undefined;
+      this.explanations.drop(asked);
       group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});
       if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
       this.tried.delete(asked);
     }
-    if (group.explanation !== undefined) return;
-    if (isBetter) group.diagnosis = diagnosis;
-    const {faults, operations, steps, requests} = story.small;
-    group.explanation = {
-      folder: this.inside(folder),
-      title: story.title,
-      lines: [...lines],
-      faults,
-      operations,
-      steps,
-      requests,
-      binary,
-    };
-    // The state has the small case of a replay already, with the releases that are replaced in it.
-    if (run.replayOf === undefined) group.small = small;
+    this.explanations.offer(group, task, run, explained);
   }
 
   /** One run of a group without a known cause has got one, so the others wait for an experiment with it. */
@@ -438,8 +469,17 @@ export class CampaignCauses {
   }
 
   private finishReplay({name, folder, small}: ReplayTask, replayed: Replayed): void {
+    const {trials} = replayed;
+    const group = this.causes.get(name);
+    // Tonight's runs with that name are another failure.
+    if (replayed.result === 'passes' && group !== undefined) this.explanations.drop(group);
     if (replayed.result !== 'fails') {
-      this.addReplay({name, result: replayed.result, why: replayed.result === 'not-run' ? replayed.why : undefined});
+      this.addReplay({
+        name,
+        trials,
+        result: replayed.result,
+        why: replayed.result === 'not-run' ? replayed.why : undefined,
+      });
       return;
     }
     const {run, job, release} = replayed;
@@ -452,13 +492,17 @@ export class CampaignCauses {
       ? reproduceLine({...job, overrides: [...job.overrides]}, program)
       : replayLine({program, record});
     const line = {...lineOf(run, reproduce), release};
-    const failed = keptRunOf({...line, folder: this.inside(folder)}, line.findings ?? [], this.context);
+    const failed = keptRunOf(
+      {...line, folder: pathInside(this.options.out, folder)},
+      line.findings ?? [],
+      this.context,
+    );
     // A small case can show what clients notice of a failure that was found in another way.
     const isSame =
       isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
     // An earlier release has named the cause without its detail.
     const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
-    this.addReplay({name, result: 'fails', failed: {...failed, ...own, replayOf: name}});
+    this.addReplay({name, trials, result: 'fails', failed: {...failed, ...own, replayOf: name}});
   }
 
   /** A replay that fails needs an experiment like any run: on tonight's release, it can fail for another reason. */
@@ -484,17 +528,3 @@ const rankOf = ({explanation, diagnosis, small}: Group): number =>
   (diagnosis === undefined || diagnosis.isUndecided === true ? 0 : 4) +
   (diagnosis?.certainty === 'proven' ? 2 : 0) +
   (small === undefined ? 0 : 1);
-
-/** Shards divide them. Open causes come first. */
-function replayTasks({out, state, spec, local}: CausesOptions): ReplayTask[] {
-  if (local === undefined) return [];
-  const tasks = state.causes.flatMap(({name, formerNames, small, cure}): ReplayTask[] => {
-    const isResolved = pastOf([name, ...formerNames], nightsBefore(state, spec.id))?.resolvedOn !== undefined;
-    const folder = join(out, REPLAYS_FOLDER, printedNameOf(name));
-    const bugs = cure?.kind === 'fixes' ? cure.ids : [];
-    return small === undefined ? [] : [{kind: 'replay', name, small, spec, local, bugs, isResolved, folder}];
-  });
-  return tasks
-    .sort((a, b) => Number(a.isResolved) - Number(b.isResolved))
-    .filter((_, at) => at % spec.shard.count === spec.shard.index - 1);
-}

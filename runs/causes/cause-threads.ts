@@ -5,6 +5,7 @@ import {InputError} from '../../base/input-error.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import type {Stopper} from '../stopper.ts';
 import type {CampaignCauses} from './campaign-causes.ts';
+import type {Purpose, SecondsByPurpose, Turns} from './search-first.ts';
 import type {CauseAnswer, CauseTask} from './tasks.ts';
 import {isLong, startsRealMembers} from './tasks.ts';
 
@@ -13,11 +14,21 @@ export interface CauseThreadsOptions {
   readonly stopper: Pick<Stopper, 'secondsLeft' | 'isOver' | 'over' | 'isInterrupted'>;
   /** No more explanations than this are started. */
   readonly explanationsMax?: number;
+  /** Asked before each task. Default: all may begin. */
+  readonly turns?: () => Turns;
   readonly warn: (line: string) => void;
   readonly onStart?: (task: CauseTask) => void;
   /** After the causes have got the answer. */
   readonly onFinish?: (task: CauseTask, answer: CauseAnswer | undefined) => void;
 }
+
+const PURPOSES: Readonly<Record<CauseTask['kind'], Purpose>> = {
+  attribute: 'causes',
+  compare: 'comparisons',
+  show: 'comparisons',
+  replay: 'replays',
+  explain: 'explanations',
+};
 
 /** Call close() at the end. */
 export class CauseThreads {
@@ -27,10 +38,10 @@ export class CauseThreads {
   private readonly pools: Record<'real' | 'simulated', Pool<CauseTask, CauseAnswer>>;
   private readonly running = new Set<Promise<void>>();
   private readonly errors: unknown[] = [];
-  private explainingCount = 0;
+  /** When each running task has begun. */
+  private readonly startedMs = new Map<CauseTask, number>();
   private startedExplanationCount = 0;
-  /** Real time of all finished explanations and thorough comparisons. */
-  explainedSeconds = 0;
+  private readonly ended: Record<Purpose, number> = {causes: 0, comparisons: 0, replays: 0, explanations: 0};
 
   constructor(causes: CampaignCauses, options: CauseThreadsOptions) {
     this.causes = causes;
@@ -48,17 +59,32 @@ export class CauseThreads {
     return this.running.size;
   }
 
-  /** Starts tasks until all threads are busy, and at most this number with explanations. Throws what the causes have thrown at an answer. */
-  fill(explainingMax = this.options.threadCount): void {
+  get longCount(): number {
+    return [...this.startedMs.keys()].filter(isLong).length;
+  }
+
+  /** The real time of all tasks. With `isPromised`, a running task counts with all the time that it may take. */
+  seconds({isPromised = false} = {}): SecondsByPurpose {
+    const seconds = {...this.ended};
+    for (const [task, startedMs] of this.startedMs) {
+      const promised = isPromised && 'secondsMax' in task ? (task.secondsMax ?? 0) : 0;
+      seconds[PURPOSES[task.kind]] += Math.max(promised, (performance.now() - startedMs) / 1000);
+    }
+    return seconds;
+  }
+
+  /** Starts tasks until all threads are busy, or none may begin. Throws what the causes have thrown at an answer. */
+  fill(): void {
     if (this.errors.length > 0) throw this.errors[0];
     const {threadCount, stopper, onStart, explanationsMax = Number.POSITIVE_INFINITY} = this.options;
     while (this.running.size < threadCount && !stopper.isOver) {
       const {secondsLeft} = stopper;
+      const turns = this.options.turns?.() ?? {};
       // Under a time limit, neither kind of task may take all the time of the other.
-      const hasShare = this.explainedSeconds < secondsLeft && this.explainingCount < threadCount / 2;
+      const hasShare = this.ended.explanations < secondsLeft && this.longCount < threadCount / 2;
       const isEarly = hasShare && Number.isFinite(secondsLeft);
-      const explains = this.explainingCount < explainingMax && this.startedExplanationCount < explanationsMax;
-      const task = this.causes.take(secondsLeft, {explains, isEarly});
+      const explains = turns.explains !== false && this.startedExplanationCount < explanationsMax;
+      const task = this.causes.take(secondsLeft, {...turns, explains, isEarly});
       if (task === undefined) return;
       if (task.kind === 'explain') this.startedExplanationCount++;
       onStart?.(task);
@@ -98,7 +124,7 @@ export class CauseThreads {
   /** Undefined: its thread was ended. */
   private async answerOf(task: CauseTask): Promise<CauseAnswer | undefined> {
     const startedMs = performance.now();
-    if (isLong(task)) this.explainingCount++;
+    this.startedMs.set(task, startedMs);
     try {
       return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task);
     } catch (error) {
@@ -108,10 +134,8 @@ export class CauseThreads {
       this.options.warn(`warning: could not ${task.kind} ${about}: ${why}`);
       return {kind: 'none', why};
     } finally {
-      if (isLong(task)) {
-        this.explainingCount--;
-        this.explainedSeconds += (performance.now() - startedMs) / 1000;
-      }
+      this.startedMs.delete(task);
+      this.ended[PURPOSES[task.kind]] += (performance.now() - startedMs) / 1000;
     }
   }
 }

@@ -1,7 +1,7 @@
 // runs/causes/found.ts: `causes.json` in the output folder: the failed runs of a campaign by cause. A continuation and a merge read it.
 // Its paths are relative to that folder, with `/`.
 import {existsSync} from 'node:fs';
-import {join} from 'node:path';
+import {join, relative, sep} from 'node:path';
 import {z} from 'zod';
 import {writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
@@ -11,11 +11,13 @@ import {NAME_PATTERN} from './names.ts';
 
 const FORMAT = {format: 'etcdsim-causes', formatVersion: 1} as const;
 const FILE = 'causes.json';
+export const REPLAYS_FOLDER = 'replays';
 
 const count = z.int().min(0);
 export const nameSchema = z.string().regex(NAME_PATTERN);
 /** Does the path stay in the folder that it starts from? */
 export const isInside = (path: string): boolean => !/^$|^\/|[\\:]|(^|\/)\.{1,2}(\/|$)/.test(path);
+export const pathInside = (out: string, path: string): string => relative(out, path).replaceAll(sep, '/');
 const inside = z.string().refine(isInside, 'not a path inside the folder');
 
 /** A finding without its evidence. */
@@ -60,7 +62,7 @@ const keptRun = z.object({
 /** Runs that differ in nothing that a report shows. */
 const alike = z.object({like: keptRun, count});
 
-const explanation = z.object({
+export const explanationSchema = z.object({
   folder: inside,
   title: z.string(),
   lines: z.array(z.string()),
@@ -69,6 +71,17 @@ const explanation = z.object({
   /** Absent in older files. `requests`: only if those of all services are counted. */
   steps: count.optional(),
   requests: count.optional(),
+  /** Of its story. */
+  events: count.optional(),
+  /** A limit has ended its search, so the reproduction may not be minimal. */
+  isCutShort: z.boolean().optional(),
+  /** The campaign that has last worked on it, and how many have continued it without a gain. */
+  triedIn: z.string().optional(),
+  fruitlessCount: count.optional(),
+  /** See programsOf(). */
+  programs: z.string().optional(),
+  /** It comes from the state. With `other-programs`, its records do not replay on what this campaign tests. */
+  reused: z.enum(['same-programs', 'other-programs']).optional(),
   /** What the model says about the failure of a binary, its events with their stacks, and the commands for Delve and git. */
   binary: z
     .object({
@@ -79,6 +92,9 @@ const explanation = z.object({
     })
     .optional(),
 });
+
+/** Other seeds of a reproduction: up to the last time that its cause was seen, and those that have passed since then. */
+const trials = z.object({runCount: count, failedCount: count, passedCount: count});
 
 /** What a later night needs to run a failure again. */
 export const smallCaseSchema = z.object({
@@ -93,6 +109,7 @@ export const smallCaseSchema = z.object({
   isReal: z.boolean(),
   /** False: it is a whole failed run, because there was no explanation. */
   isSmall: z.boolean(),
+  trials: trials.optional(),
 });
 
 const comparison = z.object({
@@ -121,7 +138,7 @@ const group = z.object({
   counts: z.array(alike),
   /** The shortest ones. */
   runs: z.array(keptRun),
-  explanation: explanation.optional(),
+  explanation: explanationSchema.optional(),
   /** With the baseline. Absent: none has ended. */
   comparison: comparison.optional(),
   small: smallCaseSchema.optional(),
@@ -130,9 +147,11 @@ const group = z.object({
 const replay = z.object({
   name: nameSchema,
   result: z.enum(['passes', 'fails', 'not-run']),
-  /** Why it was not run. */
+  /** Why it has no result. */
   why: z.string().optional(),
   failed: keptRun.optional(),
+  /** With those of earlier nights. */
+  trials: trials.optional(),
 });
 
 const found = z.object({
@@ -140,6 +159,8 @@ const found = z.object({
   /** Runs that wait for their experiment, by the name of their finding. */
   waiting: z.array(group),
   replays: z.array(replay),
+  /** The open causes for whose replay there was no time. */
+  unreplayed: z.array(nameSchema).optional(),
   /** What experiments have shown, so that a continuation does not repeat them: the run, its cause, and `hasOther`. */
   decided: z.array(z.tuple([z.string(), nameSchema, z.boolean()])),
   /** The causes and the kinds of changed behaviour that have a page with both builds. */
@@ -150,8 +171,9 @@ const found = z.object({
 
 export type KeptRun = z.infer<typeof keptRun>;
 export type Alike = z.infer<typeof alike>;
-export type SavedExplanation = z.infer<typeof explanation>;
+export type SavedExplanation = z.infer<typeof explanationSchema>;
 export type SmallCase = z.infer<typeof smallCaseSchema>;
+export type Trials = z.infer<typeof trials>;
 export type Group = z.infer<typeof group>;
 export type Replay = z.infer<typeof replay>;
 export type Found = z.infer<typeof found>;

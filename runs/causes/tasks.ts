@@ -7,17 +7,18 @@ import type {UserOutput} from '../../base/host/user-output.ts';
 import {InputError} from '../../base/input-error.ts';
 import {SMALL_FILE} from '../../base/run-files.ts';
 import {type Diagnosis, mainFinding} from '../../explain/cause/failure.ts';
+import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
-import {CAUSES_FOLDER, explainRecord, type Known} from '../../explain/save-explanation.ts';
+import {explainRecord, type Known} from '../../explain/save-explanation.ts';
 import {failedByDifference} from '../../history/counted-difference.ts';
 import {failedByRace} from '../../history/counted-race.ts';
+import {engineOf} from '../../history/engine.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {modelLines} from '../../reports/story/cause-text.ts';
-import type {Story} from '../../reports/story/story.ts';
 import {isReduced} from '../../reports/story/story.ts';
 import {actionLines, eventLines} from '../../reports/story/story-text.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
@@ -31,8 +32,8 @@ import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
 import {attribute} from './attribute.ts';
-import type {SavedExplanation, SmallCase} from './found.ts';
-import {nameOfCure, printedNameOf} from './names.ts';
+import {type Explained, folderOfCause} from './explanations.ts';
+import {nameOfCure} from './names.ts';
 
 /** Where a thread gets a failed run: from its record, or by making it again. */
 export interface RunSource {
@@ -62,7 +63,7 @@ interface CompareTask extends CompareOptions {
   readonly subject?: Subject | undefined;
 }
 
-interface ExplainTask extends Known {
+export interface ExplainTask extends Known {
   readonly kind: 'explain';
   readonly run: RunSource;
   readonly out: string;
@@ -72,6 +73,8 @@ interface ExplainTask extends Known {
   readonly findingName: string;
   /** The cause keeps its name whatever the explanation finds. */
   readonly keepsName: boolean;
+  /** About the time that it may take. Absent: its limit is one of work. */
+  readonly secondsMax?: number | undefined;
 }
 
 export interface ShowTask extends ShowOptions {
@@ -81,15 +84,6 @@ export interface ShowTask extends ShowOptions {
 
 export type CauseTask = ReplayTask | AttributeTask | CompareTask | ExplainTask | ShowTask;
 
-export interface Explained {
-  readonly diagnosis: Diagnosis;
-  readonly folder: string;
-  readonly story: Pick<Story, 'title' | 'small'>;
-  readonly lines: readonly string[];
-  readonly small: SmallCase;
-  readonly binary?: SavedExplanation['binary'];
-}
-
 export type CauseAnswer =
   | ({readonly kind: 'replay'} & Replayed)
   | ({readonly kind: 'attribute'} & Attribution)
@@ -98,9 +92,12 @@ export type CauseAnswer =
   | {readonly kind: 'show'}
   | {readonly kind: 'none'; readonly why: string};
 
-/** Such tasks take minutes, so they share the threads with the runs. */
+/** Of an explanation's time. The rest is for the runs that give its logs and pages, and for those on the model. */
+const SEARCHING_PART = 0.65;
+
+/** Such tasks can take minutes, so they share the threads with the runs. */
 export const isLong = (task: CauseTask): boolean =>
-  task.kind === 'explain' || (task.kind === 'compare' && !task.isQuick);
+  task.kind === 'explain' || task.kind === 'replay' || (task.kind === 'compare' && !task.isQuick);
 
 /** See PoolOptions.needsProcess. */
 export const startsRealMembers = (task: CauseTask): boolean => task.kind === 'replay' && task.spec.binaries.length > 0;
@@ -115,7 +112,12 @@ export async function doCauseTask(task: CauseTask): Promise<CauseAnswer> {
       return {kind: 'show'};
     }
     if (task.kind === 'show' || record?.verdict !== 'violation') return {kind: 'none', why: 'it has no record'};
-    if (task.kind === 'explain') return await explain(record, task);
+    if (task.kind === 'explain') {
+      const seconds = SEARCHING_PART * (task.secondsMax ?? Number.POSITIVE_INFINITY);
+      return await atPace(explanationEvents(engineOf(record)) / seconds, (isHurried) =>
+        explain(record, task, isHurried),
+      );
+    }
     if (task.kind === 'compare') {
       const own = record.findings.filter((one) => signatureOf(one) === task.run.about);
       const about = own.length === 0 ? record : {...record, findings: own};
@@ -160,16 +162,14 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
   return {...record, scenario: job.caseFile ?? job.scenario};
 }
 
-async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswer> {
+async function explain(record: RunRecord, task: ExplainTask, isHurried: () => boolean): Promise<CauseAnswer> {
   const {out, program, name, findingName, run} = task;
   let why = 'it does not fail a second time';
   const output: UserOutput = {program, progress: {show: () => {}, clear: () => {}}, warn: (line) => (why = line)};
+  const decides = ({isUndecided, certainty}: Diagnosis): boolean =>
+    isUndecided !== true && (certainty === 'proven' || !isHurried());
   const folderFor = (failure: Diagnosis): FolderChoice => ({
-    wanted: join(
-      out,
-      CAUSES_FOLDER,
-      printedNameOf(task.keepsName || failure.isUndecided === true ? name : (nameOfCure(failure) ?? findingName)),
-    ),
+    wanted: join(out, folderOfCause(task.keepsName || !decides(failure) ? name : (nameOfCure(failure) ?? findingName))),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });
@@ -183,8 +183,20 @@ async function explain(record: RunRecord, task: ExplainTask): Promise<CauseAnswe
     debug: told.debug,
     bisect: told.bisect,
   };
-  const answer = {kind: 'explain', diagnosis: told.failure, folder, story, lines: told.lines, binary} as const;
-  const whole = smallCaseOf(record, run.scenario);
+  const answer = {
+    kind: 'explain',
+    diagnosis: decides(told.failure) ? told.failure : {...told.failure, isUndecided: true},
+    folder,
+    story,
+    eventCount: told.story.events.length,
+    isCutShort: isHurried() || story.small.isUnfinished === true,
+    lines: told.lines,
+    binary,
+  } as const;
+  // The first run of a sample is the reproduction itself.
+  const {runs = 1, failing = [0]} = told.sample ?? {};
+  const trials = {runCount: runs - 1, failedCount: failing.length - 1, passedCount: 0};
+  const whole = {...smallCaseOf(record, run.scenario), trials};
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};
   const path = join(folder, SMALL_FILE);

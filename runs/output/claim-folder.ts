@@ -13,6 +13,7 @@ import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import {BASELINE_PAGES_FOLDER} from '../../reports/baseline/baseline-page.ts';
 import {COVER_PROFILE} from '../../reports/campaign/cover-profile.ts';
 import {listed} from '../../reports/format.ts';
+import {DRAFTS_FOLDER} from '../causes/explanations.ts';
 import type {Found} from '../causes/found.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {isFinished, MANIFEST_FILE, type Manifest, readManifest, writeManifest} from './manifest.ts';
@@ -83,6 +84,7 @@ function replace(out: string, before: Manifest | undefined, file: Manifest): str
 
 /** An explanation that was killed has claimed the folder of its cause, which the next one needs. */
 export function removeUnfinishedExplanations(out: string, saved: Found | undefined): void {
+  rmSync(join(out, DRAFTS_FOLDER), {recursive: true, force: true});
   const folder = join(out, CAUSES_FOLDER);
   const finished = saved?.causes.map(({explanation}) => explanation?.folder) ?? [];
   for (const name of existsSync(folder) ? namesIn(folder) : [])

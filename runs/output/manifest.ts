@@ -12,12 +12,24 @@ import {SPEC_SCHEMA} from '../spec.ts';
 export const MANIFEST_FILE = 'campaign.json';
 const FORMAT = {format: 'etcdsim-campaign', formatVersion: 1} as const;
 
+const SPENT = z.record(z.enum(['all', 'start', 'causes', 'comparisons', 'replays', 'explanations']), z.number());
+
+export type Spent = Readonly<z.infer<typeof SPENT>>;
+
+export function addSpent(a: Spent, b: Spent | undefined): Spent {
+  const sum = {...a};
+  for (const part of SPENT.keyType.options) sum[part] += b?.[part] ?? 0;
+  return sum;
+}
+
 const SCHEMA = z.object({
   spec: SPEC_SCHEMA,
   /** Of the first attempt, as in 2026-12-03T02:00:00.000Z. */
   startedAt: z.string(),
   /** Real time of all attempts. */
   seconds: z.number(),
+  /** Seconds of the threads: all that they had, and those for other work than new runs. */
+  spent: SPENT.optional(),
   /**
    * Absent: it is running, or was killed. `seeds`: every run has a result. `time`, `causes`: by --time or --stop-after.
    * `self-check`: it failed, and nothing else ran. `interrupted`: by a signal or an error; only then, or without an

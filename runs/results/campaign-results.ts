@@ -69,8 +69,8 @@ export class CampaignResults {
 
   /** Adds the campaign to the state, if there is one. Throws InputError. */
   record(file: Manifest): void {
-    const {stateFolder, accepted} = this.options;
+    const {stateFolder, out, accepted} = this.options;
     if (stateFolder === undefined) return;
-    recordNight(stateFolder, {file, accepted, tally: this.tally, found: this.causes.found});
+    recordNight(stateFolder, out, {file, accepted, tally: this.tally, found: this.causes.found});
   }
 }

@@ -49,6 +49,12 @@ export function outcomeOf(
     const runs = counted(inDoubt, 'failed run looks', 'failed runs look');
     return undecided(`${runs} like a known cause, but no experiment has confirmed that`);
   }
+  // With --fail-on any, each of them could have failed the job.
+  const unreplayed = (
+    input.failOn === 'any' && file.spec.baseline === undefined ? (input.found.unreplayed ?? []) : []
+  ).filter((name) => !input.accepted.hasCause(name) && !entries.some((entry) => entry.name === name));
+  if (unreplayed.length > 0)
+    return undecided(`there was no time to replay ${counted(unreplayed.length, 'open cause')}; raise --time`);
   const ofRuns = {count: tally.total('runCount'), lack: 'no run has ended', advice: 'raise --time'};
   // A shard has only a part of the evidence, and its merge has all.
   const ofWhole = file.spec.shard.count === 1 ? [...costEvidence(input, cost), ...changeEvidence(input)] : [];

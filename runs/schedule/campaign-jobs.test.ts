@@ -14,7 +14,7 @@ test.each([
   ['3.6.18', ['3.6.18']],
 ])('search on %s draws upgrades from the next older release of the campaign, and skips no minor', (release, paths) => {
   const targets = ['3.7.5', '3.4.23', '3.6.18'].map((one) => ({scenario: 'search', release: one}));
-  const drawn = Array.from({length: 30}, (_, seed) => {
+  const drawn = Array.from({length: 50}, (_, seed) => {
     const job = measuredJob(fakeSpec({targets}), {scenario: 'search', release, seed}, {});
     return releasesOf(planOf('search', job)).join(' ');
   });

@@ -6,8 +6,8 @@ import type {RunKey, RunOrder} from '../spec.ts';
 
 /** After so many runs of each release that could not start, and none that could, the others are not tried. */
 const FAILED_STARTS_MAX = 2;
-/** A run that has ended at once has still cost a thread's answer. */
-const WORK_MIN = 2_000;
+/** A run that has ended at once has still cost a start. */
+const WORK_MIN = 4_000;
 
 export interface LaneOptions {
   readonly order: RunOrder;
@@ -43,7 +43,7 @@ export class Lane {
   }
 
   get workPerRun(): number {
-    return this.endedCount === 0 ? this.options.guess : this.endedWork / this.endedCount;
+    return this.endedCount === 0 ? Math.max(WORK_MIN, this.options.guess) : this.endedWork / this.endedCount;
   }
 
   /** With what is expected of the runs that have not ended. */

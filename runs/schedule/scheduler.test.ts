@@ -2,6 +2,7 @@
 import {expect, test} from 'vitest';
 import {allInOrder} from '../all.ts';
 import {changedIn, rareFunctions, usualWorkOf} from '../baseline/change/rare-functions.ts';
+import {CANNOT_RUN} from '../jobs/job-result.ts';
 import {RunOrder} from '../spec.ts';
 import {Scheduler} from './scheduler.ts';
 
@@ -140,5 +141,5 @@ test('a run that does not end keeps no thread waiting, and comes again if it is 
 });
 
 test('a scenario that cannot start is given up', () => {
-  expect(campaign(specOf(['healthy']), 10, {fieldsOf: () => ({rule: 'cannot-run'})})).toHaveLength(2);
+  expect(campaign(specOf(['healthy']), 10, {fieldsOf: () => ({rule: CANNOT_RUN})})).toHaveLength(2);
 });

@@ -10,7 +10,7 @@ const PLAN = {
   cluster: {memberCount: 1, release: '3.4.10'},
 };
 
-function replayOn(releases: string[], bugs: string[], changes = {}) {
+function replayOn(releases: string[], bugs: string[], changes = {}, ofTask = {}) {
   const small = {
     scenario: 'healthy',
     seed: 1,
@@ -21,7 +21,17 @@ function replayOn(releases: string[], bugs: string[], changes = {}) {
     ...changes,
   };
   const spec = fakeSpec({targets: releases.map((release) => ({scenario: 'swarm', release}))});
-  return replayEarlier({kind: 'replay', name: 'x', small, spec, local: {}, bugs, folder: 'out', isResolved: true});
+  return replayEarlier({
+    kind: 'replay',
+    name: 'x',
+    small,
+    spec,
+    local: {},
+    bugs,
+    folder: 'out',
+    isResolved: true,
+    ...ofTask,
+  });
 }
 
 test.each([
@@ -37,4 +47,15 @@ test.each([
   [{isReal: true}, 'real binaries failed, and this campaign has none'],
 ])('%j is not run', async (changes, message) => {
   await expect(replayOn(['3.5.16'], [], changes)).rejects.toThrow(message);
+});
+
+test('a rare failure passes only after enough seeds, which nights add up', async () => {
+  const open = {isResolved: false, inNights: {runCount: 0, failedCount: 0}};
+  const trials = {runCount: 20, failedCount: 2, passedCount: 170};
+  expect(await replayOn(['3.5.16'], [], {trials}, {...open, secondsMax: 0})).toEqual({
+    result: 'not-run',
+    why: '170 of the 176 seeds that so rare a failure needs have passed',
+    trials,
+  });
+  expect(await replayOn(['3.5.16'], [], {trials}, open)).toMatchObject({result: 'passes'});
 });

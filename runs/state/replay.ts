@@ -1,4 +1,5 @@
-// runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if every run of it does.
+// runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if so many seeds do that
+// luck is ruled out (resolved.ts). A night that has too little time leaves its count to the next.
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
@@ -17,14 +18,15 @@ import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
-import type {SmallCase} from '../causes/found.ts';
+import type {SmallCase, Trials} from '../causes/found.ts';
 import {shortNameOf} from '../causes/names.ts';
 import type {RunJob} from '../jobs/job.ts';
 import type {JobResult} from '../jobs/job-result.ts';
 import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {type CampaignSpec, SEARCH} from '../spec.ts';
+import {passesNeeded, type Rate, triedCountOf, withCauseSeen} from './resolved.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -39,17 +41,28 @@ export interface ReplayTask {
   readonly bugs: readonly string[];
   /** It has passed in an earlier night. */
   readonly isResolved: boolean;
+  /** Its cause is a deliberate defect that this campaign does not have. */
+  readonly lacksDefect: boolean;
+  /** How often new seeds have found it. */
+  readonly inNights: Rate;
+  /** No run begins after this time. Absent: the limit is one of work. */
+  readonly secondsMax?: number | undefined;
 }
 
-export type Replayed =
+export type Replayed = ReplayResult & {readonly trials?: Trials};
+
+type ReplayResult =
   | {readonly result: 'passes'}
   | {readonly result: 'fails'; readonly run: JobResult; readonly job: RunJob; readonly release: string | undefined}
   | {readonly result: 'not-run'; readonly why: string};
 
-/** Another release moves the timing of a run, so one seed that passes says little. These limits count work, so that each machine gives the same answer. */
-const SEEDS = 20;
+/** Even a failure that seemed certain gets so many seeds, if the limit allows. */
+const SEEDS = 10;
+/** For a resolved cause, and for real members if no time limits them. */
 const FEW_SEEDS = 3;
 const EVENT_COUNT_MAX = 200_000;
+/** A replay that fails goes on until its rate is known by so many failures, or so many runs. */
+const RATE_KNOWN: Rate = {failedCount: 5, runCount: 40};
 
 /** What is kept of a failed run. `scenario`: its name in the campaign. */
 export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
@@ -57,8 +70,10 @@ export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
   const engine = engineOf(record);
   const ofBinaries = releasesWithBinary(engine);
   const named = overrides.flatMap(({path, value}) => (path === 'cluster.release' ? [String(value)] : []));
+  // The search of a campaign has a path.
+  const hasPath = scenario === SEARCH && overrides.some(({path}) => path === 'path');
   // The releases of an upgrade belong together: one of another minor cannot take the place of the named one.
-  const chosen = named.length > 0 && releases.length > 1 ? releases : named;
+  const chosen = hasPath || (named.length > 0 && releases.length > 1) ? releases : named;
   const finding = mainFinding(record);
   return {
     scenario,
@@ -93,13 +108,13 @@ function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<s
   return (ofMinor(only).length > 0 ? ofMinor(only) : releases).map((release) => new Map([[only, release]]));
 }
 
-interface Trial {
+interface Variant {
   readonly job: RunJob;
   readonly release: string | undefined;
 }
 
 /** Throws InputError. */
-function trialsOf(task: ReplayTask): Trial[] {
+function variantsOf(task: ReplayTask): Variant[] {
   const {small, spec, local, folder} = task;
   const {scenario, seed, plan} = small;
   if (small.isReal && spec.binaries.length === 0 && buildsIn(spec.overrides) === undefined)
@@ -133,25 +148,81 @@ function withoutOtherRaces(run: JobResult, {symptom}: SmallCase): JobResult {
 
 /** Throws InputError if this campaign cannot run the case. */
 export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
-  const isReal = task.spec.binaries.length > 0;
-  const seedCount = task.isResolved || isReal ? FEW_SEEDS : SEEDS;
-  let why: string | undefined;
-  for (const {job, release} of trialsOf(task)) {
-    if (shortNameOf(task.name) === 'data-race' && !findsRaces(job))
+  const {small, isResolved} = task;
+  const replay = new SeedsOfReplay(task);
+  // Its own seed was chosen because it fails, so it says nothing about the rate.
+  let result = await replay.run(small.seed);
+  const trials = {runCount: 0, failedCount: 0, passedCount: 0, ...small.trials};
+  const isKnownGone = isResolved || task.lacksDefect || replay.lacksBugs;
+  const neededCount = isKnownGone ? 0 : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
+  const isSame = (one: ReplayResult): boolean =>
+    one.result === 'fails' && one.run.findings.some((finding) => symptomOf(finding) === small.symptom);
+  const wantsMore = (): boolean => {
+    if (result.result === 'passes')
+      return replay.seedCount < (isResolved ? FEW_SEEDS : SEEDS) || trials.passedCount < neededCount;
+    if (result.result === 'not-run') return replay.seedCount < SEEDS && !isResolved;
+    // The model knows whether a release has a known bug, so that needs no rate.
+    const needsRate = isSame(result) && task.bugs.length === 0 && !isResolved;
+    return needsRate && trials.failedCount < RATE_KNOWN.failedCount && triedCountOf(trials) < RATE_KNOWN.runCount;
+  };
+  while (wantsMore() && !replay.isOver) {
+    const next = await replay.run((small.seed + 1 + triedCountOf(trials)) % Number.MAX_SAFE_INTEGER);
+    trials[next.result === 'passes' ? 'passedCount' : 'runCount']++;
+    if (isSame(next)) trials.failedCount++;
+    if (result.result !== 'fails' && next.result !== 'passes') result = next;
+  }
+  if (result.result === 'passes' && trials.passedCount < neededCount) {
+    const why = `${trials.passedCount} of the ${neededCount} seeds that so rare a failure needs have passed`;
+    return {result: 'not-run', why, trials};
+  }
+  // The passes of a fixed build must not lower the rate of a bug that comes back.
+  if (isResolved || result.result === 'passes')
+    return {...result, ...(small.trials && {trials: {...small.trials, passedCount: 0}})};
+  return {...result, trials: isSame(result) ? withCauseSeen(trials) : trials};
+}
+
+class SeedsOfReplay {
+  seedCount = 0;
+  /** Its cause is known bugs, and the model of tonight's releases does not have them. */
+  lacksBugs = false;
+  private readonly task: ReplayTask;
+  private readonly variants: readonly Variant[];
+  private readonly startedMs = performance.now();
+  private eventCount = 0;
+
+  /** Throws InputError. */
+  constructor(task: ReplayTask) {
+    this.task = task;
+    this.variants = variantsOf(task);
+    if (shortNameOf(task.name) === 'data-race' && !this.variants.every(({job}) => findsRaces(job)))
       throw new InputError('it is a data race, and no binary of this campaign was built with -race');
-    for (let at = 0, eventCount = 0; at < seedCount && eventCount < EVENT_COUNT_MAX; at++) {
-      const seed = (job.seed + at) % Number.MAX_SAFE_INTEGER;
-      const run = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), task.small);
+  }
+
+  get isOver(): boolean {
+    const {secondsMax, spec} = this.task;
+    if (secondsMax !== undefined) return performance.now() - this.startedMs >= secondsMax * 1000;
+    return this.eventCount >= EVENT_COUNT_MAX || (spec.binaries.length > 0 && this.seedCount >= FEW_SEEDS);
+  }
+
+  /** On each of tonight's releases. */
+  async run(seed: number): Promise<ReplayResult> {
+    const {small, spec, bugs} = this.task;
+    let why: string | undefined;
+    this.seedCount++;
+    for (const {job, release} of this.variants) {
+      const run = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small);
+      this.eventCount += run.work ?? run.eventCount;
       if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
       if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
-      if (isReal && !task.small.isReal && (run.idleFaults ?? []).length > 0)
+      if (spec.binaries.length > 0 && !small.isReal && (run.idleFaults ?? []).length > 0)
         why ??= 'some of its faults do nothing to real members';
+      if (bugs.length === 0 || engineOf(job).program === 'binary') continue;
       // The model of a release has all its known bugs, so such a case has only lost its timing.
-      const present = engineOf(job).program === 'binary' ? [] : fixableBugsIn(run.releases ?? []);
-      if (task.bugs.length > 0 && task.bugs.every((id) => present.includes(id)))
+      const present = fixableBugsIn(run.releases ?? []);
+      if (bugs.every((id) => present.includes(id)))
         why ??= `it passes, but etcd ${listed(run.releases ?? [])} has this bug`;
-      eventCount += run.eventCount;
+      this.lacksBugs = why === undefined;
     }
+    return why === undefined ? {result: 'passes'} : {result: 'not-run', why};
   }
-  return why === undefined ? {result: 'passes'} : {result: 'not-run', why};
 }

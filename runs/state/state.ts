@@ -1,12 +1,12 @@
 // runs/state/state.ts: what lasts from night to night (--state): the causes with their small cases, and what each night found.
-// Guarantee: it is one file, which is replaced in one step. A file that cannot be read is never overwritten.
+// Guarantee: state.json is replaced in one step, after the folders that it names are written. A file that cannot be read is never overwritten.
 import {existsSync} from 'node:fs';
 import {join} from 'node:path';
 import {z} from 'zod';
 import {isFolder, writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import {InputError} from '../../base/input-error.ts';
-import {nameSchema, smallCaseSchema} from '../causes/found.ts';
+import {explanationSchema, nameSchema, smallCaseSchema} from '../causes/found.ts';
 
 const FORMAT = {format: 'etcdsim-state', formatVersion: 1} as const;
 const FILE = 'state.json';
@@ -43,6 +43,8 @@ const earlierCause = z.object({
   isExplained: z.boolean(),
   /** Absent: no run of it had a record. */
   small: smallCaseSchema.optional(),
+  /** Of an open cause. Its folder is in that of the state. */
+  explanation: explanationSchema.optional(),
 });
 
 const night = z.object({
@@ -56,6 +58,7 @@ const night = z.object({
   /** Failed runs by cause; 0: only its small case failed. */
   causes: z.record(nameSchema, count),
   resolved: z.array(nameSchema),
+  replayed: z.array(nameSchema).optional(),
   /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */
   experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
 });

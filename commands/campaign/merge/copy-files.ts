@@ -1,36 +1,44 @@
 // commands/campaign/merge/copy-files.ts: copies what a merge keeps of its shards: the explanation of each cause,
 // the pages with both builds, and replays that fail.
-import {posix} from 'node:path';
+
+import {existsSync} from 'node:fs';
+import {join, posix} from 'node:path';
+import {groupBy} from '../../../base/group-by.ts';
 import {BASELINE_PAGES_FOLDER, baselinePagePath} from '../../../reports/baseline/baseline-page.ts';
-import type {Found, Group, KeptRun, Replay, SavedExplanation} from '../../../runs/causes/found.ts';
+import {betterFirst} from '../../../runs/causes/explanations.ts';
+import type {Found, Group, KeptRun, Replay} from '../../../runs/causes/found.ts';
 import {printedNameOf} from '../../../runs/causes/names.ts';
+import {movedExplanation} from '../../../runs/output/moved-paths.ts';
 import type {ShardFiles} from './shard-files.ts';
 
-function movedExplanation({lines, binary, ...rest}: SavedExplanation, {moved}: ShardFiles): SavedExplanation {
-  const bisect = binary?.bisect === undefined ? {} : {bisect: moved(binary.bisect)};
-  const debug = binary?.debug === undefined ? {} : {debug: moved(binary.debug)};
-  return {...rest, lines: lines.map(moved), ...(binary && {binary: {...binary, ...debug, ...bisect}})};
+/** Of each cause, the group with the best explanation whose files are there. */
+export function bestExplained(
+  shards: readonly {readonly folder: string; readonly found: Found | undefined}[],
+): Set<Group> {
+  const explained = shards.flatMap(({folder, found}) =>
+    (found?.causes ?? []).filter(({explanation}) => explanation && existsSync(join(folder, explanation.folder))),
+  );
+  return new Set(
+    [...groupBy(explained, ({name}) => name).values()].flatMap((all) => all.sort(betterFirst).slice(0, 1)),
+  );
 }
 
-/**
- * What a shard has found, with its files in the merged folder. `explained`: the causes whose explanation is copied
- * already; it grows.
- */
-export function copyFound(files: ShardFiles, found: Found, explained: Set<string>): Found {
+/** What a shard has found, with its files in the merged folder. Only the groups in `best` keep their explanation. */
+export function copyFound(files: ShardFiles, found: Found, best: ReadonlySet<Group>): Found {
   const movedRun = (run: KeptRun): KeptRun => {
     // The report offers `explain` for this record.
     if (run.record !== undefined) files.copy(posix.dirname(run.record));
     return {...run, reproduce: files.moved(run.reproduce)};
   };
-  const movedGroup = ({explanation, ...rest}: Group): Group => {
-    const isCopied = explanation !== undefined && !explained.has(rest.name) && files.copy(explanation.folder);
-    if (isCopied) explained.add(rest.name);
+  const movedGroup = (whole: Group): Group => {
+    const {explanation, ...rest} = whole;
+    const isCopied = explanation !== undefined && best.has(whole) && files.copy(explanation.folder);
     const counts = rest.counts.map((one) => ({
       ...one,
       like: {...one.like, reproduce: files.moved(one.like.reproduce)},
     }));
     const group = {...rest, counts, runs: rest.runs.map(movedRun)};
-    return isCopied ? {...group, explanation: movedExplanation(explanation, files)} : group;
+    return isCopied ? {...group, explanation: movedExplanation(explanation, files.newPath)} : group;
   };
   const [causes, waiting] = [found.causes.map(movedGroup), found.waiting.map(movedGroup)];
   const replays = found.replays.map(

@@ -13,13 +13,13 @@ import type {Found} from '../../../runs/causes/found.ts';
 import {readFound} from '../../../runs/causes/found.ts';
 import {KEPT_MAX} from '../../../runs/causes/groups.ts';
 import type {Manifest} from '../../../runs/output/manifest.ts';
-import {isFinished} from '../../../runs/output/manifest.ts';
+import {addSpent, isFinished} from '../../../runs/output/manifest.ts';
 import type {ResultLine} from '../../../runs/output/result-line.ts';
 import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
 import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
-import {copyFound} from './copy-files.ts';
+import {bestExplained, copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
 import {ShardFiles} from './shard-files.ts';
 import type {Shard, Shards} from './shards.ts';
@@ -52,6 +52,7 @@ export function mergedFile(given: Shards, demands: Pick<CampaignSpec['limits'], 
     spec: {...spec, shard: {index: 1, count: 1}, limits: {...spec.limits, minRuns, requireAll}},
     startedAt: files.map(({startedAt}) => startedAt).sort()[0] ?? '',
     seconds: Math.max(...files.map(({seconds}) => seconds)),
+    spent: files.map(({spent}) => spent).reduce((all, one) => all && one && addSpent(all, one)),
     ended: interruptedIn(given).length > 0 ? 'interrupted' : isWhole ? 'seeds' : 'time',
     selfCheck: checks.find(({isFound}) => !isFound) ?? checks[0],
     merged: {count: spec.shard.count, missing, repeated},
@@ -66,7 +67,7 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   const {out} = options;
   const doubts = given.leftOut.map((why) => `not merged: ${why}`);
   const copies = given.shards.map((shard) => ({...shard, found: foundIn(shard, doubts)}));
-  const explained = new Set<string>();
+  const explained = bestExplained(copies);
   const folders = new Set<string>();
   const filesOf = ({folder}: Shard): ShardFiles => new ShardFiles(folder, out, folders);
   const saved = copies.map((copy) => copy.found && copyFound(filesOf(copy), copy.found, explained));

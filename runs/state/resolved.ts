@@ -1,0 +1,29 @@
+// runs/state/resolved.ts: with how many seeds a reproduction must pass before its cause is called resolved. Any other build moves the
+// timing, so a rare failure passes many seeds although its bug is still there.
+import type {Trials} from '../causes/found.ts';
+
+/** How often it has failed while the bug was there. The run that was chosen because it fails does not count. */
+export interface Rate {
+  readonly runCount: number;
+  readonly failedCount: number;
+}
+
+const CHANCE_MAX = 0.01;
+/** For a failure that has never repeated. So many passes show that fewer than 1 % of the seeds fail, with 95 % confidence. */
+const PASSES_MAX = 300;
+
+/** Fisher's exact test: if nothing has changed, how likely is it that all failures are among the earlier runs? */
+export function passesNeeded({runCount, failedCount}: Rate): number {
+  let chance = 1;
+  let count = 0;
+  while (chance > CHANCE_MAX && count < PASSES_MAX) {
+    count++;
+    chance *= (runCount + count - failedCount) / (runCount + count);
+  }
+  return count;
+}
+
+export const triedCountOf = ({runCount, passedCount}: Trials): number => runCount + passedCount;
+
+/** Seeds that have passed while the bug was there only show how rare the failure is. */
+export const withCauseSeen = (trials: Trials): Trials => ({...trials, runCount: triedCountOf(trials), passedCount: 0});
