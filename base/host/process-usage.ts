@@ -8,7 +8,7 @@ export const TICKS_PER_SECOND = 100;
 const PLACES = {own: 11, children: 13};
 
 /** `children`: those that have ended. */
-export function cpuTicksOf(pid: number | 'self', whose: keyof typeof PLACES): number {
+export function cpuTicksOf(pid: number | 'self' | `${number}/task/${number}`, whose: keyof typeof PLACES): number {
   const fields = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ');

@@ -85,7 +85,7 @@ test('a self-check that finds nothing ends the campaign, and is no night', async
 
 test('the time limit ends a thread that never answers, and a scenario without a run is no pass', async () => {
   expect(await campaign(['hangs'], {limits: {stopAfter: 10, timeMs: 300}})).toMatchObject({
-    line: 'NOT ENOUGH  0 runs in 1 second; 1 of 1 scenario did not run; raise --time, or name fewer scenarios',
+    line: 'NOT ENOUGH  0 runs in 1 second; 1 of 1 scenario did not run; 100 % of the time went to the start: raise --time',
     ended: 'time',
   });
 });
@@ -93,9 +93,7 @@ test('the time limit ends a thread that never answers, and a scenario without a 
 test('--min-runs', async () => {
   const withMinimum = async (minRuns: number) => (await campaign(['ok'], {limits: {stopAfter: 10, minRuns}})).line;
   expect(await withMinimum(3)).toBe('PASSED  3 runs, no failure');
-  expect(await withMinimum(4)).toBe(
-    'NOT ENOUGH  3 runs in 1 second; --min-runs requires 4; raise --time, or name fewer scenarios',
-  );
+  expect(await withMinimum(4)).toMatch(/^NOT ENOUGH {2}3 runs in 1 second; --min-runs requires 4; .*raise --time$/);
 });
 
 test('input that does not fit a seed keeps the results, and the campaign stays unfinished', async () => {
@@ -146,4 +144,14 @@ test('while it runs, the reports are written again every minute, and say that it
     onLog: (stopper) => ({progress: progress(stopper)}),
   });
   expect(seen).toMatch(/INTERRUPTED.*after [1-9][\d,]* runs?; run the same command/);
+});
+
+test('progress comes every minute', async () => {
+  let now = 0;
+  const minutes: number[] = [];
+  const onLog = (stopper: Stopper) => ({
+    progress: () => minutes.push(Math.floor(now / 60)) === 3 && stopper.stopRuns('--time'),
+  });
+  await campaign(['ok'], {seeds: {first: 1}, seconds: () => (now += 20), onLog});
+  expect(minutes.slice(0, 3)).toEqual([1, 2, 3]);
 });

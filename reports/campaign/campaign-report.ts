@@ -5,6 +5,7 @@ import type {RaceAccess} from '../../history/findings/race-report.ts';
 import type {CostSummary} from '../baseline/cost-summary.ts';
 import type {DifferentialSummary} from '../baseline/differential-summary.ts';
 import type {Named} from './named.ts';
+import type {SpentTime} from './spent-time.ts';
 
 /** `interrupted` also stands for a campaign that is still running: that report remains if the process is killed. */
 export type Outcome = 'passed' | 'failed' | 'not-enough' | 'interrupted' | 'undecided' | 'etcdsim-failed';
@@ -323,6 +324,7 @@ export interface CampaignReport {
   readonly date?: string | undefined;
   /** Real time; after a merge, that of the longest shard. */
   readonly seconds?: number | undefined;
+  readonly time?: SpentTime | undefined;
   /** '3/16', if this is one shard of several. */
   readonly shard?: string | undefined;
   /** In any order. */

@@ -45,7 +45,7 @@ const OUTCOMES = [
   ['FAILED  1 cause in 3,388 runs', {...PASSED, outcome: 'failed', causes: [{...EXIT, scenarios: []}]}],
   ['INTERRUPTED  after 3,388 runs; run the same command to continue', {...PASSED, outcome: 'interrupted'}],
   [
-    'NOT ENOUGH  3,388 runs in 20 minutes; --min-runs requires 4,000; raise --time, or name fewer scenarios',
+    'NOT ENOUGH  3,388 runs in 20 minutes; --min-runs requires 4,000; raise --time',
     {...PASSED, outcome: 'not-enough', trust: {runsMin: 4000}},
   ],
   [

@@ -49,12 +49,13 @@ export const spentText = (time: SpentTime): string =>
 
 /** For a campaign with too few runs, or else with scenarios that have not run. */
 export function timeAdvice(time: SpentTime | undefined, {lacksRuns}: {readonly lacksRuns: boolean}): string {
+  if (time === undefined) return lacksRuns ? 'raise --time' : 'raise --time, or name fewer scenarios';
   for (const [part, remedy] of REMEDIES) {
-    const percent = time === undefined ? 0 : percentOf(time, part);
+    const percent = percentOf(time, part);
     if (percent >= HINDERING_PERCENT)
       return `${percent} % of the time went to ${part === 'start' ? 'the start' : LABELS[part]}: ${remedy}`;
   }
   if (lacksRuns) return 'raise --time';
-  const enough = time?.secondsForAll === undefined ? '' : ` to about ${Math.ceil(time.secondsForAll / 60)}m`;
+  const enough = time.secondsForAll === undefined ? '' : ` to about ${Math.ceil(time.secondsForAll / 60)}m`;
   return `raise --time${enough}, or require only --min-runs`;
 }

@@ -12,6 +12,7 @@ import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './c
 import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
+import {spentText, timeAdvice} from './spent-time.ts';
 import type {TrustRow} from './trust-row.ts';
 
 export const OUTCOME_WORDS: Readonly<Record<Outcome, string>> = {
@@ -57,11 +58,11 @@ export function nextStep(report: CampaignReport): string[] {
   if (outcome === 'undecided' && reason === undefined) return ['repeat one with its command to see why'];
   if (outcome !== 'not-enough') return [];
   if (trust.shards?.missing.length) return ['give the folder of every shard'];
-  const isOfSetUp = untested.length > 0 && totalOf(report, 'runCount') >= Math.max(1, trust.runsMin ?? 0);
+  const lacksRuns = totalOf(report, 'runCount') < Math.max(1, trust.runsMin ?? 0);
   const canRun = (name: string): boolean => !untested.some(({scenario}) => scenario === name);
-  return isOfSetUp && !idleScenarios(report).some(canRun)
+  return untested.length > 0 && !lacksRuns && !idleScenarios(report).some(canRun)
     ? ['correct the set-up, or name other scenarios']
-    : ['raise --time, or name fewer scenarios'];
+    : [timeAdvice(report.time, {lacksRuns})];
 }
 
 /** The first line after its first word. */
@@ -251,6 +252,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
   const rest = totalOf(report, 'violationCount') - attributed;
   const rows: (TrustRow | false | undefined)[] = [
     wasInterrupted(report) && {label: 'the campaign', text: 'has not run to its end', tone: 'bad'},
+    report.time && {label: 'time', text: spentText(report.time), tone: 'good', isAlwaysShown: true},
     selfCheckRow(report),
     shardRow(report),
     minimumRow(report),

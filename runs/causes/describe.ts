@@ -2,7 +2,6 @@
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
-import type {ExplainedDiagnosis} from '../../explain/save-explanation.ts';
 import {cutInside} from '../../explain/story/causality/phrases.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
 import {assertionOf, isRace} from '../../history/findings/same-failure.ts';
@@ -171,12 +170,14 @@ export function reportedCause(
   const isShown = comparison !== undefined && comparison.verdict !== 'old' && found.shown?.includes(name) === true;
   const experiment = first?.experiment ?? comparison?.experiment;
   const small = explanation && `${explanation.folder}/small.json`;
-  const {faults, operations, steps, requests, isCutShort}: Partial<ReportedCause['small']> = explanation ?? {};
   // The record of a difference from the model passes. With a baseline it can fail the job, and so must its command.
   const record = isReal || (isDifference && hasBaseline) ? undefined : first?.record;
-  const replayed = small ?? record;
+  // The records of an earlier night replay only on its build, so the command takes tonight's run of the same plan, or else any.
+  const ofReplay = likesOf(entry).find(({replayOf}) => replayOf === name)?.record;
+  const replayed = (explanation?.reused === 'other-programs' ? (ofReplay ?? record) : undefined) ?? small ?? record;
+  const isSmall = replayed === small || replayed === ofReplay;
+  const {faults, operations, steps, requests, isCutShort} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
-  const diagnosis: ExplainedDiagnosis | undefined = entry.own?.diagnosis;
   return {
     ...reportedNames(name),
     status,
@@ -188,7 +189,7 @@ export function reportedCause(
         .join('. ') || undefined,
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
     knownBug: knownBugOf(cure, releases),
-    ...(diagnosis?.bugsOnModel && {bugOnModel: reportedBug(diagnosis.bugsOnModel, releases)}),
+    ...(explanation?.bugsOnModel && {bugOnModel: reportedBug(explanation.bugsOnModel, releases)}),
     ...(cure?.kind === 'later-release' && cure.change === undefined && {fixedIn: cure.release}),
     ...(cure?.kind === 'no-defect' && {defect: likesOf(entry)[0]?.plant ?? name}),
     releases,

@@ -4,8 +4,7 @@ import {existsSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {SMALL_FILE} from '../../base/run-files.ts';
-import type {Diagnosis} from '../../explain/cause/failure.ts';
-import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
+import {CAUSES_FOLDER, type ExplainedDiagnosis} from '../../explain/save-explanation.ts';
 import {engineOf} from '../../history/engine.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {Story} from '../../reports/story/story.ts';
@@ -38,7 +37,7 @@ interface Campaign {
 
 /** What the explanation of a run has given. */
 export interface Explained {
-  readonly diagnosis: Diagnosis;
+  readonly diagnosis: ExplainedDiagnosis;
   readonly folder: string;
   readonly story: Pick<Story, 'title' | 'small'>;
   /** Of the story. */
@@ -118,7 +117,7 @@ export class Explanations {
 }
 
 function savedOf(
-  {folder, story, eventCount, isCutShort, lines, binary}: Explained,
+  {diagnosis, folder, story, eventCount, isCutShort, lines, binary}: Explained,
   out: string,
   spec: CampaignSpec,
 ): SavedExplanation {
@@ -132,6 +131,7 @@ function savedOf(
     steps,
     requests,
     events: eventCount,
+    bugsOnModel: diagnosis.bugsOnModel,
     binary,
     isCutShort,
     triedIn: spec.id,

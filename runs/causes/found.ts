@@ -71,6 +71,8 @@ export const explanationSchema = z.object({
   /** Absent in older files. `requests`: only if those of all services are counted. */
   steps: count.optional(),
   requests: count.optional(),
+  /** See ExplainedDiagnosis. */
+  bugsOnModel: z.array(z.string()).readonly().optional(),
   /** Of its story. */
   events: count.optional(),
   /** A limit has ended its search, so the reproduction may not be minimal. */

@@ -27,6 +27,7 @@ import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ReportInput} from './report-input.ts';
+import {spentTimeOf} from './spent-time.ts';
 import type {Tally} from './tally.ts';
 
 const NIGHTS_SHOWN = 30;
@@ -71,6 +72,7 @@ export function makeReport(input: ReportInput): CampaignReport {
     ...(buildsIn(spec.overrides) && {builds: tonight.builds}),
     date: hasState ? tonight.date : undefined,
     seconds,
+    time: spentTimeOf(file, tally),
     shard: spec.shard.count > 1 ? `${spec.shard.index}/${spec.shard.count}` : undefined,
     causes,
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),

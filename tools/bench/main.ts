@@ -9,6 +9,7 @@ import {binaryBenches} from './binaries.ts';
 import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
+import {nightBenches} from './night.ts';
 import {raceBenches} from './race-detector.ts';
 import {recoveryBenches} from './recovery.ts';
 import {releaseCosts} from './release-costs.ts';
@@ -34,6 +35,7 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   binary           --binary PATH on the virtual clock, against the same in real time
   race-detector    --binary PATH with -race, --against PATH without
   first-stage      the differential test and the costs; needs --binary PATH
+  night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
   recover          needs --binary PATH
   served-sizes     long sessions of serve
   kubeadm-route, large-databases, release-costs
@@ -56,6 +58,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     binary: () => binaryBenches(needed('binary'), quick),
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),
     'first-stage': () => firstStageBenches(needed('binary')),
+    night: () => nightBenches(needed('binary').split(','), quick),
     recover: () => recoveryBenches(needed('binary')),
     'served-sizes': () => servedSizes(quick),
     'kubeadm-route': () => kubeadmRoute(needed('releases')),
