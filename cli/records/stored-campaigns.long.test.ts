@@ -31,7 +31,9 @@ test.each([
   expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
   expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
   const state = contentsOf(at('state/state.json'));
-  expect(readState(at('state'))).toMatchObject(state);
+  // A title can gain the facts of its finding.
+  const titled = state.causes.map((one) => ({...one, title: expect.stringContaining(one.title)}));
+  expect(readState(at('state'))).toMatchObject({...state, causes: titled});
   const {status, stdout} = await etcdsim(
     'campaign',
     'merge',

@@ -124,7 +124,7 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
     expect([named.status, named.stderr]).toEqual([2, expect.stringContaining('needs etcdutl, which is not in')]);
     const all = etcdsim('campaign', '--binary', 'alone', '--time', '1s', '--out', 'all-out', '--state', 'all-state');
     expect(all.stdout).toContain('Not testing disaster-recovery: snapshot-restore with 3.7.5 needs etcdutl');
-    expect(all.stdout).toMatch(/^NOT ENOUGH .*not tested: .*disaster-recovery/m);
+    expect(all.stdout).toMatch(/^NOT ENOUGH .*not tested: .*disaster-recovery/ms);
   });
 
   test.each([
@@ -159,6 +159,6 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
     const folder = broken('both', 'etcdserver.NewServer', CRASH);
     const builds = ['--binary', folder, '--baseline', folder];
     const {status, stdout} = etcdsim('campaign', 'healthy', ...SHORT, ...builds, '--time', '10m', '--out', 'both-out');
-    expect([status, stdout]).toEqual([3, expect.stringMatching(/^UNDECIDED .*SIGILL.*; not tested: healthy/m)]);
+    expect([status, stdout]).toEqual([3, expect.stringMatching(/^UNDECIDED .*SIGILL.*;\snot tested: healthy/ms)]);
   });
 });

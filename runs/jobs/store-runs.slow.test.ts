@@ -145,7 +145,7 @@ test('JUnit: failures, errors and scenarios without a run', async () => {
   const xml = junitXml(report);
   expect(xml).toContain('<testsuite name="violation" tests="14" failures="1" errors="0" skipped="0" time="0.250">');
   expect(xml).toMatch(
-    /<failure type="durability" [^<]*\nwrite 1 was lost\netcdsim explain violation-1\/run.json\netcdsim run violation --seed 1<\/failure>/,
+    /<failure type="durability" [^<]*\nwrite 1 was lost\netcdsim replay .*\netcdsim explain violation-1\/run.json\netcdsim run violation --seed 1<\/failure>/,
   );
   expect(xml).toMatch(/<testsuite name="throws" tests="14" failures="0" errors="1" skipped="0" time="\d+\.\d{3}">/);
   expect(xml).toContain('>seed 3: TypeError: not a function\netcdsim run throws --seed 3</error>');

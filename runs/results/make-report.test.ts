@@ -1,6 +1,6 @@
 // Nights whose runs and experiments are made up: what they mean, and what the state keeps of them.
 
-import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
@@ -260,4 +260,26 @@ test('only a proven bug gives its title to a failure, whatever an older state ha
     changeState(state, (old) => ({...old, causes: old.causes.map((one) => ({...one, title, isExplained: true}))}));
   }
   expect(readState(state).nights[0].builds).toEqual(['3.4.20']);
+});
+
+test('the folder of a cause has its printed name, and the state its whole name', () => {
+  const state = newFolder();
+  const given = {fails: [{...EXIT, error: 'failed to find database snapshot file'}], diagnosis: UNKNOWN};
+  const {
+    out,
+    causes: [{name, printedName}],
+  } = night(state, 1, given);
+  expect([readdirSync(join(out, 'causes')), readState(state).causes[0].name]).toEqual([[printedName], name]);
+  const {says, trust} = night(state, 2, {...given, accept: [printedName]});
+  expect([says, trust.warnings]).toEqual([`passed, accepted ${name}`, []]);
+});
+
+test('the bug with which the model fails is only possibly that of a binary, and does not accept it', () => {
+  const report = night(newFolder(), 1, {
+    fails: [STALE],
+    diagnosis: {...UNKNOWN, bugsOnModel: ['14370']},
+    accept: ['14370'],
+  });
+  expect(report.says).toBe('failed, new stale-read');
+  expect(causeText(report.causes[0], report)).toContain('Possibly a known bug: etcd #14370, fixed in 3.4.21');
 });

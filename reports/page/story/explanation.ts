@@ -123,6 +123,6 @@ export function storyFooter({run}: Story, {places, trace, debug, bisect}: StoryL
     trace !== undefined && h('div', {class: 'again'}, 'Trace of the reproduction:', commandLine(trace)),
     debug !== undefined && h('div', {class: 'again'}, 'Open it in Delve:', commandLine(debug)),
     bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
-    h('p', {}, 'etcdsim ', run.codeVersion, ' · digest ', h('code', {}, run.digest)),
+    h('p', {}, 'etcdsim ', run.codeVersion, ' · digest of the original run ', h('code', {}, run.digest)),
   );
 }
