@@ -31,9 +31,7 @@ test.each([
   expect(readManifest(at('campaign'))).toMatchObject(contentsOf(at('campaign/campaign.json')));
   expect(readFound(at('campaign'))).toMatchObject(contentsOf(at('campaign/causes.json')));
   const state = contentsOf(at('state/state.json'));
-  // A title can gain the facts of its finding.
-  const titled = state.causes.map((one) => ({...one, title: expect.stringContaining(one.title)}));
-  expect(readState(at('state'))).toMatchObject({...state, causes: titled});
+  expect(readState(at('state'))).toMatchObject(state);
   const {status, stdout} = await etcdsim(
     'campaign',
     'merge',
@@ -47,7 +45,9 @@ test.each([
   expect([status, JSON.parse(stdout).causes]).toMatchObject([1, [{name, isExplained: true, scenarios: [{runCount}]}]]);
   expect(resultsIn(at('out'))).toEqual(resultsIn(at('campaign')));
   expect(readdirSync(at(`out/causes/${name}`))).toEqual(readdirSync(at(`campaign/causes/${name}`)));
-  expect(readState(at('state'))).toMatchObject(state);
+  // A title can gain the facts of its finding.
+  const titled = state.causes.map((one) => ({...one, title: expect.stringContaining(one.title)}));
+  expect(readState(at('state'))).toMatchObject({...state, causes: titled});
   // Its seeds give other runs now.
   expect(readFileSync(at(`out/causes/${name}/seeds.txt`), 'utf8')).toMatch(/^(\S+ replay \S+\n)+$/);
 });
