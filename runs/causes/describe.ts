@@ -176,7 +176,7 @@ export function reportedCause(
   const ofReplay = likesOf(entry).find(({replayOf}) => replayOf === name)?.record;
   const replayed = (explanation?.reused === 'other-programs' ? (ofReplay ?? record) : undefined) ?? small ?? record;
   const isSmall = replayed === small || replayed === ofReplay;
-  const {faults, operations, steps, requests, isCutShort} = (isSmall ? explanation : undefined) ?? {};
+  const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
   return {
     ...reportedNames(name),
@@ -208,7 +208,10 @@ export function reportedCause(
       record !== undefined &&
       !isDifference && {explain: `${program} explain ${shellWord(join(out, record))}`}),
     page: explanation && `${explanation.folder}/index.html`,
-    small: small === undefined ? undefined : {path: small, faults, operations, steps, requests, isCutShort},
+    small:
+      small === undefined
+        ? undefined
+        : {path: small, faults, operations, steps, requests, isCutShort: explanation?.isCutShort},
     runs: runs.map(({scenario, seed, finding, reproduce}) => ({
       scenario,
       seed,

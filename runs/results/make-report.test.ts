@@ -58,6 +58,7 @@ function night(stateFolder, day, {fails = [], diagnosis = bug('14370'), late = [
   if (diagnosis !== null) attributeAll(causes, diagnosis, hasOther);
   for (const line of lines.slice(fails.length)) one.add(line);
   for (const group of [...causes.found.causes, ...causes.found.waiting]) group.small = SMALL;
+  for (const group of causes.found.causes) group.explanation ??= given.explanation;
   causes.endedBy = given.endedBy;
   causes.save();
   const file = fakeFile(spec, {startedAt: `2026-12-0${day}T02:00:00.000Z`, ...given.file});
@@ -277,7 +278,8 @@ test('the folder of a cause has its printed name, and the state its whole name',
 test('the bug with which the model fails is only possibly that of a binary, and does not accept it', () => {
   const report = night(newFolder(), 1, {
     fails: [STALE],
-    diagnosis: {...UNKNOWN, bugsOnModel: ['14370']},
+    diagnosis: UNKNOWN,
+    explanation: {folder: 'causes/stale-read', title: 'A read returned old data', lines: [], bugsOnModel: ['14370']},
     accept: ['14370'],
   });
   expect(report.says).toBe('failed, new stale-read');

@@ -1,9 +1,9 @@
 // runs/baseline/cost/metered-lab.ts: makes experiments on metered members of one build, and reads the meters between their moves.
 import {must} from '../../../base/assert.ts';
-import {countWork, workOfThread} from '../../../base/work.ts';
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
+import {countWork, workOfThread} from '../../../base/work.ts';
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
 import {METER_FLAGS, type Meters} from '../../../cluster/experiments/meters.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
