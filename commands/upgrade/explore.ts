@@ -2,7 +2,7 @@
 // has it.
 
 import {must} from '../../base/assert.ts';
-import {mayHaveCaused, type WalkFailure} from '../../deployment/steps/failure.ts';
+import type {WalkFailure} from '../../deployment/steps/failure.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
 import type {Allowed, Property, Setting} from '../../deployment/steps/setting.ts';
 import {
@@ -167,7 +167,7 @@ class Attribution {
     const {failure} = this.found;
     let at = -1;
     for (const [index, {ids}] of causes.entries()) {
-      const mayBe = ids.some((id) => mayHaveCaused(failure, id));
+      const mayBe = ids.some((id) => failure.acted?.includes(id));
       if (at < 0 && mayBe && (await this.failureOf({fixes: ids})) === undefined) at = index;
     }
     const ids = causes[at]?.ids ?? (await this.bugsBehind());
@@ -176,8 +176,7 @@ class Attribution {
     const way = await this.way(ids);
     const cause = causes[at];
     if (cause === undefined) {
-      const isProven = ids.length > 0 && (await this.isProven(way, ids));
-      causes.push({ids, isProven, ways: [way]});
+      causes.push({...(await this.judged(way, ids)), ways: [way]});
     } else causes[at] = {...cause, ways: [...cause.ways, way]};
   }
 
@@ -206,7 +205,8 @@ class Attribution {
   }
 
   /** The variations of the proof are the similar settings that fail, which have run already, and then other seeds. */
-  private async isProven({similar}: Occurrence, ids: readonly string[]): Promise<boolean> {
+  private async judged({similar}: Occurrence, ids: readonly string[]): Promise<Omit<Cause, 'ways'>> {
+    if (ids.length === 0) return {ids, isProven: false};
     const {upgrade, found, runs} = this;
     const failed = [found, ...similar];
     const run = upgradeRepeatable(upgrade.route, found.failure, async (fixes, variation) => {
@@ -217,7 +217,8 @@ class Attribution {
     const suspected = suspicionOf(run, {kind: 'fixes', ids, needs: [], evidence: 'likely'});
     const expected = failed.slice(0, FAILING_WANTED).map(({setting, seed}) => ({setting, seed, fixes: ids}));
     const {diagnosis} = await runs.expecting(upgrade, expected, () => diagnose(run, UNLIMITED, suspected));
-    return diagnosis.certainty === 'proven';
+    const isProven = diagnosis.certainty === 'proven';
+    return {ids: isProven || run.conditionOf(ids).kind === 'occurred' ? ids : [], isProven};
   }
 
   /** Changes one property of the failed run at a time. */

@@ -8,7 +8,6 @@ import {subjectOf} from '../../history/findings/step-failure.ts';
 import {EtcdError} from '../../library/run/etcd-error.ts';
 import type {CaseOutcome} from '../../library/run/outcome.ts';
 import {StepFailed} from '../../library/run/step-failed.ts';
-import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 
 /** What the operator or a client of an upgrade throws. */
 export class UpgradeFailed extends Error {
@@ -39,10 +38,6 @@ export interface WalkFailure extends Position, Identity {
   /** The known bugs that have taken their wrong branch for what has failed. Absent: none. */
   readonly acted?: readonly string[];
 }
-
-/** A known bug that reports its acts is no cause without one; see explain/cause/own-condition.ts. */
-export const mayHaveCaused = ({acted = []}: WalkFailure, id: string): boolean =>
-  acted.includes(id) || ACT_RULES[id] === undefined;
 
 /** Of a run that has failed. `thrown`: what ended its steps. Throws an Error if etcdsim itself failed. */
 export function walkFailureOf({verdict, findings}: CaseOutcome, thrown: unknown, position: Position): WalkFailure {

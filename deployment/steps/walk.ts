@@ -4,7 +4,7 @@
 import {must} from '../../base/assert.ts';
 import {bytesOf, type FileData} from '../../base/env/file-image.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
-import {conditionAmong} from '../../explain/cause/own-condition.ts';
+import {ownCondition} from '../../explain/cause/own-condition.ts';
 import {finding} from '../../history/findings/finding.ts';
 import type {RuleName} from '../../history/findings/rules.ts';
 import {identityOf} from '../../history/findings/same-failure.ts';
@@ -187,9 +187,8 @@ export async function failureOf(
   const failure = walkFailureOf(outcome, run.failure, position);
   // What a step has thrown has its rule only in the failure.
   const all = outcome.findings.map((one) => (one.rule === 'case-failed' ? {...one, rule: failure.rule} : one));
-  const observed = {acts: run.acts, record: run.evidence};
-  const acted = [...new Set(run.acts.map(({change}) => change))].filter(
-    (id) => conditionAmong([id], all, observed).kind === 'occurred',
+  const acted = [...new Set(run.acts.map(({change}) => change))].filter((id) =>
+    all.some((one) => ownCondition(id, one, run.acts, run.evidence).kind !== 'absent'),
   );
   return acted.length === 0 ? failure : {...failure, acted};
 }

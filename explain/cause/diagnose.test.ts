@@ -2,21 +2,21 @@
 import {expect, test} from 'vitest';
 import {Budget, spend, UNLIMITED} from '../repeat/budget.ts';
 import {diagnose, findSuspect, suspicionOf} from './diagnose.ts';
+import {isBeyondLuck} from './proof.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 
 const BUGS = Array.from({length: 40}, (_, at) => `bug${at}`);
 
 type Fails = (fixes: readonly string[], variation: number, difference: Difference) => boolean;
 
-/** `acted`: the bugs that have executed their buggy code, in that order. Absent: no bug reports it. */
-function runWith(fails: Fails, {acted, ...rest}: Partial<Repeatable> & {acted?: readonly string[]} = {}) {
+/** `acted`: the bugs that have executed their buggy code, in that order. Default: all. */
+function runWith(fails: Fails, {acted = BUGS, ...rest}: Partial<Repeatable> & {acted?: readonly string[]} = {}) {
   const made = new Set<string>();
   const run: Repeatable = {
     bugs: BUGS,
     releases: [],
     isCheap: false,
     conditionOf: (ids) => {
-      if (acted === undefined) return {kind: 'no-place'};
       const atEvent = acted.findLastIndex((id) => ids.includes(id));
       return atEvent < 0 ? {kind: 'absent'} : {kind: 'occurred', act: {change: acted[atEvent], atEvent} as never};
     },
@@ -40,7 +40,7 @@ const cureOf = async (run: Repeatable) => (await findSuspect(run, UNLIMITED)).cu
 const fixes = (ids: readonly string[], more = {}) =>
   ({kind: 'fixes', ids, needs: [], evidence: 'likely', ...more}) as const;
 
-test('one bug among many is found in a few runs, and in two if it has acted last', async () => {
+test('one bug among many is found, in two runs if it has acted last', async () => {
   const blind = runWith(causedBy(['bug23']));
   expect(await cureOf(blind)).toEqual(fixes(['bug23']));
   expect(blind.made.size).toBeLessThan(20);
@@ -95,13 +95,28 @@ const once: Fails = (fixed, variation) => variation === 0 && !fixed.includes('bu
 
 test.each([
   ['six variations fail, and none with the fix', causedBy(['bug23']), ACTED, 'proven'],
-  ['the bug does not report its acts', causedBy(['bug23']), {}, 'possible'],
   ['no other variation fails', once, ACTED, 'possible'],
   ['the run is the same until the failure', once, {...ACTED, isSameBefore: async () => true}, 'proven'],
   ['one variation fails with the fix', (fixed, at) => at === 3 || causedBy(['bug23'])(fixed, at), ACTED, 'possible'],
 ])('a known bug, if %s', async (_, fails, more, certainty) => {
   const {diagnosis} = await diagnose(runWith(fails, more), UNLIMITED);
   expect(diagnosis).toMatchObject({cure: {ids: ['bug23']}, certainty});
+});
+
+test('a bug that is not known to have the symptom is named only with a proof', async () => {
+  const unlisted = {bugs: ['bug23'], conditionOf: () => ({kind: 'unlisted'}) as const};
+  const diagnosisOf = async (fails: Fails) => (await diagnose(runWith(fails, unlisted), UNLIMITED)).diagnosis;
+  expect(await diagnosisOf(causedBy(['bug23']))).toMatchObject({cure: {ids: ['bug23']}, certainty: 'proven'});
+  expect(await diagnosisOf(once)).toMatchObject({cure: undefined, certainty: 'unknown'});
+});
+
+test.each([
+  ['prevents many failures', causedBy(['bug23']), {}, true],
+  ['changes nothing until the failure', once, {isSameBefore: async () => true}, true],
+  ['prevents the only failure', once, {}, false],
+  ['moves the failures to other seeds', causedBy([], ['bug23']), {}, false],
+])('beyond luck? A fix that %s', async (_, fails, more, expected) => {
+  expect(await isBeyondLuck(runWith(fails, more), {fixes: ['bug23']}, UNLIMITED)).toBe(expected);
 });
 
 test('a suspect from another run is not proven if the failure stays with its fix', async () => {

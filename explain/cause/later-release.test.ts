@@ -23,7 +23,7 @@ async function answerOf(
     releases: [release],
     bugs: [],
     isCheap: true,
-    conditionOf: () => ({kind: 'no-place'}),
+    conditionOf: () => ({kind: 'absent'}),
     endingOf: async (...one) => endingOf(...one),
     ...rest,
   };
@@ -76,7 +76,7 @@ test('a release on which no run gets to the place of the failure fixes nothing; 
 test('a change whose bug did not occur is not named', async () => {
   const answer = await answerOf(NEWEST_36, fixedIn('3.7.0', '18667'), {
     bugs: ['18667'],
-    conditionOf: (ids) => ({kind: ids.includes('18667') ? 'absent' : 'no-place'}),
+    conditionOf: (ids) => ({kind: ids.includes('18667') ? 'absent' : 'occurred'}),
   });
   expect(answer).toMatchObject({cure: undefined, certainty: 'unknown', hiddenBy: expect.stringContaining('.go')});
 });

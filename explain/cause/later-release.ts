@@ -4,6 +4,7 @@
 // Another release changes all random choices of a run, so the seeds that failed mean nothing there. A release passes
 // only with as many seeds as give twelve failures on the release that failed.
 
+import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {minorOf, versionOf} from '../../server-core/release/release.ts';
 import {SIMULATED} from '../../server-core/release/released.ts';
@@ -14,7 +15,7 @@ import {changeNamed, changesBetween} from './ledger-changes.ts';
 import type {Move} from './other-release.ts';
 import type {Sample} from './proof.ts';
 import {FAILING_WANTED} from './proof.ts';
-import type {Difference, Ending, Repeatable} from './repeatable.ts';
+import type {Acted, Difference, Ending, Repeatable} from './repeatable.ts';
 
 type ReleaseAnswer = Omit<Diagnosis, 'plant'>;
 
@@ -76,8 +77,8 @@ class Search {
     const [before, release] = await this.firstPassing(move);
     this.best = fixedIn(release);
     const candidates = this.run.isOpaque === true ? [] : changesBetween(from, before, release);
-    const changes = candidates.map((ids) => ({ids, condition: this.run.conditionOf(ids)}));
-    const acted = changes.filter(({condition}) => condition.kind === 'occurred');
+    const changes = candidates.map((ids) => ({ids, condition: this.conditionOf(ids)}));
+    const acted = changes.filter(({condition}) => condition !== undefined && condition.kind !== 'absent');
     const found = await this.firstThatCures([...new Set([...acted, ...changes])], ({ids}) => this.nameOf(ids));
     if (found === undefined) {
       for (const other of later)
@@ -86,8 +87,8 @@ class Search {
     }
     const {ids, condition} = found;
     const change = this.nameOf(ids);
-    if (condition.kind === 'absent') return {...UNKNOWN, hiddenBy: changeNamed(change, from)?.where};
-    const {act} = condition;
+    if (condition?.kind === 'absent') return {...UNKNOWN, hiddenBy: changeNamed(change, from)?.where};
+    const act = condition?.act;
     if (this.run.bugs.includes(change))
       return {cure: {kind: 'fixes', ids: [change], needs: [], evidence: 'likely'}, certainty: 'possible', act};
     return {cure: {kind: 'later-release', from, release, change}, certainty: 'possible', act};
@@ -119,6 +120,12 @@ class Search {
   private async firstThatCures<T>(all: readonly T[], idOf: (one: T) => string): Promise<T | undefined> {
     for (const one of all) if ((await this.endingOf({fixes: [idOf(one)]})) === 'passes') return one;
     return undefined;
+  }
+
+  /** `ids`: the names of one change. Undefined: it is no fix of a known bug, so nothing reports its acts. */
+  private conditionOf(ids: readonly string[]): Acted | undefined {
+    const all = ids.filter((id) => id in ACT_RULES).map((id) => this.run.conditionOf([id]));
+    return all.find(({kind}) => kind !== 'absent') ?? all[0];
   }
 
   /** The id of a known bug, if the change has one. */

@@ -11,18 +11,13 @@ import {runCase} from '../../library/run/simulate.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isFixable} from '../../server-core/release/released.ts';
-import {ownCondition} from './own-condition.ts';
-
-const WITHOUT_PLACE = {
-  16028: 'its fix adds flags to the tool that restores, and changes nothing that a member does',
-  'votes-on-0.4': 'nothing in a restarted member of 0.4 shows whether it has voted in a term',
-};
+import {conditionOfAll, ownCondition} from './own-condition.ts';
 
 const pathOf = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
-test('every bug that a build can fix has its act, or a reason', () => {
+test('every bug that a build can fix has its act', () => {
   const without = [...KNOWN_BUGS.keys()].filter((id) => isFixable(id) && ACT_RULES[id] === undefined);
-  expect(without).toEqual(Object.keys(WITHOUT_PLACE));
+  expect(without).toEqual([]);
   expect(Object.keys(ACT_RULES).filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
 });
 
@@ -50,25 +45,34 @@ describe('matching', () => {
 
   test('an act counts until the check notices, also if the finding has the time of an earlier write', () => {
     const late = act('14370', {}, 30);
-    expect([kindOf(late, {atEvent: 40}), kindOf(late, {atEvent: 25})]).toEqual(['occurred', 'absent']);
+    expect([kindOf(late, {atEvent: 40}), kindOf(late, {atEvent: 25})]).toEqual(['unlisted', 'absent']);
   });
 
   test.each<[string, BugAct, Partial<Finding>, string]>([
-    ['the same lease', act('15247', {lease: 'a'}), {lease: 'a'}, 'occurred'],
+    ['the same lease', act('15247', {lease: 'a'}), {lease: 'a'}, 'unlisted'],
     ['another lease', act('15247', {lease: 'a'}), {lease: 'b'}, 'absent'],
-    ['a finding without a lease', act('15247', {lease: 'a'}), {}, 'occurred'],
+    ['a finding without a lease', act('15247', {lease: 'a'}), {}, 'unlisted'],
     ['an act after the finding', act('15247', {lease: 'a'}, 21), {lease: 'a'}, 'absent'],
-    ['a finding without a time', act('15247', {}, 99), {atUs: undefined}, 'occurred'],
-    ['a key in the range', act('15271', {key: 'a', rangeEnd: 'c'}), {key: 'b'}, 'occurred'],
+    ['a finding without a time', act('15247', {}, 99), {atUs: undefined}, 'unlisted'],
+    ['a key in the range', act('15271', {key: 'a', rangeEnd: 'c'}), {key: 'b'}, 'unlisted'],
     ['the end of the range', act('15271', {key: 'a', rangeEnd: 'c'}), {key: 'c'}, 'absent'],
-    ['a range without an end', act('15271', {key: 'a', rangeEnd: '\0'}), {key: 'z'}, 'occurred'],
+    ['a range without an end', act('15271', {key: 'a', rangeEnd: '\0'}), {key: 'z'}, 'unlisted'],
     ['another user', act('17158', {user: 'u'}), {user: 'v'}, 'absent'],
-    ['the other side of a divergence', act('13766', {}), {check: 'state-agreement', member: 'm2'}, 'occurred'],
-    ['an exit, for wrong data', act('14110', {}), {check: 'linearizability'}, 'absent'],
+    ['the other side of a divergence', act('13766', {}), {check: 'state-agreement', member: 'm2'}, 'unlisted'],
     ['a missing name, for an exit', act('19557', {how: 'name'}), {rule: 'member-exited'}, 'absent'],
-    ['a missing name, for that', act('19557', {how: 'name'}), {rule: 'attributes-missing'}, 'occurred'],
-    ['a bug without a place', act('16028', {}), {}, 'no-place'],
+    ['a missing name, for that', act('19557', {how: 'name'}), {rule: 'attributes-missing'}, 'unlisted'],
   ])('%s', (_name, one, fields, kind) => expect(kindOf(one, fields)).toBe(kind));
+
+  test('an act is enough only with a symptom that the bug is known to have', () => {
+    const stale = {check: 'linearizability', rule: 'stale-read'} as const;
+    const lacking = {check: 'rebuilt-state', rule: 'rebuilt-state-differs'} as const;
+    expect([stale, lacking].map((one) => kindOf(act('20418', {}), one))).toEqual(['occurred', 'unlisted']);
+  });
+
+  test('each bug of a cause must have acted', () => {
+    const observed = {record: {operations: []}, acts: [act('13766', {})]};
+    expect(conditionOfAll(['13766', '14685'], found({}), observed).kind).toBe('absent');
+  });
 
   test('acts of other bugs do not count', () => {
     expect(ownCondition('13766', found({}), [act('14685', {})]).kind).toBe('absent');
@@ -88,8 +92,8 @@ describe('matching', () => {
     const kinds = (fields: Partial<Finding>) =>
       ['a', 'x1'].map((key) => ownCondition('18089', found(fields), [act('18089', {key})], {operations, watches}).kind);
     expect([kinds({watch: 1}), kinds({operations: [3]})]).toEqual([
-      ['occurred', 'absent'],
-      ['absent', 'occurred'],
+      ['unlisted', 'absent'],
+      ['absent', 'unlisted'],
     ]);
   });
 });

@@ -1,21 +1,37 @@
-// explain/cause/own-condition.ts: did a known bug take its wrong branch in this run, before a finding and for the thing that the finding is about?
+// explain/cause/own-condition.ts: the one rule that says whether a known bug can be the cause of a finding. Its buggy
+// code must have run before the finding, for the thing that the finding is about, and it must be able to have that symptom.
 import type {ActSubject} from '../../base/act.ts';
 import {describeBytes} from '../../base/byte-string.ts';
 import type {BugAct} from '../../history/acts.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isWrongData} from '../../history/findings/same-failure.ts';
+import {exactSymptomOf, type Identity, isWrongData} from '../../history/findings/same-failure.ts';
 import type {KvStep} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {ActRule, Shared} from '../../scenarios/known-bugs/act-rule.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
+import {knownSymptoms} from './symptoms.ts';
 
 export type OwnCondition =
-  /** `sentence`: what the member did, in the present tense and without a final period, as the events of a story are. */
-  | {readonly kind: 'occurred'; readonly act: BugAct; readonly sentence: string}
-  /** The bug reports its acts, and none is about this finding: it is not the cause. */
-  | {readonly kind: 'absent'}
-  /** The bug reports no acts, so the run does not show it. */
-  | {readonly kind: 'no-place'};
+  /**
+   * - occurred: the bug has acted, and is known to have this symptom.
+   * - unlisted: the bug has acted, but no earlier run has proven that it can have this symptom, as with any assertion of a
+   *   case. It may be named only if this run proves that.
+   *
+   * `sentence`: what the member did, in the present tense and without a final period, as the events of a story are.
+   */
+  | {readonly kind: 'occurred' | 'unlisted'; readonly act: BugAct; readonly sentence: string}
+  /** No act of the bug is about this finding: it is not the cause. */
+  | {readonly kind: 'absent'};
+
+/** Once a member has wrong keys, the next requests alone decide in which form clients get wrong data. */
+const WRONG_KEYS: string = exactSymptomOf({check: 'state-agreement', rule: 'keys-differ', message: ''});
+
+/** The condition of a bug that has acted for this finding. */
+export function kindAfterAct(bugId: string, finding: Identity): 'occurred' | 'unlisted' {
+  const known = knownSymptoms()[bugId] ?? [];
+  const canHaveIt = known.includes(exactSymptomOf(finding)) || (isWrongData(finding) && known.includes(WRONG_KEYS));
+  return canHaveIt ? 'occurred' : 'unlisted';
+}
 
 /** The requests and watches that a finding names by their ids. */
 export type Evidence = Pick<RunRecord, 'operations' | 'watches'>;
@@ -42,8 +58,7 @@ export function ownCondition(
   record?: Evidence,
 ): OwnCondition {
   const rule = ACT_RULES[bugId];
-  if (rule === undefined) return {kind: 'no-place'};
-  if (rule.keepsData === true && isAboutData(finding)) return {kind: 'absent'};
+  if (rule === undefined) return {kind: 'absent'};
   const subjects = subjectsOf(finding, record);
   let best: {readonly act: BugAct; readonly shared: number} | undefined;
   for (const act of acts) {
@@ -58,20 +73,19 @@ export function ownCondition(
   }
   return best === undefined
     ? {kind: 'absent'}
-    : {kind: 'occurred', act: best.act, sentence: sentenceOf(rule, best.act)};
+    : {kind: kindAfterAct(bugId, finding), act: best.act, sentence: sentenceOf(rule, best.act)};
 }
 
-/** For several bugs and all findings of one failure: one act is enough, and a bug without acts makes it `absent`. */
-export function conditionAmong(
+/** For a cause that consists of several bugs. Each must meet the rule, so the weakest condition counts. */
+export function conditionOfAll(
   ids: readonly string[],
-  findings: readonly Finding[],
+  finding: Finding,
   {record, acts}: {readonly record: Evidence; readonly acts: readonly BugAct[]},
 ): OwnCondition {
-  const all = findings.flatMap((finding) => ids.map((id) => ownCondition(id, finding, acts, record)));
-  return all.find(({kind}) => kind === 'occurred') ?? all.find(({kind}) => kind === 'absent') ?? {kind: 'no-place'};
+  const all = ids.map((id) => ownCondition(id, finding, acts, record));
+  const weakest = all.find(({kind}) => kind === 'absent') ?? all.find(({kind}) => kind === 'unlisted');
+  return weakest ?? all[0] ?? {kind: 'absent'};
 }
-
-const isAboutData = (finding: Finding): boolean => isWrongData(finding) || finding.check === 'state-agreement';
 
 function subjectsOf(finding: Finding, record: Evidence | undefined): Subjects {
   const {member, lease, key} = finding;

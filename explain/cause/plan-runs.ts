@@ -9,11 +9,11 @@ import {costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
-import {findingLike, switchableBugs} from './failure.ts';
+import {findingLike, isHidden, switchableBugs} from './failure.ts';
 import {movedPlan} from './other-release.ts';
 import type {OwnCondition} from './own-condition.ts';
-import {conditionAmong} from './own-condition.ts';
-import type {Result} from './reach.ts';
+import {conditionOfAll} from './own-condition.ts';
+import type {Likeness, Result} from './reach.ts';
 import {endingIn, needsOf, resultOf} from './reach.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 import {without} from './repeatable.ts';
@@ -73,10 +73,13 @@ function conditionIn(run: FailedRun, ids: readonly string[]): OwnCondition {
   const {record, finding, kept} = run;
   const observed = OBSERVED.get(record) ?? runExperiment(experimentOf(run, {}));
   OBSERVED.set(record, observed);
-  return conditionAmong(ids, kept === undefined ? [finding] : [finding, kept], observed);
+  const own = conditionOfAll(ids, finding, observed);
+  // A run usually stops at a broken rule between members, so the table seldom has the harm that would follow.
+  const isHarm = own.kind === 'unlisted' && kept !== undefined && isHidden(kept);
+  return isHarm && conditionOfAll(ids, kept, observed).kind === 'occurred' ? {...own, kind: 'occurred'} : own;
 }
 
-export function planRepeatable(run: FailedRun): Repeatable {
+export function planRepeatable(run: FailedRun, isLike?: Likeness): Repeatable {
   const {plan, plant, finding, record} = run;
   const releases = releasesOf(plan);
   const needs = needsOf(finding, record);
@@ -97,7 +100,7 @@ export function planRepeatable(run: FailedRun): Repeatable {
       if (difference.move !== undefined && movedPlan(plan, difference.move) === undefined) return 'impossible';
       const seed = seedOf(variation);
       const found = mayStopEarly ? findingsSoon(run, difference, seed) : findingsOf({...run, seed}, difference);
-      return endingIn(finding, found, needs);
+      return endingIn(finding, found, needs, isLike);
     },
     isSameBefore: async (difference) => {
       if (!stopsAtFailure(run)) return false;

@@ -1,12 +1,13 @@
 // explain/cause/proof.ts: the one rule that says how certain a cause is.
 // - proven: at least six variations of the run fail, and none of the same ones without the cause; or the run without
 //   the cause is identical up to the failure, and then passes. A known bug must also have executed its buggy code.
-// - possible: the run passes without the cause, but a part of the proof is missing.
+// - possible: the run passes without the cause, but a part of the proof is missing. A known bug must be known to
+//   have this symptom.
 // - unknown: no experiment has made the run pass.
 
 import type {Budget} from '../repeat/budget.ts';
 import type {Cure, Diagnosis} from './failure.ts';
-import type {Acted, Difference, Repeatable} from './repeatable.ts';
+import type {Difference, Ending, Repeatable} from './repeatable.ts';
 import {without} from './repeatable.ts';
 
 /** That this many failures all disappear by chance happens in fewer than 1 of 100 cases. */
@@ -76,8 +77,8 @@ export async function compare(
 }
 
 /**
- * Decides how certain a suspected cause is. A known bug is dropped if it did not act in this run, or if the failure
- * also occurs with all known bugs fixed.
+ * Decides how certain a suspected cause is. A known bug is dropped if it did not act in this run, if the failure
+ * also occurs with all known bugs fixed, or if neither an earlier run nor this one proves that it can have the symptom.
  */
 export async function prove(run: Repeatable, suspected: Diagnosis, sample: Sample, budget: Budget): Promise<Verdict> {
   const {plant, cure} = suspected;
@@ -87,14 +88,16 @@ export async function prove(run: Repeatable, suspected: Diagnosis, sample: Sampl
   if (condition?.kind === 'absent') return dropped;
   const cured = await compare(run, without(cure), sample, budget);
   let isExact = cure.kind === 'fixes' && cure.evidence === 'exact';
-  if (condition !== undefined && !isExact && !(condition.kind === 'occurred' && explains(cured, sample)))
+  if (condition !== undefined && !isExact && !explains(cured, sample))
     for (const variation of cured.failing)
       if ((await run.endingOf({fixes: run.bugs}, variation)) === 'fails') return dropped;
   const byChance = doubtAboutChance(sample, cured);
   // Comparing a run event by event costs two more runs, so it is only done if the variations are too few.
   if (byChance !== undefined && !isExact && cured.runs > 0 && cured.failing.length === 0 && !cured.hasBroken)
     isExact = (await run.isSameBefore?.(without(cure))) === true;
-  const doubt = (isExact ? undefined : byChance) ?? doubtAboutCode(cure, condition);
+  const doubt = (isExact ? undefined : byChance) ?? doubtAboutCode(cure);
+  if (doubt !== undefined && condition?.kind === 'unlisted')
+    return {diagnosis: {...dropped.diagnosis, isUndecided: true}, sample};
   const diagnosis: Diagnosis = {
     plant,
     cure: cure.kind === 'fixes' && isExact ? {...cure, evidence: 'exact'} : cure,
@@ -113,9 +116,44 @@ function doubtAboutChance(sample: Sample, cured: Comparison): string | undefined
   return `it passes with the fix, but only ${sample.failing.length} of ${sample.runs} seeds fail without it`;
 }
 
-function doubtAboutCode(cure: Cure, condition: Acted | undefined): string | undefined {
-  if (cure.kind === 'later-release' && cure.change === undefined)
-    return 'no single change of that release was found to be enough';
-  if (condition?.kind !== 'no-place') return undefined;
-  return 'it passes with the fix, but the model cannot show that the bug itself occurred';
+const doubtAboutCode = (cure: Cure): string | undefined =>
+  cure.kind === 'later-release' && cure.change === undefined
+    ? 'no single change of that release was found to be enough'
+    : undefined;
+
+/** A campaign asks for each failed run, so it needs better odds than one explanation does. */
+const LUCK_MAX = 1 / 500;
+/** Variations that are tried for each one that has failed. A rarer failure is too expensive to prove without shrinking. */
+const PATIENCE = {cheap: 15, expensive: 6};
+
+/** Has the run reached its end without the failure? One that another failure ends early shows nothing. */
+export const isWholeWithout = (ending: Ending): boolean => ['passes', 'fails-otherwise', 'misses'].includes(ending);
+
+/** Is the run with the difference identical up to the failure, which then does not occur? */
+export const isExactCure = async (run: Repeatable, difference: Difference): Promise<boolean> =>
+  isWholeWithout(await run.endingOf(difference, 0)) && (await run.isSameBefore?.(difference)) === true;
+
+/** A proof for a run that is not shrunk: does the difference prevent the failure by more than a change of the timing? */
+export async function isBeyondLuck(run: Repeatable, difference: Difference, budget: Budget): Promise<boolean> {
+  if (await isExactCure(run, difference)) return true;
+  const stillFails = async (variation: number): Promise<boolean> =>
+    (await run.endingOf(difference, variation)) === 'fails';
+  if (await stillFails(0)) return false;
+  const patience = run.isCheap ? PATIENCE.cheap : PATIENCE.expensive;
+  // The run itself does not count, because it was chosen for its failure.
+  let [runs, failed] = [0, 0];
+  while (failed < FAILING_WANTED - 1) {
+    if (runs >= patience * (failed + 1) || budget.isSpent) return false;
+    if ((await run.endingOf({}, ++runs)) !== 'fails') continue;
+    if (await stillFails(runs)) return false;
+    failed++;
+  }
+  // Fisher's exact test: the chance that all failures are among the unchanged runs, if the difference has no effect.
+  for (let variation = 1, passed = 0, luck = 1; luck > LUCK_MAX; variation++) {
+    if (budget.isSpent || variation > patience * (passed + 1)) return false;
+    const ending = await run.endingOf(difference, variation);
+    if (ending === 'fails') return false;
+    if (isWholeWithout(ending)) luck *= 1 - failed / (runs + ++passed);
+  }
+  return true;
 }

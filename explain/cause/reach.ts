@@ -3,10 +3,10 @@
 
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isAlike} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
-import {findingLike} from './failure.ts';
 import type {Ending} from './repeatable.ts';
 
 /** What is kept of an experiment. `reached`: the services that have served a request, and the failpoints that have had their effect. */
@@ -39,11 +39,14 @@ export function needsOf({check}: Finding, record: RunRecord): string[] {
   return resultOf(record).reached.filter((one) => needed.includes(one));
 }
 
+/** Which findings of other runs count as the same failure. */
+export type Likeness = (like: Finding, other: Finding) => boolean;
+
 /** How a run ends that may have the failure of `like`. `needs`: see needsOf(). */
-export function endingIn(like: Finding, found: Result, needs: readonly string[]): Ending {
-  if (findingLike(like, found) !== undefined) return 'fails';
-  if (isBroken(found)) return 'broken';
+export function endingIn(like: Finding, found: Result, needs: readonly string[], isLike: Likeness = isAlike): Ending {
   const violations = found.findings.filter(({kind}) => kind === 'violation');
+  if (violations.some((other) => isLike(like, other))) return 'fails';
+  if (isBroken(found)) return 'broken';
   // What is found in the history afterwards has not cut the run short.
   if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true))
     return 'cut-short';

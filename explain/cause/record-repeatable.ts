@@ -5,6 +5,8 @@ import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {virtualEngineOf} from '../../history/engine.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {exactSymptomOf, isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
@@ -12,16 +14,27 @@ import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {costOf, spend} from '../repeat/budget.ts';
 import {runInputsAgain} from '../shrink/small-case.ts';
 import {failedRunIn, findingLike, mainFinding, switchableBugs, withFirstFinding} from './failure.ts';
-import {conditionAmong} from './own-condition.ts';
-import {CHEAP_COST_MAX, findingsOf, planRepeatable} from './plan-runs.ts';
-import type {Result} from './reach.ts';
+import {conditionOfAll} from './own-condition.ts';
+import {CHEAP_COST_MAX, planRepeatable} from './plan-runs.ts';
+import type {Likeness, Result} from './reach.ts';
 import {endingIn, needsOf, resultOf} from './reach.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 
 export interface RecordedRun extends Repeatable {
-  /** All that the run finds with a difference; undefined: there is no such run. */
-  readonly findingsWith: (difference: Difference) => Promise<Result | undefined>;
+  /** The one that the Repeatable is about comes first. */
+  readonly violations: readonly [Finding, ...Finding[]];
+  /** The same run as the failure of one violation, which only its exact symptom repeats. All share their experiments. */
+  readonly about: (violation: Finding) => Repeatable;
 }
+
+/** Which rule notices wrong data depends on what clients send next, and so on the timing. */
+const hasExactSymptom: Likeness = (like, other) =>
+  isWrongData(like) ? isAlike(like, other) : exactSymptomOf(like) === exactSymptomOf(other);
+
+const violationsOf = ({findings}: RunRecord, first: Finding): RecordedRun['violations'] => [
+  first,
+  ...findings.filter((one) => one.kind === 'violation' && one !== first),
+];
 
 /** Throws InputError if the run did not fail, or if its case no longer fails in the same way. */
 export async function repeatableOf(record: RunRecord, path: string): Promise<RecordedRun> {
@@ -29,7 +42,11 @@ export async function repeatableOf(record: RunRecord, path: string): Promise<Rec
   if (isCasePlan(record.plan)) return caseRepeatable(record, path);
   const failed = failedRunIn(record, parseRecordedPlan(record.plan, path));
   const run = withFirstFinding(must(failed, 'a failed run has a finding'));
-  return {...planRepeatable(run), findingsWith: async (difference) => findingsOf(run, difference)};
+  return {
+    ...planRepeatable(run),
+    violations: violationsOf(record, run.finding),
+    about: (finding) => planRepeatable({...run, finding, kept: undefined}, hasExactSymptom),
+  };
 }
 
 async function caseRepeatable(recorded: RunRecord, path: string): Promise<RecordedRun> {
@@ -46,11 +63,8 @@ async function caseRepeatable(recorded: RunRecord, path: string): Promise<Record
     );
   const {plant, releases, seed} = record;
   const engine = virtualEngineOf(record);
-  // An assertion does not say which key or member it is about, so the subjects of all violations count.
-  const violations = [finding, ...record.findings.filter(({kind}) => kind === 'violation')];
-  const needs = needsOf(finding, record);
   const results = new Map<string, Result | undefined>();
-  const findingsWith = async (difference: Difference, variation = 0): Promise<Result | undefined> => {
+  const findingsWith = async (difference: Difference, variation: number): Promise<Result | undefined> => {
     const key = JSON.stringify([difference, variation]);
     if (!results.has(key)) {
       const again = await runAgain(recorded, path, difference, seed + variation);
@@ -58,19 +72,19 @@ async function caseRepeatable(recorded: RunRecord, path: string): Promise<Record
     }
     return results.get(key);
   };
-  return {
+  const about = (violation: Finding, isLike?: Likeness): Repeatable => ({
     plant,
     releases: engine.program === 'model' ? releases : [],
     bugs: switchableBugs(engine, releases),
     isOpaque: engine.view === 'outside',
     isCheap: costOf(record) <= CHEAP_COST_MAX,
-    findingsWith,
-    conditionOf: (ids) => conditionAmong(ids, violations, {record, acts}),
+    conditionOf: (ids) => conditionOfAll(ids, violation, {record, acts}),
     endingOf: async (difference, variation) => {
       const found = await findingsWith(difference, variation);
-      return found === undefined ? 'impossible' : endingIn(finding, found, needs);
+      return found === undefined ? 'impossible' : endingIn(violation, found, needsOf(violation, record), isLike);
     },
-  };
+  });
+  return {...about(finding), violations: violationsOf(record, finding), about: (one) => about(one, hasExactSymptom)};
 }
 
 /** Undefined: there is no such run. */

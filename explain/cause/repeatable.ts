@@ -40,7 +40,7 @@ export type Ending =
 
 /** Whether a run executed the buggy code of a known bug; own-condition.ts describes the three kinds. */
 export interface Acted {
-  readonly kind: 'occurred' | 'absent' | 'no-place';
+  readonly kind: 'occurred' | 'unlisted' | 'absent';
   readonly act?: BugAct | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface Repeatable {
    * caller only asks whether the failure occurs, so the run may end when the failure is long overdue.
    */
   readonly endingOf: (difference: Difference, variation: number, mayStopEarly?: boolean) => Promise<Ending>;
-  /** Did the failed run execute the buggy code of one of these bugs, for the subject of its finding? */
+  /** Did the failed run execute the buggy code of each of these bugs, for the subject of its finding? */
   readonly conditionOf: (ids: readonly string[]) => Acted;
   /** Is the run with this difference identical, event by event, up to the failure? Absent: that cannot be compared. */
   readonly isSameBefore?: ((difference: Difference) => Promise<boolean>) | undefined;

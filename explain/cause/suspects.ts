@@ -32,7 +32,7 @@ export async function isPreventedBy(run: Repeatable, difference: Difference, var
   return ending !== 'fails' && ending !== 'broken';
 }
 
-/** The known bugs whose buggy code the run has executed, and those that do not report it. */
+/** The known bugs whose buggy code the run has executed. proof.ts drops an `unlisted` one unless it is proven. */
 export const candidatesIn = (run: Repeatable): string[] =>
   run.bugs.filter((id) => run.conditionOf([id]).kind !== 'absent');
 
@@ -47,10 +47,10 @@ export async function suspectedBugs(run: Repeatable, budget: Budget): Promise<Su
   };
   const candidates = candidatesIn(run);
   const lastActOf = (id: string): number => run.conditionOf([id]).act?.atEvent ?? 0;
-  const acted = candidates.filter((id) => run.conditionOf([id]).kind === 'occurred');
+  const rankOf = (id: string): number => (run.conditionOf([id]).kind === 'occurred' ? 0 : 1);
   let firstThatHelps: Suspect | undefined;
   try {
-    for (const id of acted.toSorted((a, b) => lastActOf(b) - lastActOf(a))) {
+    for (const id of candidates.toSorted((a, b) => rankOf(a) - rankOf(b) || lastActOf(b) - lastActOf(a))) {
       if (await failsWith([id])) continue;
       const suspect = mostSpecific([[id]], 'likely');
       firstThatHelps ??= suspect;

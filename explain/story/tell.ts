@@ -107,6 +107,8 @@ function asLostWrite({record, finding}: Seen): Seen['finding'] {
 
 function whyOf(cause: Cause, {finding, steps}: Seen): Text {
   if (cause.kind === 'defect') return [`Deliberate defect: ${cause.summary}.`];
-  if (cause.kind === 'later-release' && cause.change !== undefined) return [cause.change.what];
-  return cause.kind === 'known-bug' ? [`${cause.title}.`] : shortened([sayingOf(finding)], steps);
+  // Without a proof, the words of a known bug could describe another failure than this one.
+  const isProven = cause.certainty === 'proven';
+  if (isProven && cause.kind === 'later-release' && cause.change !== undefined) return [cause.change.what];
+  return isProven && cause.kind === 'known-bug' ? [`${cause.title}.`] : shortened([sayingOf(finding)], steps);
 }

@@ -119,6 +119,12 @@ export function symptomOf(finding: Identity): string {
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }
 
+/** What went wrong, in enough detail to tell bugs apart: the exact signature, in whichever step of a plan or a case. */
+export function exactSymptomOf(finding: Identity): string {
+  const anywhere = {...finding, step: undefined, excuse: undefined};
+  return exactSignatureOf(isExit(finding) ? {...anywhere, check: 'panic', rule: 'member-exited'} : anywhere);
+}
+
 /** Has `other` the symptom of `like`? What the record of another version does not say about `like` can be anything. */
 export function isAlike(like: Identity, other: Identity): boolean {
   if (like.rule === 'unrecognized' && checkNamed(like.check).isBroad) return like.check === other.check;

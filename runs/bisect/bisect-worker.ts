@@ -32,7 +32,7 @@ serve(async ({path, index, release, seed, bugs = [], binary = []}: BisectJob): P
   loaded.set(path, cases);
   const one = must(cases[index], 'the case is in its file', {path});
   const actedIn = (finding: Finding, {acts, evidence}: CaseRun): string[] =>
-    bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind === 'occurred');
+    bugs.filter((id) => ownCondition(id, finding, acts, evidence).kind !== 'absent');
   const options = {...one.options, ...(seed === undefined ? {} : {seed}), ...(binary.length === 0 ? {} : {binary})};
   try {
     return await bisect({...one, options}, [release], bugs.length === 0 ? undefined : actedIn);

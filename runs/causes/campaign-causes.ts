@@ -451,7 +451,7 @@ export class CampaignCauses {
       removeFrom(asked, run);
       asked.small = undefined;
       this.explanations.drop(asked);
-      group = this.settle(run, {diagnosis, hasOther: run.hasOther === true});
+      group = this.settle(run, {diagnosis, hasOther: explained.hasOther === true});
       if (asked.diagnosis?.cure === undefined) this.examineAgain(asked);
       this.tried.delete(asked);
     }

@@ -37,6 +37,8 @@ interface Campaign {
 
 /** What the explanation of a run has given. */
 export interface Explained {
+  /** See Attribution. It is examined only if the diagnosis names another cause than the task did. */
+  readonly hasOther?: boolean;
   readonly diagnosis: ExplainedDiagnosis;
   readonly folder: string;
   readonly story: Pick<Story, 'title' | 'small'>;

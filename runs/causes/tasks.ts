@@ -31,7 +31,7 @@ import {runJob} from '../jobs/run-job.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
 import {replayEarlier, smallCaseOf} from '../state/replay.ts';
 import type {Attribution, KnownCauses} from './attribute.ts';
-import {attribute} from './attribute.ts';
+import {attribute, hasOtherThan} from './attribute.ts';
 import {type Explained, folderOfCause} from './explanations.ts';
 import {nameOfCure} from './names.ts';
 
@@ -186,6 +186,7 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
   const answer = {
     kind: 'explain',
     diagnosis: decides(told.failure) ? told.failure : {...told.failure, isUndecided: true},
+    hasOther: nameOfCure(told.failure) !== name && (await hasOtherThan(told.failure, record, placeOf(run))),
     folder,
     story,
     eventCount: told.story.events.length,

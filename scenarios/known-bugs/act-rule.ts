@@ -17,9 +17,10 @@ export interface ActRule {
    * side; one that shifts revisions does not list `key`, because every later write shows it.
    */
   readonly same?: readonly Shared[];
-  /** The act only ends a process, disturbs a watch, or accepts or rejects a call, so it explains neither wrong data nor members that differ. */
-  readonly keepsData?: true;
-  /** By `how`: such acts are frequent, and explain only findings of these rules. */
+  /**
+   * By `how`: such acts explain only findings of these rules. symptoms.json cannot say that, because they also occur in
+   * nearly every run in which another act of the bug does the harm.
+   */
   readonly onlyFor?: Readonly<Record<string, readonly RuleName[]>>;
 }
 

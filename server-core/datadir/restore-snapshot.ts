@@ -129,7 +129,7 @@ function databaseOf(file: string, bytes: Uint8Array, skipsHashCheck: boolean): U
 
 /** saveDB, updateCIndex. */
 function* editDb(env: WalEnv, path: string, members: readonly Member[], release: string, bump: number): Fiber<void> {
-  const {restoreReplacesMembers, restoreExitsAtLease} = switchesOf(RESTORE_CHANGES, release);
+  const {restoreReplacesMembers, restoreExitsAtLease, restoreRaisesRevision} = switchesOf(RESTORE_CHANGES, release);
   const db = yield* openForTool(env.disk, path, release);
   if (restoreExitsAtLease) requireNoLease(env, db, release);
   if (restoreReplacesMembers) {
@@ -139,6 +139,7 @@ function* editDb(env: WalEnv, path: string, members: readonly Member[], release:
     for (const member of members) bucket.put(shortId(member.id), new TextEncoder().encode(encodeMember(member)));
   }
   const meta = db.createBucket('meta');
+  if (!restoreRaisesRevision) env.trace.act('16028');
   if (bump > 0) raiseRevision(db, bump);
   meta.put('consistent_index', storedNumber(members.length));
   if (restoreReplacesMembers) meta.put('term', storedNumber(RESTORED_TERM));

@@ -42,8 +42,8 @@ export function actsOf(seen: Seen, lost: LostEntry | undefined): Acted[] {
     // A bug can act for many entries, revisions and watches. The story follows one of them.
     const exact = acts.filter(({about}) => about.revision !== undefined && about.revision === revisionOf(seen));
     const conditions = [actsAbout(lost, acts), exact, acts].map((some) => ownCondition(id, finding, some, record));
-    const own = conditions.find(({kind}) => kind === 'occurred');
-    if (own?.kind !== 'occurred') return [];
+    const own = conditions.find((one) => one.kind !== 'absent');
+    if (own === undefined) return [];
     const {act, sentence} = own;
     const {atUs, member, about} = act;
     const {lease, index, revision, how} = about;

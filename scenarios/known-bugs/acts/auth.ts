@@ -15,7 +15,6 @@ export const AUTH_ACTS: ActRules = {
         : `${member} starts without reading that authentication is enabled, so it checks no permissions`,
   },
   11414: {
-    keepsData: true,
     say: ({member, user}) => `${member} exits at the login of ${user}, whose record from 3.3 has no options`,
   },
   11418: {
@@ -32,13 +31,11 @@ export const AUTH_ACTS: ActRules = {
       `${member} does not read the hashed password that a newer member has sent for ${user}, and stores the empty password`,
   },
   12165: {
-    keepsData: true,
     same: ['user'],
     say: ({member, user}) =>
       `${member} rejects the login of ${user}, because the call carries the old token, which is invalid`,
   },
   12385: {
-    keepsData: true,
     same: ['user'],
     say: ({member, keys, how = 'invalid'}) =>
       `${member} denies the watch of ${keys} because ${TOKEN_PROBLEMS[how]}, but calls it "permission denied", so the client does not log in again`,
@@ -50,7 +47,6 @@ export const AUTH_ACTS: ActRules = {
         : `${member} has got its users in a snapshot, which did not start its store of tokens, so it forgets the new token of ${user}`,
   },
   13577: {
-    keepsData: true,
     say: ({member}) =>
       `${member} checks the token of a request although authentication is disabled, and finds it invalid`,
   },
@@ -67,14 +63,12 @@ export const AUTH_ACTS: ActRules = {
       `${member} has not loaded the permissions of a received snapshot, and ${how} ${user} access to ${keys}, against the stored roles`,
   },
   14931: {
-    keepsData: true,
     say: ({member}) => `${member} exits at a signed JWT that has no user name or no revision`,
   },
   15294: {
     say: ({member, keys}) => `${member} stores a permission for ${keys}, although that range is empty`,
   },
   15512: {
-    keepsData: true,
     say: ({member, user}) =>
       `${member} exits when it applies a new password for ${user}, whose record from 3.3 has no options`,
   },
@@ -83,13 +77,11 @@ export const AUTH_ACTS: ActRules = {
     say: ({member, user}) => `${member} still finds ${user} in its read buffer, although the user is deleted`,
   },
   21516: {
-    keepsData: true,
     same: ['user'],
     say: ({member, user, how}) =>
       `${member} demands the role root of ${user} for the list of ${how === 'member-list' ? 'members' : 'alarms'}`,
   },
   21815: {
-    keepsData: true,
     same: ['user'],
     say: ({member, user}) => `${member} demands the role root of ${user} for its status`,
   },
@@ -98,7 +90,6 @@ export const AUTH_ACTS: ActRules = {
       `${member} lets ${user} ${how} ${keys}, which is the end of its range and not part of it`,
   },
   7722: {
-    keepsData: true,
     say: ({member}) => `${member} exits at a request with a token, because it keeps no tokens`,
   },
   'txn-deletion-in-3.0': {
@@ -106,11 +97,9 @@ export const AUTH_ACTS: ActRules = {
       `${member} does not check a deletion in a transaction, although ${user} has no permission to write ${keys}`,
   },
   '6ed56cd72': {
-    keepsData: true,
     say: ({member}) => `${member} exits at a request that needs the role root and has no token`,
   },
   'CVE-2023-32082': {
-    keepsData: true,
     same: ['user', 'lease'],
     say: ({member, keys, lease, user}) =>
       `${member} lists the keys of ${lease} without checking that ${user} may read ${keys}`,
@@ -120,7 +109,6 @@ export const AUTH_ACTS: ActRules = {
       `${member} does not check a nested transaction, in which ${user} has no permission to ${how} ${keys}`,
   },
   'CVE-2026-33413': {
-    keepsData: true,
     same: ['user'],
     say: ({member, user, how}) =>
       `${member} executes a call (${how}) for ${user} without the permission for it, because it does not check that`,
@@ -132,12 +120,10 @@ export const AUTH_ACTS: ActRules = {
         : `${member} returns the previous value of ${keys} from a put in a transaction, although ${user} has no permission to read it`,
   },
   'GHSA-xg4h': {
-    keepsData: true,
     same: ['user', 'key'],
     say: ({member, keys, user}) => `${member} checks only the first key of a watch, and lets ${user} watch ${keys}`,
   },
   'auth-status-in-3.4': {
-    keepsData: true,
     say: ({member, entry}) =>
       `${member} exits at ${entry}, an AuthStatus request of a newer member, which its release does not support`,
   },

@@ -3,15 +3,12 @@ import type {ActRules} from '../act-rule.ts';
 
 export const CLUSTER_ACTS: ActRules = {
   5833: {
-    keepsData: true,
     say: ({member}) => `${member} exits, because the snapshot from a leader of 2.3 has no database`,
   },
   5841: {
-    keepsData: true,
     say: ({member}) => `${member} exits at its start, because its data from 2.3 have no database`,
   },
   6309: {
-    keepsData: true,
     say: ({member}) => `${member} exits at its start, because its database has had no index since the upgrade from 2.3`,
   },
   7331: {
@@ -19,7 +16,6 @@ export const CLUSTER_ACTS: ActRules = {
       `${member}, a new leader, answers a read with the index of ${entry} before it has committed an entry in its own term`,
   },
   9480: {
-    keepsData: true,
     say: ({member}) =>
       `${member} takes its database, which has no index because only the v2 API was used, for an outdated one, and exits`,
   },
@@ -28,7 +24,6 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} starts from the snapshot file of ${entry}, which its WAL does not confirm, because it ended before it had stored both`,
   },
   12913: {
-    keepsData: true,
     say: ({member}) => `${member} exits, because its data have keys of the v2 API, which its release does not support`,
   },
   13196: {
@@ -36,7 +31,6 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} reads the member list from its database, which differs from the v2 store in ${peer}`,
   },
   13514: {
-    keepsData: true,
     say: ({member, entry}) =>
       `${member} puts the received database of ${entry} in place at its start, continues with the one that it has closed, and exits`,
   },
@@ -49,11 +43,9 @@ export const CLUSTER_ACTS: ActRules = {
       `${member}, the only voter, counts ${entry} as committed and applies it before it is in the WAL`,
   },
   14420: {
-    keepsData: true,
     say: ({member}) => `${member} exits where it logs that it repeats a read request, because it has no zap logger`,
   },
   15069: {
-    keepsData: true,
     say: ({member}) =>
       `${member} takes the cut-off last record of its WAL for one that is too large, and exits instead of repairing it`,
   },
@@ -61,13 +53,14 @@ export const CLUSTER_ACTS: ActRules = {
     say: ({member, peer}) =>
       `${member}, the leader, has not yet applied the addition of ${peer}, and promotes it without checking that it has caught up`,
   },
+  16028: {
+    say: ({member}) => `the tool restores ${member} at the revision of the backup, and has no option to raise it`,
+  },
   17009: {
-    keepsData: true,
     say: ({member}) =>
       `${member} checks its health with a v2 read, which leaves an entry in the log on which 3.6 does not start`,
   },
   20809: {
-    keepsData: true,
     say: ({member}) =>
       `${member} has the v2 API, and so answers a health probe with a v2 read, which leaves an entry in the log on which 3.6 does not start`,
   },
@@ -104,11 +97,9 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} takes late heartbeat responses, for a read request that was repeated with the same id, as proof that it still leads, and confirms a newer read with the index of ${entry}`,
   },
   20494: {
-    keepsData: true,
     say: ({member}) => `${member} cannot determine its storage version, because its database has no raft configuration`,
   },
   20792: {
-    keepsData: true,
     say: ({member, peer}) =>
       `${member} forwards the promotion of ${peer} to the leader without the token, and the leader rejects it`,
   },
@@ -125,7 +116,6 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} uses the read index of ${entry}, although the leader has changed since it requested it`,
   },
   21667: {
-    keepsData: true,
     say: ({member}) =>
       `${member} rejects a new member because another one is not connected, although the larger cluster would have a quorum`,
   },
@@ -134,12 +124,10 @@ export const CLUSTER_ACTS: ActRules = {
       `${member} applies new peer URLs of ${peer}, a learner, and lists it as a voter from then on`,
   },
   22171: {
-    keepsData: true,
     say: ({member}) =>
       `${member} reads its WAL from the newest .snap file before a downgrade, and exits because that part is deleted`,
   },
   'v2-entries-in-3.7': {
-    keepsData: true,
     say: ({member, entry}) => `${member} exits at ${entry}, a v2 request that its release cannot read`,
   },
 };

@@ -14,7 +14,6 @@ export const ETCD_2_ACTS: ActRules = {
     say: ({member}) => `${member} forgets its vote when its role begins again in the same term`,
   },
   2819: {
-    keepsData: true,
     say: ({member}) => `${member} finds the last record of its WAL cut off, and exits instead of repairing it`,
   },
   5182: {
@@ -28,7 +27,6 @@ export const ETCD_2_ACTS: ActRules = {
     say: ({member, keys}) => `${member} refreshes ${keys} with a condition, and empties it`,
   },
   6883: {
-    keepsData: true,
     say: ({member}) => `${member} exits at its start, because it finds the database that 3.0 has left`,
   },
   'created-on-0.4': {
@@ -44,6 +42,9 @@ export const ETCD_2_ACTS: ActRules = {
   },
   'fsync-error-on-0.4': {
     say: ({member, entry}) => `${member}, the leader, ignores an error of fsync, and commits ${entry}`,
+  },
+  'votes-on-0.4': {
+    say: ({member}) => `${member} restarts without its vote, so it can vote again in the same term`,
   },
   'late-messages-on-0.4': {
     say: ({member, entry}) =>

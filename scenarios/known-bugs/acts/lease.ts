@@ -64,7 +64,6 @@ export const LEASE_ACTS: ActRules = {
         : `${member}, the former leader, revokes ${lease} by its own outdated expiry time, without checking that it still leads`,
   },
   17506: {
-    keepsData: true,
     same: ['lease'],
     say: ({member, lease}) =>
       `${member} has no expiry time for ${lease}, because it does not lead its leases, and reports a remaining time of 292 years`,

@@ -15,7 +15,6 @@ export const STORE_ACTS: ActRules = {
       `the tool restores ${member} without a snapshot of raft, so a new member gets only the log, which lacks the restored keys`,
   },
   7192: {
-    keepsData: true,
     say: ({member, keys, lease}) =>
       `the tool that restores ${member} has no leases, and exits because ${keys} has ${lease}`,
   },
@@ -44,19 +43,16 @@ export const STORE_ACTS: ActRules = {
       `${member} commits its data without the index of ${entry}, because its database has a higher term from an earlier time on 3.5, so it will apply entries again after a restart`,
   },
   13937: {
-    keepsData: true,
     say: ({member, entry}) =>
       `${member} makes a snapshot at ${entry}, but its database has a lower index, because rejected requests did not advance it`,
   },
   14110: {
-    keepsData: true,
     say: ({member, how}) =>
       how === 'slow'
         ? `${member} exits when it logs a slow read-only transaction that has no result, because the client has canceled it`
         : `${member} exits in a read-only transaction, because the client has canceled it`,
   },
   14382: {
-    keepsData: true,
     say: ({member, entry}) =>
       `${member} makes a snapshot at ${entry}, but its database has a lower index, because requests that only read did not advance it`,
   },
@@ -82,7 +78,6 @@ export const STORE_ACTS: ActRules = {
       `${member} has no waiting client, so it removes the read of ${keys} from a transaction and executes the rest; the member that checks this read rejects the whole transaction`,
   },
   18810: {
-    keepsData: true,
     say: ({member}) =>
       `${member} exits at the first use of its database after a failed defragmentation, which left it without a transaction`,
   },

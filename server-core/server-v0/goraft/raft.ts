@@ -139,6 +139,7 @@ export class Goraft implements PeerHost {
     yield* this.log.open(this.host.mistakes.keepsTornEntries);
     if (this.host.mistakes.keepsTornEntries) reportTornEntries(this.host.env, this.log);
     this.term = this.log.lastTerm;
+    if (this.host.mistakes.storesNoVote && this.log.lastIndex > 0) this.host.env.trace.act('votes-on-0.4');
     const vote = this.host.mistakes.storesNoVote ? undefined : yield* this.files.readVote();
     if (vote !== undefined && vote.term >= this.term) [this.term, this.votedFor] = [vote.term, vote.votedFor];
     this.role = 'initialized';
