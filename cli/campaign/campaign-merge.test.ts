@@ -61,6 +61,14 @@ test('one cause is one entry, also if one shard has explained it and another had
   ).toBe(0);
 });
 
+test('the number of a bug does not accept the runs that 0.6.0 has attributed to it', async () => {
+  const {at, shard, merge} = newNight();
+  const shards = [1, 2, 3].map((index) => shard(index, {...FAILING, diagnosis: bug('14370'), spec: {code: '0.6.0'}}));
+  writeFileSync(at('accept.txt'), '14370\n');
+  const {status, stdout} = await merge(...shards, '--accept', at('accept.txt'));
+  expect([status, stdout]).toEqual([3, expect.stringContaining('0.6.0 has attributed runs to 14370')]);
+});
+
 test('all commands of a merged report lead to its own files, also those on pages and in records', async () => {
   const {at, shard, merge} = newNight();
   const folder = shard(1, {...FAILING, diagnosis: bug('14370')});

@@ -12,6 +12,7 @@ import {isThisVersion, replayLine} from '../../../reports/reproduce.ts';
 import type {Found} from '../../../runs/causes/found.ts';
 import {readFound} from '../../../runs/causes/found.ts';
 import {KEPT_MAX} from '../../../runs/causes/groups.ts';
+import {isNameOfCure} from '../../../runs/causes/names.ts';
 import type {Manifest} from '../../../runs/output/manifest.ts';
 import {addSpent, isFinished} from '../../../runs/output/manifest.ts';
 import type {ResultLine} from '../../../runs/output/result-line.ts';
@@ -98,7 +99,17 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   };
   for (const ofOneShard of groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
   flush();
+  doubts.push(...acceptedByOtherRules(results.causes.found, options));
   return {results, doubts, interruption: interruptionOf(given), warnings: uncountedIn(given)};
+}
+
+/** Up to 0.6.0, luck could give a run the number of a bug, and a merge cannot repeat the runs of another version. */
+function acceptedByOtherRules({causes}: Found, {spec, accepted}: Pick<ResultsOptions, 'spec' | 'accepted'>): string[] {
+  const names = causes.map(({name}) => name).filter((name) => isNameOfCure(name) && accepted.hasCause(name));
+  if (names.length === 0 || !/^0\.[0-6]\./.test(spec.code)) return [];
+  return [
+    `etcdsim ${spec.code} has attributed runs to ${listed(names)}, which this version cannot confirm; run the shards again with this version`,
+  ];
 }
 
 /** In this version, the seed of another one would give another run, which may pass. */
