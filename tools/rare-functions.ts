@@ -1,7 +1,8 @@
 // tools/rare-functions.ts: `npm run rare-functions -- PATH [scenarios|batches]` runs each scenario and shipped case of `all` and each
-// batch of the differential test on a binary, and writes which of them execute the functions that few do. Campaigns with a
+// batch of the differential test on a binary, and writes which of them go deep into the functions that few do. Campaigns with a
 // baseline begin with those. It takes minutes.
 import {writeFileSync} from 'node:fs';
+import {groupBy} from '../base/group-by.ts';
 import {must} from '../base/assert.ts';
 import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
@@ -28,11 +29,13 @@ import {runTool} from './run-tool.ts';
 const RARE_PART = {scenarios: 0.25, batches: 0.6} as const;
 /** The runs of this scenario differ so much that one says little. */
 const SEEDS: Readonly<Record<string, number>> = {search: 12};
+const NO_BLOCKS = new Int32Array();
 
 interface Measured {
   readonly name: string;
   readonly work: number;
-  readonly functions: readonly string[];
+  /** As `mvcc.(*store).Compact@3`. */
+  readonly blocks: readonly string[];
 }
 
 await runTool('rare-functions', async () => {
@@ -55,13 +58,13 @@ async function* scenariosOn({release, build}: Side): AsyncGenerator<Measured> {
   for (const {scenario} of targets.filter((target) => !PARTS.includes(target.scenario))) {
     const seedCount = SEEDS[scenario] ?? 1;
     const before = workOfThread();
-    const functions: string[] = [];
+    const blocks: string[] = [];
     for (let seed = 1; seed <= seedCount; seed++) {
       const job = {scenario, seed, overrides, twice: false, wantRecord: false, hasNoPage: true};
-      const result = await runJob({...job, isOneOfMany: true, measuresCoverage: true});
-      functions.push(...(result.functions ?? []));
+      const result = await runJob({...job, isOneOfMany: true, measuresCoverage: true, knownBlocks: NO_BLOCKS});
+      blocks.push(...(result.newBlocks ?? []));
     }
-    yield {name: scenario, work: Math.round((workOfThread() - before) / seedCount), functions};
+    yield {name: scenario, work: Math.round((workOfThread() - before) / seedCount), blocks};
   }
 }
 
@@ -70,23 +73,34 @@ async function* batchesOn(build: Side): AsyncGenerator<Measured> {
   const {all} = stage.batches;
   for (const batch of all) {
     const before = workOfThread();
-    const {functions = []} = await withCoverage([], async () =>
-      runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true}),
-    );
-    yield {name: nameOfBatch(batch, all), work: workOfThread() - before, functions};
+    const run = async (): Promise<unknown> => runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true});
+    const {newBlocks: blocks = []} = await withCoverage([], run, undefined, NO_BLOCKS);
+    yield {name: nameOfBatch(batch, all), work: workOfThread() - before, blocks};
   }
 }
 
 async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: number): Promise<RareFunctions> {
   const runs: [string, number][] = [];
   const callers = new Map<string, Set<number>>();
-  for await (const {name, work, functions} of all) {
+  for await (const {name, work, blocks} of all) {
     console.log(`${name}: the work of ${work} events`);
-    for (const one of functions) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
+    for (const one of blocks) callers.set(one, (callers.get(one) ?? new Set()).add(runs.length));
     runs.push([nameInTable(name), work]);
   }
-  const rare = [...callers]
-    .filter(([, places]) => places.size <= rarePart * runs.length)
+  const rare = [...groupBy([...callers], ([block]) => block.replace(/@\d+$/, ''))]
+    .map(([name, own]) => [name, deepestOf(own.map(([, places]) => places))] as const)
+    .filter(([, places]) => places.length <= rarePart * runs.length)
     .sort(([a], [b]) => (a < b ? -1 : 1));
-  return {release, runs, functions: Object.fromEntries(rare.map(([name, places]) => [name, [...places]]))};
+  return {release, runs, functions: Object.fromEntries(rare)};
+}
+
+/**
+ * The runs that go deepest into a function. Every run calls the loops in the background, but few get past their first lines. So
+ * each block has one point, which its runs share, and a run needs half of the best score.
+ */
+function deepestOf(runsOfBlocks: readonly ReadonlySet<number>[]): number[] {
+  const scores = new Map<number, number>();
+  for (const places of runsOfBlocks) for (const place of places) scores.set(place, (scores.get(place) ?? 0) + 1 / places.size);
+  const best = Math.max(...scores.values());
+  return [...scores].flatMap(([place, score]) => (score >= best / 2 ? place : [])).sort((a, b) => a - b);
 }

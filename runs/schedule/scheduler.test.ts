@@ -97,10 +97,11 @@ test('the scenario that calls the change most often gets the most work', () => {
   expect(partOf(lines, 'power-loss')).toBeGreaterThan(1.5 * partOf(lines, 'swarm'));
 });
 
-test('the first shipped case is one that executes a changed function', () => {
+test('the first shipped case is one that executes a changed function, and none comes again before the others', () => {
   const cases = rareFunctions().scenarios.runs.flatMap(([name]) => (name.includes('.case.') ? `cases/${name}` : []));
-  const [{scenario}] = campaign(specOf(cases, ofChange([RARE])), 1);
-  expect(changedIn('scenarios', scenario, [RARE])).toEqual([RARE]);
+  const names = namesOf(campaign(specOf(cases, ofChange([RARE])), 30, {fieldsOf: () => ({calls: {'a.go:1': 9}})}));
+  expect(new Set(names).size).toBe(30);
+  expect(changedIn('scenarios', names[0], [RARE])).toEqual([RARE]);
 });
 
 test('short nights begin with what earlier ones have left out, until every scenario has run', () => {

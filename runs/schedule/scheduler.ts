@@ -52,7 +52,8 @@ export class Scheduler {
           const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
           return new Lane(own, {order, isDone, changed, guess: usualWorkOf('scenarios', scenario)});
         });
-        const triesAllFirst = !hasChange(spec) || (name === 'scenarios' && needsEveryScenario(spec));
+        // Another seed changes only the timing of a shipped case.
+        const triesAllFirst = name === 'cases' || !hasChange(spec) || needsEveryScenario(spec);
         return {name, weight: weightOf(name, spec), lanes: inFirstOrder(lanes, spec, nights), triesAllFirst};
       },
     );

@@ -6,8 +6,12 @@ export interface Ordered {
   readonly title: string;
   /** The topics from whose results it makes its scripts. */
   readonly needs?: readonly string[];
+  readonly plansHolds?: boolean;
   readonly hasChangedTool?: () => boolean;
 }
+
+/** Experiments and costs take their actions from some batches, so such a batch is worth this part of a changed function. */
+const GAIN_OF_PLANNING = 0.02;
 
 /** Several batches can have one title. `all`: in their usual order. */
 export const nameOfBatch = (batch: Ordered, all: readonly Ordered[]): string =>
@@ -15,7 +19,7 @@ export const nameOfBatch = (batch: Ordered, all: readonly Ordered[]): string =>
 
 /**
  * The next batch is the one that executes the most changed functions for its work, which includes that of the batches it needs.
- * A function counts less for each earlier batch that has it. Batches that are not known to be near keep their usual order.
+ * A function counts less for each earlier batch that has it. The others keep their usual order.
  */
 export function nearestFirst<Batch extends Ordered>(all: readonly Batch[], changed: readonly string[]): Batch[] {
   const rows = all.map((batch) => {
@@ -31,7 +35,8 @@ export function nearestFirst<Batch extends Ordered>(all: readonly Batch[], chang
   while (left.size > 0) {
     const offers = Array.from(left, (row) => {
       const group = [...[...left].filter(({batch}) => row.batch.needs?.includes(batch.topic) === true), row];
-      const gain = row.functions.reduce((sum, name) => sum + 1 / (1 + (seenCounts.get(name) ?? 0)), 0);
+      const least = changed.length > 0 && row.batch.plansHolds === true ? GAIN_OF_PLANNING : 0;
+      const gain = row.functions.reduce((sum, name) => sum + 1 / (1 + (seenCounts.get(name) ?? 0)), least);
       return {group, nearness: gain / group.reduce((sum, {work}) => sum + work, 1)};
     });
     const nearest = offers.reduce((best, offer) => (offer.nearness > best.nearness ? offer : best));
