@@ -152,6 +152,8 @@ export interface Night {
   readonly scenarios?: Readonly<Record<string, number>> | undefined;
   /** Failed runs by the name of the cause; 0: only its small case failed. */
   readonly causes: Readonly<Record<string, number>>;
+  /** The same for runs that pass and differ from the model. Absent: none. */
+  readonly differences?: Readonly<Record<string, number>> | undefined;
 }
 
 export interface CoveredFunctions {

@@ -51,15 +51,19 @@ export const shareText = ({scenarios}: ReportedCause, report: CampaignReport): s
 
 /** If a change has brought the cause, an earlier failure with its name was another one. */
 const nightsWith = ({name, comparison}: ReportedCause, {nights}: CampaignReport): Night[] =>
-  comparison?.verdict === 'new' ? [] : nights.filter(({causes}) => Object.hasOwn(causes, name));
+  comparison?.verdict === 'new'
+    ? []
+    : nights.filter(({causes, differences}) => Object.hasOwn({...causes, ...differences}, name));
 
-/** '3 of 7 nights, first 4 December'. Empty: no night keeps it, as with `run` or for a difference from the model. */
+/** '3 of 7 nights, first 4 December'. Empty: no night keeps it, as with `run`. */
 export function nightsText(cause: ReportedCause, report: CampaignReport): string {
   const {nights, date} = report;
   const seen = nightsWith(cause, report);
   const last = seen.at(-1);
   if (last === undefined) return '';
-  const {status, firstSeen = last.date} = cause;
+  const {status} = cause;
+  // Only the nights keep a difference from the model.
+  const firstSeen = (cause.isDifference === true ? seen[0]?.date : cause.firstSeen) ?? last.date;
   if (status !== 'resolved' && seen.length === 1 && firstSeen === date) return 'first seen tonight';
   const day = status === 'resolved' ? `last ${dayText(last.date, date)}` : `first ${dayText(firstSeen, date)}`;
   return `${seen.length} of ${counted(nights.length, 'night')}, ${day}`;
@@ -94,9 +98,10 @@ export const factsText = (cause: ReportedCause, report: CampaignReport): string 
 export const nightLines = (cause: ReportedCause, report: CampaignReport): string[] =>
   nightsWith(cause, report)
     .toReversed()
-    .map(({date, builds, causes}) => {
-      const count = causes[cause.name] ?? 0;
-      const failed = count === 0 ? 'only its replay failed' : counted(count, 'failed run');
+    .map(({date, builds, causes, differences}) => {
+      const count = causes[cause.name] ?? differences?.[cause.name] ?? 0;
+      const failed =
+        count === 0 ? 'only its replay failed' : counted(count, cause.isDifference === true ? 'run' : 'failed run');
       return dotted(dayText(date, report.date), failed, listed(ownBuilds(cause, builds)));
     });
 

@@ -52,3 +52,9 @@ test('a reproduction whose shrinking was cut short is not called minimal', () =>
   for (const text of [finalLines(report).join('\n'), summaryMarkdown(report)])
     expect(text.match(/minimal|partly shrunk/gi)?.map((one) => one.toLowerCase())).toEqual(['partly shrunk']);
 });
+
+test('a difference from the model has its nights too', () => {
+  const cause = {...TEN_CAUSES.causes[0], name: 'differs', isDifference: true};
+  const nights = TEN_CAUSES.nights.map((night, at) => (at < 5 ? night : {...night, differences: {differs: 2}}));
+  expect(factsText(cause, {...TEN_CAUSES, nights})).toContain('2 of 7 nights, first 16 December');
+});

@@ -1,24 +1,16 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
 // It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its data races.
 
-import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
-import {namesIn, readText, writeText} from '../../base/host/files.ts';
-import {InputError} from '../../base/input-error.ts';
-import {RECORD_FILE} from '../../base/run-files.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
 import {eventsPerSecondOf} from '../../explain/repeat/budget.ts';
-import {CAUSES_FOLDER, EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
-import {failedByRace} from '../../history/counted-race.ts';
+import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {engineOf} from '../../history/engine.ts';
-import {assertionOf, isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
-import {decodeRunRecord} from '../../history/record-text.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
-import {counted} from '../../reports/format.ts';
-import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
 import {Comparisons, decisive, isCompared} from '../comparison/comparisons.ts';
@@ -27,11 +19,9 @@ import type {Job} from '../jobs/job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {baselineOf, jobOf, subjectOf} from '../local-files.ts';
 import type {ResultLine} from '../output/result-line.ts';
-import {lineOf} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
-import {smallCaseOf} from '../state/replay.ts';
 import {replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
@@ -39,7 +29,7 @@ import type {Attribution} from './attribute.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
-import {pathInside, runCountOf, writeFound} from './found.ts';
+import {runCountOf} from './found.ts';
 import {
   countIn,
   findingNamesOf,
@@ -50,8 +40,10 @@ import {
   removeFrom,
   symptomsOf,
 } from './groups.ts';
-import {keptRunOf, keptRunsOf} from './kept-runs.ts';
-import {fixesOf, isNameOfFinding, nameOfCure, printedNameOf, shortNameOf} from './names.ts';
+import {keptRunsOf} from './kept-runs.ts';
+import {fixesOf, nameOfCure, shortNameOf} from './names.ts';
+import {saveCauses} from './save-causes.ts';
+import {saveReplay} from './save-replay.ts';
 import {secondsToExplain, type Turns} from './search-first.ts';
 import type {CauseAnswer, CauseTask, ExplainTask, RunSource} from './tasks.ts';
 
@@ -77,7 +69,6 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
-const SEEDS_FILE = 'seeds.txt';
 
 export class CampaignCauses {
   /** Set if the work for causes was ended from outside. */
@@ -221,39 +212,7 @@ export class CampaignCauses {
 
   /** Writes causes.json, and the seeds of each cause. Throws InputError. */
   save(): void {
-    const {found} = this;
-    for (const group of [...found.causes, ...found.waiting]) group.small ??= this.wholeRunOf(group);
-    writeFound(this.options.out, found);
-    const folder = join(this.options.out, CAUSES_FOLDER);
-    for (const {name, runs, counts} of found.causes) {
-      const dropped = runCountOf(counts) - runs.filter(({replayOf}) => replayOf === undefined).length;
-      const rest = dropped > 0 ? [`# ${counted(dropped, 'longer run')} not listed; results.jsonl has all`] : [];
-      // The explanation from a shard of etcdsim 0.6 or older has the whole name.
-      const own = existsSync(join(folder, name)) ? name : printedNameOf(name);
-      writeText(join(folder, own, SEEDS_FILE), `${[...runs.map(({reproduce}) => reproduce), ...rest].join('\n')}\n`);
-    }
-    // An explanation can give the only run of a cause to another one.
-    for (const {name, counts} of this.causes.values()) {
-      const own = join(folder, printedNameOf(name));
-      if (counts.length > 0 || !existsSync(own) || namesIn(own).join() !== SEEDS_FILE) continue;
-      rmSync(join(own, SEEDS_FILE));
-      rmdirSync(own);
-    }
-  }
-
-  private wholeRunOf({runs}: Group): Group['small'] {
-    const run = runs.find(({record, replayOf}) => record !== undefined && replayOf === undefined);
-    if (run?.record === undefined || isDifference(run.finding)) return undefined;
-    const path = join(this.options.out, run.record);
-    try {
-      const record = decodeRunRecord(readText(path), path);
-      const {expectation = ''} = run.finding;
-      return smallCaseOf(isRace(run.finding) ? failedByRace(record, expectation) : record, run.scenario);
-    } catch (error) {
-      // The report says so if a cause has nothing to replay.
-      if (error instanceof InputError) return undefined;
-      throw error;
-    }
+    saveCauses(this.options.out, this.found, this.causes.values());
   }
 
   private hasUnacceptedRun({name, counts}: Group): boolean {
@@ -468,41 +427,11 @@ export class CampaignCauses {
     Object.assign(group, {counts: [], runs: []});
   }
 
-  private finishReplay({name, folder, small}: ReplayTask, replayed: Replayed): void {
-    const {trials} = replayed;
-    const group = this.causes.get(name);
+  private finishReplay(task: ReplayTask, replayed: Replayed): void {
+    const group = this.causes.get(task.name);
     // Tonight's runs with that name are another failure.
     if (replayed.result === 'passes' && group !== undefined) this.explanations.drop(group);
-    if (replayed.result !== 'fails') {
-      this.addReplay({
-        name,
-        trials,
-        result: replayed.result,
-        why: replayed.result === 'not-run' ? replayed.why : undefined,
-      });
-      return;
-    }
-    const {run, job, release} = replayed;
-    const {program} = this.options;
-    const record = join(folder, RECORD_FILE);
-    if (run.record !== undefined) writeText(record, run.record);
-    // Real members cannot be replayed, so their run is made again.
-    const isReal = this.options.spec.binaries.length > 0;
-    const reproduce = isReal
-      ? reproduceLine({...job, overrides: [...job.overrides]}, program)
-      : replayLine({program, record});
-    const line = {...lineOf(run, reproduce), release};
-    const failed = keptRunOf(
-      {...line, folder: pathInside(this.options.out, folder)},
-      line.findings ?? [],
-      this.context,
-    );
-    // A small case can show what clients notice of a failure that was found in another way.
-    const isSame =
-      isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
-    // An earlier release has named the cause without its detail.
-    const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
-    this.addReplay({name, trials, result: 'fails', failed: {...failed, ...own, replayOf: name}});
+    this.addReplay(saveReplay(task, replayed, {...this.options, context: this.context}));
   }
 
   /** A replay that fails needs an experiment like any run: on tonight's release, it can fail for another reason. */

@@ -152,6 +152,8 @@ const replay = z.object({
   /** Why it has no result. */
   why: z.string().optional(),
   failed: keptRun.optional(),
+  /** If it has only passed too few seeds: how many it needs. */
+  neededCount: count.optional(),
   /** With those of earlier nights. */
   trials: trials.optional(),
 });

@@ -77,7 +77,14 @@ export function makeReport(input: ReportInput): CampaignReport {
     causes,
     scenarios: tally.scenarios.map((row) => withAccepted(row, entries)),
     ...skippedOf(spec, tally),
-    nights: nights.map(({date, runCount, builds, scenarios, causes}) => ({date, runCount, builds, scenarios, causes})),
+    nights: nights.map(({date, runCount, builds, scenarios, causes, differences}) => ({
+      date,
+      runCount,
+      builds,
+      scenarios,
+      causes,
+      differences,
+    })),
     trust: {
       selfCheck: selfCheck && {
         defect: selfCheck.plant,
@@ -174,15 +181,29 @@ function unchecked({state, file, found}: ReportInput, entries: readonly Entry[])
     .filter(({replay}) => file.spec.shard.count === 1 || replay !== undefined);
 }
 
+/** One sentence for each reason, because a state can have many rare causes. */
+function stillOpenWarnings(causes: ReturnType<typeof unchecked>): string[] {
+  const reasonOf = ({replay}: (typeof causes)[number]): string => {
+    if (replay === undefined) return 'not replayed';
+    if (replay.result === 'fails') return 'its reproduction fails for another reason';
+    if (replay.neededCount !== undefined) return 'not seen, but too few seeds have passed for so rare a failure';
+    return `its reproduction has no result${replay.why === undefined ? '' : `: ${replay.why}`}`;
+  };
+  return Array.from(groupBy(causes, reasonOf), ([why, own]) => {
+    const names = own.map(({name, replay}) => {
+      const progress =
+        replay?.neededCount === undefined ? '' : ` (${replay.trials?.passedCount} of ${replay.neededCount})`;
+      return `${printedNameOf(name)}${progress}`;
+    });
+    return own.length === 1
+      ? `The cause ${listed(names)} stays open: ${why}.`
+      : `Each of ${listed(names)} stays open: ${why}.`;
+  });
+}
+
 function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
   const {accepted, file} = input;
-  const warnings = unchecked(input, entries).map(({name, replay}) => {
-    const why =
-      replay?.result === 'fails'
-        ? 'its reproduction fails for another reason'
-        : `its reproduction has no result${replay?.why === undefined ? '' : `: ${replay.why}`}`;
-    return `The cause ${printedNameOf(name)} stays open: ${why}.`;
-  });
+  const warnings = stillOpenWarnings(unchecked(input, entries));
   if (file.spec.baseline?.isTooDifferent === true)
     warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
   for (const [name, why] of input.tally.skipped)

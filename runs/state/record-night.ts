@@ -33,14 +33,17 @@ export interface NightInput {
 const isKept = (entry: Entry): boolean => entry.status !== 'resolved' && !isDifferenceEntry(entry);
 
 export function nightOf({file, tally, found: {replays}}: NightInput, entries: readonly Entry[]): StoredNight {
-  const found = entries.filter(isKept);
+  const countsOf = (some: readonly Entry[]): Record<string, number> =>
+    Object.fromEntries(some.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))]));
+  const differences = entries.filter(isDifferenceEntry);
   return {
     id: file.spec.id,
     date: file.startedAt.slice(0, 'YYYY-MM-DD'.length),
     runCount: tally.total('runCount'),
     builds: namesOfReleases(tally.releases, file.spec.overrides),
     scenarios: Object.fromEntries(tally.scenarios.map(({scenario, runCount}) => [scenario, runCount])),
-    causes: Object.fromEntries(found.map((one) => [one.name, runCountOf(groupsOf(one).flatMap(({counts}) => counts))])),
+    causes: countsOf(entries.filter(isKept)),
+    ...(differences.length > 0 && {differences: countsOf(differences)}),
     resolved: entries.filter(({status}) => status === 'resolved').map(({name}) => name),
     replayed: replays.map(({name}) => name),
     ...cursorOf(file.spec, tally),

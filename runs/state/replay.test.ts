@@ -54,7 +54,8 @@ test('a rare failure passes only after enough seeds, which nights add up', async
   const trials = {runCount: 20, failedCount: 2, passedCount: 170};
   expect(await replayOn(['3.5.16'], [], {trials}, {...open, secondsMax: 0})).toEqual({
     result: 'not-run',
-    why: '170 of the 176 seeds that so rare a failure needs have passed',
+    why: 'too few seeds have passed',
+    neededCount: 176,
     trials,
   });
   expect(await replayOn(['3.5.16'], [], {trials}, open)).toMatchObject({result: 'passes'});

@@ -54,7 +54,7 @@ export type Replayed = ReplayResult & {readonly trials?: Trials};
 type ReplayResult =
   | {readonly result: 'passes'}
   | {readonly result: 'fails'; readonly run: JobResult; readonly job: RunJob; readonly release: string | undefined}
-  | {readonly result: 'not-run'; readonly why: string};
+  | {readonly result: 'not-run'; readonly why: string; readonly neededCount?: number};
 
 /** Even a failure that seemed certain gets so many seeds, if the limit allows. */
 const SEEDS = 10;
@@ -171,10 +171,8 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
     if (isSame(next)) trials.failedCount++;
     if (result.result !== 'fails' && next.result !== 'passes') result = next;
   }
-  if (result.result === 'passes' && trials.passedCount < neededCount) {
-    const why = `${trials.passedCount} of the ${neededCount} seeds that so rare a failure needs have passed`;
-    return {result: 'not-run', why, trials};
-  }
+  if (result.result === 'passes' && trials.passedCount < neededCount)
+    return {result: 'not-run', why: 'too few seeds have passed', neededCount, trials};
   // The passes of a fixed build must not lower the rate of a bug that comes back.
   if (isResolved || result.result === 'passes')
     return {...result, ...(small.trials && {trials: {...small.trials, passedCount: 0}})};

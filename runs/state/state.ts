@@ -57,6 +57,7 @@ const night = z.object({
   scenarios: z.record(z.string(), count),
   /** Failed runs by cause; 0: only its small case failed. */
   causes: z.record(nameSchema, count),
+  differences: z.record(nameSchema, count).optional(),
   resolved: z.array(nameSchema),
   replayed: z.array(nameSchema).optional(),
   /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */

@@ -1,0 +1,48 @@
+// runs/causes/save-replay.ts: the result of a replay as causes.json has it. The record of a failed one goes to its folder.
+import {join} from 'node:path';
+import {writeText} from '../../base/host/files.ts';
+import {RECORD_FILE} from '../../base/run-files.ts';
+import {assertionOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
+import {lineOf} from '../output/result-line.ts';
+import type {CampaignSpec} from '../spec.ts';
+import type {Replayed, ReplayTask} from '../state/replay.ts';
+import type {Replay} from './found.ts';
+import {pathInside} from './found.ts';
+import {keptRunOf} from './kept-runs.ts';
+import {isNameOfFinding, shortNameOf} from './names.ts';
+
+interface Campaign {
+  readonly out: string;
+  readonly program: string;
+  readonly spec: CampaignSpec;
+  readonly context: Parameters<typeof keptRunOf>[2];
+}
+
+/** Throws InputError. */
+export function saveReplay(
+  {name, folder, small}: ReplayTask,
+  replayed: Replayed,
+  {out, program, spec, context}: Campaign,
+): Replay {
+  const {trials} = replayed;
+  if (replayed.result === 'passes') return {name, trials, result: 'passes'};
+  if (replayed.result === 'not-run')
+    return {name, trials, result: 'not-run', why: replayed.why, neededCount: replayed.neededCount};
+  const {run, job, release} = replayed;
+  const record = join(folder, RECORD_FILE);
+  if (run.record !== undefined) writeText(record, run.record);
+  // Real members cannot be replayed, so their run is made again.
+  const isReal = spec.binaries.length > 0;
+  const reproduce = isReal
+    ? reproduceLine({...job, overrides: [...job.overrides]}, program)
+    : replayLine({program, record});
+  const line = {...lineOf(run, reproduce), release};
+  const failed = keptRunOf({...line, folder: pathInside(out, folder)}, line.findings ?? [], context);
+  // A small case can show what clients notice of a failure that was found in another way.
+  const isSame =
+    isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;
+  // An earlier release has named the cause without its detail.
+  const own = isSame && shortNameOf(failed.findingName) !== name ? {findingName: name} : {};
+  return {name, trials, result: 'fails', failed: {...failed, ...own, replayOf: name}};
+}
