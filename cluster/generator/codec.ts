@@ -79,6 +79,7 @@ interface MessageDescriptor {
     readonly label: string;
   }[];
   readonly enumType: readonly EnumDescriptor[];
+  readonly nestedType: readonly (MessageDescriptor & {readonly name: string})[];
   readonly oneofDecl: readonly {readonly name: string}[];
 }
 
@@ -138,11 +139,15 @@ export function loadCodec(): Codec {
   const enums = Object.values(definition).flatMap((entry) =>
     entry.format === 'Protocol Buffer 3 EnumDescriptorProto' ? [entry.type as EnumDescriptor] : [],
   );
+  const addMessage = (name: string, type: MessageDescriptor): void => {
+    shapes.set(name, shapeOf(type, enums, inOneofs));
+    for (const nested of type.nestedType) addMessage(nested.name, nested);
+  };
   for (const [fullName, entry] of Object.entries(definition)) {
     const shortName = fullName.split('.').at(-1) ?? fullName;
     if ('format' in entry) {
       const type = entry.type as MessageDescriptor | EnumDescriptor;
-      if ('field' in type) shapes.set(shortName, shapeOf(type, enums, inOneofs));
+      if ('field' in type) addMessage(shortName, type);
       continue;
     }
     for (const [method, given] of Object.entries(entry as Readonly<Record<string, MethodDefinition<object, object>>>)) {
