@@ -49,6 +49,7 @@ export class NoAnswer extends Error {
 
 interface Request<Input, Output> {
   readonly input: Input;
+  readonly abandon: AbortSignal | undefined;
   readonly resolve: (output: Output) => void;
   readonly reject: (error: unknown) => void;
 }
@@ -64,6 +65,7 @@ export class Pool<Input, Output> {
   /** Each ends its input without an output. */
   private readonly busy = new Map<RunningWorker, (why: NoAnswer['why'], cause?: unknown) => void>();
   private readonly answered = new Map<RunningWorker, (answer: WorkerAnswer<Output>) => void>();
+  private readonly ending: Promise<unknown>[] = [];
   private closing: Promise<unknown> | undefined;
 
   constructor(options: PoolOptions<Input>) {
@@ -75,10 +77,10 @@ export class Pool<Input, Output> {
     return !this.isStopped && this.busy.size + this.waiting.length < this.options.threadCount;
   }
 
-  /** Inputs start in the order of these calls. Rejects with the InputError of the thread, or with NoAnswer. */
-  run(input: Input): Promise<Output> {
+  /** Inputs start in the order of these calls. Rejects with the InputError of the thread, or with NoAnswer. `abandon` ends the thread that is busy with it. */
+  run(input: Input, abandon?: AbortSignal): Promise<Output> {
     return new Promise((resolve, reject) => {
-      this.waiting.push({input, resolve, reject});
+      this.waiting.push({input, abandon, resolve, reject});
       this.startWaiting();
     });
   }
@@ -116,7 +118,7 @@ export class Pool<Input, Output> {
       for (const fail of [...this.busy.values()]) fail('abandoned');
       this.startWaiting();
     }
-    await this.closing;
+    await Promise.all([this.closing, ...this.ending]);
   }
 
   get isStopped(): boolean {
@@ -136,10 +138,16 @@ export class Pool<Input, Output> {
     }
   }
 
-  private start({input, resolve, reject}: Request<Input, Output>): void {
+  private start({input, abandon, resolve, reject}: Request<Input, Output>): void {
     const worker = this.idle.pop() ?? this.newWorker(input);
     const startedMs = performance.now();
+    const end = (): void => {
+      this.ending.push(worker.end());
+      this.busy.get(worker)?.('abandoned');
+    };
+    abandon?.addEventListener('abort', end);
     const release = (): void => {
+      abandon?.removeEventListener('abort', end);
       this.busy.delete(worker);
       this.answered.delete(worker);
       this.startWaiting();

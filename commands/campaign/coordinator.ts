@@ -6,7 +6,7 @@ import {setTimeout as sleepMs} from 'node:timers/promises';
 import {InputError} from '../../base/input-error.ts';
 import type {CampaignReport, ReportedCause, Trust} from '../../reports/campaign/campaign-report.ts';
 import {CauseThreads} from '../../runs/causes/cause-threads.ts';
-import {searchFirst, type Turns} from '../../runs/causes/search-first.ts';
+import {isOverdrawn, searchFirst, type Turns} from '../../runs/causes/search-first.ts';
 import {type BlocksOptions, jobPool} from '../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../runs/local-files.ts';
 import type {ClaimedFolder} from '../../runs/output/claim-folder.ts';
@@ -76,6 +76,7 @@ export class Coordinator {
   private queue: PlannedQueue | undefined;
   private file: Manifest;
   private runSeconds = 0;
+  private runWork = 0;
   /** Of this attempt, until the self-check has ended. */
   private startSeconds: number | undefined;
   /** No more runs will begin, and not for lack of time. */
@@ -201,6 +202,7 @@ export class Coordinator {
 
   private add(line: ResultLine): void {
     this.runSeconds += line.seconds;
+    this.runWork += line.work ?? 0;
     this.options.results.add(line);
     this.isChanged ||= line.verdict === 'violation' || line.differences !== undefined;
     // Start what is due now, such as its experiment, before the thread of this run takes the next run.
@@ -223,6 +225,7 @@ export class Coordinator {
       limitSeconds,
       secondsLeft: stopper.secondsLeft,
       runSeconds,
+      runWork: this.runWork,
       promised,
       longCount: threads.longCount,
     });
@@ -243,7 +246,11 @@ export class Coordinator {
   }
 
   private checkLimits(): void {
-    const {stopper, results} = this.options;
+    const {stopper, results, threadCount, openQueue} = this.options;
+    const {spent} = this.file;
+    const sharesThreads = openQueue === undefined && !this.areRunsOver;
+    if (sharesThreads && spent !== undefined && isOverdrawn(spent, this.limitSeconds, threadCount))
+      this.threads.abandon();
     if (results.failingCount >= this.file.spec.limits.stopAfter) stopper.stopRuns('--stop-after');
     const isLast = stopper.secondsLeft < Math.min(NO_RUNS_SECONDS, this.limitSeconds / 10);
     if (isLast && results.expectsFailures) stopper.stopRuns('--time');

@@ -117,8 +117,5 @@ const BINARY_EXPLANATION_EVENTS = 900_000;
 export const explanationEvents = ({program}: Pick<Engine, 'program'>): number =>
   program === 'model' ? EXPLANATION_EVENTS : BINARY_EXPLANATION_EVENTS;
 
-export const eventsPerSecondOf = ({program}: Pick<Engine, 'program'>): number =>
-  program === 'model' ? EVENTS_PER_SECOND : EVENTS_PER_SECOND / 4;
-
 /** To try the failure of a binary on the model. */
 export const MODEL_CAUSE_EVENTS: number = 10 * EVENTS_PER_SECOND;

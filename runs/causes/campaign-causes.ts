@@ -4,9 +4,7 @@
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
-import {eventsPerSecondOf} from '../../explain/repeat/budget.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
-import {engineOf} from '../../history/engine.ts';
 import {isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
@@ -370,8 +368,7 @@ export class CampaignCauses {
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
       const rivalCount = waiting.filter((one) => placeOf(one) === placeOf(group)).length;
-      const runSeconds = run.eventCount / eventsPerSecondOf(engineOf(spec));
-      const secondsMax = secondsToExplain(turns, {secondsLeft, runSeconds, rivalCount});
+      const secondsMax = secondsToExplain(turns, {secondsLeft, eventCount: run.eventCount, rivalCount});
       if (secondsMax === 0) continue;
       this.tried.add(group);
       const names = {name: group.name, findingName: run.findingName, keepsName: baseline !== undefined};

@@ -40,6 +40,7 @@ export class CauseThreads {
   private readonly errors: unknown[] = [];
   /** When each running task has begun. */
   private readonly startedMs = new Map<CauseTask, number>();
+  private abandoning = new AbortController();
   private startedExplanationCount = 0;
   private readonly ended: Record<Purpose, number> = {causes: 0, comparisons: 0, replays: 0, explanations: 0};
 
@@ -112,6 +113,12 @@ export class CauseThreads {
     }
   }
 
+  /** Ends the replays and explanations that are running. A later night makes them. */
+  abandon(): void {
+    this.abandoning.abort();
+    this.abandoning = new AbortController();
+  }
+
   /** Ends the threads immediately. */
   async close(): Promise<void> {
     const {isInterrupted, secondsLeft} = this.options.stopper;
@@ -125,8 +132,9 @@ export class CauseThreads {
   private async answerOf(task: CauseTask): Promise<CauseAnswer | undefined> {
     const startedMs = performance.now();
     this.startedMs.set(task, startedMs);
+    const abandon = task.kind === 'replay' || task.kind === 'explain' ? this.abandoning.signal : undefined;
     try {
-      return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task);
+      return await this.pools[startsRealMembers(task) ? 'real' : 'simulated'].run(task, abandon);
     } catch (error) {
       if (error instanceof NoAnswer && error.why !== 'crashed') return undefined;
       const why = `etcdsim failed: ${error instanceof Error ? error.message : String(error)}`;

@@ -19,7 +19,7 @@ function night(limitSeconds, replayCount, rivalCount) {
       ['replays', left.replays && turns.replaySeconds / left.replays],
       [
         'explanations',
-        left.explanations && secondsToExplain(turns, {secondsLeft, runSeconds: 1, rivalCount: left.explanations}),
+        left.explanations && secondsToExplain(turns, {secondsLeft, eventCount: 1, rivalCount: left.explanations}),
       ],
       ['runs', 1],
     ].find(([, own]) => own > 0);
@@ -44,5 +44,10 @@ test('the first cause leaves time for a later one', () => {
 });
 
 test('a run that is too long to be explained in the share is not begun', () => {
-  expect(secondsToExplain({explanationSeconds: 100}, {secondsLeft: 500, runSeconds: 30, rivalCount: 1})).toBe(0);
+  expect(
+    secondsToExplain(
+      {explanationSeconds: 100, secondsPerEvent: 1e-4},
+      {secondsLeft: 500, eventCount: 300_000, rivalCount: 1},
+    ),
+  ).toBe(0);
 });

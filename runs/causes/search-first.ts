@@ -18,6 +18,8 @@ export interface Turns {
   readonly explanationSeconds?: number;
   /** New causes may still come, so time is kept for them, and no explanation of an earlier night is continued yet. */
   readonly expectsCauses?: boolean;
+  /** The speed of this machine. */
+  readonly secondsPerEvent?: number;
 }
 
 export interface Progress {
@@ -27,6 +29,7 @@ export interface Progress {
   readonly secondsLeft: number;
   /** Of the runs that have ended. */
   readonly runSeconds: number;
+  readonly runWork: number;
   /** With all the time that running tasks may take. */
   readonly promised: SecondsByPurpose;
   /** The threads that replay, explain or compare thoroughly. */
@@ -35,7 +38,9 @@ export interface Progress {
 
 /** Of all threads' time, for replays and explanations. The rest of their quarter is for the start, and for runs that pass a limit. */
 const PART = 0.2;
-/** Of that part. Open causes must not keep new ones from being explained. */
+/** A task cannot stop within a run, so it can pass its limit. At this part, its thread is ended. */
+const PART_MAX = 0.23;
+/** Of the first part. Open causes must not keep new ones from being explained. */
 const PART_OF_REPLAYS = 0.5;
 /** Comparisons get as much time as the runs, and this much more, so that the first one begins at once. */
 const HEAD_START_SECONDS = 60;
@@ -45,6 +50,7 @@ export function searchFirst({
   limitSeconds,
   secondsLeft,
   runSeconds,
+  runWork,
   promised,
   longCount,
 }: Progress): Turns {
@@ -60,30 +66,39 @@ export function searchFirst({
     compares: hasThread && promised.comparisons < runSeconds + HEAD_START_SECONDS,
     replaySeconds: Math.max(0, Math.min(left, PART_OF_REPLAYS * total - promised.replays)),
     explanationSeconds: left,
+    secondsPerEvent: runWork > 0 ? runSeconds / runWork : 0,
     expectsCauses: secondsLeft > limitSeconds / 2,
   };
 }
 
+export const isOverdrawn = (
+  {replays, explanations}: SecondsByPurpose,
+  limitSeconds: number,
+  threadCount: number,
+): boolean => replays + explanations >= PART_MAX * limitSeconds * threadCount;
+
 /** However little an explanation searches, it repeats its run about so often. */
-const REPETITIONS_MIN = 6;
+const REPETITIONS_MIN = 8;
+/** Of a cluster, in events. */
+const WORK_OF_START = 8_000;
 /** With less, most of the time would go to those repetitions, so fewer causes are explained. */
 const SECONDS_WANTED = 40;
 
 interface Wanted {
   readonly secondsLeft: number;
   /** Of the failed run. */
-  readonly runSeconds: number;
+  readonly eventCount: number;
   /** The causes that wait for an explanation, with this one. */
   readonly rivalCount: number;
 }
 
 /** The time for the next explanation. 0: it does not fit. Undefined: no time limits it. */
 export function secondsToExplain(
-  {explanationSeconds, expectsCauses}: Turns,
-  {secondsLeft, runSeconds, rivalCount}: Wanted,
+  {explanationSeconds, expectsCauses, secondsPerEvent = 0}: Turns,
+  {secondsLeft, eventCount, rivalCount}: Wanted,
 ): number | undefined {
   if (explanationSeconds === undefined) return Number.isFinite(secondsLeft) ? secondsLeft : undefined;
-  const least = Math.max(EXPLAIN_SECONDS_MIN, REPETITIONS_MIN * runSeconds);
+  const least = Math.max(EXPLAIN_SECONDS_MIN, REPETITIONS_MIN * (eventCount + WORK_OF_START) * secondsPerEvent);
   const most = Math.min(explanationSeconds, secondsLeft);
   const own = explanationSeconds / (rivalCount + Number(expectsCauses === true));
   return most < least ? 0 : Math.min(most, Math.max(own, least, SECONDS_WANTED));

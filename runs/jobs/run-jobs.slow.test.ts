@@ -2,7 +2,7 @@
 import {expect, test} from 'vitest';
 import type {Job} from './job.ts';
 import type {JobResult} from './job-result.ts';
-import {runJobs} from './run-jobs.ts';
+import {jobPool, runJobs} from './run-jobs.ts';
 
 const program = new URL('../testing/fake-worker.ts', import.meta.url);
 
@@ -99,4 +99,12 @@ test('input that does not fit a seed ends the pool with the message', async () =
   await expect(resultsOf([job('ok', 1), job('invalid', 2), job('ok', 3)], 1)).rejects.toThrow(
     'invalid seed 2: no such fault',
   );
+});
+
+test('one job can be abandoned, and its pool goes on', async () => {
+  const pool = jobPool({threadCount: 1, program: new URL('../testing/fake-worker.ts', import.meta.url)});
+  const run = (scenario, abandon) => pool.run({scenario, seed: 1, overrides: []}, abandon);
+  await expect(run('hangs', AbortSignal.timeout(100))).rejects.toMatchObject({why: 'abandoned'});
+  expect(await run('ok')).toMatchObject({verdict: 'ok'});
+  await pool.close();
 });

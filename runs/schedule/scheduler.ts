@@ -29,6 +29,9 @@ interface Source {
   readonly triesAllFirst: boolean;
 }
 
+/** Without a change, the first part of the experiments traces every lock and channel. */
+const WORK_OF_PLANNING = 400_000;
+
 const SHARES = new Map(ALL_SCENARIOS.map(({name, share = 1}) => [name, share]));
 
 export class Scheduler {
@@ -50,7 +53,9 @@ export class Scheduler {
         const keys = targets.map(({takesTurns: _, ...key}) => key);
         const lanes = [...groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
           const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
-          return new Lane(own, {order, isDone, changed, guess: usualWorkOf('scenarios', scenario)});
+          const guess =
+            name === 'experiments' && !hasChange(spec) ? WORK_OF_PLANNING : usualWorkOf('scenarios', scenario);
+          return new Lane(own, {order, isDone, changed, guess});
         });
         // Another seed changes only the timing of a shipped case.
         const triesAllFirst = name === 'cases' || !hasChange(spec) || needsEveryScenario(spec);

@@ -5,16 +5,16 @@ import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import {type CampaignSpec, isOwnBaseline, isPart, SEARCH} from '../spec.ts';
 
 /**
- * Percentages, in a night and with a baseline that differs. A source that the campaign lacks, or that has ended, leaves its part
+ * Percentages of `all`, in a night and with a baseline that differs. A source that the campaign lacks, or that has ended, leaves its part
  * to the others. `scenarios` are all others and the user's cases, and `cases` are the shipped ones.
  */
 const WEIGHTS = {
   search: {night: 54, change: 30},
-  differential: {night: 1, change: 33},
-  experiments: {night: 8, change: 18},
-  cost: {night: 1, change: 6},
-  scenarios: {night: 32, change: 9},
-  cases: {night: 4, change: 4},
+  differential: {night: 33, change: 33},
+  experiments: {night: 12, change: 18},
+  cost: {night: 6, change: 6},
+  scenarios: {night: 31, change: 9},
+  cases: {night: 3, change: 4},
 } as const;
 
 export type SourceName = keyof typeof WEIGHTS;
