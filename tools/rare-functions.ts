@@ -2,8 +2,8 @@
 // batch of the differential test on a binary, and writes which of them go deep into the functions that few do. Campaigns with a
 // baseline begin with those. It takes minutes.
 import {writeFileSync} from 'node:fs';
-import {groupBy} from '../base/group-by.ts';
 import {must} from '../base/assert.ts';
+import {groupBy} from '../base/group-by.ts';
 import {InputError} from '../base/input-error.ts';
 import {workOfThread} from '../base/work.ts';
 import {targetsOf} from '../cli/campaign/campaign-targets.ts';
@@ -73,7 +73,8 @@ async function* batchesOn(build: Side): AsyncGenerator<Measured> {
   const {all} = stage.batches;
   for (const batch of all) {
     const before = workOfThread();
-    const run = async (): Promise<unknown> => runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true});
+    const run = async (): Promise<unknown> =>
+      runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true});
     const {newBlocks: blocks = []} = await withCoverage([], run, undefined, NO_BLOCKS);
     yield {name: nameOfBatch(batch, all), work: workOfThread() - before, blocks};
   }
@@ -100,7 +101,8 @@ async function tableOf(release: string, all: AsyncIterable<Measured>, rarePart: 
  */
 function deepestOf(runsOfBlocks: readonly ReadonlySet<number>[]): number[] {
   const scores = new Map<number, number>();
-  for (const places of runsOfBlocks) for (const place of places) scores.set(place, (scores.get(place) ?? 0) + 1 / places.size);
+  for (const places of runsOfBlocks)
+    for (const place of places) scores.set(place, (scores.get(place) ?? 0) + 1 / places.size);
   const best = Math.max(...scores.values());
   return [...scores].flatMap(([place, score]) => (score >= best / 2 ? place : [])).sort((a, b) => a - b);
 }

@@ -26,7 +26,10 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
     const bugs = cure?.kind === 'fixes' ? cure.ids : [];
     const lacksDefect = cure?.kind === 'no-defect' && spec.plant !== name;
     const inNights = rateIn(nights, name);
-    return [{kind: 'replay', name, small, spec, local, bugs, lacksDefect, inNights, isResolved, folder}];
+    const quietNightCount = nights.length - nights.findLastIndex(({causes}) => Object.hasOwn(causes, name));
+    return [
+      {kind: 'replay', name, small, spec, local, bugs, lacksDefect, inNights, quietNightCount, isResolved, folder},
+    ];
   });
   const lastOf = ({name}: ReplayTask): number => nights.findLastIndex(({replayed}) => replayed?.includes(name));
   return tasks

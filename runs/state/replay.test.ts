@@ -60,3 +60,12 @@ test('a rare failure passes only after enough seeds, which nights add up', async
   });
   expect(await replayOn(['3.5.16'], [], {trials}, open)).toMatchObject({result: 'passes'});
 });
+
+test.each([
+  [9, 'not-run'],
+  [10, 'passes'],
+])('a failure that has never repeated, after 300 seeds and %i nights: %s', async (quietNightCount, result) => {
+  const open = {isResolved: false, inNights: {runCount: 0, failedCount: 0}, quietNightCount, secondsMax: 0};
+  const trials = {runCount: 20, failedCount: 0, passedCount: 300};
+  expect(await replayOn(['3.5.16'], [], {trials}, open)).toMatchObject({result});
+});

@@ -26,7 +26,7 @@ import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
-import {passesNeeded, type Rate, triedCountOf, withCauseSeen} from './resolved.ts';
+import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, triedCountOf, withCauseSeen} from './resolved.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -45,6 +45,8 @@ export interface ReplayTask {
   readonly lacksDefect: boolean;
   /** How often new seeds have found it. */
   readonly inNights: Rate;
+  /** Since it was last seen, with tonight. */
+  readonly quietNightCount: number;
   /** No run begins after this time. Absent: the limit is one of work. */
   readonly secondsMax?: number | undefined;
 }
@@ -173,6 +175,8 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   }
   if (result.result === 'passes' && trials.passedCount < neededCount)
     return {result: 'not-run', why: 'too few seeds have passed', neededCount, trials};
+  if (result.result === 'passes' && neededCount === PASSES_MAX && task.quietNightCount < QUIET_NIGHTS_MIN)
+    return {result: 'not-run', why: `so rare a failure must stay away for ${QUIET_NIGHTS_MIN} nights`, trials};
   // The passes of a fixed build must not lower the rate of a bug that comes back.
   if (isResolved || result.result === 'passes')
     return {...result, ...(small.trials && {trials: {...small.trials, passedCount: 0}})};

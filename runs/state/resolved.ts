@@ -10,7 +10,9 @@ export interface Rate {
 
 const CHANCE_MAX = 0.01;
 /** For a failure that has never repeated. So many passes show that fewer than 1 % of the seeds fail, with 95 % confidence. */
-const PASSES_MAX = 300;
+export const PASSES_MAX = 300;
+/** It can be rarer still, so new seeds must not have found it in so many nights either. */
+export const QUIET_NIGHTS_MIN = 10;
 
 /** Fisher's exact test: if nothing has changed, how likely is it that all failures are among the earlier runs? */
 export function passesNeeded({runCount, failedCount}: Rate): number {
