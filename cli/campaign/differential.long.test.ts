@@ -15,15 +15,14 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
-/** The shard that has only that batch. */
-const BATCHES = {users: 6, flags: 18};
 
+/** It makes only the first batch, which must be the nearest to the change. */
 function job(batch, caller, callee, ...options) {
   const etcd = join(current.get('3.6.18'), 'etcd');
   mkdirSync(join(cwd, batch));
   writeFileSync(join(cwd, batch, 'etcd'), withoutCalls(etcd, caller, callee), {mode: 0o755});
   const builds = ['--binary', `${batch}/etcd`, '--baseline', etcd];
-  const seeds = ['--seeds', '1..20', '--shard', `${BATCHES[batch]}/20`];
+  const seeds = ['--seeds', '1..1'];
   return etcdsim('pull-request', 'differential', ...builds, ...seeds, '--out', `${batch}-out`, ...options);
 }
 

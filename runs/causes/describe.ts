@@ -183,10 +183,9 @@ export function reportedCause(
     status,
     title: facts.title,
     check: facts.check,
-    detail:
-      [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
-        .filter(Boolean)
-        .join('. ') || undefined,
+    detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
+      .filter(Boolean)
+      .join('. '),
     hasNoCauseYet: status === 'new' && entry.own === undefined && facts.cure === undefined,
     knownBug: knownBugOf(cure, releases),
     ...(explanation?.bugsOnModel && {bugOnModel: reportedBug(explanation.bugsOnModel, releases)}),

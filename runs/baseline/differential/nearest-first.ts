@@ -12,6 +12,8 @@ export interface Ordered {
 
 /** Experiments and costs take their actions from some batches, so such a batch is worth this part of a changed function. */
 const GAIN_OF_PLANNING = 0.02;
+/** The table lacks code that all batches execute. Plain requests test that best, so they keep their order, as if each had this work. */
+const WORK_OF_REQUESTS = 10_000;
 
 /** Several batches can have one title. `all`: in their usual order. */
 export const nameOfBatch = (batch: Ordered, all: readonly Ordered[]): string =>
@@ -35,9 +37,11 @@ export function nearestFirst<Batch extends Ordered>(all: readonly Batch[], chang
   while (left.size > 0) {
     const offers = Array.from(left, (row) => {
       const group = [...[...left].filter(({batch}) => row.batch.needs?.includes(batch.topic) === true), row];
-      const least = changed.length > 0 && row.batch.plansHolds === true ? GAIN_OF_PLANNING : 0;
-      const gain = row.functions.reduce((sum, name) => sum + 1 / (1 + (seenCounts.get(name) ?? 0)), least);
-      return {group, nearness: gain / group.reduce((sum, {work}) => sum + work, 1)};
+      const {plansHolds, topic} = row.batch;
+      const work = group.reduce((sum, one) => sum + one.work, 1);
+      const gain = row.functions.reduce((sum, name) => sum + 1 / (1 + (seenCounts.get(name) ?? 0)), 0);
+      const ofPlanning = changed.length > 0 && plansHolds === true ? GAIN_OF_PLANNING : 0;
+      return {group, nearness: gain / work + ofPlanning / (topic === 'requests' ? WORK_OF_REQUESTS : work)};
     });
     const nearest = offers.reduce((best, offer) => (offer.nearness > best.nearness ? offer : best));
     for (const row of nearest.group) {
