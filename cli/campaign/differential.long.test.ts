@@ -4,6 +4,7 @@ import {join} from 'node:path';
 import {afterAll, expect, test} from 'vitest';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {batchesOf} from '../../runs/baseline/differential/batches.ts';
 import {runScripts} from '../../runs/baseline/differential/run-scripts.ts';
 import {scriptsOfVersions} from '../../runs/baseline/differential/tables/versions.ts';
 import {labsOf} from '../../runs/baseline/experiments/lab.ts';
@@ -16,13 +17,19 @@ afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 const current = findCurrentBinaries();
 const etcdsim = (...words) => startEtcdsim(words, cwd).end();
 
-/** It makes only the first batch, which must be the nearest to the change. */
+/** The shard that has only that batch. The one about users must be the nearest to its change. */
+function shardOf(batch, path, changed) {
+  if (batch === 'users') return 1;
+  const build = {release: '3.6.18', build: findBuilds([{path, place: 'the test'}])['3.6.18']};
+  return batchesOf({build, change: {changed}}).all.findIndex(({title}) => title === 'flags on the command line') + 1;
+}
+
 function job(batch, caller, callee, ...options) {
   const etcd = join(current.get('3.6.18'), 'etcd');
   mkdirSync(join(cwd, batch));
   writeFileSync(join(cwd, batch, 'etcd'), withoutCalls(etcd, caller, callee), {mode: 0o755});
   const builds = ['--binary', `${batch}/etcd`, '--baseline', etcd];
-  const seeds = ['--seeds', '1..1'];
+  const seeds = ['--seeds', '1..50', '--shard', `${shardOf(batch, join(cwd, batch, 'etcd'), [caller])}/50`];
   return etcdsim('pull-request', 'differential', ...builds, ...seeds, '--out', `${batch}-out`, ...options);
 }
 
