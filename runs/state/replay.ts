@@ -58,6 +58,10 @@ type ReplayResult =
   | {readonly result: 'fails'; readonly run: JobResult; readonly job: RunJob; readonly release: string | undefined}
   | {readonly result: 'not-run'; readonly why: string; readonly neededCount?: number};
 
+/** A seed without a verdict says nothing about the cause, so any other seed's result takes its place. */
+type SeedResult = ReplayResult | {readonly result: 'no-verdict'; readonly why: string};
+const PRECEDENCE: readonly SeedResult['result'][] = ['no-verdict', 'passes', 'not-run', 'fails'];
+
 /** Even a failure that seemed certain gets so many seeds, if the limit allows. */
 const SEEDS = 10;
 /** For a resolved cause, and for real members if no time limits them. */
@@ -157,12 +161,12 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   const trials = {runCount: 0, failedCount: 0, passedCount: 0, ...small.trials};
   const isKnownGone = isResolved || task.lacksDefect || replay.lacksBugs;
   const neededCount = isKnownGone ? 0 : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
-  const isSame = (one: ReplayResult): boolean =>
+  const isSame = (one: SeedResult): boolean =>
     one.result === 'fails' && one.run.findings.some((finding) => symptomOf(finding) === small.symptom);
   const wantsMore = (): boolean => {
     if (result.result === 'passes')
       return replay.seedCount < (isResolved ? FEW_SEEDS : SEEDS) || trials.passedCount < neededCount;
-    if (result.result === 'not-run') return replay.seedCount < SEEDS && !isResolved;
+    if (result.result !== 'fails') return replay.seedCount < SEEDS && !isResolved;
     // The model knows whether a release has a known bug, so that needs no rate.
     const needsRate = isSame(result) && task.bugs.length === 0 && !isResolved;
     return needsRate && trials.failedCount < RATE_KNOWN.failedCount && triedCountOf(trials) < RATE_KNOWN.runCount;
@@ -171,8 +175,9 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
     const next = await replay.run((small.seed + 1 + triedCountOf(trials)) % Number.MAX_SAFE_INTEGER);
     trials[next.result === 'passes' ? 'passedCount' : 'runCount']++;
     if (isSame(next)) trials.failedCount++;
-    if (result.result !== 'fails' && next.result !== 'passes') result = next;
+    if (PRECEDENCE.indexOf(next.result) > PRECEDENCE.indexOf(result.result)) result = next;
   }
+  if (result.result === 'no-verdict') result = {result: 'not-run', why: result.why};
   if (result.result === 'passes' && trials.passedCount < neededCount)
     return {result: 'not-run', why: 'too few seeds have passed', neededCount, trials};
   if (result.result === 'passes' && neededCount === PASSES_MAX && task.quietNightCount < QUIET_NIGHTS_MIN)
@@ -207,15 +212,16 @@ class SeedsOfReplay {
   }
 
   /** On each of tonight's releases. */
-  async run(seed: number): Promise<ReplayResult> {
+  async run(seed: number): Promise<SeedResult> {
     const {small, spec, bugs} = this.task;
     let why: string | undefined;
+    let passed: SeedResult = {result: 'passes'};
     this.seedCount++;
     for (const {job, release} of this.variants) {
       const run = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small);
       this.eventCount += run.work ?? run.eventCount;
       if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
-      if (run.verdict !== 'ok') why ??= `seed ${run.seed} has the verdict ${run.verdict}`;
+      if (run.verdict !== 'ok') passed = {result: 'no-verdict', why: `seed ${run.seed} has the verdict ${run.verdict}`};
       if (spec.binaries.length > 0 && !small.isReal && (run.idleFaults ?? []).length > 0)
         why ??= 'some of its faults do nothing to real members';
       if (bugs.length === 0 || engineOf(job).program === 'binary') continue;
@@ -225,6 +231,6 @@ class SeedsOfReplay {
         why ??= `it passes, but etcd ${listed(run.releases ?? [])} has this bug`;
       this.lacksBugs = why === undefined;
     }
-    return why === undefined ? {result: 'passes'} : {result: 'not-run', why};
+    return why === undefined ? passed : {result: 'not-run', why};
   }
 }
