@@ -6,8 +6,8 @@ import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {RECORD_FILE, SMALL_FILE} from '../../base/run-files.ts';
-import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
+import {repeatableOf} from '../../explain/cause/record-repeatable.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -15,8 +15,8 @@ import {isRace, isSameFailure} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
-import {attribute} from '../../runs/causes/attribute.ts';
-import {fixesOf, nameOfCure, nameOfFinding, printedNameOf} from '../../runs/causes/names.ts';
+import {bugsOfAllViolations} from '../../runs/causes/attribute.ts';
+import {nameOfFinding, printedNameOf} from '../../runs/causes/names.ts';
 import {acceptedLines, namingFindings} from '../../runs/results/accepted-failures.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {EXIT_OK} from '../exit-code.ts';
@@ -39,27 +39,26 @@ async function linesFor(path: string, hash: boolean): Promise<string[]> {
   if (record.plant !== undefined)
     throw new InputError(`${path}: this run has the deliberate defect ${record.plant}, which is never accepted`);
   if (hash) return acceptedLines(record);
-  const {diagnosis, repeated} = await causeOf(record, path);
+  const {bugs, repeated} = await causeOf(record, path);
   // The findings of older formats lack a part of what a name consists of.
   const hasName = record.formatVersion > 2 && finding.rule !== 'unrecognized';
-  const cure = diagnosis && nameOfCure(diagnosis);
-  if (cure === undefined && !hasName) return acceptedLines(record);
+  if (bugs === undefined && !hasName) return acceptedLines(record);
   // The record of an earlier release lacks the details, but its repetition has them.
   const again = namingFindings(repeated ?? record).filter((one) => isSameFailure(finding, one));
   const naming = finding.detail === undefined && again.length > 0 ? again : namingFindings(record);
   const nameOf = (one: Finding): string => printedNameOf(nameOfFinding(one, record.scenario));
-  const names = cure === undefined ? naming.filter((one) => !isRace(one)).map(nameOf) : [cure];
-  const titles = fixesOf(diagnosis ?? {cure: undefined}).flatMap((id) => KNOWN_BUGS.get(id)?.title ?? []);
-  const comment = `${titles.join('; ') || guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
+  const names = bugs ?? naming.filter((one) => !isRace(one)).map(nameOf);
+  const commentOf = (name: string): string =>
+    `${KNOWN_BUGS.get(name)?.title ?? guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
   const races = record.findings.filter(isRace).map((one) => `${nameOf(one)}  # ${printable(one.message)}`);
-  return [...names.map((name) => `${name}  # ${printable(comment)}`), ...races];
+  return [...names.map((name) => `${name}  # ${printable(commentOf(name))}`), ...races];
 }
 
 interface Cause {
   /** Absent: the run cannot be repeated, or then fails in another way. */
   readonly repeated?: RunRecord;
-  /** Absent: no known bug explains all of its violations. */
-  readonly diagnosis?: Diagnosis;
+  /** Absent: known bugs do not explain all of its violations. */
+  readonly bugs?: readonly string[] | undefined;
 }
 
 async function causeOf(recorded: RunRecord, path: string): Promise<Cause> {
@@ -67,8 +66,7 @@ async function causeOf(recorded: RunRecord, path: string): Promise<Cause> {
   try {
     const {record, repeated} = await repeatRecord(recorded, path, {runsCode: true});
     if (record.verdict !== 'violation' || repeated?.failure === 'other') return {};
-    const {diagnosis, hasOther} = await attribute(record, path, {changes: [], accepted: []});
-    return {repeated: record, ...(!hasOther && {diagnosis})};
+    return {repeated: record, bugs: await bugsOfAllViolations(await repeatableOf(record, path))};
   } catch (error) {
     if (error instanceof InputError) return {};
     throw error;

@@ -1,6 +1,6 @@
 // What may be accepted under the number of a bug, with made-up runs in which only #14370 has acted.
 import {expect, test} from 'vitest';
-import {attributionOf} from './attribute.ts';
+import {attributionOf, bugsOfAllViolations} from './attribute.ts';
 import {nameOfCure} from './names.ts';
 
 const LISTED = {check: 'linearizability', rule: 'stale-read', message: ''};
@@ -35,4 +35,18 @@ test.each([
   const run = {...about(violations[0]), violations, about};
   const {diagnosis, hasOther} = await attributionOf(run, {changes: [], accepted: [fix]});
   expect(nameOfCure(diagnosis) === fix && !hasOther).toBe(isAccepted);
+});
+
+test.each([
+  ['15247', ['14370', '15247']],
+  ['no known bug', undefined],
+])('the bugs of a run whose second violation comes from %s', async (second, expected) => {
+  const about = (violation: object, own = violation === LISTED ? '14370' : second) => ({
+    bugs: ['14370', '15247'],
+    releases: ['3.4.10'],
+    isCheap: true,
+    conditionOf: ([id]: string[]) => ({kind: id === own ? 'occurred' : 'absent'}),
+    endingOf: async ({fixes = []}) => always(fixes.includes(own)),
+  });
+  expect(await bugsOfAllViolations({...about(LISTED), violations: [LISTED, UNLISTED], about})).toEqual(expected);
 });

@@ -76,6 +76,18 @@ export async function causeToAccept(record: RunRecord, accepted: readonly string
   return cause === undefined || hasOther ? {} : {cause};
 }
 
+/** The known bugs of all violations of a run. Undefined: one of the violations has no known cause. */
+export async function bugsOfAllViolations(run: RecordedRun): Promise<string[] | undefined> {
+  const budget = new Budget(SEARCH_EVENTS);
+  const bugs = new Set<string>();
+  for (const violation of distinctViolations(run)) {
+    const ids = fixesOf(await causeOf(run, violation, {changes: [], accepted: []}, budget));
+    if (ids.length === 0) return undefined;
+    for (const id of ids) bugs.add(id);
+  }
+  return [...bugs];
+}
+
 /** Attribution.hasOther for the cause that an explanation has found. It has examined a smaller run, which can have another cause. */
 export async function hasOtherThan(diagnosis: Diagnosis, record: RunRecord, place: string): Promise<boolean> {
   const accepted = fixesOf(diagnosis);

@@ -69,3 +69,16 @@ test.each([
   const trials = {runCount: 20, failedCount: 0, passedCount: 300};
   expect(await replayOn(['3.5.16'], [], {trials}, open)).toMatchObject({result});
 });
+
+test('a seed without a verdict does not keep the other seeds from resolving a cause', async () => {
+  // The quorum is lost, and the verdict is unknown, unless m1 is the member that the first step has stopped.
+  const steps = [{kind: 'wait-healthy'}, {kind: 'stop', member: 'follower'}, {kind: 'stop', member: 'm1'}];
+  const plan = {...PLAN, cluster: {memberCount: 3, release: '3.4.10'}, steps};
+  const open = {isResolved: false, inNights: {runCount: 0, failedCount: 0}};
+  const trials = {runCount: 5, failedCount: 5, passedCount: 0};
+  const first = {...open, secondsMax: 0};
+  let seed = 1;
+  while (seed < 20 && !(await replayOn(['3.5.16'], [], {plan, trials, seed}, first)).why.includes('unknown')) seed++;
+  expect(seed).toBeLessThan(20);
+  expect(await replayOn(['3.5.16'], [], {plan, trials, seed}, open)).toMatchObject({result: 'passes'});
+});
