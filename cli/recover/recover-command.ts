@@ -2,12 +2,12 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
-import {readInputs} from '../../commands/recover/inputs.ts';
 import {type Outage, outageOf} from '../../commands/recover/outage.ts';
 import {outageStateOf} from '../../commands/recover/outage-state.ts';
 import {isSlow} from '../../commands/recover/recoveries.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
+import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
 import {conclude} from '../../history/conclusion.ts';
 import type {Build} from '../../history/overrides.ts';
 import type {VerdictKind} from '../../history/verdict.ts';

@@ -4,10 +4,10 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {startWatchdog} from '../../cluster/binary/watchdog.ts';
 import {folderOnDisk} from '../../cluster/real/temporary-root.ts';
-import {readCluster, saveSnapshot} from '../../commands/upgrade/endpoints/read-cluster.ts';
 import type {ShownCertificate} from '../../commands/upgrade/tls/examination.ts';
 import type {ClusterFacts, MemberFacts} from '../../deployment/data/cluster-facts.ts';
 import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
+import {readCluster, saveSnapshot} from '../../deployment/examination/live/read-cluster.ts';
 import type {EtcdctlGiven} from '../data-dir/etcdctl-options.ts';
 import {connectionsOf} from '../data-dir/etcdctl-options.ts';
 

@@ -1,14 +1,14 @@
 // commands/recover/advice.ts: what the operator should know besides the loss: what is missing, what was deleted, and why nothing works.
 import {describeBytes} from '../../base/byte-string.ts';
+import {databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {acknowledgedIn} from '../../deployment/examination/stored/acknowledged.ts';
+import {isForced, lacksInput} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {acknowledgedIn} from './acknowledged.ts';
 import {type Deletion, largeDeletionsIn} from './deletions.ts';
-import {databaseOf, type Input} from './inputs.ts';
-import {isForced, lacksInput} from './members.ts';
 import type {Outage} from './outage.ts';
 import {readCommand} from './plan/put-back.ts';
 import type {Recovery} from './recoveries.ts';

@@ -1,6 +1,10 @@
 // commands/recover/answer.ts: from the state of an outage to its whole answer.
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import type {Input, Inputs} from '../../deployment/examination/inputs/inputs.ts';
+import {changesBetween, droppedFrom, unlessEmpty} from '../../deployment/examination/stored/changes.ts';
+import type {Contents} from '../../deployment/examination/stored/contents.ts';
+import {hasUnusedWal, isForced} from '../../deployment/examination/stored/members.ts';
 import {counted, listed} from '../../reports/format.ts';
 import type {OutageState, RecoveryAnswer, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
 import {
@@ -13,11 +17,7 @@ import {
   unreplayedAdvice,
   whyNone,
 } from './advice.ts';
-import {changesBetween, droppedFrom, unlessEmpty} from './changes.ts';
-import type {Contents} from './contents.ts';
 import {type Side, withDeletions} from './disagreement.ts';
-import type {Input, Inputs} from './inputs.ts';
-import {hasUnusedWal, isForced} from './members.ts';
 import {droppedBy, othersOf} from './other-histories.ts';
 import {type Outage, readablePartsOf} from './outage.ts';
 import {inputStateOf} from './outage-state.ts';

@@ -1,14 +1,14 @@
 // commands/recover/candidates.ts: every recovery that the inputs allow, with the data that it should end with.
 import {basename} from 'node:path';
+import type {Input} from '../../deployment/examination/inputs/inputs.ts';
+import {isSound, quorumOf} from '../../deployment/examination/stored/acknowledged.ts';
+import type {Contents} from '../../deployment/examination/stored/contents.ts';
+import {compareLogs, type MemberLog} from '../../deployment/examination/stored/member-log.ts';
+import {hasMoved, hasOwnLog, type Machine} from '../../deployment/examination/stored/members.ts';
 import {listed as inWords} from '../../reports/format.ts';
 import type {Method} from '../../reports/recover/recovery-answer.ts';
 import {hasTrailer} from '../../server-core/datadir/db-file.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {isSound, quorumOf} from './acknowledged.ts';
-import type {Contents} from './contents.ts';
-import type {Input} from './inputs.ts';
-import {compareLogs, type MemberLog} from './member-log.ts';
-import {hasMoved, hasOwnLog, type Machine} from './members.ts';
 import type {Outage} from './outage.ts';
 import type {Reference} from './reference.ts';
 import {commitRecordOf, repairsOf} from './repairs.ts';

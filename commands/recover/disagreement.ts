@@ -1,11 +1,12 @@
 // commands/recover/disagreement.ts: which data is right, if the databases and the log lead to different data.
 // Only a checksum or a majority proves a side wrong. A log alone does not: it can have lost entries that a database has
 // applied, and then have got others in their place.
-import {quorumOf} from './acknowledged.ts';
-import {droppedFrom} from './changes.ts';
-import type {ClusterLog} from './cluster-log.ts';
-import {type Contents, hasValue, isSameWrite} from './contents.ts';
-import type {Input} from './inputs.ts';
+
+import type {Input} from '../../deployment/examination/inputs/inputs.ts';
+import {quorumOf} from '../../deployment/examination/stored/acknowledged.ts';
+import {droppedFrom} from '../../deployment/examination/stored/changes.ts';
+import type {ClusterLog} from '../../deployment/examination/stored/cluster-log.ts';
+import {type Contents, hasValue, isSameWrite} from '../../deployment/examination/stored/contents.ts';
 
 /** A database from which the log can be replayed. */
 export interface Base {

@@ -1,12 +1,12 @@
 // commands/recover/doubts.ts: what the inputs cannot show. With any such doubt, no recovery is proved to lose nothing.
 import {printable} from '../../base/printable.ts';
+import type {Input} from '../../deployment/examination/inputs/inputs.ts';
+import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
+import {hasOwnData} from '../../deployment/examination/stored/histories.ts';
+import {hasUnusedWal, type ListedMember} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
-import {isIntact} from './acknowledged.ts';
 import type {Candidate} from './candidates.ts';
-import {hasOwnData} from './histories.ts';
-import type {Input} from './inputs.ts';
-import {hasUnusedWal, type ListedMember} from './members.ts';
 import {droppedBy} from './other-histories.ts';
 import type {Outage} from './outage.ts';
 import type {Reference} from './reference.ts';

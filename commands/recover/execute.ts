@@ -6,6 +6,8 @@ import {bytesOf, type FileData, imageOf} from '../../base/env/file-image.ts';
 import {toMemberId} from '../../base/ids.ts';
 import {DATA_DIR} from '../../cluster/members/member-program.ts';
 import type {RestoreSpec} from '../../cluster/port.ts';
+import {DATABASE} from '../../deployment/examination/inputs/inputs.ts';
+import {type Contents, contentsOfFile} from '../../deployment/examination/stored/contents.ts';
 import {PROBE_KEY} from '../../deployment/plan/shell/checks.ts';
 import {Clients} from '../../deployment/steps/clients.ts';
 import {untilServed} from '../../deployment/steps/start-order.ts';
@@ -13,8 +15,6 @@ import type {Client} from '../../library/api/client.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
-import {type Contents, contentsOfFile} from './contents.ts';
-import {DATABASE} from './inputs.ts';
 import type {Cleaning, Forced, RecoveryStep, Repair, Source} from './steps.ts';
 
 /** A check of the steps has failed. */

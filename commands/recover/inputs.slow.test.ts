@@ -7,8 +7,8 @@ import fc from 'fast-check';
 import {beforeAll, describe, expect, onTestFinished, test, vi} from 'vitest';
 import {bytesOf} from '../../base/env/file-image.ts';
 import {LIMITS} from '../../base/limits.ts';
+import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
 import {dumpWal} from '../../server-core/datadir/wal-dump.ts';
-import {readInputs} from './inputs.ts';
 import {filesOf, happen, save} from './testing/outages.ts';
 import {ARCHIVE_FORMATS, folderOf, packed, writeFolder} from './testing/packing.ts';
 

@@ -1,11 +1,11 @@
 // commands/recover/losses.ts: what a recovery loses, may lose, and cannot be known to keep.
 import {printable} from '../../base/printable.ts';
+import {type Change, changesBetween, sizeOf, unlessEmpty} from '../../deployment/examination/stored/changes.ts';
+import type {Contents} from '../../deployment/examination/stored/contents.ts';
 import {revisionBumpOf} from '../../deployment/steps/steps.ts';
 import {listed} from '../../reports/format.ts';
 import type {Loss, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
 import type {Candidate} from './candidates.ts';
-import {type Change, changesBetween, sizeOf, unlessEmpty} from './changes.ts';
-import type {Contents} from './contents.ts';
 import {doubtsOf} from './doubts.ts';
 import {droppedBy} from './other-histories.ts';
 import type {Outage} from './outage.ts';

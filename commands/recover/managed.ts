@@ -1,6 +1,6 @@
 // commands/recover/managed.ts: the recoveries that the manager or the vendor of the members cannot follow.
-import {isIntact} from './acknowledged.ts';
-import type {Machine} from './members.ts';
+import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
+import type {Machine} from '../../deployment/examination/stored/members.ts';
 import type {Outage} from './outage.ts';
 import {forcedIn, type RecoveryStep, sourceIn, stopsAll} from './steps.ts';
 

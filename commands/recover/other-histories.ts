@@ -3,15 +3,15 @@
 import {basename} from 'node:path';
 import type {ByteString} from '../../base/byte-string.ts';
 import {printable} from '../../base/printable.ts';
+import {DATABASE, databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {type Change, droppedFrom} from '../../deployment/examination/stored/changes.ts';
+import type {Contents} from '../../deployment/examination/stored/contents.ts';
+import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
+import {newestOf, ownerOf} from '../../deployment/examination/stored/members.ts';
+import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
 import {readDb} from '../../server-core/datadir/db-file.ts';
 import {readablePair} from '../../server-core/datadir/readable-pair.ts';
 import {mainOf} from '../../server-core/mvcc/revision.ts';
-import {type Change, droppedFrom} from './changes.ts';
-import type {Contents} from './contents.ts';
-import type {HistoryState} from './history-state.ts';
-import {DATABASE, databaseOf, type Input} from './inputs.ts';
-import {newestOf, ownerOf} from './members.ts';
-import {holderOf} from './old-copies.ts';
 import {Reference} from './reference.ts';
 
 /** The printed steps keep the data that they have replaced there, and it must not come back by itself. */

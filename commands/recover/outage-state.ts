@@ -1,11 +1,19 @@
 // commands/recover/outage-state.ts: the first part of the answer: the state of each input and member.
 import {printable} from '../../base/printable.ts';
+import {committedIn, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
+import {
+  hasMoved,
+  isSameMember,
+  type ListedMember,
+  lacksInput,
+  newestOf,
+  ownerOf,
+  stateIn,
+} from '../../deployment/examination/stored/members.ts';
+import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
 import {listed} from '../../reports/format.ts';
 import type {InputState, OutageState} from '../../reports/recover/recovery-answer.ts';
-import {isIntact} from './acknowledged.ts';
-import {committedIn, type Input} from './inputs.ts';
-import {hasMoved, isSameMember, type ListedMember, lacksInput, newestOf, ownerOf, stateIn} from './members.ts';
-import {holderOf} from './old-copies.ts';
 import type {Outage} from './outage.ts';
 
 const isRemovedFrom = (members: readonly ListedMember[], {log}: Input): boolean =>

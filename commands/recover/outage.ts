@@ -3,17 +3,24 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
+import type {Input, Skipped} from '../../deployment/examination/inputs/inputs.ts';
+import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
+import {historiesOf} from '../../deployment/examination/stored/histories.ts';
+import {type HistoryState, historyStateOf} from '../../deployment/examination/stored/history-state.ts';
+import {
+  isSameMember,
+  type ListedMember,
+  listedIn,
+  type Machine,
+  machinesOf,
+  stateIn,
+} from '../../deployment/examination/stored/members.ts';
+import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import {siteOf} from '../../deployment/plan/site-of.ts';
 import {type Vendor, vendorOf} from '../../deployment/plan/vendors.ts';
 import {listed as inWords} from '../../reports/format.ts';
-import {historiesOf} from './histories.ts';
-import {type HistoryState, historyStateOf} from './history-state.ts';
-import type {Input, Skipped} from './inputs.ts';
-import {isSameMember, type ListedMember, listedIn, type Machine, machinesOf, stateIn} from './members.ts';
-import {holderOf} from './old-copies.ts';
 import {type History, type OtherHistory, othersOf, rankedHistories} from './other-histories.ts';
-import {readablePartOf} from './readable-keys.ts';
 import {likelyRelease, type Program, type ProgramGiven, programOf} from './releases.ts';
 
 export interface OutageGiven extends ProgramGiven {

@@ -2,9 +2,9 @@
 import {join} from 'node:path';
 import fc from 'fast-check';
 import {beforeAll, expect, test} from 'vitest';
+import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
+import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
 import {PAGE_BRANCH, PAGE_LEAF} from '../../server-core/backend/bolt/format.ts';
-import {readInputs} from './inputs.ts';
-import {readablePartOf} from './readable-keys.ts';
 import {filesOf, happen, save, without} from './testing/outages.ts';
 
 const DB = 'member/snap/db';

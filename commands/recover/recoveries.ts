@@ -1,11 +1,11 @@
 // commands/recover/recoveries.ts: tries the recoveries of an outage, and ranks them by what they lose.
 import {printable} from '../../base/printable.ts';
+import {sizeOf} from '../../deployment/examination/stored/changes.ts';
+import {beforeExpiry, type Contents} from '../../deployment/examination/stored/contents.ts';
 import {revisionBumpOf} from '../../deployment/steps/steps.ts';
 import type {Method, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {type Candidate, Candidates} from './candidates.ts';
-import {sizeOf} from './changes.ts';
-import {beforeExpiry, type Contents} from './contents.ts';
 import {type Losses, lossesOf, sizeOfLoss} from './losses.ts';
 import {misfitOf} from './managed.ts';
 import type {Outage} from './outage.ts';

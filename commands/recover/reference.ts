@@ -2,10 +2,18 @@
 // Each database is brought to the end of the log by the model. If they arrive at different data, disagreement.ts decides.
 import {must} from '../../base/assert.ts';
 import {withModel} from '../../cluster/specification/model-state.ts';
+import {DATABASE, databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {areEqual} from '../../deployment/examination/stored/changes.ts';
+import {type ClusterLog, hasEffect} from '../../deployment/examination/stored/cluster-log.ts';
+import {
+  type Contents,
+  contentsIn,
+  contentsOfFile,
+  hasValue,
+  NO_CONTENTS,
+} from '../../deployment/examination/stored/contents.ts';
+import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
 import {BackendError} from '../../server-core/backend/backend-error.ts';
-import {areEqual} from './changes.ts';
-import {type ClusterLog, hasEffect} from './cluster-log.ts';
-import {type Contents, contentsIn, contentsOfFile, hasValue, NO_CONTENTS} from './contents.ts';
 import {
   type Base,
   type Decision,
@@ -17,8 +25,6 @@ import {
   type Witnesses,
   withDeletions,
 } from './disagreement.ts';
-import type {HistoryState} from './history-state.ts';
-import {DATABASE, databaseOf, type Input} from './inputs.ts';
 
 export class Reference {
   /** The last entry to which any database can be brought. */

@@ -1,11 +1,11 @@
 // commands/recover/rehearse.ts: the steps of a recovery on real servers, with copies in the network namespace of a rehearsal.
 import {workerNamed} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
+import {digestOf} from '../../deployment/examination/stored/contents.ts';
 import type {RehearsalJob} from '../../deployment/rehearsal/job.ts';
 import {inNamespace, requireIsolation} from '../../deployment/rehearsal/rehearse.ts';
 import type {RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
 import {minorOf} from '../../server-core/release/release.ts';
-import {digestOf} from './contents.ts';
 import type {Outage} from './outage.ts';
 import type {Recovery} from './recoveries.ts';
 import {type RecoveryStep, sourceIn} from './steps.ts';

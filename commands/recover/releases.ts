@@ -1,13 +1,13 @@
 // commands/recover/releases.ts: the release that fits the data, and whether the members run one that does not.
 import {InputError} from '../../base/input-error.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {filesForStart, type Input} from '../../deployment/examination/inputs/inputs.ts';
 import {type DamagedStart, startOn} from '../../deployment/files/damaged-dir.ts';
 import {DEFAULT_RELEASES} from '../../deployment/files/import-data.ts';
 import {onBuilds} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {isReleased, newestOf} from '../../server-core/release/released.ts';
-import {filesForStart, type Input} from './inputs.ts';
 
 export interface ProgramGiven {
   readonly inputs: readonly Input[];

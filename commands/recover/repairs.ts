@@ -2,6 +2,7 @@
 // etcd begins at its newest .snap file, and needs a database that is at least as new (recoverSnapshotBackend).
 import {hexOf} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
+import {DATABASE, type Input} from '../../deployment/examination/inputs/inputs.ts';
 import {nameOf} from '../../server-core/datadir/wal-dump.ts';
 import {encodeHardState} from '../../server-core/raftpb/codec.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -15,7 +16,6 @@ import {
   writeRecord,
 } from '../../server-core/wal/record.ts';
 import type {Base} from './disagreement.ts';
-import {DATABASE, type Input} from './inputs.ts';
 import type {Reference} from './reference.ts';
 import type {CommitRecord, Repair} from './steps.ts';
 

@@ -4,7 +4,7 @@ import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import fc from 'fast-check';
 import {beforeAll, expect, test} from 'vitest';
-import {digestOf, hasValue} from './contents.ts';
+import {digestOf, hasValue} from '../../deployment/examination/stored/contents.ts';
 import {expectedOf} from './recoveries.ts';
 import {Reference} from './reference.ts';
 import {changed, cutAt, zeroedAt} from './testing/damage.ts';

@@ -2,6 +2,7 @@
 import {must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
+import {databaseOf, filesForStart} from '../../deployment/examination/inputs/inputs.ts';
 import {TlsFiles} from '../../deployment/on-binaries/tls-files.ts';
 import {UserDeployment} from '../../deployment/on-binaries/user-deployment.ts';
 import {MemberExited} from '../../library/run/errors.ts';
@@ -9,7 +10,6 @@ import {EtcdError} from '../../library/run/etcd-error.ts';
 import {type ClusterOptions, runCase} from '../../library/run/simulate.ts';
 import {StepFailed, WaitedInVain} from '../../library/run/step-failed.ts';
 import {type Recovered, RecoveryExecutor, RecoveryFailed, type Script} from './execute.ts';
-import {databaseOf, filesForStart} from './inputs.ts';
 import type {Outage} from './outage.ts';
 import {forcedIn, keptIn, type RecoveryStep} from './steps.ts';
 

@@ -4,13 +4,13 @@
 // the WAL must begin as it did, and no request that changes data may follow. Without such a segment, the database decides.
 import {sizeWithoutZeros} from '../../../base/byte-string.ts';
 import {bytesOf, type FileData, imageOf} from '../../../base/env/file-image.ts';
+import {DATABASE, type Input} from '../../../deployment/examination/inputs/inputs.ts';
+import type {Machine} from '../../../deployment/examination/stored/members.ts';
 import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import type {Functions} from '../../../deployment/plan/shell/functions.ts';
 import {fileTool} from '../../../deployment/plan/shell/restore.ts';
 import {nameOf} from '../../../server-core/datadir/wal-dump.ts';
-import {DATABASE, type Input} from '../inputs.ts';
-import type {Machine} from '../members.ts';
 import type {Outage} from '../outage.ts';
 
 /** The checksum of each record depends on all records before it, so the end of a segment stands for the whole. */

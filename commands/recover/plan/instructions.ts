@@ -10,6 +10,7 @@
 // - Placeholders stand only for what no input shows: <DATA-DIR>, <WAL-DIR>, the files for TLS, and the names of a manager.
 
 import {printable} from '../../../base/printable.ts';
+import type {Machine} from '../../../deployment/examination/stored/members.ts';
 import {byHand, prose} from '../../../deployment/plan/lines.ts';
 import {stepLines} from '../../../deployment/plan/shell/turns.ts';
 import {listed} from '../../../reports/format.ts';
@@ -18,7 +19,6 @@ import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts'
 import {isOn} from '../../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
 import {isSince} from '../../../server-core/release/release.ts';
-import type {Machine} from '../members.ts';
 import type {Outage} from '../outage.ts';
 import type {Recovery} from '../recoveries.ts';
 import {type Plan, planOf} from './plan.ts';

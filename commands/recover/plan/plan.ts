@@ -1,8 +1,8 @@
 // commands/recover/plan/plan.ts: what all parts of the printed steps need to know about a recovery.
 import {digestText} from '../../../base/digest.ts';
 import type {MemberConfig} from '../../../deployment/config/member-config.ts';
+import {type Machine, settingOf} from '../../../deployment/examination/stored/members.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
-import {type Machine, settingOf} from '../members.ts';
 import type {Outage} from '../outage.ts';
 import type {Recovery} from '../recoveries.ts';
 import {type RecoveryStep, stopsAll} from '../steps.ts';

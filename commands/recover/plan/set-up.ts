@@ -1,5 +1,6 @@
 // commands/recover/plan/set-up.ts: the variables and functions that the printed steps use, for the shell on each machine.
 
+import {hasMoved, type Machine} from '../../../deployment/examination/stored/members.ts';
 import {credentialLines} from '../../../deployment/plan/client.ts';
 import {prose, SHELL_WIDTH, shell, word, wordOr} from '../../../deployment/plan/lines.ts';
 import {MACHINE_CHECKS, MEMBER_CHECKS} from '../../../deployment/plan/shell/checks.ts';
@@ -13,7 +14,6 @@ import {listed} from '../../../reports/format.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {filled} from '../../../reports/wrap.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import {hasMoved, type Machine} from '../members.ts';
 import {examinedFunctions, examinedVariables, examinedWords} from './examined.ts';
 import {aloneOn} from './first-step.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';

@@ -3,6 +3,8 @@
 // the others are a quorum.
 import {must, unreachable} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
+import {DATABASE} from '../../../deployment/examination/inputs/inputs.ts';
+import {isForced, type Machine} from '../../../deployment/examination/stored/members.ts';
 import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
@@ -11,8 +13,6 @@ import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.t
 import type {Command} from '../../../deployment/plan/shell/turns.ts';
 import {listed} from '../../../reports/format.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import {DATABASE} from '../inputs.ts';
-import {isForced, type Machine} from '../members.ts';
 import type {Cleaning, Forced, ListedPeer, RecoveryStep, Repair, Source} from '../steps.ts';
 import {givenDatabase} from '../trial.ts';
 import {aloneOn, checksOn, comparisonOn} from './first-step.ts';

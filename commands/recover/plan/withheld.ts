@@ -2,11 +2,11 @@
 import {unreachable} from '../../../base/assert.ts';
 import {printable} from '../../../base/printable.ts';
 import {placeOf} from '../../../deployment/config/member-config.ts';
+import {compareLogs} from '../../../deployment/examination/stored/member-log.ts';
+import {hasOwnLog, lacksInput} from '../../../deployment/examination/stored/members.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import {type Need, vendorProcedure} from '../../../deployment/plan/vendors.ts';
 import {listed} from '../../../reports/format.ts';
-import {compareLogs} from '../member-log.ts';
-import {hasOwnLog, lacksInput} from '../members.ts';
 import type {Outage} from '../outage.ts';
 import type {Recovery} from '../recoveries.ts';
 import {cleaningIn, forcedIn, keptIn, sourceIn} from '../steps.ts';

@@ -5,12 +5,12 @@ import {join} from 'node:path';
 import {onTestFinished} from 'vitest';
 import {sizeWithoutZeros} from '../../../base/byte-string.ts';
 import {readConfigs} from '../../../deployment/config/read-config.ts';
+import {readInputs} from '../../../deployment/examination/inputs/inputs.ts';
 import {writeDataFiles} from '../../../deployment/files/data-dir-files.ts';
 import type {Member} from '../../../library/run/member.ts';
 import {type ClusterOptions, type Context, runCase} from '../../../library/run/simulate.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
 import {answerOf, emptyAnswerOf} from '../answer.ts';
-import {readInputs} from '../inputs.ts';
 import {type OutageGiven, outageOf} from '../outage.ts';
 import {outageStateOf} from '../outage-state.ts';
 

@@ -1,8 +1,8 @@
-// commands/recover/readable-keys.ts: how much of a damaged database can still be read.
-import type {ByteString} from '../../base/byte-string.ts';
-import {readablePair} from '../../server-core/datadir/readable-pair.ts';
-import {Salvage} from '../../server-core/datadir/salvage.ts';
-import {isRevisionKey, isTombstoneKey} from '../../server-core/mvcc/revision.ts';
+// deployment/examination/inputs/readable-keys.ts: how much of a damaged database can still be read.
+import type {ByteString} from '../../../base/byte-string.ts';
+import {readablePair} from '../../../server-core/datadir/readable-pair.ts';
+import {Salvage} from '../../../server-core/datadir/salvage.ts';
+import {isRevisionKey, isTombstoneKey} from '../../../server-core/mvcc/revision.ts';
 import {DATABASE, type Input} from './inputs.ts';
 
 export interface ReadablePart {

@@ -1,6 +1,6 @@
-// commands/recover/skipped.ts: why a file was not read, and whether it may have data of etcd. In doubt it may: only
+// deployment/examination/inputs/skipped.ts: why a file was not read, and whether it may have data of etcd. In doubt it may: only
 // what is recognized as something else is harmless.
-import type {Tree, TreeFile} from '../../deployment/files/file-tree.ts';
+import type {Tree, TreeFile} from '../../files/file-tree.ts';
 
 /** A file or folder that is neither part of an input nor a log. */
 export interface Skipped {

@@ -1,8 +1,8 @@
-// commands/recover/find-inputs.ts: sorts the files below the given paths into data directories, backups and logs.
+// deployment/examination/inputs/find-inputs.ts: sorts the files below the given paths into data directories, backups and logs.
 // Guarantee: the walk visits each entry, and one that nothing takes is skipped with a reason.
-import {InputError} from '../../base/input-error.ts';
-import {leavesOf, type Tree, type TreeFile, type TreeFolder} from '../../deployment/files/file-tree.ts';
-import {parseWalName} from '../../server-core/wal/names.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {parseWalName} from '../../../server-core/wal/names.ts';
+import {leavesOf, type Tree, type TreeFile, type TreeFolder} from '../../files/file-tree.ts';
 import {isLeftover} from './leftovers.ts';
 import {harmless, type Skipped, skippedFile, skippedUnread} from './skipped.ts';
 

@@ -1,7 +1,8 @@
-// commands/recover/acknowledged.ts: what clients may have seen acknowledged. A member writes its commit index late, so that
+// deployment/examination/stored/acknowledged.ts: what clients may have seen acknowledged. A member writes its commit index late, so that
 // is more than its files show as committed: every entry that a quorum may have had.
+
+import type {Input} from '../inputs/inputs.ts';
 import type {ClusterLog} from './cluster-log.ts';
-import type {Input} from './inputs.ts';
 import type {MemberLog} from './member-log.ts';
 import type {ListedMember} from './members.ts';
 

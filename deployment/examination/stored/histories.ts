@@ -1,9 +1,9 @@
-// commands/recover/histories.ts: which inputs belong together. Ids cannot decide that: a forced start keeps them, and so
+// deployment/examination/stored/histories.ts: which inputs belong together. Ids cannot decide that: a forced start keeps them, and so
 // does a cluster that is founded or restored again with the same URLs and token.
-import {readDb} from '../../server-core/datadir/db-file.ts';
-import type {Entry} from '../../server-core/raftpb/types.ts';
+import {readDb} from '../../../server-core/datadir/db-file.ts';
+import type {Entry} from '../../../server-core/raftpb/types.ts';
+import {committedIn, DATABASE, databaseOf, type Input} from '../inputs/inputs.ts';
 import {ClusterLog, hasEffect} from './cluster-log.ts';
-import {committedIn, DATABASE, databaseOf, type Input} from './inputs.ts';
 import type {MemberLog} from './member-log.ts';
 
 const NO_DATA = new Uint8Array(0);

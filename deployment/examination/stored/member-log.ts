@@ -1,10 +1,10 @@
-// commands/recover/member-log.ts: the raft log of one member, as far as it can be read.
+// deployment/examination/stored/member-log.ts: the raft log of one member, as far as it can be read.
 
-import {shortId} from '../../server-core/datadir/db-content.ts';
-import type {Survey} from '../../server-core/datadir/inspect.ts';
-import {nameOf} from '../../server-core/datadir/wal-dump.ts';
-import type {Entry} from '../../server-core/raftpb/types.ts';
-import {parseWalName} from '../../server-core/wal/names.ts';
+import {shortId} from '../../../server-core/datadir/db-content.ts';
+import type {Survey} from '../../../server-core/datadir/inspect.ts';
+import {nameOf} from '../../../server-core/datadir/wal-dump.ts';
+import type {Entry} from '../../../server-core/raftpb/types.ts';
+import {parseWalName} from '../../../server-core/wal/names.ts';
 
 export interface MemberLog {
   /** In hex without leading zeros. */

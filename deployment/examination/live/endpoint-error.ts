@@ -1,4 +1,4 @@
-// commands/upgrade/endpoints/endpoint-error.ts: why an endpoint could not be read, with the solution.
+// deployment/examination/live/endpoint-error.ts: why an endpoint could not be read, with the solution.
 import {InputError} from '../../../base/input-error.ts';
 import {printable} from '../../../base/printable.ts';
 import type {Endpoint} from '../../../cluster/real/endpoint.ts';

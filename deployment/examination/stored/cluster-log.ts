@@ -1,11 +1,11 @@
-// commands/recover/cluster-log.ts: the raft log of a cluster, put together from the logs of all its inputs.
-import type {ByteString} from '../../base/byte-string.ts';
-import {WireError} from '../../base/wire.ts';
-import type {RaftRequestBody} from '../../server-core/etcdserverpb/raft-request.ts';
-import {NO_LEASE, type RequestOp} from '../../server-core/etcdserverpb/types.ts';
-import {decodeEntryRequest, type EntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';
-import type {Entry} from '../../server-core/raftpb/types.ts';
-import {committedIn, type Input} from './inputs.ts';
+// deployment/examination/stored/cluster-log.ts: the raft log of a cluster, put together from the logs of all its inputs.
+import type {ByteString} from '../../../base/byte-string.ts';
+import {WireError} from '../../../base/wire.ts';
+import type {RaftRequestBody} from '../../../server-core/etcdserverpb/raft-request.ts';
+import {NO_LEASE, type RequestOp} from '../../../server-core/etcdserverpb/types.ts';
+import {decodeEntryRequest, type EntryRequest} from '../../../server-core/etcdserverpb/v2-request.ts';
+import type {Entry} from '../../../server-core/raftpb/types.ts';
+import {committedIn, type Input} from '../inputs/inputs.ts';
 import {compareLogs, type MemberLog} from './member-log.ts';
 
 /** They leave keys, leases, users and alarms as they are. */

@@ -1,10 +1,10 @@
-// commands/recover/old-copies.ts: the directories that are visibly not what their members had last. They can supply data, but prove nothing.
+// deployment/examination/stored/old-copies.ts: the directories that are visibly not what their members had last. They can supply data, but prove nothing.
 // A directory that is only behind is not among them: nothing tells it from the directory of a member that has fallen behind.
 import {isAbsolute, relative, sep} from 'node:path';
-import {grouped} from '../../reports/format.ts';
+import {grouped} from '../../../reports/format.ts';
+import {committedIn, type Input} from '../inputs/inputs.ts';
 import {isIntact, quorumOf} from './acknowledged.ts';
 import type {ClusterLog} from './cluster-log.ts';
-import {committedIn, type Input} from './inputs.ts';
 import type {ListedMember} from './members.ts';
 
 /** Why each is old, as a sentence without a period. */

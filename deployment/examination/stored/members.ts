@@ -1,14 +1,14 @@
-// commands/recover/members.ts: the members that the cluster lists, and those that it must have again.
+// deployment/examination/stored/members.ts: the members that the cluster lists, and those that it must have again.
 
-import type {MemberAddresses} from '../../cluster/port.ts';
-import type {MemberConfig} from '../../deployment/config/member-config.ts';
-import {countingSettings} from '../../deployment/config/rules.ts';
-import {addressesOf} from '../../deployment/files/import-data.ts';
-import {hasWalDirSetting} from '../../deployment/plan/site-of.ts';
-import {shortId} from '../../server-core/datadir/db-content.ts';
-import type {DbSurvey} from '../../server-core/datadir/inspect.ts';
-import {type StoredState, storedState} from '../../server-core/datadir/stored-state.ts';
-import {committedIn, type Input} from './inputs.ts';
+import type {MemberAddresses} from '../../../cluster/port.ts';
+import {shortId} from '../../../server-core/datadir/db-content.ts';
+import type {DbSurvey} from '../../../server-core/datadir/inspect.ts';
+import {type StoredState, storedState} from '../../../server-core/datadir/stored-state.ts';
+import type {MemberConfig} from '../../config/member-config.ts';
+import {countingSettings} from '../../config/rules.ts';
+import {addressesOf} from '../../files/import-data.ts';
+import {hasWalDirSetting} from '../../plan/site-of.ts';
+import {committedIn, type Input} from '../inputs/inputs.ts';
 import {compareLogs} from './member-log.ts';
 
 export interface ListedMember extends MemberAddresses {

@@ -1,7 +1,8 @@
-// commands/recover/history-state.ts: what the inputs of one history show by themselves: its log, its members, and what a quorum has had.
+// deployment/examination/stored/history-state.ts: what the inputs of one history show by themselves: its log, its members, and what a quorum has had.
+
+import type {Input} from '../inputs/inputs.ts';
 import {type Acknowledged, acknowledgedIn} from './acknowledged.ts';
 import {ClusterLog} from './cluster-log.ts';
-import type {Input} from './inputs.ts';
 import {type ListedMember, listedIn, membersOf, newestOf, stateIn} from './members.ts';
 import {type OldCopies, oldCopiesIn} from './old-copies.ts';
 

@@ -1,6 +1,6 @@
-// commands/upgrade/endpoints/compare-lists.ts: where the member lists of running members differ. Each member answers
+// deployment/examination/live/compare-lists.ts: where the member lists of running members differ. Each member answers
 // from its own copy, and tools such as `etcdctl defrag --cluster` believe whichever they ask.
-import type {MemberFacts} from '../../../deployment/data/cluster-facts.ts';
+import type {MemberFacts} from '../../data/cluster-facts.ts';
 
 export interface MemberList {
   /** Of the member that has answered. */

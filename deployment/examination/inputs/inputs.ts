@@ -1,19 +1,19 @@
-// commands/recover/inputs.ts: reads whatever the operator still has. Damage is a fact about an input here, and no error.
-import {bytesBeforePadding, copyInMemory, type FileData} from '../../base/env/file-image.ts';
-import {InputError} from '../../base/input-error.ts';
-import type {MemberConfig} from '../../deployment/config/member-config.ts';
-import {damageText} from '../../deployment/files/damaged-dir.ts';
-import {stepsWith} from '../../deployment/files/data-dir-files.ts';
-import {dataOf, FileTrees, type Tree, type TreeFile} from '../../deployment/files/file-tree.ts';
-import {checkedDatabase} from '../../deployment/files/snapshot-file.ts';
-import {hasWalDirSetting} from '../../deployment/plan/site-of.ts';
-import {type Survey, surveyFiles} from '../../server-core/datadir/inspect.ts';
-import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';
-import {purged} from '../../server-core/datadir/purged.ts';
+// deployment/examination/inputs/inputs.ts: reads whatever the operator still has. Damage is a fact about an input here, and no error.
+import {bytesBeforePadding, copyInMemory, type FileData} from '../../../base/env/file-image.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {type Survey, surveyFiles} from '../../../server-core/datadir/inspect.ts';
+import type {DataFiles} from '../../../server-core/datadir/memory-disk.ts';
+import {purged} from '../../../server-core/datadir/purged.ts';
+import type {MemberConfig} from '../../config/member-config.ts';
+import {damageText} from '../../files/damaged-dir.ts';
+import {stepsWith} from '../../files/data-dir-files.ts';
+import {dataOf, FileTrees, type Tree, type TreeFile} from '../../files/file-tree.ts';
+import {checkedDatabase} from '../../files/snapshot-file.ts';
+import {hasWalDirSetting} from '../../plan/site-of.ts';
+import {type MemberLog, memberLogOf} from '../stored/member-log.ts';
 import {type FoundDir, findInputs} from './find-inputs.ts';
 import {judgeLeftover} from './leftovers.ts';
 import {areLocked} from './locks.ts';
-import {type MemberLog, memberLogOf} from './member-log.ts';
 import {withSeparateWals} from './separate-wals.ts';
 import {type Skipped, skippedFile} from './skipped.ts';
 

@@ -1,4 +1,4 @@
-// commands/upgrade/endpoints/read-cluster.ts: the facts of a running cluster. It contacts only the given endpoints, never those of the member list,
+// deployment/examination/live/read-cluster.ts: the facts of a running cluster. It contacts only the given endpoints, never those of the member list,
 // and changes no data.
 import {closeSync, openSync, writeFileSync} from 'node:fs';
 import {must} from '../../../base/assert.ts';
@@ -14,8 +14,7 @@ import {
   EndpointFailed,
   requestJson,
 } from '../../../cluster/real/endpoint.ts';
-import type {ClusterFacts, MemberFacts} from '../../../deployment/data/cluster-facts.ts';
-import {mergeFacts} from '../../../deployment/data/cluster-facts.ts';
+import type {ShownCertificate} from '../../../commands/upgrade/tls/examination.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {
   AlarmResponse,
@@ -23,7 +22,8 @@ import type {
   StatusResponse,
 } from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
-import type {ShownCertificate} from '../tls/examination.ts';
+import type {ClusterFacts, MemberFacts} from '../../data/cluster-facts.ts';
+import {mergeFacts} from '../../data/cluster-facts.ts';
 import type {MemberList} from './compare-lists.ts';
 import {differencesOfLists} from './compare-lists.ts';
 import {endpointError} from './endpoint-error.ts';

@@ -1,15 +1,15 @@
-// commands/recover/contents.ts: what a database contains, without its values, so that several can be kept and compared.
+// deployment/examination/stored/contents.ts: what a database contains, without its values, so that several can be kept and compared.
 import {crc32} from 'node:zlib';
-import {type ByteString, fromBytes, toBytes} from '../../base/byte-string.ts';
-import type {FileData} from '../../base/env/file-image.ts';
-import {WIRE_BYTES, WIRE_VARINT, WireReader, wireTag} from '../../base/wire.ts';
-import type {BatchTx} from '../../server-core/backend/types.ts';
-import {shortId} from '../../server-core/datadir/db-content.ts';
-import {readDb, understood} from '../../server-core/datadir/db-file.ts';
-import {storedUser} from '../../server-core/etcdserverpb/auth-messages.ts';
-import {storedLease} from '../../server-core/etcdserverpb/lease-messages.ts';
-import {alarmMember} from '../../server-core/etcdserverpb/maintenance-messages.ts';
-import {isTombstoneKey, mainOf, REVISION_SIZE} from '../../server-core/mvcc/revision.ts';
+import {type ByteString, fromBytes, toBytes} from '../../../base/byte-string.ts';
+import type {FileData} from '../../../base/env/file-image.ts';
+import {WIRE_BYTES, WIRE_VARINT, WireReader, wireTag} from '../../../base/wire.ts';
+import type {BatchTx} from '../../../server-core/backend/types.ts';
+import {shortId} from '../../../server-core/datadir/db-content.ts';
+import {readDb, understood} from '../../../server-core/datadir/db-file.ts';
+import {storedUser} from '../../../server-core/etcdserverpb/auth-messages.ts';
+import {storedLease} from '../../../server-core/etcdserverpb/lease-messages.ts';
+import {alarmMember} from '../../../server-core/etcdserverpb/maintenance-messages.ts';
+import {isTombstoneKey, mainOf, REVISION_SIZE} from '../../../server-core/mvcc/revision.ts';
 
 export interface Contents {
   readonly revision: number;

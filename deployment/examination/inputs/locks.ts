@@ -1,4 +1,4 @@
-// commands/recover/locks.ts: whether a member of this computer runs on some files. Taking a lock to find out could keep it from starting.
+// deployment/examination/inputs/locks.ts: whether a member of this computer runs on some files. Taking a lock to find out could keep it from starting.
 import {existsSync, readFileSync, statSync} from 'node:fs';
 
 const LOCKS = '/proc/locks';

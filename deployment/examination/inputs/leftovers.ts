@@ -1,14 +1,14 @@
-// commands/recover/leftovers.ts: the files that etcd itself leaves in snap/ and wal/. After an ordinary crash, they
+// deployment/examination/inputs/leftovers.ts: the files that etcd itself leaves in snap/ and wal/. After an ordinary crash, they
 // have nothing that their directory lacks. After damage, they can have the only copy of some writes.
-import {bytesBeforePadding, type FileData, imageOf} from '../../base/env/file-image.ts';
-import {WireError} from '../../base/wire.ts';
-import {dataOf, type TreeFile} from '../../deployment/files/file-tree.ts';
-import {checkedDatabase} from '../../deployment/files/snapshot-file.ts';
-import type {Survey} from '../../server-core/datadir/inspect.ts';
-import type {DataFiles} from '../../server-core/datadir/memory-disk.ts';
-import {dumpWal} from '../../server-core/datadir/wal-dump.ts';
-import {frameAt} from '../../server-core/wal/decoder.ts';
-import {ENTRY_RECORD, FRAME_HEAD_SIZE, readRecord, STATE_RECORD} from '../../server-core/wal/record.ts';
+import {bytesBeforePadding, type FileData, imageOf} from '../../../base/env/file-image.ts';
+import {WireError} from '../../../base/wire.ts';
+import type {Survey} from '../../../server-core/datadir/inspect.ts';
+import type {DataFiles} from '../../../server-core/datadir/memory-disk.ts';
+import {dumpWal} from '../../../server-core/datadir/wal-dump.ts';
+import {frameAt} from '../../../server-core/wal/decoder.ts';
+import {ENTRY_RECORD, FRAME_HEAD_SIZE, readRecord, STATE_RECORD} from '../../../server-core/wal/record.ts';
+import {dataOf, type TreeFile} from '../../files/file-tree.ts';
+import {checkedDatabase} from '../../files/snapshot-file.ts';
 import {harmless, type Skipped, withData} from './skipped.ts';
 
 /** A database from the leader (SaveDBFrom), which has its index as its name. */

@@ -1,5 +1,5 @@
-// commands/recover/separate-wals.ts: joins the folders of --wal-dir with the data directories that have no WAL.
-import {InputError} from '../../base/input-error.ts';
+// deployment/examination/inputs/separate-wals.ts: joins the folders of --wal-dir with the data directories that have no WAL.
+import {InputError} from '../../../base/input-error.ts';
 import type {FoundDir} from './find-inputs.ts';
 import {isLeftover} from './leftovers.ts';
 

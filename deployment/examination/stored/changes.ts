@@ -1,7 +1,7 @@
-// commands/recover/changes.ts: how two databases differ, in counts and names.
-import {type ByteString, toBytes} from '../../base/byte-string.ts';
-import {printable} from '../../base/printable.ts';
-import type {Changes, PrefixChanges} from '../../reports/recover/recovery-answer.ts';
+// deployment/examination/stored/changes.ts: how two databases differ, in counts and names.
+import {type ByteString, toBytes} from '../../../base/byte-string.ts';
+import {printable} from '../../../base/printable.ts';
+import type {Changes, PrefixChanges} from '../../../reports/recover/recovery-answer.ts';
 import {type Contents, isSameValue} from './contents.ts';
 
 type Kind = Exclude<keyof PrefixChanges, 'prefix'>;
