@@ -15,6 +15,7 @@ import {verdictOf} from '../../history/verdict.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
+import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
@@ -132,10 +133,12 @@ function variantsOf(task: ReplayTask): Variant[] {
   }
   const job = runJobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
-    const changed: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
+    const moved: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
+    // A later build can have dropped a flag that was only drawn, and the cause would then stay open for ever.
+    const changed = withoutLackedFlags(parseRecordedPlan(moved, 'its plan'), {}, buildsIn(job.overrides));
     const overrides = [planFileOverride(join(folder, RECORD_FILE), changed), ...job.overrides];
     return {
-      job: {...job, overrides, plan: parseRecordedPlan(changed, 'its plan')},
+      job: {...job, overrides, plan: changed},
       release: [...replaced.values()].at(-1),
     };
   });
