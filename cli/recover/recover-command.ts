@@ -1,9 +1,13 @@
 // cli/recover/recover-command.ts: `etcdsim recover`: from what is left of a cluster to the recovery that loses least.
 
+import {join} from 'node:path';
+import {writePrivateFile} from '../../base/host/private-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
+import {droppedLines, dropsKeys} from '../../commands/recover/dropped-values.ts';
 import {type Outage, outageOf} from '../../commands/recover/outage.ts';
 import {outageStateOf} from '../../commands/recover/outage-state.ts';
+import {SAVED_KEYS_FILE} from '../../commands/recover/plan/put-back.ts';
 import {isSlow} from '../../commands/recover/recoveries.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
@@ -17,7 +21,7 @@ import {answerLines, stateLines} from '../../reports/recover/text.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {seenInLogs} from './recover-logs.ts';
-import {recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
+import {folderForFiles, recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
 
 interface RecoverGiven {
   readonly config: readonly string[];
@@ -74,6 +78,13 @@ async function answered(outage: Outage, state: OutageState, given: RecoverGiven)
   };
 }
 
+/** The file exists before the operator sees a step that drops its keys. */
+function withSavedKeys(answer: RecoveryAnswer, outage: Outage, folderOf: () => string): RecoveryAnswer {
+  if (answer.chosen === undefined || answer.divergence === undefined || !dropsKeys(outage)) return answer;
+  const savedIn = writePrivateFile(join(folderOf(), SAVED_KEYS_FILE), droppedLines(outage), 0o600);
+  return {...answer, divergence: {...answer.divergence, savedIn}};
+}
+
 export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {
   const print = (lines: readonly string[]): void => (given.json === true ? undefined : console.log(lines.join('\n')));
   const configs = readConfigs(given.config, [], {harmless: given.harmless ?? []});
@@ -105,7 +116,10 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   const state = {...found, notes: [...found.notes, ...seen.notes]};
   const printed = outage !== undefined && isSlow(outage) ? state : undefined;
   if (printed !== undefined) print(stateLines(printed));
-  const answer = outage === undefined ? {...emptyAnswerOf(read), ...state} : await answered(outage, state, given);
+  const answer =
+    outage === undefined
+      ? {...emptyAnswerOf(read), ...state}
+      : withSavedKeys(await answered(outage, state, given), outage, () => folderForFiles(page, paths));
   print(answerLines(answer, printed));
   if (given.json === true) console.log(JSON.stringify(answer, undefined, 2));
   if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true);

@@ -1,11 +1,13 @@
-// cli/recover/recover-page.ts: `recover --out`: writes the page of an answer, and never into an input.
-import {existsSync, readdirSync, realpathSync} from 'node:fs';
+// cli/recover/recover-page.ts: where `recover` writes its page and its other files. That is never in an input.
+import {accessSync, constants, existsSync, mkdtempSync, readdirSync, realpathSync} from 'node:fs';
+import {tmpdir} from 'node:os';
 import {dirname, join, resolve, sep} from 'node:path';
 import {isFolder, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {pagePath} from '../../commands/upgrade/page/write-page.ts';
 import {renderRecoveryPage} from '../../reports/bundle.ts';
 import type {RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
+import {DEFAULT_OUT} from '../run/save.ts';
 
 /** As deep as data directories are looked for, and then down to `member/wal`. */
 const LINK_DEPTH_MAX = 6;
@@ -26,11 +28,27 @@ function placesOf(path: string, depth = 0): string[] {
 const nearestExisting = (path: string): string =>
   existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
 
+function inputAround(out: string, inputs: readonly string[]): string | undefined {
+  const target = join(realpathSync(nearestExisting(resolve(out))), sep);
+  return inputs.find((path) => placesOf(path).some((place) => target.startsWith(join(place, sep))));
+}
+
+/** The folder of the page, or the default one, or a temporary one if that is in an input or cannot be written to. */
+export function folderForFiles(page: string | undefined, inputs: readonly string[]): string {
+  if (page !== undefined) return dirname(page);
+  try {
+    accessSync(nearestExisting(resolve(DEFAULT_OUT)), constants.W_OK);
+    if (inputAround(DEFAULT_OUT, inputs) === undefined) return DEFAULT_OUT;
+  } catch {
+    // An answer in an outage must not depend on the current folder.
+  }
+  return mkdtempSync(join(tmpdir(), 'etcdsim-out-'));
+}
+
 /** Throws InputError if the page cannot be written, or would be in one of `inputs`. */
 export function recoveryPagePath(out: string, inputs: readonly string[]): string {
   // This comes first, because pagePath() creates folders.
-  const target = join(realpathSync(nearestExisting(resolve(out))), sep);
-  const input = inputs.find((path) => placesOf(path).some((place) => target.startsWith(join(place, sep))));
+  const input = inputAround(out, inputs);
   if (input !== undefined)
     throw new InputError(`--out ${out}: is in ${input}, and recover never writes to its inputs; choose another place`);
   const path = pagePath(join(out), 'recover.html');

@@ -8,7 +8,7 @@ import {collect} from '../options/values.ts';
 
 const AFTER = `
 Example: etcdsim recover m1 m2 m3 backup.db
-Exit codes: 0 the recovery provably loses nothing, 1 it loses something or may, 3 none was found`;
+Exit codes: 0 the recovery provably loses nothing, 1 it loses something or may, 3 none was found, or you must choose a side`;
 
 export function addRecover(program: Command, exits: Exits): void {
   const recover = program
@@ -25,7 +25,10 @@ export function addRecover(program: Command, exits: Exits): void {
     .option('--release <x.y.z>', 'release of the members (default: what the logs, the image or the data show)')
     .addOption(binaryOption('the etcd of the members, which then tries the recoveries in place of the model'))
     .option('--rehearse', 'also execute the steps on real servers, with isolated copies; needs --binary');
-  const recovery = new Option('--recovery <name>', 'print the steps of this recovery, and not those of the best');
+  const recovery = new Option(
+    '--recovery <name>',
+    'print the steps of this recovery, or keep this side of diverged members',
+  );
   addAccept(addWithOldName(recover, recovery, '--use'), ['config'])
     .option('--out <file|dir>', 'also write a page (FILE.html, or DIR/recover.html)')
     .option('--json', 'print one JSON document')

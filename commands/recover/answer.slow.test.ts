@@ -175,9 +175,7 @@ test('a forced start is another history, which counts only if it has taken a req
   const answer = await answerFor(used);
   expect([summaryOf(await answerFor(unused)), answer.verdict]).toEqual(['loses-nothing replace', 'loses']);
   expect(answer.inputs.map(({use}) => use)).toEqual(['used', 'used', 'other-history']);
-  expect(chosenIn(answer).doubts).toEqual([
-    expect.stringMatching(/^m3 has another history, with 1 key .*--recovery keep-m3\.$/),
-  ]);
+  expect(answer.divergence.rule).toBe('majority');
   expect([chosenIn(answer).loss.keyCount, recovery(answer, 'keep-m3').loss.keyCount]).toEqual([1, 32]);
   expect(JSON.stringify(answer.steps.find(({title}) => title.startsWith('Stop m3')))).toContain('may_stop');
   const other = await answerFor(used, 'keep-m3');
@@ -216,7 +214,8 @@ test('a directory that was set aside goes on only if nothing was written in its 
     await answerFor({m3: holding(had.forced)}),
     await answerFor({m3: holding(had.forcedAndUsed)}),
   ];
-  expect([unused.chosen, summaryOf(used)]).toEqual(['restore-m3/member.bak', 'loses start']);
+  expect([unused.chosen, summaryOf(used)]).toEqual(['restore-m3/member.bak', 'may-lose start']);
+  expect([used.divergence.apart[0].title, chosenIn(used).loss]).toEqual(['m3/member.bak', undefined]);
 });
 
 test('a key that only one database has is kept against a majority that has never had it', async () => {
@@ -240,7 +239,7 @@ test('a key that only one database has is kept against a majority that has never
   });
   const answer = await answerFor(saved);
   expect([answer.inputs.map(({agrees}) => agrees), chosenIn(answer).loss]).toEqual([[true, false, false], undefined]);
-  expect(recovery(answer, 'replace').loss).toMatchObject({keyCount: 2, deletedKeyCount: 0});
+  expect(recovery(answer, 'keep-m2').loss).toMatchObject({keyCount: 2, deletedKeyCount: 0});
 });
 
 test('a majority does not outvote a member that was restored from a later backup', async () => {
@@ -261,10 +260,10 @@ test('a majority does not outvote a member that was restored from a later backup
   });
   const answer = await answerFor(saved);
   expect([answer.inputs.map(({agrees}) => agrees), chosenIn(answer).revision]).toEqual([[false, false, true], 7]);
-  expect([answer.verdict, recovery(answer, 'replace').loss.keyCount]).toEqual(['loses', 3]);
+  expect([answer.verdict, recovery(answer, 'keep-m1').loss.keyCount]).toEqual(['loses-nothing', 3]);
 });
 
-test('a majority does not outvote an update that has succeeded only on a diverged member', async () => {
+test('an update that has succeeded only on an outvoted member counts as lost', async () => {
   const saved = {};
   await happen({release: '3.6.18'}, async (context) => {
     const {cluster, client} = context;
@@ -311,9 +310,9 @@ describe('a backup from before a restore is not ahead of the restored member', (
     expect(summaryOf(await answerFor({m1: saved.idle, 'b.db': saved.used}))).toBe('loses-nothing start');
   });
 
-  test.each(['later', 'compacted'])('if it is %s, so that either history loses keys', async (name) => {
+  test.each(['later', 'compacted'])('if it is %s, so it is listed apart, and loses keys too', async (name) => {
     const answer = await answerFor({m1: saved.m1, 'b.db': saved[name]});
-    expect([answer.verdict, chosenIn(answer).loss.keyCount]).toEqual(['loses', 3]);
+    expect([summaryOf(answer), recovery(answer, 'keep-b.db').loss.keyCount]).toEqual(['may-lose start', 3]);
   });
 
   test('if the member has only its WAL left', async () => {

@@ -1,5 +1,6 @@
 // commands/recover/candidates.ts: every recovery that the inputs allow, with the data that it should end with.
 import {basename} from 'node:path';
+import {must} from '../../base/assert.ts';
 import type {Input} from '../../deployment/examination/inputs/inputs.ts';
 import {isSound, quorumOf} from '../../deployment/examination/stored/acknowledged.ts';
 import type {Contents} from '../../deployment/examination/stored/contents.ts';
@@ -36,7 +37,8 @@ type ForcedData = Pick<Candidate, 'keptIndex' | 'contents'> & {readonly machine:
 const REPAIRS_MAX = 3;
 
 const namesOf = (machines: readonly {readonly name: string}[]): string[] => machines.map(({name}) => name);
-const logOf = ({input}: Machine): MemberLog => input?.log as MemberLog;
+const inputOf = ({input}: Machine): Input => must(input, 'the machine has a directory');
+const logOf = ({input}: Machine): MemberLog => must(input?.log, 'the machine has a WAL');
 const cleaningOf = ({alarms}: Contents): Cleaning => ({freesSpace: alarms.has('nospace'), disarms: alarms.size > 0});
 const when = <const T>(condition: boolean, one: T): T[] => (condition ? [one] : []);
 
@@ -81,12 +83,15 @@ export class Candidates {
     });
   }
 
+  /** With data that a recovery may keep. */
   private starts({input}: Machine): boolean {
-    return input !== undefined && this.outage.starts.get(input)?.acceptsWrites === true;
+    return (
+      input !== undefined && this.outage.starts.get(input)?.acceptsWrites === true && this.reference.mayKeep(input)
+    );
   }
 
   private worksAsItIs(machine: Machine): boolean {
-    return this.starts(machine) && this.reference.agrees(machine.input as Input) !== false;
+    return this.starts(machine) && this.reference.agrees(inputOf(machine)) !== false;
   }
 
   /** What a member has at that entry without a repair, which differs from the reference if its database is wrong. */
@@ -107,11 +112,13 @@ export class Candidates {
     const sound = working.filter((machine) => isSound(logOf(machine), log));
     const broken = withLog
       .filter((machine) => !working.includes(machine))
-      .map((machine) => [machine, this.repairsOf(machine.input as Input, logOf(machine).lastIndex)] as const)
+      .map((machine) => [machine, this.repairsOf(inputOf(machine), logOf(machine).lastIndex)] as const)
       .filter(([, repairs]) => repairs.length > 0);
     const count = Math.min(REPAIRS_MAX, Math.max(0, ...broken.map(([, repairs]) => repairs.length)));
     const repairsAt = (at: number): Map<Machine, Repair> =>
-      new Map(broken.map(([machine, repairs]) => [machine, (repairs[at] ?? repairs[0]) as Repair]));
+      new Map(
+        broken.map(([machine, repairs]) => [machine, must(repairs[at] ?? repairs[0], 'the machine has a repair')]),
+      );
     const ways = [new Map<Machine, Repair>(), ...Array.from({length: count}, (_, at) => repairsAt(at))];
     // If no repair fits, a few wrong keys can be the smallest loss.
     const wrong = withLog.filter((machine) => this.starts(machine) && !working.includes(machine));
@@ -132,7 +139,7 @@ export class Candidates {
     const newestFirst = reachable.toSorted((a, b) => compareLogs(logOf(b), logOf(a)));
     const quorum = newestFirst.slice(0, quorumOf(voters.length));
     if (quorum.length < quorumOf(voters.length)) return undefined;
-    const newest = quorum[0] as Machine;
+    const newest = must(quorum[0], 'a quorum has a member');
     const keptIndex = log.sharedWith(logOf(newest));
     const contents = repairs.has(newest) ? this.reference.at(keptIndex) : this.contentsOf(newest, keptIndex);
     const cleaning = cleaningOf(contents);
@@ -259,7 +266,7 @@ export class Candidates {
     const {path, kind, file} = input;
     const base = this.reference.baseOf(input);
     const contents = base && this.reference.replayed(base, base.index);
-    if (base === undefined || contents === undefined) return undefined;
+    if (base === undefined || contents === undefined || !this.reference.mayKeep(input)) return undefined;
     const own =
       this.outage.machines.find((machine) => machine.input === input)?.name ??
       (kind === 'backup' ? basename(path) : path);

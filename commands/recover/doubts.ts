@@ -1,13 +1,14 @@
 // commands/recover/doubts.ts: what the inputs cannot show. With any such doubt, no recovery is proved to lose nothing.
 import {printable} from '../../base/printable.ts';
 import type {Input} from '../../deployment/examination/inputs/inputs.ts';
+import {hasDatabase} from '../../deployment/examination/sides/rules.ts';
 import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
 import {hasOwnData} from '../../deployment/examination/stored/histories.ts';
 import {hasUnusedWal, type ListedMember} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import type {Candidate} from './candidates.ts';
-import {droppedBy} from './other-histories.ts';
+import {choiceOf, rivalsOf, sidesApart} from './choices.ts';
 import type {Outage} from './outage.ts';
 import type {Reference} from './reference.ts';
 
@@ -46,20 +47,29 @@ function ofQuorum({acknowledged: {unknown}, history, log, old, machines}: Outage
   return [`Clients may have written more after entry ${grouped(log.lastIndex)}, because ${listed(facts)}.${advice}`];
 }
 
-/** The keys of another history are counted as lost. Its members can also have gone on, or have changed what is no key. */
-function ofOtherHistories({others, log}: Outage, {contents: kept}: Candidate): string[] {
-  return others.flatMap((other) => {
-    const {name, state, contents} = other;
-    const count = droppedBy(kept, other).length;
+/** The keys of the other sides are counted as lost. The members of another history can also have gone on after their copies. */
+function ofOtherSides(outage: Outage): string[] {
+  const {side, decision, log} = outage;
+  if (rivalsOf(outage, side).length > 0)
+    return ['The members have different data, and clients may have acted on what only the replaced ones showed.'];
+  return decision.counted
+    .filter(({state, directories}) => state !== side.state && directories.some((input) => hasOwnData(input, log)))
+    .map(
+      ({title}) =>
+        `The data of ${title} has another history. This recovery has all its keys, but drops its other changes.`,
+    );
+}
+
+function ofFilesApart(outage: Outage): string[] {
+  const {side: kept, stored} = outage;
+  return sidesApart(outage).flatMap((side) => {
+    const count = stored.comparison.ownKeyCount(side, kept);
     const lacksName = (part: 'users' | 'roles'): boolean =>
-      [...contents[part].keys()].some((one) => !kept[part].has(one));
-    const hasMembers = state.history.some(({kind}) => kind === 'directory');
-    const mayHaveMore = hasMembers || lacksName('users') || lacksName('roles');
-    if (count === 0 && !(mayHaveMore && state.history.some((input) => hasOwnData(input, log)))) return [];
-    const what = `${pathsText(state.history)} ${state.history.length === 1 ? 'has' : 'have'} another history`;
-    return count === 0
-      ? `${what}. This recovery has all its keys, but its other changes are dropped.`
-      : `${what}, with ${counted(count, 'key')} that this recovery drops. To go on with that history, add --recovery ${word(name)}.`;
+      [...side.contents[part].keys()].some((name) => !kept.contents[part].has(name));
+    if (count === 0 && !lacksName('users') && !lacksName('roles')) return [];
+    const what = count === 0 ? 'users or roles' : `writes to ${counted(count, 'key')}`;
+    const choice = hasDatabase(side) ? ` To keep it instead, add --recovery ${word(choiceOf(side))}.` : '';
+    return `The data of ${pathsText(side.inputs)} belongs to no present member, and has ${what} that the members lack.${choice}`;
   });
 }
 
@@ -79,12 +89,9 @@ function ofUnread({inputs, skipped, log, readable}: Outage): string[] {
 }
 
 function ofDatabases({log}: Outage, reference: Reference): string[] {
-  const {decision, isConfirmed, oddKeyCount} = reference;
+  const {isConfirmed, oddKeyCount} = reference;
   const odd = counted(oddKeyCount, 'key has a value', 'keys have values');
   return [
-    ...((decision?.rivals.length ?? 0) > 0
-      ? ['The inputs lead to different data, and neither a majority nor a checksum shows which is right.']
-      : []),
     ...(!isConfirmed && reference.at(log.lastIndex).alarms.has('corrupt')
       ? ['The cluster has the CORRUPT alarm, and no other member confirms this database.']
       : []),
@@ -100,7 +107,8 @@ export function doubtsOf(outage: Outage, reference: Reference, candidate: Candid
   const v2Count = log.v2KeyCount(Math.max(keptIndex, log.committedIndex), acknowledged.lastIndex);
   return [
     ...ofQuorum(outage),
-    ...ofOtherHistories(outage, candidate),
+    ...ofOtherSides(outage),
+    ...ofFilesApart(outage),
     ...ofUnread(outage),
     ...ofDatabases(outage, reference),
     ...machines

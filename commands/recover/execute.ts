@@ -7,7 +7,7 @@ import {toMemberId} from '../../base/ids.ts';
 import {DATA_DIR} from '../../cluster/members/member-program.ts';
 import type {RestoreSpec} from '../../cluster/port.ts';
 import {DATABASE} from '../../deployment/examination/inputs/inputs.ts';
-import {type Contents, contentsOfFile} from '../../deployment/examination/stored/contents.ts';
+import {type Contents, contentsIn, readBuckets} from '../../deployment/examination/stored/contents.ts';
 import {PROBE_KEY} from '../../deployment/plan/shell/checks.ts';
 import {Clients} from '../../deployment/steps/clients.ts';
 import {untilServed} from '../../deployment/steps/start-order.ts';
@@ -244,7 +244,7 @@ export class RecoveryExecutor {
       // It must have applied the deletion of the probe.
       await cluster.eventually(() => this.clients.of(member).get(PROBE_KEY));
       await member.stop();
-      this.contents ??= contentsOfFile(DATABASE, this.fileOf(member, DATABASE));
+      this.contents ??= readBuckets(DATABASE, this.fileOf(member, DATABASE), contentsIn);
       await this.start([member]);
     }
     await this.check(0);

@@ -36,6 +36,7 @@ export function inputStateOf(input: Input, outage: Outage | Pick<Outage, 'readab
   const {path, kind, isRunning, survey, log} = input;
   const whole = 'history' in outage ? outage : undefined;
   const {history = [], foreign = [], machines = [], starts, wrongBinary} = whole ?? {};
+  const sides = whole?.decision.counted ?? [];
   const start = starts?.get(input);
   const exit = wrongBinary?.exits.get(input) ?? start?.exit;
   // It learns that from its first peer.
@@ -53,6 +54,7 @@ export function inputStateOf(input: Input, outage: Outage | Pick<Outage, 'readab
     problems: [...input.problems, ...(whole === undefined ? [] : problemsAmong(whole, input))].map(printable),
     database: survey.db && {index: survey.db.content.consistentIndex, revision: Math.max(1, survey.db.revision)},
     readableKeyCount: outage.readable.get(input)?.keyCount,
+    hasDiverged: (sides.length > 1 && sides.some(({inputs}) => inputs.includes(input))) || undefined,
     committedIndex: committedIn(input),
     log: hasEntries ? {firstIndex: log.firstIndex, lastIndex: log.lastIndex} : undefined,
     isNewest: whole !== undefined && history.includes(input) && lacksNothing(whole),

@@ -1,31 +1,27 @@
 // commands/recover/outage.ts: what all inputs together show about a broken cluster, and what etcd does on each directory.
+
+import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
 import type {Input, Skipped} from '../../deployment/examination/inputs/inputs.ts';
 import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
-import {historiesOf} from '../../deployment/examination/stored/histories.ts';
-import {type HistoryState, historyStateOf} from '../../deployment/examination/stored/history-state.ts';
-import {
-  isSameMember,
-  type ListedMember,
-  listedIn,
-  type Machine,
-  machinesOf,
-  stateIn,
-} from '../../deployment/examination/stored/members.ts';
+import {canBeChosen, type Decision, withChoice} from '../../deployment/examination/sides/rules.ts';
+import type {Side} from '../../deployment/examination/sides/sides.ts';
+import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
+import {type ListedMember, type Machine, machinesOf} from '../../deployment/examination/stored/members.ts';
 import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
+import {type StoredCluster, storedClusterOf} from '../../deployment/examination/stored-cluster.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import {siteOf} from '../../deployment/plan/site-of.ts';
 import {type Vendor, vendorOf} from '../../deployment/plan/vendors.ts';
 import {listed as inWords} from '../../reports/format.ts';
-import {type History, type OtherHistory, othersOf, rankedHistories} from './other-histories.ts';
 import {likelyRelease, type Program, type ProgramGiven, programOf} from './releases.ts';
 
 export interface OutageGiven extends ProgramGiven {
   readonly skipped: readonly Skipped[];
-  /** The value of --recovery, which can name a history. */
+  /** The value of --recovery, which can name a side. */
   readonly wanted?: string | undefined;
   /** The names of the members whose machines are gone. */
   readonly without?: readonly string[] | undefined;
@@ -34,9 +30,11 @@ export interface OutageGiven extends ProgramGiven {
 export interface Outage extends Pick<OutageGiven, 'inputs' | 'skipped' | 'configs'>, Program, HistoryState {
   /** The inputs of the histories that are not continued. */
   readonly foreign: readonly Input[];
-  readonly others: readonly OtherHistory[];
-  /** Every history, the best first, if there are several. */
-  readonly histories: readonly History[];
+  readonly stored: StoredCluster;
+  /** With the user's choice. */
+  readonly decision: Decision;
+  /** The side that is kept. While the choice is open, the first one stands for the cluster's members and release. */
+  readonly side: Side;
   /** Of the inputs whose database is damaged. */
   readonly readable: ReadonlyMap<Input, ReturnType<typeof readablePartOf>>;
   /** Those of the recovered cluster, and those that the user leaves out. */
@@ -46,19 +44,14 @@ export interface Outage extends Pick<OutageGiven, 'inputs' | 'skipped' | 'config
   readonly vendor: Vendor | undefined;
 }
 
-/** A member that was wiped or restored by mistake is still on one of the machines. Anything else is a mistake in the paths. */
-function requireOneSite([main = [], ...others]: readonly (readonly Input[])[]): void {
-  const membersIn = (history: readonly Input[]): ListedMember[] =>
-    history.flatMap((one) => listedIn(stateIn(one, history)));
-  const own = others.length === 0 ? [] : membersIn(main);
-  const isElsewhere = (members: readonly ListedMember[]): boolean =>
-    members.length > 0 && own.length > 0 && !members.some((one) => own.some((other) => isSameMember(one, other)));
-  const apart = others.find((history) => isElsewhere(membersIn(history)));
-  const pathsOf = (history: readonly Input[]): string => inWords(history.map(({path}) => path));
-  if (apart !== undefined)
-    throw new InputError(
-      `${pathsOf(apart)}: no member in common with ${pathsOf(main)}; give the files of one cluster. If they were meant to be one, they were founded apart, and each has only its own writes: \`etcdsim data-dir inspect\` shows how many`,
-    );
+/** A recovery that restores a member's database chooses its side too. A forced start can get the database of the kept side. */
+export function sideNamed({sides, decision}: StoredCluster, wanted: string | undefined): Side | undefined {
+  const recoveriesOf = (name: string): string[] => [
+    `keep-${name}`,
+    `restore-${name}`,
+    ...(decision.rule === 'open' ? [`force-${name}`, `force-${name}-in-place`] : []),
+  ];
+  return sides.find((side) => canBeChosen(side) && side.names.flatMap(recoveriesOf).includes(wanted ?? ''));
 }
 
 /** A listed member that no recovery includes is left out anyway. Throws InputError. */
@@ -93,15 +86,13 @@ export const readablePartsOf = (inputs: readonly Input[]): Outage['readable'] =>
 /** Undefined: no input can be read. Throws InputError. */
 export function outageOf(given: OutageGiven): Outage | undefined {
   const {inputs, skipped, configs, without = []} = given;
-  const groups = historiesOf(inputs, (input) => listedIn(stateIn(input)).map(({id}) => id));
-  requireOneSite(groups);
-  const states = groups.map((group) => historyStateOf(inputs.filter((input) => group.includes(input))));
-  const histories = states.length > 1 ? rankedHistories(states, ({version}) => likelyRelease(given, version)) : [];
-  const kept = histories.find(({name}) => name === given.wanted) ?? histories[0];
-  const state = kept?.state ?? states[0];
-  if (state === undefined) return undefined;
+  const stored = storedClusterOf(inputs, (version) => likelyRelease(given, version));
+  if (stored === undefined) return undefined;
+  const decision = withChoice(stored.decision, sideNamed(stored, given.wanted));
+  const side = decision.kept ?? must(decision.counted[0], 'an open choice has sides');
+  const {state} = side;
   const {history, listed, old, version} = state;
-  const foreign = groups.flat().filter((input) => !history.includes(input));
+  const foreign = stored.histories.flatMap((other) => (other === state ? [] : other.history));
   const isInPlace = (input: Input): boolean => holderOf(input, inputs) === undefined;
   const all = machinesOf(listed, history.filter(isInPlace), foreign.filter(isInPlace), configs, (one) => old.has(one));
   const leftOut = leftOutOf(all, listed, without);
@@ -110,8 +101,18 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   const site = siteOfMachines(machines, history, configs, program.release);
   const paths = inputs.map(({path}) => path);
   return {
-    ...{inputs, skipped, configs, ...program, ...state, foreign, histories, machines, leftOut, site},
-    others: kept === undefined ? [] : othersOf(kept, histories),
+    ...program,
+    ...state,
+    inputs,
+    skipped,
+    configs,
+    stored,
+    decision,
+    side,
+    foreign,
+    machines,
+    leftOut,
+    site,
     readable: readablePartsOf(inputs),
     vendor: vendorOf(site, paths),
   };

@@ -10,7 +10,7 @@ import {type Losses, lossesOf, sizeOfLoss} from './losses.ts';
 import {misfitOf} from './managed.ts';
 import type {Outage} from './outage.ts';
 import type {Reference} from './reference.ts';
-import type {RecoveryStep} from './steps.ts';
+import {forcedIn, type RecoveryStep} from './steps.ts';
 import {type Trial, tryRecovery} from './trial.ts';
 
 export interface Recovery {
@@ -34,29 +34,31 @@ const RESULTS: readonly TriedRecovery['result'][] = ['works', 'not-tried', 'fail
 /** Of all inputs together. Above it, recoveries are tried only until the best is known. */
 const LARGE_BYTES = 30_000_000;
 
-const lossOrder = ({loss, possibleLoss, doubts}: Losses): number[] => [
-  sizeOfLoss(loss),
-  loss?.revisionCount ?? 0,
-  possibleLoss === undefined ? 0 : sizeOf(possibleLoss) + possibleLoss.revisionCount,
-  doubts.length,
-];
+type Ranked = Losses & Pick<TriedRecovery, 'method' | 'keepsServing' | 'database'>;
 
-type Ranked = Losses & Pick<Candidate, 'method' | 'keepsServing'>;
+/** The first criterion on which two recoveries differ decides, and less is better. Whose data they keep is decided before. */
+const CRITERIA: Readonly<Record<string, (one: Ranked) => number>> = {
+  lostThings: ({loss}) => sizeOfLoss(loss),
+  lostRevisions: ({loss}) => loss?.revisionCount ?? 0,
+  possibleLoss: ({possibleLoss: loss}) => (loss === undefined ? 0 : sizeOf(loss) + loss.revisionCount),
+  doubts: ({doubts}) => doubts.length,
+  downtime: ({keepsServing}) => Number(!keepsServing),
+  // Where revisions would repeat, only a new cluster can tell caches.
+  staleCaches: ({revisions}) => Number(revisions === 'repeat'),
+  extentOfChange: ({method}) => METHODS.indexOf(method),
+  replacedDatabase: ({method, database}) => Number(method === 'force' && database !== undefined),
+};
 
-function byLoss(a: Ranked, b: Ranked): number {
-  const orderOf = (one: Ranked): number[] => [
-    ...lossOrder(one),
-    Number(!one.keepsServing),
-    // Where revisions would repeat, only a new cluster can tell caches.
-    Number(one.revisions === 'repeat'),
-    METHODS.indexOf(one.method),
-  ];
-  const other = orderOf(b);
-  return (
-    orderOf(a)
-      .map((one, at) => one - (other[at] ?? 0))
-      .find(Boolean) ?? 0
-  );
+const byLoss = (a: Ranked, b: Ranked): number =>
+  Object.values(CRITERIA)
+    .map((measure) => measure(a) - measure(b))
+    .find(Boolean) ?? 0;
+
+/** The database that the steps give a member in place of its own. */
+function otherDatabaseIn(steps: readonly RecoveryStep[]): string | undefined {
+  const repair = forcedIn(steps)?.repair ?? steps.find((step) => step.kind === 'repair')?.repair;
+  if (repair?.database !== undefined) return printable(`the database of ${repair.database}`);
+  return repair?.aside.includes('db') === true ? 'a database that is rebuilt from the WAL' : undefined;
 }
 
 const isLarge = ({history}: Outage): boolean =>
@@ -75,6 +77,7 @@ export function expectedOf(outage: Outage, reference: Reference): (Ranked & {rea
     .map((candidate) => ({
       candidate,
       method: candidate.method,
+      database: otherDatabaseIn(candidate.steps(0)),
       keepsServing: candidate.keepsServing,
       ...lossesOf(outage, reference, candidate, candidate.contents),
     }))
@@ -115,7 +118,13 @@ export async function recoveriesOf(
     const contents =
       recovered === undefined ? candidate.contents : beforeExpiry(recovered.contents, candidate.contents);
     const shown: TriedRecovery = {
-      ...{name: printable(name), method, title: printable(title), keptIndex, revision: contents.revision, keepsServing},
+      name: printable(name),
+      method,
+      title: printable(title),
+      database: one.database,
+      keptIndex,
+      revision: contents.revision,
+      keepsServing,
       result: trial === undefined ? 'not-tried' : recovered === undefined ? 'fails' : 'works',
       failure: trial !== undefined && 'failure' in trial ? printable(trial.failure.replace(/ \{".*/s, '')) : undefined,
       ...lossesOf(outage, reference, candidate, contents),

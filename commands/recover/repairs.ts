@@ -3,6 +3,7 @@
 import {hexOf} from '../../base/byte-string.ts';
 import {crc32c} from '../../base/crc32c.ts';
 import {DATABASE, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import type {Base} from '../../deployment/examination/stored/replays.ts';
 import {nameOf} from '../../server-core/datadir/wal-dump.ts';
 import {encodeHardState} from '../../server-core/raftpb/codec.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -15,7 +16,6 @@ import {
   writeFrameHead,
   writeRecord,
 } from '../../server-core/wal/record.ts';
-import type {Base} from './disagreement.ts';
 import type {Reference} from './reference.ts';
 import type {CommitRecord, Repair} from './steps.ts';
 

@@ -214,7 +214,8 @@ test('an archive or database that was not read forbids the proof', async () => {
 test('a WAL that has lost entries does not overrule the database that has them', async () => {
   const answer = await answerFor({m1: torn[1][2].dirs[0]});
   expect([answer.verdict, answer.chosen, answer.isHealthy]).toEqual(['loses', 'start', false]);
-  expect(answer.notes).toEqual([
-    'The data differs: the database of m1 has 9 keys that a replay of the whole WAL lacks, and a replay of the whole WAL has 7 keys that the database of m1 lacks.',
+  expect(answer.divergence.sides).toMatchObject([
+    {title: 'm1', lostCount: 7},
+    {title: 'a replay of the whole WAL', lostCount: 9},
   ]);
 });

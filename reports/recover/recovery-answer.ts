@@ -22,6 +22,8 @@ export interface InputState {
   readonly readableKeyCount?: number | undefined;
   /** Whether its database leads to the data that the log and the other inputs show. Absent: nothing can be compared with it. */
   readonly agrees?: boolean | undefined;
+  /** Other members have other data. */
+  readonly hasDiverged?: boolean | undefined;
   readonly committedIndex: number;
   /** Absent: it has no entries that can be read. */
   readonly log?: {readonly firstIndex: number; readonly lastIndex: number} | undefined;
@@ -90,7 +92,9 @@ export interface TriedRecovery {
   readonly name: string;
   readonly method: Method;
   readonly title: string;
-  /** `not-tried`: the data is large, and a better one works. */
+  /** What a member gets in place of its own database, as in `the database of m1`. */
+  readonly database?: string | undefined;
+  /** `not-tried`: the data is large and a better one works, or it is the choice of another side. */
   readonly result: 'works' | 'fails' | 'not-tried';
   readonly failure?: string | undefined;
   /** The last entry that it keeps, and the revision there. */
@@ -112,9 +116,46 @@ export interface TriedRecovery {
   readonly notes: readonly string[];
 }
 
+/**
+ * What becomes of a write of a side that is not kept. `lost`: only that side has the key. `taken-back`: it has another value.
+ * `brought-back`: it has deleted the key. `perhaps-brought-back`: it lacks the key, and a compaction hides why.
+ */
+export type KeyFate = 'lost' | 'taken-back' | 'brought-back' | 'perhaps-brought-back';
+
+/** Why a side is kept. `only-database`: the others have nothing but a WAL. `open`: none is, until the user chooses. */
+export type SideRule = 'every-write' | 'majority' | 'only-database' | 'chosen' | 'open';
+
+/** Inputs that lead to the same data. The counts of each KeyFate are those of keeping this side. */
+export interface ShownSide {
+  /** For --recovery. Absent: the side has no database. */
+  readonly recovery?: string | undefined;
+  readonly title: string;
+  readonly paths: readonly string[];
+  readonly isKept: boolean;
+  readonly keyCount: number;
+  readonly revision: number;
+  readonly lostCount: number;
+  readonly takenBackCount: number;
+  readonly broughtBackCount: number;
+  readonly perhapsBroughtBackCount: number;
+  /** Such as `leases`. */
+  readonly otherLosses: readonly string[];
+}
+
+export interface Divergence {
+  readonly rule: SideRule;
+  readonly sides: readonly ShownSide[];
+  /** Files of no present member. What only they have is no loss. */
+  readonly apart: readonly ShownSide[];
+  /** The file with the keys and values that the kept side drops. */
+  readonly savedIn?: string | undefined;
+}
+
 export interface RecoveryAnswer extends OutageState {
   /** Of the chosen recovery. */
   readonly verdict: 'loses-nothing' | 'may-lose' | 'loses' | 'none-found';
+  /** Absent: all inputs lead to the same data. With the rule `open`, the verdict is `none-found`. */
+  readonly divergence?: Divergence | undefined;
   /** Those that work come first, and among them the one that loses least. */
   readonly recoveries: readonly TriedRecovery[];
   /** The name of the first, or that of --recovery. */

@@ -3,7 +3,8 @@ import {printable} from '../../base/printable.ts';
 import {listed} from '../format.ts';
 import {partsText} from '../upgrade/upgrade-page.ts';
 import {filled, WIDTH, wrapped} from '../wrap.ts';
-import type {InputState, OutageState, RecoveryAnswer} from './recovery-answer.ts';
+import type {Divergence, InputState, OutageState, RecoveryAnswer} from './recovery-answer.ts';
+import {apartTexts, isOpen, ruleText, sideNotes, sideRows} from './side-words.ts';
 import {
   choiceText,
   chosenIn,
@@ -55,6 +56,20 @@ function overviewLines({overview, steps}: RecoveryAnswer): string[] {
   ];
 }
 
+function divergenceLines(divergence: Divergence): string[] {
+  const apart = apartTexts(divergence).flatMap(paragraph);
+  if (divergence.sides.length < 2) return apart;
+  const rows = sideRows(divergence);
+  const padded = (cell: string, column: number): string =>
+    cell.padEnd(Math.max(...rows.map((row) => row[column]?.length ?? 0)));
+  return [
+    ...paragraph(ruleText(divergence)),
+    ...rows.map((row) => `  ${row.map(padded).join('   ')}`.trimEnd()),
+    ...sideNotes(divergence).map(printable).flatMap(paragraph),
+    ...apart,
+  ];
+}
+
 function summaryLines(answer: RecoveryAnswer): string[] {
   const chosen = chosenIn(answer);
   const details = (chosen === undefined ? [] : detailsOf(chosen)).map(({text, items}) =>
@@ -64,6 +79,7 @@ function summaryLines(answer: RecoveryAnswer): string[] {
   return [
     ...paragraph([verdictText(answer), choiceText(answer) ?? []].flat().join(' ')),
     ...reasons.flatMap((text) => item(text, '  - ', '    ')),
+    ...(answer.divergence === undefined ? [] : ['', ...divergenceLines(answer.divergence)]),
     '',
     ...overviewLines(answer),
   ];
@@ -71,7 +87,7 @@ function summaryLines(answer: RecoveryAnswer): string[] {
 
 function recoveriesLines(answer: RecoveryAnswer): string[] {
   const {recoveries, chosen} = answer;
-  if (recoveries.length === 0) return [];
+  if (recoveries.length === 0 || isOpen(answer)) return [];
   const width = Math.max(0, ...recoveries.map(({name}) => name.length).filter((length) => length <= NAME_WIDTH_MAX));
   const margin = (name: string): string => `  ${name.padEnd(width)}  `;
   return [

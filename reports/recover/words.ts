@@ -10,6 +10,7 @@ import type {
   RecoveryAnswer,
   TriedRecovery,
 } from './recovery-answer.ts';
+import {isOpen} from './side-words.ts';
 
 const PREFIXES_SHOWN = 6;
 const SKIPPED_SHOWN = 12;
@@ -24,8 +25,10 @@ const HEADLINES: Readonly<Record<RecoveryAnswer['verdict'], string>> = {
 export const chosenIn = ({recoveries, chosen}: RecoveryAnswer): TriedRecovery | undefined =>
   recoveries.find(({name}) => name === chosen);
 
-export const verdictText = ({verdict, isHealthy}: RecoveryAnswer): string =>
-  isHealthy ? 'NOTHING TO REPAIR.' : HEADLINES[verdict];
+export function verdictText(answer: RecoveryAnswer): string {
+  if (isOpen(answer)) return 'CHOOSE A SIDE.';
+  return answer.isHealthy ? 'NOTHING TO REPAIR.' : HEADLINES[answer.verdict];
+}
 
 /** The sentence after the verdict. */
 export function choiceText(answer: RecoveryAnswer): string | undefined {
@@ -35,8 +38,11 @@ export function choiceText(answer: RecoveryAnswer): string | undefined {
     const doubt = answer.verdict === 'loses-nothing' ? '' : ', but these inputs cannot prove that no write is lost';
     return `Each member works as it is${doubt}. If they run and do not serve, ask \`etcdsim diagnose\`.`;
   }
-  const which = chosen === answer.recoveries[0] ? 'The best recovery' : 'The recovery that you chose';
-  return `${which}: ${chosen.title}.`;
+  const {rule, sides = []} = answer.divergence ?? {};
+  const which =
+    chosen === answer.recoveries[0] && rule !== 'chosen' ? 'The best recovery' : 'The recovery that you chose';
+  const kept = sides.length > 1 ? sides.find(({isKept}) => isKept) : undefined;
+  return `${which}${kept === undefined ? '' : ` keeps the data of ${kept.title}`}: ${chosen.title}.`;
 }
 
 export function stateText({
@@ -70,8 +76,8 @@ export function startText({kind, use, start, isRunning}: InputState): string {
 }
 
 /** A complete log says nothing about a database that is wrong or missing. */
-export const newestText = ({agrees, database}: InputState): string =>
-  agrees === false || database === undefined ? 'has the newest log' : 'has the newest data';
+export const newestText = ({agrees, database, hasDiverged}: InputState): string =>
+  agrees === false || hasDiverged === true || database === undefined ? 'has the newest log' : 'has the newest data';
 
 export function dataText(input: InputState): string {
   const {use, database, readableKeyCount, log, committedIndex, isNewest} = input;
@@ -126,13 +132,14 @@ function lossText(loss: Loss): string {
   return [...(lost === '' ? [] : [`loses ${lost}`]), ...revived].join(', and ');
 }
 
-export function outcomeText({result, failure, loss, possibleLoss, doubts}: TriedRecovery): string {
+export function outcomeText({result, failure, loss, possibleLoss, doubts, database}: TriedRecovery): string {
   if (result === 'fails') return `fails: ${failure}`;
   const parts = [
     ...(loss === undefined ? [] : [lossText(loss)]),
     ...(possibleLoss === undefined ? [] : [`may lose ${amountText(possibleLoss)}${loss === undefined ? '' : ' more'}`]),
   ];
-  const text = parts.join('; ') || (doubts.length > 0 ? 'no known loss' : 'loses nothing');
+  const outcome = parts.join('; ') || (doubts.length > 0 ? 'no known loss' : 'loses nothing');
+  const text = database === undefined ? outcome : `with ${database}: ${outcome}`;
   return result === 'not-tried' ? `not tried; ${text}` : text;
 }
 

@@ -1,6 +1,6 @@
-// commands/recover/plan/put-back.ts: the commands that read deleted keys from the history, and write them again.
+// commands/recover/plan/put-back.ts: the commands that write keys again: deleted ones from the history, or those of dropped-values.ts.
 import type {ByteString} from '../../../base/byte-string.ts';
-import {continued, prose, shell, word} from '../../../deployment/plan/lines.ts';
+import {byHand, continued, prose, shell, word} from '../../../deployment/plan/lines.ts';
 import {counted} from '../../../reports/format.ts';
 import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Deletion} from '../deletions.ts';
@@ -45,3 +45,31 @@ export function putBackParts(deletions: readonly Deletion[]): PlanPart[] {
   );
   return [{title: 'Only to put deleted keys back', lines: [introduction, ...deletions.flatMap(linesOf)]}];
 }
+
+export const SAVED_KEYS_FILE = 'dropped-keys.jsonl';
+
+/** `etcdctl txn` reads Go's string literals, so a key or a value can have any bytes. */
+const PUT_SAVED_KEYS = String.raw`field_of() { sed -n "s/.*\"$1\": *\"\?\([^\",}]*\).*/\1/p" <<<"$line"; }
+literal_of() { field_of "$1" | base64 -d | od -An -v -tx1 | tr -d '\n' | sed 's/ /\\x/g'; }
+grep -v '"lease":' ${SAVED_KEYS_FILE} | while IFS= read -r line; do
+  key=$(literal_of key)
+  case $(field_of fate) in
+    lost | taken-back) request="put -- \"$key\" \"$(literal_of value)\"" ;;
+    brought-back) request="del -- \"$key\"" ;;
+    *) continue ;;
+  esac
+  said=$(printf 'mod("%s") = "%s"\n\n%s\n\n\n' "$key" "$(field_of keptRevision)" "$request" | etcdctl txn) || exit
+  [[ $said = SUCCESS* ]] || echo "Left as it is, because it has changed since: $(field_of name)"
+done`;
+
+export const SAVED_KEYS_PART: PlanPart = {
+  title: 'Only to put the saved keys back',
+  lines: [
+    prose(
+      "First let the application's owner remove the lines that are not wanted. This writes or deletes each other key, unless it has changed since, has a lease, or was only perhaps deleted.",
+    ),
+    prose('On one machine:'),
+    byHand(`copy the file with the saved keys to ${SAVED_KEYS_FILE} in the folder of this shell`),
+    ...PUT_SAVED_KEYS.split('\n').map(shell),
+  ],
+};

@@ -1,4 +1,6 @@
 // deployment/examination/inputs/separate-wals.ts: joins the folders of --wal-dir with the data directories that have no WAL.
+
+import {assert} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {FoundDir} from './find-inputs.ts';
 import {isLeftover} from './leftovers.ts';
@@ -22,46 +24,60 @@ function nearest(wal: FoundDir, dirs: readonly FoundDir[]): FoundDir | undefined
 }
 
 /** etcd ignores member/wal if it has --wal-dir. A restore without that option leaves one, which becomes an input of its own. */
-function withoutUnusedWal(dir: FoundDir): FoundDir[] {
+function splitOffUnusedWal(dir: FoundDir): {readonly dataDir: FoundDir; readonly unusedWal: FoundDir} {
   const partOf = (isWal: boolean): Pick<FoundDir, 'files' | 'leftovers'> => ({
     files: new Map([...dir.files].filter(([place]) => place.startsWith('member/wal/') === isWal)),
     leftovers: dir.leftovers.filter((file) => isLeftover('wal', file) === isWal),
   });
-  const unused = {path: `${dir.path}/member/wal`, ...partOf(true), hasWalDir: true};
-  return [{...dir, ...partOf(false)}, ...(unused.files.size > 0 ? [unused] : [])];
+  return {
+    dataDir: {...dir, ...partOf(false)},
+    unusedWal: {path: `${dir.path}/member/wal`, ...partOf(true), hasWalDir: true},
+  };
 }
 
-/** `usesWalDir`: the configurations have --wal-dir. Throws InputError. */
-export function withSeparateWals(all: readonly FoundDir[], usesWalDir: boolean): FoundDir[] {
-  const [wals, found] = [all.filter(({hasWalDir}) => hasWalDir), all.filter(({hasWalDir}) => !hasWalDir)];
-  // What was set aside in a directory gets a WAL only if there are more of them than directories in use.
-  const outer = found.filter(
-    (dir) => !found.some(({path, files}) => files.size > 0 && dir.path.startsWith(`${path}/`)),
-  );
-  const dirs = wals.length === 0 || wals.length > outer.length ? found : outer;
-  const aside = found.filter((dir) => !dirs.includes(dir));
-  if (!usesWalDir || wals.length !== dirs.length) return [...paired(wals, dirs), ...aside];
-  const parts = dirs.map(withoutUnusedWal);
-  const own = parts.flatMap((one) => one.slice(0, 1));
-  return [...paired(wals, own), ...parts.flatMap((one) => one.slice(1)), ...aside];
+/** The folders belong to the directories in their order. If some are lost, only the paths can tell. Throws InputError. */
+function walOfEachDir(walDirs: readonly FoundDir[], dataDirs: readonly FoundDir[]): Map<FoundDir, FoundDir> {
+  const dirsWithoutWal = dataDirs.filter(lacksWal);
+  const walOfDir = new Map<FoundDir, FoundDir>();
+  if (dirsWithoutWal.length === 0) return walOfDir;
+  for (const [at, wal] of walDirs.entries()) {
+    const owner = walDirs.length === dirsWithoutWal.length ? dirsWithoutWal[at] : nearest(wal, dataDirs);
+    if (owner !== undefined && lacksWal(owner) && !walOfDir.has(owner)) walOfDir.set(owner, wal);
+  }
+  return walOfDir;
 }
 
-/**
- * The folders belong to the directories in their order. If some are lost, only the paths can tell. A folder without
- * a directory stays an input of its own. Throws InputError.
- */
-function paired(wals: readonly FoundDir[], dirs: readonly FoundDir[]): FoundDir[] {
-  const lacking = dirs.filter(lacksWal);
-  const owners = wals.map((wal, at) =>
-    wals.length === lacking.length ? lacking[at] : lacking[0] && nearest(wal, dirs),
-  );
-  const walOf = (dir: FoundDir): FoundDir | undefined =>
-    lacking.includes(dir) ? wals[owners.indexOf(dir)] : undefined;
-  const whole = dirs.map((dir): FoundDir => {
-    const wal = walOf(dir);
+/** A folder without a directory stays an input of its own. Throws InputError. */
+function joined(walDirs: readonly FoundDir[], dataDirs: readonly FoundDir[]): FoundDir[] {
+  const walOfDir = walOfEachDir(walDirs, dataDirs);
+  const usedWals = new Set(walOfDir.values());
+  const wholeDirs = dataDirs.map((dir): FoundDir => {
+    const wal = walOfDir.get(dir);
     if (wal === undefined) return dir;
     const files = new Map([...dir.files, ...wal.files]);
     return {path: dir.path, files, leftovers: [...dir.leftovers, ...wal.leftovers], hasWalDir: true};
   });
-  return [...whole, ...wals.filter((wal) => !dirs.some((dir) => walOf(dir) === wal))];
+  return [...wholeDirs, ...walDirs.filter((wal) => !usedWals.has(wal))];
+}
+
+const fileCountOf = (dirs: readonly FoundDir[]): number => dirs.reduce((sum, {files}) => sum + files.size, 0);
+
+/** `usesWalDir`: the configurations have --wal-dir. Throws InputError. */
+export function withSeparateWals(found: readonly FoundDir[], usesWalDir: boolean): FoundDir[] {
+  const walDirs = found.filter(({hasWalDir}) => hasWalDir);
+  const dataDirs = found.filter(({hasWalDir}) => !hasWalDir);
+  const isSetAside = (dir: FoundDir): boolean =>
+    dataDirs.some(({path, files}) => files.size > 0 && dir.path.startsWith(`${path}/`));
+  const dirsInUse = dataDirs.filter((dir) => !isSetAside(dir));
+  // What was set aside in a directory gets a WAL only if there are more of them than directories in use.
+  const possibleOwners = walDirs.length === 0 || walDirs.length > dirsInUse.length ? dataDirs : dirsInUse;
+  const hasOneForEach = usesWalDir && walDirs.length === possibleOwners.length;
+  const splits = hasOneForEach ? possibleOwners.map(splitOffUnusedWal) : [];
+  const result = [
+    ...joined(walDirs, hasOneForEach ? splits.map(({dataDir}) => dataDir) : possibleOwners),
+    ...splits.map(({unusedWal}) => unusedWal).filter(({files}) => files.size > 0),
+    ...dataDirs.filter((dir) => !possibleOwners.includes(dir)),
+  ];
+  assert(fileCountOf(result) === fileCountOf(found), 'each file of a WAL is used exactly once');
+  return result;
 }

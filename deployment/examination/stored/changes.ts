@@ -25,37 +25,29 @@ function* differing<T>(older: ReadonlyMap<string, T>, newer: ReadonlyMap<string,
 
 const countIn = (one: PrefixChanges): number => one.createdCount + one.changedCount + one.deletedCount;
 
-/** The values and deletions that `other` has and `kept` lacks. Their revisions do not count, because one lost write shifts all later ones. */
-export function* droppedFrom(other: Contents, kept: Contents): Generator<Change> {
-  // A side with fewer writes has more probably missed a key than deleted it.
-  const mayHideDeletions = other.isCompacted && other.revision >= kept.revision;
-  for (const [key, kind] of differing(kept.keys, other.keys)) {
-    const isKept = {
-      createdCount: false,
-      changedCount: isSameValue(kept.keys.get(key) ?? 0, other.keys.get(key) ?? 0),
-      // Without a tombstone, it has never had the key.
-      deletedCount: !other.deleted.has(key) && !mayHideDeletions,
-    }[kind];
-    if (!isKept) yield [key, kind];
-  }
-}
-
-/** `more`: what `older` lacks besides, such as requests after `newer`. `rivals`: data that differs from `newer`, and may be right too. */
-export function changesBetween(
-  older: Contents,
-  newer: Contents,
-  more: Iterable<Change> = [],
-  rivals: readonly Contents[] = [],
-): Changes {
-  const keys = new Map([
-    ...rivals.flatMap((one) => [...droppedFrom(one, older)]),
-    ...(rivals.length === 0 ? differing(older.keys, newer.keys) : droppedFrom(newer, older)),
-  ]);
-  for (const [key, kind] of more) if (!keys.has(key)) keys.set(key, kind);
+export function authChangesBetween(own: Contents, ...others: readonly Contents[]): Pick<Changes, 'users' | 'roles'> {
   const namesIn = (part: 'users' | 'roles'): string[] => {
-    const changed = [newer, ...rivals].flatMap((one) => [...differing<unknown>(older[part], one[part])]);
+    const changed = others.flatMap((one) => [...differing<unknown>(own[part], one[part])]);
     return [...new Set(changed.map(([name]) => shown(name)))];
   };
+  return {users: namesIn('users'), roles: namesIn('roles')};
+}
+
+interface Besides {
+  /** Further keys that the older data lacks, such as those of requests after the newer. */
+  readonly more?: Iterable<Change>;
+  /** Other data whose leases, users and roles count too. */
+  readonly rivals?: readonly Contents[];
+  /** One missed write shifts all later revisions. */
+  readonly ignoresRevisions?: boolean;
+}
+
+export function changesBetween(older: Contents, newer: Contents, besides: Besides = {}): Changes {
+  const {more = [], rivals = [], ignoresRevisions = false} = besides;
+  const isShifted = ([key, kind]: Change): boolean =>
+    ignoresRevisions && kind === 'changedCount' && isSameValue(older.keys.get(key) ?? 0, newer.keys.get(key) ?? 0);
+  const keys = new Map([...differing(older.keys, newer.keys)].filter((change) => !isShifted(change)));
+  for (const [key, kind] of more) if (!keys.has(key)) keys.set(key, kind);
   const byPrefix = new Map<ByteString, Record<Kind, number>>();
   for (const [key, kind] of keys) {
     const counts = byPrefix.get(prefixOf(key)) ?? {createdCount: 0, changedCount: 0, deletedCount: 0};
@@ -70,8 +62,7 @@ export function changesBetween(
     deletedKeyCount: [...keys.values()].filter((kind) => kind === 'deletedCount').length,
     prefixes: prefixes.sort((a, b) => countIn(b) - countIn(a)).slice(0, PREFIXES_MAX),
     leaseCount: onlyIn(older, newer) + Math.max(...[newer, ...rivals].map((one) => onlyIn(one, older))),
-    users: namesIn('users'),
-    roles: namesIn('roles'),
+    ...authChangesBetween(older, newer, ...rivals),
     authChangeCount: Math.max(Number(older.hasAuth !== newer.hasAuth), newer.authRevision - older.authRevision),
   };
 }

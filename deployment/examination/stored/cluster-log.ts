@@ -113,11 +113,6 @@ export class ClusterLog {
     return Math.max(0, to - from) - known.filter((entry) => !hasEffect(entry)).length;
   }
 
-  /** The entries that ask to write a key. Each takes a revision, unless it is rejected. */
-  writeCount(from: number, to: number): number {
-    return [...this.between(from, to)].filter(({index}) => !this.writes(index - 1, index).next().done).length;
-  }
-
   /** The keys of the v2 API that those entries change. */
   v2KeyCount(from: number, to: number): number {
     return new Set([...this.between(from, to)].flatMap((entry) => v2KeyIn(entry) ?? [])).size;
@@ -135,9 +130,14 @@ export class ClusterLog {
 
   /** What the requests of those entries ask to write, in their order. */
   *writes(from: number, to: number): Generator<readonly [key: ByteString, value: ByteString | undefined]> {
+    for (const request of this.requests(from, to)) yield* writesOf(request);
+  }
+
+  /** The requests of those entries that can change a database. */
+  *requests(from: number, to: number): Generator<RaftRequestBody> {
     for (const entry of this.between(from, to)) {
       const request = requestIn(entry);
-      if (request !== undefined) yield* writesOf(request);
+      if (request !== undefined) yield request;
     }
   }
 }

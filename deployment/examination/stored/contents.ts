@@ -16,9 +16,6 @@ export interface Contents {
   /** For each key, a checksum of its value and one of its revisions and lease, in one number. */
   readonly keys: ReadonlyMap<ByteString, number>;
   readonly leaseOfKey: ReadonlyMap<ByteString, string>;
-  /** Keys that have a tombstone. A compaction removes tombstones. */
-  readonly deleted: ReadonlySet<ByteString>;
-  readonly isCompacted: boolean;
   readonly leases: ReadonlySet<string>;
   /** With their roles. Up to 3.4, each member has its own hash of a password. */
   readonly users: ReadonlyMap<ByteString, string>;
@@ -29,7 +26,7 @@ export interface Contents {
   readonly alarms: ReadonlySet<string>;
 }
 
-type Buckets = Pick<BatchTx, 'forEach'>;
+export type Buckets = Pick<BatchTx, 'forEach'>;
 type BucketName = Parameters<BatchTx['forEach']>[0];
 
 /** A number has 53 bits, and the checksum of the value takes 32. */
@@ -62,23 +59,29 @@ function pairIn(record: Uint8Array): {readonly key: ByteString; readonly lease: 
   return {key, lease, checksum: crc32(value) * REST + (crc32(lease, crc32(before)) % REST)};
 }
 
-function keysIn(buckets: Buckets): Pick<Contents, 'revision' | 'keys' | 'leaseOfKey' | 'deleted'> {
+function keysIn(buckets: Buckets): Pick<Contents, 'revision' | 'keys' | 'leaseOfKey'> {
   const keys = new Map<ByteString, number>();
   const leaseOfKey = new Map<ByteString, string>();
-  const deleted = new Set<ByteString>();
   let revision = 1;
   buckets.forEach('key', (at, record) => {
     revision = mainOf(at);
     const {key, lease, checksum} = pairIn(record);
     // --bump-revision leaves a record without a key.
-    if (isTombstoneKey(at) || key === '') {
-      keys.delete(key);
-      deleted.add(key);
-    } else keys.set(key, checksum);
+    if (isTombstoneKey(at) || key === '') keys.delete(key);
+    else keys.set(key, checksum);
     if (lease === '') leaseOfKey.delete(key);
     else leaseOfKey.set(key, lease);
   });
-  return {revision, keys, leaseOfKey, deleted};
+  return {revision, keys, leaseOfKey};
+}
+
+/** 0: no compaction has begun. */
+export function compactedIn(buckets: Buckets): number {
+  let revision = 0;
+  buckets.forEach('meta', (key, value) => {
+    if (key === 'scheduledCompactRev' && value.length >= REVISION_SIZE) revision = mainOf(fromBytes(value));
+  });
+  return revision;
 }
 
 /** Throws WireError. */
@@ -88,14 +91,12 @@ export function contentsIn(buckets: Buckets): Contents {
     buckets.forEach(bucket, (key, value) => void found.set(key, read(value, key)));
     return found;
   };
-  const [meta, auth] = [all('meta', (value) => fromBytes(value)), all('auth', (value) => Buffer.from(value))];
-  const compacted = meta.get('scheduledCompactRev') ?? '';
+  const auth = all('auth', (value) => Buffer.from(value));
   const authRevision = auth.get('authRevision');
   const pairs = keysIn(buckets);
   return {
     ...pairs,
-    revision: Math.max(pairs.revision, compacted.length < REVISION_SIZE ? 0 : mainOf(compacted)),
-    isCompacted: compacted.length >= REVISION_SIZE,
+    revision: Math.max(pairs.revision, compactedIn(buckets)),
     leases: new Set(all('lease', (value) => shortId(storedLease.decode(value).id)).values()),
     users: all('authUsers', (value) => storedUser.decode(value).roles.join('\0')),
     roles: all('authRoles', (value) => crc32(value)),
@@ -105,12 +106,13 @@ export function contentsIn(buckets: Buckets): Contents {
   };
 }
 
-export const NO_CONTENTS: Contents = contentsIn({forEach: () => undefined});
+export const NO_BUCKETS: Buckets = {forEach: () => undefined};
+export const NO_CONTENTS: Contents = contentsIn(NO_BUCKETS);
 
 /** Throws BackendError. */
-export function contentsOfFile(name: string, file: FileData): Contents {
+export function readBuckets<T>(name: string, file: FileData, read: (buckets: Buckets) => T): T {
   const db = readDb(name, file);
-  return understood(name, 'key', '', () => contentsIn({forEach: (bucket, visit) => db.bucket(bucket)?.forEach(visit)}));
+  return understood(name, 'key', '', () => read({forEach: (bucket, visit) => db.bucket(bucket)?.forEach(visit)}));
 }
 
 /** Of the keys that stay however long a cluster runs. */

@@ -3,7 +3,7 @@
 import {readDb} from '../../../server-core/datadir/db-file.ts';
 import type {Entry} from '../../../server-core/raftpb/types.ts';
 import {committedIn, DATABASE, databaseOf, type Input} from '../inputs/inputs.ts';
-import {ClusterLog, hasEffect} from './cluster-log.ts';
+import {type ClusterLog, hasEffect} from './cluster-log.ts';
 import type {MemberLog} from './member-log.ts';
 
 const NO_DATA = new Uint8Array(0);
@@ -96,22 +96,12 @@ function areRelated(a: Input, b: Input): boolean | undefined {
   return areDatabasesRelated(a, b);
 }
 
-/** About the revision at the end of its log. A history without a database counts its requests. */
-function revisionIn(history: readonly Input[]): number {
-  const log = new ClusterLog(history);
-  const reached = history.map(({survey: {db}}) => {
-    const index = db?.content.consistentIndex ?? 0;
-    return Math.max(1, db?.revision ?? 0) + log.writeCount(index, log.lastIndex);
-  });
-  return Math.max(...reached);
-}
-
 /** Does the log of one of them mention a member of that database? That links a backup to a directory without a database. */
 const isMentioned = (input: Input, history: readonly Input[], mentioned: (one: Input) => readonly string[]): boolean =>
   history.some((one) => mentioned(one).some((id) => idsIn(input).includes(id)));
 
 /**
- * The inputs that can be read, in groups; the one with the highest revision first. `mentioned`: the ids of the members of a directory.
+ * The inputs that can be read, in groups. `mentioned`: the ids of the members of a directory.
  * An input that fits several groups, such as a backup from before they parted, joins the first.
  */
 export function historiesOf(inputs: readonly Input[], mentioned: (input: Input) => readonly string[]): Input[][] {
@@ -130,9 +120,7 @@ export function historiesOf(inputs: readonly Input[], mentioned: (input: Input) 
     if (own === undefined) histories.push([input]);
     else own.push(input);
   }
-  if (histories.length < 2) return histories;
-  const revisions = new Map(histories.map((history) => [history, revisionIn(history)]));
-  return histories.sort((a, b) => (revisions.get(b) ?? 0) - (revisions.get(a) ?? 0) || b.length - a.length);
+  return histories;
 }
 
 /** Has a directory of another history taken any request that this log lacks? A forced start by itself takes none. */

@@ -20,18 +20,25 @@ export interface HistoryState {
 export function historyStateOf(history: readonly Input[]): HistoryState {
   const log = new ClusterLog(history);
   const newest = newestOf(history);
-  const state = stateIn(newest, history);
-  const listed = membersOf(history, state);
-  const committed = log.committedIndex < log.lastIndex ? [listedIn(stateIn(newest, history, log.committedIndex))] : [];
+  const stored = stateIn(newest, history);
+  const listed = membersOf(history, stored);
+  const hasUncommitted = log.committedIndex < log.lastIndex;
   // A database alone can have the configuration of the cluster from which it was restored.
-  const logged = newest.log === undefined ? history.filter((input) => input.log !== undefined) : [];
-  const lists = [listed, ...committed, ...logged.map((input) => listedIn(stateIn(input, history)))];
-  const old = oldCopiesIn(history, log, listed);
-  const current = history.filter((input) => !old.has(input));
+  const otherWitnesses = newest.log === undefined ? history.filter((input) => input.log !== undefined) : [];
+  const possibleMemberLists = [
+    listed,
+    ...(hasUncommitted ? [listedIn(stateIn(newest, history, log.committedIndex))] : []),
+    ...otherWitnesses.map((input) => listedIn(stateIn(input, history))),
+  ];
+  const oldCopies = oldCopiesIn(history, log, listed);
+  const currentInputs = history.filter((input) => !oldCopies.has(input));
   return {
-    ...{history, old, log, listed},
-    acknowledged: acknowledgedIn(current, log, lists),
-    version: state.clusterVersion ?? history.map(({survey}) => survey.db?.content.clusterVersion).find(Boolean) ?? '',
-    v2KeyCount: state.log?.v2KeyCount ?? 0,
+    history,
+    old: oldCopies,
+    log,
+    listed,
+    acknowledged: acknowledgedIn(currentInputs, log, possibleMemberLists),
+    version: stored.clusterVersion ?? history.map(({survey}) => survey.db?.content.clusterVersion).find(Boolean) ?? '',
+    v2KeyCount: stored.log?.v2KeyCount ?? 0,
   };
 }

@@ -18,14 +18,20 @@ export function holderOf(input: Input, inputs: readonly Input[]): Input | undefi
   return inputs.find(({kind, path}) => kind === 'directory' && isInside(relative(path, input.path)));
 }
 
-function reasonAmong(input: Input, history: readonly Input[]): string | undefined {
+export function newerCopyOf(input: Input, history: readonly Input[]): Input | undefined {
   const {log} = input;
   if (log === undefined) return undefined;
   const isFurther = (one: Input): boolean =>
     one.log?.memberId === log.memberId &&
     (one.log.term - log.term || endOf(one) - endOf(input)) > 0 &&
     endOf(one) >= endOf(input);
-  const newer = history.find(isFurther);
+  return history.find(isFurther);
+}
+
+function reasonAmong(input: Input, history: readonly Input[]): string | undefined {
+  const {log} = input;
+  if (log === undefined) return undefined;
+  const newer = newerCopyOf(input, history);
   if (newer !== undefined) return `it is an older copy of ${newer.path}`;
   // A candidate stores its term before it asks for votes.
   const voter = history.find((one) => one.log?.vote === log.memberId && one.log.term > log.term);

@@ -2,7 +2,8 @@
 import {printable} from '../../../base/printable.ts';
 import {agreementText, inputCaption, recoveryCaption} from '../../recover/page-words.ts';
 import {type Bar, pictureOf} from '../../recover/picture.ts';
-import type {InputState, RecoveryAnswer, TriedRecovery} from '../../recover/recovery-answer.ts';
+import type {Divergence, InputState, RecoveryAnswer, TriedRecovery} from '../../recover/recovery-answer.ts';
+import {apartTexts, isOpen, ruleText, sideNotes, sideRows} from '../../recover/side-words.ts';
 import {
   choiceText,
   chosenIn,
@@ -34,7 +35,7 @@ const chosen = chosenIn(answer);
 const rehearsal = rehearsalText(answer);
 const picture = h('div', {class: 'card bars'});
 const {stops, ...bars} = pictureOf(answer);
-const hasPicture = stops.length > 1;
+const hasPicture = stops.length > 1 && !isOpen(answer);
 
 appElement().append(
   h(
@@ -49,7 +50,11 @@ appElement().append(
       ...[...skippedTexts(answer), ...answer.notes].map((text) => blockOf({kind: 'paragraph', text})),
     ),
     answer.recoveries.length > 0 &&
-      section('All recoveries', h('p', {}, engineText(answer)), ...answer.recoveries.map(recoveryItem)),
+      section(
+        'All recoveries',
+        h('p', {}, isOpen(answer) ? 'A side is tried once you have chosen it.' : engineText(answer)),
+        ...answer.recoveries.map(recoveryItem),
+      ),
     rehearsal !== undefined && answer.rehearsal?.works === true && section('Rehearsal', h('p', {}, rehearsal)),
     stepsSection(),
   ),
@@ -68,6 +73,7 @@ function summary(): HTMLElement {
     chosen !== undefined && h('p', {class: 'choice'}, choiceText(answer)),
     chosen !== undefined && detailList(chosen),
     ...answer.advice.map((text) => h('p', {}, text)),
+    ...(answer.divergence === undefined ? [] : sidesBlocks(answer.divergence)),
     answer.members.length > 0 && h('p', {}, stateText(answer)),
     ...(typeof answer.steps === 'string'
       ? answer.steps.split('\n').map((text) => h('p', {}, text))
@@ -76,6 +82,15 @@ function summary(): HTMLElement {
           h('p', {}, h('a', {href: '#steps'}, 'Go to their commands')),
         ]),
   );
+}
+
+function sidesBlocks(divergence: Divergence): HTMLElement[] {
+  const paragraph = (text: string): HTMLElement => h('p', {}, text);
+  const apart = apartTexts(divergence).map(paragraph);
+  if (divergence.sides.length < 2) return apart;
+  const [head = [], ...rows] = sideRows(divergence);
+  const table = blockOf({kind: 'table', head, rows: rows.map((row) => row.map((text) => ({text})))});
+  return [paragraph(ruleText(divergence)), table, ...sideNotes(divergence).map(paragraph), ...apart];
 }
 
 function barGroups(): BarGroup[] {
@@ -132,7 +147,7 @@ function inputItem(input: InputState): HTMLElement {
 
 function recoveryItem(recovery: TriedRecovery, at: number): HTMLElement {
   const {name, title, result} = recovery;
-  const canBeChosen = result !== 'fails' && recovery !== chosen && chosen !== undefined;
+  const canBeChosen = result !== 'fails' && recovery !== chosen && (chosen !== undefined || isOpen(answer));
   return h(
     'div',
     {class: 'item recovery', id: `recovery-${at}`},
