@@ -18,9 +18,12 @@ export interface SiteInputs {
   readonly configs?: readonly MemberConfig[] | undefined;
   readonly states?: Site['states'];
   readonly restartProblems?: Site['restartProblems'];
+  readonly halfWay?: Site['halfWay'];
 }
 
-export function siteOf({upgrade: {flags}, facts, configs = [], states = [], restartProblems = []}: SiteInputs): Site {
+export function siteOf(inputs: SiteInputs): Site {
+  const {upgrade, facts, configs = [], states = [], restartProblems = [], halfWay} = inputs;
+  const {flags} = upgrade;
   const [config] = configs;
   const members = (facts?.members ?? []).map(({name, id, clientUrls}) => ({
     name: name || id,
@@ -52,6 +55,7 @@ export function siteOf({upgrade: {flags}, facts, configs = [], states = [], rest
     configs,
     states,
     restartProblems,
+    halfWay,
   };
 }
 

@@ -24,6 +24,12 @@ export interface ClientTls {
   readonly client?: {readonly cert: string | undefined; readonly key: string | undefined};
 }
 
+/** A change of the release that has begun. `members`: those that still need a turn, to finish it or to undo it. */
+export interface HalfWay {
+  readonly way: 'on' | 'back';
+  readonly members: readonly string[];
+}
+
 export interface Site {
   readonly manager: Manager;
   readonly members: readonly {readonly name: string; readonly clientUrl: string | undefined}[];
@@ -39,6 +45,7 @@ export interface Site {
   readonly configs: readonly MemberConfig[];
   /** A sentence, if the steps are not those of the requested route. */
   readonly routeNote?: string | undefined;
+  readonly halfWay?: HalfWay | undefined;
   /** What the operator must end before the first step. */
   readonly states?: readonly Pick<ClusterState, 'what' | 'advice'>[] | undefined;
   /** The advice of each says what is wrong. */
