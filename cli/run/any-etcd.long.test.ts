@@ -6,6 +6,9 @@ import {afterAll, describe, expect, test} from 'vitest';
 import {findCurrentBinaries, findUnlistedBinary} from '../../base/testing/outside.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
+import {replayEarlier} from '../../runs/state/replay.ts';
+import {fakeSpec} from '../../runs/testing/fake-shards.ts';
+import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {newFolder} from '../testing/campaigns.ts';
@@ -46,6 +49,18 @@ describe.runIf(current !== undefined && unlisted !== undefined)('a binary that i
     expect(drawnFor(current)).toContain('v2-deprecation');
     expect(drawnFor(unlisted)).not.toContain('v2-deprecation');
     expect(drawnFor(unlisted)).toContain('feature-gates');
+  });
+
+  test('replays an earlier failure without the flag that it has dropped since, and not by its rate on the model', async () => {
+    const cluster = {memberCount: 1, release: '3.7.5', flags: {'v2-deprecation': 'write-only'}};
+    const plan = {planVersion: PLAN_VERSION, scenario: 'healthy', safetyUs: 100_000, cluster};
+    const small = {scenario: 'healthy', seed: 1, plan, releases: ['3.7.5'], isReal: true};
+    const spec = fakeSpec({overrides: overridesFor(onBuilds(findBuilds([{path: unlisted, place: unlisted}])))});
+    const task = {name: 'x', small, spec, local: {}, bugs: [], folder: cwd, isResolved: true, secondsMax: 0};
+    expect(await replayEarlier(task)).toEqual({result: 'passes'});
+    const trials = {runCount: 9, failedCount: 9, passedCount: 9};
+    const ofModel = {...task, isResolved: false, inNights: trials, small: {...small, isReal: false, trials}};
+    expect(await replayEarlier(ofModel)).toMatchObject({result: 'not-run', neededCount: 300});
   });
 
   test('has its own place in the table of bisect', () => {
