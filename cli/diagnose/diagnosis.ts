@@ -1,10 +1,10 @@
 // cli/diagnose/diagnosis.ts: the answer of `etcdsim diagnose`, as data and as text.
 import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
-import type {Evidence, SeenLine} from '../../commands/diagnose/evidence.ts';
 import type {FittingCause} from '../../commands/diagnose/rank.ts';
-import type {MemberStory} from '../../commands/diagnose/story.ts';
 import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
+import type {Evidence, SeenLine} from '../../deployment/examination/logs/evidence.ts';
+import type {MemberStory} from '../../deployment/examination/logs/story.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isReleased, newestOf, releaseOfMinorBefore, SIMULATED} from '../../server-core/release/released.ts';

@@ -1,8 +1,8 @@
 // Lines of the kinds that public reports have: of other programs, vague, or cut short.
 import {expect, test} from 'vitest';
-import {evidenceIn} from '../../commands/diagnose/evidence.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {evidenceIn} from '../../deployment/examination/logs/evidence.ts';
 import {diagnosisLines, diagnosisOf} from './diagnosis.ts';
 
 const signatures = readSignatures();

@@ -1,6 +1,6 @@
 // cli/diagnose/story-lines.ts: what has happened to each member, as text.
 import {printable} from '../../base/printable.ts';
-import type {Ending, MemberStory, Moment, Process} from '../../commands/diagnose/story.ts';
+import type {Ending, MemberStory, Moment, Process} from '../../deployment/examination/logs/story.ts';
 import {counted, grouped} from '../../reports/format.ts';
 import {paragraph} from '../output/field.ts';
 

@@ -1,9 +1,9 @@
 // cli/recover/recover-logs.ts: what the logs among the inputs of `recover` add: the release, and the first cause that `diagnose` names.
 import {printable} from '../../base/printable.ts';
-import {evidenceIn} from '../../commands/diagnose/evidence.ts';
-import {fileSource} from '../../commands/diagnose/log-source.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {evidenceIn} from '../../deployment/examination/logs/evidence.ts';
+import {fileSource} from '../../deployment/examination/logs/log-source.ts';
 import {diagnosisOf} from '../diagnose/diagnosis.ts';
 
 /** The latest release first. Throws InputError. */

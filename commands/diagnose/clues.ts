@@ -1,6 +1,6 @@
 // commands/diagnose/clues.ts: the phrases of one cause that the logs have, and how much each of them says.
-import {READY} from './events.ts';
-import {type Evidence, isExit, type Sample, type Sighting} from './evidence.ts';
+import {READY} from '../../deployment/examination/logs/events.ts';
+import {type Evidence, isExit, type Sample, type Sighting} from '../../deployment/examination/logs/evidence.ts';
 import type {Signature} from './signatures.ts';
 import type {Reported, ReportedPhrase, Words} from './trouble.ts';
 

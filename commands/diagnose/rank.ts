@@ -1,13 +1,13 @@
 // commands/diagnose/rank.ts: the causes that fit the evidence, the most likely one first. A phrase counts for less if
 // several causes have it, and a cause comes before what follows from it.
 import {must} from '../../base/assert.ts';
+import {secondsBetween} from '../../deployment/examination/logs/entry.ts';
+import {type Evidence, isExit, type SeenLine} from '../../deployment/examination/logs/evidence.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {type Clue, cluesOf, WEIGHTS} from './clues.ts';
-import {secondsBetween} from './entry.ts';
-import {type Evidence, isExit, type SeenLine} from './evidence.ts';
 import {NO_SIGNATURE, REPORTED_OF_BUGS, type Signature, type Signatures} from './signatures.ts';
 import {TROUBLES} from './troubles.ts';
 

@@ -2,7 +2,7 @@
 import {fileURLToPath} from 'node:url';
 import {readText} from '../../base/host/files.ts';
 import {ROOT} from '../../base/host/package-root.ts';
-import {READY} from './events.ts';
+import {READY} from '../../deployment/examination/logs/events.ts';
 import type {Reported} from './trouble.ts';
 import {TROUBLES} from './troubles.ts';
 

@@ -1,9 +1,10 @@
 // commands/diagnose/trouble.ts: an ordinary cause of trouble, and the runs that provoke it on real binaries.
+
+import type {MemberStory} from '../../deployment/examination/logs/story.ts';
 import type {Client} from '../../library/api/client.ts';
 import type {Flags} from '../../library/api/member.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
-import type {MemberStory} from './story.ts';
 
 /** What is wrong with the certificate of a member. */
 export type BadCertificate = 'other-ca' | 'other-name' | 'no-name' | 'expired' | 'server-only' | 'other-key';

@@ -1,11 +1,11 @@
 // The stored signatures still fit what the runs print. If this fails, run `npm run log-signatures`.
 import {expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
-import {evidenceIn} from '../../commands/diagnose/evidence.ts';
 import {provoke} from '../../commands/diagnose/provoke.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
 import {HEALTHY_RUNS, TROUBLES} from '../../commands/diagnose/troubles.ts';
+import {evidenceIn} from '../../deployment/examination/logs/evidence.ts';
 import {runOfBug} from './runs.ts';
 
 const RELEASE = '3.6.18';

@@ -1,7 +1,7 @@
 // commands/diagnose/troubles/machine.ts: what the machine and its supervisor do to a member. No run provokes these.
 import {copyFirst} from '../../../base/copy-first.ts';
-import {START_PHRASES} from '../events.ts';
-import {killedStartCount, type Process} from '../story.ts';
+import {START_PHRASES} from '../../../deployment/examination/logs/events.ts';
+import {killedStartCount, type Process} from '../../../deployment/examination/logs/story.ts';
 import type {Troubles} from '../trouble.ts';
 
 /** Fewer stops soon after a start are an operator at work. */

@@ -1,7 +1,7 @@
 // commands/diagnose/troubles/operation.ts: what happens to a running cluster: its quota, its disks, its network and its clocks.
 import {copyFirst} from '../../../base/copy-first.ts';
+import {longestSync} from '../../../deployment/examination/logs/story.ts';
 import {ERR_NO_LEADER, ERR_NO_SPACE, ERR_TOO_MANY_REQUESTS} from '../../../server-core/rpctypes/errors.ts';
-import {longestSync} from '../story.ts';
 import type {Stage, Troubles} from '../trouble.ts';
 
 /** About the time after which a request fails. */

@@ -1,6 +1,6 @@
-// commands/diagnose/phrase-search.ts: finds hundreds of phrases in squeezed bytes, and looks at only a part
+// deployment/examination/logs/phrase-search.ts: finds hundreds of phrases in squeezed bytes, and looks at only a part
 // of the bytes. A regular expression with as many alternatives takes minutes for a gigabyte.
-import {assert} from '../../base/assert.ts';
+import {assert} from '../../../base/assert.ts';
 import {squeezed, viewOf} from './squeezed.ts';
 
 /** When it is squeezed. */

@@ -1,4 +1,4 @@
-// commands/diagnose/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story of each member.
+// deployment/examination/logs/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story of each member.
 // Only the few entries with such a phrase are examined, so it does not matter what else is around them.
 import {beginsEntry, ENTRY_LINES_MAX, entryAt, firstReleaseOf, type Level, levelOf, memberOf, timeOf} from './entry.ts';
 import {EVENT_PHRASES, type Event, eachLevelMark, isStall, releaseIn, tell, tookAfter} from './events.ts';

@@ -1,4 +1,4 @@
-// commands/diagnose/events.ts: the entries that tell of a start, a stall or an end, and what they add to a story.
+// deployment/examination/logs/events.ts: the entries that tell of a start, a stall or an end, and what they add to a story.
 import {type Entry, fieldOf, type Level, levelOf, timeOf, wordsOf} from './entry.ts';
 import {squeezed} from './squeezed.ts';
 import {type Ending, type Stall, type StoryWriter, WRAPPER_STEP} from './story.ts';

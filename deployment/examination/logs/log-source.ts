@@ -1,10 +1,10 @@
-// commands/diagnose/log-source.ts: the bytes of a log as a stream, unpacked and as UTF-8.
+// deployment/examination/logs/log-source.ts: the bytes of a log as a stream, unpacked and as UTF-8.
 import {createReadStream} from 'node:fs';
 import {pipeline} from 'node:stream';
 import {constants, createGunzip} from 'node:zlib';
-import {reasonOf} from '../../base/host/file-failure.ts';
-import {InputError} from '../../base/input-error.ts';
-import {type FileFormat, formatOfHead} from '../../deployment/files/file-format.ts';
+import {reasonOf} from '../../../base/host/file-failure.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {type FileFormat, formatOfHead} from '../../files/file-format.ts';
 
 export interface LogSource {
   readonly name: string;

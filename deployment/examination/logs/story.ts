@@ -1,4 +1,4 @@
-// commands/diagnose/story.ts: the processes of each member in order: when each started, what stalled, and how it ended.
+// deployment/examination/logs/story.ts: the processes of each member in order: when each started, what stalled, and how it ended.
 // From the second on, processes in a row that end alike are one item, and the number of items is limited, so a log of any size fits.
 import {secondsBetween} from './entry.ts';
 

@@ -1,4 +1,4 @@
-// commands/diagnose/entry.ts: one entry of a log, which a terminal, a mail or jq may have spread over several lines:
+// deployment/examination/logs/entry.ts: one entry of a log, which a terminal, a mail or jq may have spread over several lines:
 // its text, its level, its time, and the member in whose name journalctl, kubectl or Compose have printed it.
 import {type SqueezedLines, squeezed} from './squeezed.ts';
 

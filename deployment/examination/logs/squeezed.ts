@@ -1,4 +1,4 @@
-// commands/diagnose/squeezed.ts: text without what wrapping, pasting and escaping change: line breaks, spaces, quotes,
+// deployment/examination/logs/squeezed.ts: text without what wrapping, pasting and escaping change: line breaks, spaces, quotes,
 // backslashes, the case, and all that is not ASCII. Phrases are compared in this form.
 
 const NEWLINE = 10;
