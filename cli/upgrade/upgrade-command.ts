@@ -5,13 +5,16 @@ import {InputError} from '../../base/input-error.ts';
 import type {UpgradeAnswer} from '../../commands/upgrade/answer.ts';
 import {answerWithoutRuns} from '../../commands/upgrade/answer.ts';
 import {upgradeLines} from '../../commands/upgrade/answer-text.ts';
-import {completeAnswer, withWrongLists} from '../../commands/upgrade/complete-answer.ts';
+import {completeAnswer} from '../../commands/upgrade/complete-answer.ts';
 import {answerDocument} from '../../commands/upgrade/document/answer-document.ts';
+import {configsBefore} from '../../commands/upgrade/half-way.ts';
 import {pagePath, writePage} from '../../commands/upgrade/page/write-page.ts';
 import {planOf, stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
 import {withTls} from '../../commands/upgrade/tls/examine-tls.ts';
 import {withUnknownReleases} from '../../commands/upgrade/unknown-releases.ts';
 import {withConfigs} from '../../commands/upgrade/with-configs.ts';
+import {needsRuns, untriedAnswer, withStates} from '../../commands/upgrade/with-states.ts';
+import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
 import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
 import {conclude} from '../../history/conclusion.ts';
@@ -25,7 +28,7 @@ import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import {configsGiven} from './upgrade-config.ts';
 import {costLines, measureCost, requestCountOf} from './upgrade-cost.ts';
-import type {EndpointsGiven, Live} from './upgrade-endpoints.ts';
+import type {EndpointsGiven} from './upgrade-endpoints.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
 import {type QuestionGiven, questionOf} from './upgrade-question.ts';
 import {withExactReleases} from './upgrade-releases.ts';
@@ -68,56 +71,56 @@ function damagedAnswer(dir: DamagedDir, json: boolean): number {
   return safety === 'not-safe' ? EXIT_VIOLATION : EXIT_UNKNOWN;
 }
 
-async function answered(typed: UpgradeGiven, live?: Live): Promise<number> {
+async function answered(typed: UpgradeGiven, live?: LiveCluster): Promise<number> {
   // A mistake in a file is reported before any download.
   const withoutImages = configsGiven(typed);
   const builds =
     typed.binary === undefined || typed.binary.length === 0 ? [] : await buildsAt(typed.binary, '--binary');
   const configs = builds.length === 0 ? withoutImages : configsGiven(typed, builds);
   const names = builds.map(([release]) => release);
-  const {given, notes: releaseNotes} = withExactReleases(typed, configs, names);
+  const {given, notes: releaseNotes} = withExactReleases(typed, configs, names, live);
   const {from, json = false, plan = false, check = false, download = false} = given;
   const etcd = binariesOf(given.etcd);
   const seeds = parseSeedsOrCount(given.seeds ?? '1', SEEDS_MAX);
   const threadCount = parseJobs(given.jobs);
-  const {upgrade, allowed, data, routeNotes} = await questionOf(given, configs, {live, binaries: names});
+  const question = await questionOf(given, configs, {live, binaries: names, typedTo: typed.to});
+  const {upgrade, allowed, data, states, way, addedStops} = question;
+  const isTried = needsRuns(states, way);
   const requestCount = requestCountOf(given, upgrade.now ?? '');
-  if (check) await requireCheck(upgrade, etcd);
-  else if (given.etcd.length > 0)
+  if (check && isTried) await requireCheck(upgrade, etcd);
+  if (!check && given.etcd.length > 0)
     throw new InputError('--real-time is for --rehearse, which runs the upgrade on real servers');
   const page = given.out === undefined ? undefined : pagePath(given.out);
   const out = page === undefined ? DEFAULT_OUT : dirname(page);
   const binaries =
-    builds.length > 0 || download ? await requireBuilds(upgrade, {builds, download}, from === undefined) : undefined;
+    isTried && (builds.length > 0 || download)
+      ? await requireBuilds(upgrade, {builds, download}, from === undefined)
+      : undefined;
   const withInputs = (found: UpgradeAnswer): UpgradeAnswer =>
-    withTls(withConfigs(found, configs), live?.certificates ?? [], Date.now());
-  const beforeRuns = withWrongLists(withInputs(answerWithoutRuns(upgrade)));
-  const simulated = await searched(upgrade, {
-    data,
-    allowed,
-    seeds,
-    threadCount,
-    beforeRuns,
-    hasBinaries: binaries !== undefined,
-  });
-  const decided = binaries === undefined ? simulated : await withBinaries(simulated, binaries, configs, out);
-  const answer = withUnknownReleases(await completeAnswer(withInputs(decided)), stagesRun(upgrade));
-  const checked = check ? await checkLines(answer, etcd) : undefined;
-  const load = requestCount === undefined ? undefined : await measureCost(answer, etcd, requestCount);
+    withTls(withConfigs(found, configs, configsBefore(way, configs)), live?.certificates ?? [], Date.now());
+  const tried = async (): Promise<UpgradeAnswer> => {
+    const beforeRuns = withStates(withInputs(answerWithoutRuns(upgrade)), way === undefined ? states : []);
+    const hasBinaries = binaries !== undefined;
+    const simulated = await searched(upgrade, {data, allowed, seeds, threadCount, beforeRuns, hasBinaries});
+    const decided = hasBinaries ? await withBinaries(simulated, binaries, configs, out) : simulated;
+    return withUnknownReleases(await completeAnswer(withInputs(decided)), stagesRun(upgrade));
+  };
+  const answer = withStates(isTried ? await tried() : untriedAnswer(upgrade, configs, way), states, way);
+  const checked = check && isTried ? await checkLines(answer, etcd) : undefined;
+  const load = requestCount === undefined || !isTried ? undefined : await measureCost(answer, etcd, requestCount);
   const real = checked && load ? {...checked, lines: [...checked.lines, '', ...costLines(load)], load} : checked;
   const notes = [
     ...releaseNotes,
     ...buildNotes(builds),
-    ...routeNotes,
-    ...((given.seeds ?? '1') === '1' ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
-    ...(data?.notes ?? []),
-    ...(live?.notes ?? []),
+    ...((given.seeds ?? '1') === '1' || !isTried ? [] : [`Each setting was tried with ${seedsText(seeds)}.`]),
+    ...question.notes,
   ];
   const {members: _members, ...others} = allowed;
   const chosen = given.members === undefined ? others : allowed;
   const circumstances = {
     isReleaseAssumed: from === undefined,
     hasPlan: plan,
+    addedStops,
     notes,
     chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
   };

@@ -49,7 +49,7 @@ export function flagsGiven(
   configs: readonly MemberConfig[],
   releases: readonly string[],
 ): Pick<ConfigFlags, 'flags'> & Partial<ConfigFlags> & {readonly probes?: readonly string[]} {
-  const own = namesFile(text) ? {} : flagsOf(text);
+  const own = ownFlags({flags: text});
   requireFlags(releases[0] ?? '', own);
   if (configs.length === 0) return {flags: own};
   const {flags, commandLine} = flagsOfConfigs(configs, releases);
@@ -64,9 +64,8 @@ export function flagsGiven(
 
 /** Where the members' logs are, on their own machines. */
 export const walDirsGiven = ({flags = ''}: ConfigGiven, configs: readonly MemberConfig[]): string[] =>
-  [namesFile(flags) ? undefined : flagsOf(flags)['wal-dir'], ...configs.map(({walDir}) => walDir)].flatMap(
-    (dir) => dir ?? [],
-  );
+  [ownFlags({flags})['wal-dir'], ...configs.map(({walDir}) => walDir)].flatMap((dir) => dir ?? []);
 
 /** Flags as on etcd's command line: `etcd --quota-backend-bytes=100000000 --name m1 --pre-vote`. */
-const flagsOf = (text: string): UserFlags => flagsInWords(wordsOfFlags(text), shownValue);
+export const ownFlags = ({flags = ''}: ConfigGiven): UserFlags =>
+  namesFile(flags) ? {} : flagsInWords(wordsOfFlags(flags), shownValue);

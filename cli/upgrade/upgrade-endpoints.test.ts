@@ -1,8 +1,6 @@
-// The options of `upgrade --endpoints`, and the release that members stand for.
+// The options of `upgrade --endpoints`.
 import {expect, test} from 'vitest';
-import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
 import {connectionsOf} from '../data-dir/etcdctl-options.ts';
-import {releaseOfMembers, withLiveFacts} from './upgrade-endpoints.ts';
 
 const endpoints = '127.0.0.1:1';
 
@@ -37,26 +35,4 @@ test.each([
   [{endpoints, dialTimeout: '2'}, '--dial-timeout 2: takes a duration'],
 ])('bad input: %j', (given, message) => {
   expect(() => connectionsOf(given, {})).toThrow(message);
-});
-
-test('members with different releases are named, and the oldest counts', () => {
-  const member = (name: string, more = {}) => ({
-    id: '1',
-    name,
-    isLearner: false,
-    peerUrls: [],
-    clientUrls: [],
-    ...more,
-  });
-  const members = [member('a', {release: '3.5.16'}), member('b', {release: '3.5.9'}), member('c')];
-  expect(releaseOfMembers(members, undefined)).toEqual({
-    from: '3.5.9',
-    notes: [expect.stringContaining('different releases: 3.5.9 (b) and 3.5.16 (a)'), expect.stringMatching(/: c\.$/)],
-  });
-  expect(releaseOfMembers(members, 'v3.5.16').from).toBe('v3.5.16');
-});
-
-test('files of another cluster are rejected', () => {
-  const facts = (clusterId: string): ClusterFacts => ({sources: ['data-dir'], clusterId, cannotShow: []});
-  expect(() => withLiveFacts(facts('a'), {facts: facts('b'), notes: []})).toThrow('inputs of one cluster');
 });

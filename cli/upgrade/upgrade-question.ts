@@ -2,23 +2,32 @@
 import {InputError} from '../../base/input-error.ts';
 import {minorBefore} from '../../commands/upgrade/earlier-releases.ts';
 import {possibleSettings} from '../../commands/upgrade/explore.ts';
+import {configsBefore, type Way, wayTo} from '../../commands/upgrade/half-way.ts';
+import {needsRuns, statesAfterRestore} from '../../commands/upgrade/with-states.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {mergeFacts} from '../../deployment/data/cluster-facts.ts';
 import {clusterSize} from '../../deployment/data/cluster-size.ts';
 import type {UserData} from '../../deployment/data/user-data.ts';
 import {allowedWith} from '../../deployment/data/user-data.ts';
-import {pathThrough} from '../../deployment/steps/route.ts';
+import {type Examination, examine} from '../../deployment/examination/examine.ts';
+import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
+import {requireRelease} from '../../deployment/examination/member-releases.ts';
+import type {ClusterState} from '../../deployment/examination/states/state.ts';
+import {pathThrough, stagesFrom} from '../../deployment/steps/route.ts';
 import type {Allowed, Method, Property, Setting} from '../../deployment/steps/setting.ts';
 import {METHODS, PROPERTIES, SIZES, sizeValueOf} from '../../deployment/steps/setting.ts';
 import type {Upgrade} from '../../deployment/steps/upgrade.ts';
-import {listed} from '../../reports/format.ts';
-import {isNewerThanTables, newestOf, releasesOf} from '../../server-core/release/released.ts';
+import {
+  isNewerThanTables,
+  modelOf,
+  newestOf,
+  normalizeRelease,
+  releasesOf,
+} from '../../server-core/release/released.ts';
 import type {ConfigGiven} from './upgrade-config.ts';
-import {flagsGiven, walDirsGiven} from './upgrade-config.ts';
+import {flagsGiven, ownFlags, walDirsGiven} from './upgrade-config.ts';
 import type {DataGiven} from './upgrade-data.ts';
 import {readGivenData} from './upgrade-data.ts';
-import type {Live} from './upgrade-endpoints.ts';
-import {withLiveFacts} from './upgrade-endpoints.ts';
 import {anyReleaseNamed, type ReleasesGiven} from './upgrade-releases.ts';
 
 export interface QuestionGiven extends ReleasesGiven, ConfigGiven, DataGiven {
@@ -31,19 +40,31 @@ interface Question {
   readonly upgrade: Upgrade;
   readonly allowed: Allowed;
   readonly data: UserData | undefined;
-  /** Sentences about releases that were added to the route. */
-  readonly routeNotes: readonly string[];
+  readonly states: readonly ClusterState[];
+  /** Present if the route is that of a change that has begun. */
+  readonly way?: Way | undefined;
+  /** The releases that were added to the route. */
+  readonly addedStops: readonly string[];
+  /** Sentences about the inputs. */
+  readonly notes: readonly string[];
+}
+
+interface Context {
+  readonly live?: LiveCluster | undefined;
+  readonly binaries?: readonly string[];
+  /** --to as it was typed. Half-way through a change of the minor, a minor means the patch that members have. */
+  readonly typedTo?: string | undefined;
 }
 
 /** Throws InputError and DamagedDir. */
 export async function questionOf(
   given: QuestionGiven,
   configs: readonly MemberConfig[],
-  {live, binaries = []}: {readonly live?: Live | undefined; readonly binaries?: readonly string[]} = {},
+  context: Context = {},
 ): Promise<Question> {
+  const {live} = context;
   if (given.by === 'restoring') return restoreQuestion(given, configs, live);
   const {from, to} = given;
-  const was = releases(given.was === 'none' ? undefined : given.was, '--was');
   const lacksFrom = from === undefined && (given.dataDir ?? given.snapshot) === undefined;
   if (lacksFrom && to !== undefined && configs.length > 0)
     throw new InputError(
@@ -51,34 +72,73 @@ export async function questionOf(
     );
   if (to === undefined || lacksFrom)
     throw new InputError('upgrade: say where the cluster is and where it should go: --from 3.5.9 --to 3.6');
-  for (const {release, option} of [...releases(from, given.path === undefined ? '--from' : '--path'), ...was])
+  for (const {release, option} of [
+    ...releases(from, given.path === undefined ? '--from' : '--path'),
+    ...pastGiven(given),
+  ])
     requirePatch(release, option);
   const next = [...releases(given.via, '--via'), {release: to, option: '--to'}].map(({release, option}) =>
     anyReleaseNamed(release, option, 'v2-and-v3'),
   );
-  const data = await readGivenData(given, {
+  const read = await readGivenData(given, {
     from,
     next,
     configuredWalDirs: walDirsGiven(given, configs),
     known: live?.facts,
   });
   if (given.dataDir !== undefined) refuseWithData(given);
-  const now = anyReleaseNamed(from ?? data?.release ?? '', '--from', 'v2-and-v3');
+  const present = anyReleaseNamed(from ?? read?.release ?? '', '--from', 'v2-and-v3');
+  const {facts, states, uncompared} = examine({
+    inputs: read?.inputs,
+    storedFacts: read?.facts,
+    live,
+    configs,
+    flags: ownFlags(given),
+    sizes: sizesGiven(given),
+    release: from,
+    releaseOf: () => modelOf(present),
+  });
+  const targets = given.via === undefined ? [to, normalizeRelease(context.typedTo ?? to)] : [];
+  const way = targets.map((target) => wayTo(target, from, states)).find(Boolean);
+  if (way === undefined && !needsRuns(states, way)) {
+    const route = [...new Set([present, ...next])].map((release) => ({release}));
+    const upgrade = {route, now: present, by: methodOf(given.by), flags: ownFlags(given), ...(facts && {facts})};
+    return {upgrade, allowed: {}, data: undefined, states, addedStops: [], notes: uncompared};
+  }
+  if (way === undefined && read !== undefined && facts !== undefined) requireRelease(facts, present);
+  // A run begins its own downgrade job, which these files have already. The surveys have whole WALs, which no run needs.
+  const data = read === undefined || way?.hasDowngradeJob === true ? undefined : {...read, inputs: undefined};
+  const ends = way === undefined ? {from: present, to} : {from: way.from, to: way.to};
+  const {upgrade, allowed} = upgradeOf({...given, ...ends}, configsBefore(way, configs), {...context, data, facts});
+  const stops = stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
+  const addedStops = stops.slice(1, -1).filter((release) => !next.includes(release));
+  return {upgrade, allowed, data, states, way, addedStops, notes: [...(data?.notes ?? []), ...uncompared]};
+}
+
+const sizesGiven = ({members}: QuestionGiven): number[] | undefined =>
+  members === undefined ? undefined : choice('members', members, '--members').map(Number);
+
+const pastGiven = ({was}: QuestionGiven) => releases(was === 'none' ? undefined : was, '--was');
+
+function upgradeOf(
+  given: QuestionGiven & {readonly from: string; readonly to: string},
+  configs: readonly MemberConfig[],
+  {data, facts, binaries = []}: Context & Pick<Question, 'data'> & Pick<Examination, 'facts'>,
+): Pick<Question, 'upgrade' | 'allowed'> {
+  const {from: now, to} = given;
   const stops = [
-    ...was,
+    ...pastGiven(given),
     {release: now, option: '--from'},
     ...releases(given.via, '--via'),
     {release: to, option: '--to'},
   ];
   const unknown = stops.map(({release}) => release).filter(isNewerThanTables);
   const path = pathThrough(stops, [...binaries, ...unknown]);
-  const facts = withLiveFacts(data?.facts, live);
   const ahead = path.slice(path.indexOf(now));
   // The database of a snapshot is past these releases, so only the generated clusters go through them.
   const named = data === undefined ? [] : path.slice(0, -ahead.length);
   const flags = flagsGiven(given, configs, ahead);
-  const chosen = given.members === undefined ? undefined : choice('members', given.members, '--members').map(Number);
-  const size = clusterSize({facts, chosen, configs, flags: flags.flags});
+  const size = clusterSize({facts, chosen: sizesGiven(given), configs, flags: flags.flags});
   const upgrade = {
     route: path.slice(named.length).map((release) => ({release})),
     earlier: (given.was ?? given.dataDir) === undefined ? minorBefore(now) : named,
@@ -99,11 +159,15 @@ export async function questionOf(
       : allowedWith(data);
   if (possibleSettings(upgrade, allowed).length === 0)
     throw new InputError(`--cluster-history ${given.history}: no cluster that was created on ${path[0]} can have it`);
-  return {upgrade, allowed, data, routeNotes: addedNotes(ahead.slice(1).filter((release) => !next.includes(release)))};
+  return {upgrade, allowed};
 }
 
 /** A restore can skip minors, go back, or stay on its release. */
-async function restoreQuestion(given: QuestionGiven, configs: readonly MemberConfig[], live?: Live): Promise<Question> {
+async function restoreQuestion(
+  given: QuestionGiven,
+  configs: readonly MemberConfig[],
+  live?: LiveCluster,
+): Promise<Question> {
   const {from, to, via, was, history, use, dataDir} = given;
   const [unused] =
     Object.entries({via, was, history, use, 'data-dir': dataDir}).find(([, value]) => value !== undefined) ?? [];
@@ -115,6 +179,7 @@ async function restoreQuestion(given: QuestionGiven, configs: readonly MemberCon
   const data = await readGivenData(given, {from: saved, next: [release], configuredWalDirs: [], known: live?.facts});
   if (data?.snapshot === undefined)
     throw new InputError('--by restoring: add --snapshot with the backup, or --endpoints and --fetch-snapshot');
+  requireRelease(data.facts, data.release);
   const upgrade: Upgrade = {
     route: [{release: data.release}, {release}],
     now: data.release,
@@ -125,13 +190,16 @@ async function restoreQuestion(given: QuestionGiven, configs: readonly MemberCon
     // The alarms and the size that count are those in the file.
     facts: mergeFacts(data.facts, live?.facts),
   };
-  return {upgrade, allowed: allowedWith(data), data, routeNotes: []};
+  const {states} = examine({storedFacts: upgrade.facts, configs, flags: upgrade.flags});
+  return {
+    upgrade,
+    allowed: allowedWith(data),
+    data,
+    states: statesAfterRestore(states),
+    addedStops: [],
+    notes: data.notes,
+  };
 }
-
-const addedNotes = (added: readonly string[]): string[] =>
-  added.length === 0
-    ? []
-    : [`etcd supports only one minor at a time, so the route passes ${listed(added)}. The direct step was not tried.`];
 
 /** Throws InputError for options that have no effect with data directories. */
 function refuseWithData({was, members, history, use}: QuestionGiven): void {

@@ -2,8 +2,10 @@
 import {InputError} from '../../base/input-error.ts';
 import {etcdOfKubernetes, isKubernetesVersion} from '../../commands/upgrade/kubeadm.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import type {LiveCluster} from '../../deployment/examination/live/read-cluster.ts';
+import {distinctReleases, presentRelease} from '../../deployment/examination/member-releases.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
-import {compareReleases, minorOf, numbersOf, releaseOf, versionOf} from '../../server-core/release/release.ts';
+import {minorOf, numbersOf, versionOf} from '../../server-core/release/release.ts';
 import {
   isNewerThanTables,
   normalizeRelease,
@@ -26,10 +28,13 @@ export function withExactReleases<Given extends ReleasesGiven>(
   given: Given,
   configs: readonly MemberConfig[],
   binaries: readonly string[] = [],
+  live?: LiveCluster,
 ): {readonly given: Given; readonly notes: readonly string[]} {
   const notes: string[] = [];
   const wanted = {...given, ...ofKubernetes(given, notes)};
-  const from = startOf(wanted.from, configs, notes);
+  const {release: from, notes: assumed} = presentRelease({live, configs, release: wanted.from});
+  notes.push(...assumed);
+  const mayBeHalfWay = live !== undefined || distinctReleases(configs).length > 1;
   const named = {was: wanted.was, from, via: wanted.via, to: wanted.to};
   const exact: Record<string, string> = {};
   const route: string[] = [];
@@ -49,6 +54,7 @@ export function withExactReleases<Given extends ReleasesGiven>(
     exact['from'] === exact['to'] &&
     wanted.via === undefined &&
     notes.length > 0 &&
+    !mayBeHalfWay &&
     given.by !== 'restoring'
   )
     throw new InputError(
@@ -78,18 +84,6 @@ function ofKubernetes({kubernetes, from, via, to}: ReleasesGiven, notes: string[
   if (last === undefined) return hasStart ? {from: first} : {to: first};
   const between = [...new Set(others)].filter((release) => release !== first && release !== last);
   return {from: first, to: last, ...(between.length === 0 ? {} : {via: between.join()})};
-}
-
-/** Of members with different images, the oldest one has the whole way before it. */
-function startOf(from: string | undefined, configs: readonly MemberConfig[], notes: string[]): string | undefined {
-  const images = [...new Set(configs.flatMap(({release}) => release ?? []))].sort((a, b) =>
-    compareReleases(releaseOf(a), releaseOf(b)),
-  );
-  const start = from ?? images[0];
-  const others = images.filter((release) => release !== normalizeRelease(start ?? ''));
-  if (others.length > 0)
-    notes.push(`An image in your configuration has ${others.join(' and ')}; the answer is for members on ${start}.`);
-  return start;
 }
 
 function releaseOfText(text: string, option: string): string {

@@ -162,17 +162,22 @@ export async function call<T>(endpoint: Endpoint, method: Method, fields: object
   return answer;
 }
 
-/** An HTTP request without a body; the JSON of a response with status 200. */
-export function requestJson<T>(endpoint: Endpoint, method: string, path: string): Promise<T> {
+/** An HTTP request without a body; the text of a response with status 200. */
+export function requestText(endpoint: Endpoint, method: string, path: string): Promise<string> {
   return withSocket(endpoint, 'http/1.1', async (socket) => {
     const sent = request({method, path, headers: {host: endpoint.url.host}, createConnection: () => socket}).end();
     const [response] = await once(sent, 'response');
     const body = await text(response);
     if (response.statusCode !== 200) throw new CallRejected(`${method} ${path}: status ${response.statusCode}`);
-    try {
-      return JSON.parse(body) as T;
-    } catch {
-      throw new CallRejected(`${method} ${path}: the response is not JSON`);
-    }
+    return body;
   });
+}
+
+export async function requestJson<T>(endpoint: Endpoint, method: string, path: string): Promise<T> {
+  const body = await requestText(endpoint, method, path);
+  try {
+    return JSON.parse(body) as T;
+  } catch {
+    throw new CallRejected(`${method} ${path}: the response is not JSON`);
+  }
 }

@@ -2,7 +2,7 @@
 import {describeBytes} from '../../base/byte-string.ts';
 import {databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
 import {acknowledgedIn} from '../../deployment/examination/stored/acknowledged.ts';
-import {isForced, lacksInput} from '../../deployment/examination/stored/members.ts';
+import {lacksInput} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
@@ -44,15 +44,6 @@ export function binaryAdvice({wrongBinary, release}: Outage): string[] {
   return [
     `etcd ${wrongBinary.release} exits on this data, and etcd ${minorOf(release)} starts on it. So change the binary first.`,
   ];
-}
-
-export function forcedAdvice({configs}: Outage): string[] {
-  const names = configs.filter(isForced).map(({name, path}) => name ?? path);
-  return names.length === 0
-    ? []
-    : [
-        `Remove force-new-cluster from the configuration of ${listed(names)}: with it, each start drops all other members.`,
-      ];
 }
 
 /** Those in the newest database that the recovery keeps. */

@@ -4,7 +4,8 @@ import {assert, must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {Inputs} from '../../deployment/examination/inputs/inputs.ts';
-import {hasUnusedWal, isForced} from '../../deployment/examination/stored/members.ts';
+import {stateText} from '../../deployment/examination/states/state.ts';
+import {hasUnusedWal} from '../../deployment/examination/stored/members.ts';
 import {listed} from '../../reports/format.ts';
 import type {OutageState, RecoveryAnswer, TriedRecovery} from '../../reports/recover/recovery-answer.ts';
 import {
@@ -12,7 +13,6 @@ import {
   binaryAdvice,
   deletionAdvice,
   deletionsOf,
-  forcedAdvice,
   missingAdvice,
   unreplayedAdvice,
   whyNone,
@@ -67,11 +67,11 @@ function chosenOf(
 }
 
 /** Every member works as it is, and the steps only start those that are down. */
-const isHealthy = ({wrongBinary, configs, machines, decision}: Outage, {steps, shown}: Recovery): boolean =>
+const isHealthy = ({wrongBinary, states, machines, decision}: Outage, {steps, shown}: Recovery): boolean =>
   decision.rule === 'every-write' &&
   steps.every(({kind}) => kind === 'start' || kind === 'check') &&
   (shown.loss ?? shown.possibleLoss ?? wrongBinary) === undefined &&
-  !configs.some(isForced) &&
+  !states.some(({kind}) => kind === 'forced') &&
   !machines.some(hasUnusedWal);
 
 type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'advice' | 'steps' | 'overview'>;
@@ -86,7 +86,7 @@ function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: 
     advice: [
       ...(best !== chosen && isHealthy(outage, best) ? [NOT_NEEDED] : []),
       ...binaryAdvice(outage),
-      ...forcedAdvice(outage),
+      ...outage.states.filter(({kind}) => kind === 'forced').map(stateText),
       ...deletions.map((one) => deletionAdvice(one, endsHistory)),
       ...(best === chosen ? unreplayedAdvice(outage, chosen) : []),
       ...behindAdvice(outage),

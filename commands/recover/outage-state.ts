@@ -1,15 +1,15 @@
 // commands/recover/outage-state.ts: the first part of the answer: the state of each input and member.
 import {printable} from '../../base/printable.ts';
+import {factsOfInputs} from '../../deployment/data/stored-facts.ts';
 import {committedIn, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {type ClusterState, stateText} from '../../deployment/examination/states/state.ts';
 import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
 import {
   hasMoved,
   isSameMember,
   type ListedMember,
   lacksInput,
-  newestOf,
   ownerOf,
-  stateIn,
 } from '../../deployment/examination/stored/members.ts';
 import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
 import {listed} from '../../reports/format.ts';
@@ -61,7 +61,19 @@ export function inputStateOf(input: Input, outage: Outage | Pick<Outage, 'readab
   };
 }
 
-function notesOf({machines, leftOut, listed: members}: Outage): string[] {
+/** Other parts of the answer tell these states, or the recovery ends them. */
+const TOLD: readonly ClusterState['kind'][] = [
+  'diverged',
+  'alarm',
+  'forced',
+  'learner',
+  'unstarted',
+  'removed',
+  'unfinished-compaction',
+  'stale-term',
+];
+
+function notesOf({states, machines, leftOut, listed: members}: Outage): string[] {
   const namesOf = (some: readonly {readonly name: string}[]): string => listed(some.map(({name}) => name));
   const missing = machines.filter(lacksInput);
   const learners = members.filter(
@@ -80,6 +92,7 @@ function notesOf({machines, leftOut, listed: members}: Outage): string[] {
     ...(assumed.length > 0
       ? [`No input has the client URL of ${namesOf(assumed)}; correct it in the steps, or add --config.`]
       : []),
+    ...states.filter(({kind}) => !TOLD.includes(kind)).map(stateText),
   ].map(printable);
 }
 
@@ -99,7 +112,7 @@ export function outageStateOf(outage: Outage): OutageState {
     committedIndex: log.committedIndex,
     lastIndex: log.lastIndex,
     acknowledgedIndex: outage.acknowledged.lastIndex,
-    alarms: [...new Set(stateIn(newestOf(history), history).alarms.map(({alarm}) => alarm.toUpperCase()))],
+    alarms: [...new Set(factsOfInputs(history)?.alarms?.map(({alarm}) => alarm))],
     notes: notesOf(outage),
   };
 }

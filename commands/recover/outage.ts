@@ -5,14 +5,16 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
+import {examine} from '../../deployment/examination/examine.ts';
 import type {Input, Skipped} from '../../deployment/examination/inputs/inputs.ts';
 import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
 import {canBeChosen, type Decision, withChoice} from '../../deployment/examination/sides/rules.ts';
 import type {Side} from '../../deployment/examination/sides/sides.ts';
+import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
 import {type ListedMember, type Machine, machinesOf} from '../../deployment/examination/stored/members.ts';
 import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
-import {type StoredCluster, storedClusterOf} from '../../deployment/examination/stored-cluster.ts';
+import type {StoredCluster} from '../../deployment/examination/stored-cluster.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import {siteOf} from '../../deployment/plan/site-of.ts';
 import {type Vendor, vendorOf} from '../../deployment/plan/vendors.ts';
@@ -31,6 +33,7 @@ export interface Outage extends Pick<OutageGiven, 'inputs' | 'skipped' | 'config
   /** The inputs of the histories that are not continued. */
   readonly foreign: readonly Input[];
   readonly stored: StoredCluster;
+  readonly states: readonly ClusterState[];
   /** With the user's choice. */
   readonly decision: Decision;
   /** The side that is kept. While the choice is open, the first one stands for the cluster's members and release. */
@@ -86,7 +89,7 @@ export const readablePartsOf = (inputs: readonly Input[]): Outage['readable'] =>
 /** Undefined: no input can be read. Throws InputError. */
 export function outageOf(given: OutageGiven): Outage | undefined {
   const {inputs, skipped, configs, without = []} = given;
-  const stored = storedClusterOf(inputs, (version) => likelyRelease(given, version));
+  const {stored, states} = examine({inputs, configs, releaseOf: (version) => likelyRelease(given, version)});
   if (stored === undefined) return undefined;
   const decision = withChoice(stored.decision, sideNamed(stored, given.wanted));
   const side = decision.kept ?? must(decision.counted[0], 'an open choice has sides');
@@ -107,6 +110,7 @@ export function outageOf(given: OutageGiven): Outage | undefined {
     skipped,
     configs,
     stored,
+    states,
     decision,
     side,
     foreign,

@@ -2,6 +2,7 @@
 import {InputError} from '../../base/input-error.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {filesForStart, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import {minorIn} from '../../deployment/examination/member-releases.ts';
 import {type DamagedStart, startOn} from '../../deployment/files/damaged-dir.ts';
 import {DEFAULT_RELEASES} from '../../deployment/files/import-data.ts';
 import {onBuilds} from '../../history/engine.ts';
@@ -36,8 +37,6 @@ export interface Program {
   readonly starts: ReadonlyMap<Input, DamagedStart>;
   readonly wrongBinary?: WrongBinary | undefined;
 }
-
-const minorIn = (version: string): string => version.split('.').slice(0, 2).join('.');
 
 const fittingRelease = (seen: readonly string[], version: string): string | undefined =>
   seen.find((one) => minorOf(one) === minorIn(version) || version === '') ?? DEFAULT_RELEASES[minorIn(version)];

@@ -4,8 +4,8 @@ import type {ChangedConfig, ConfigProblem} from '../../deployment/config/changed
 import type {MemberConfig, Unread} from '../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../deployment/config/restart-problems.ts';
 import type {ClusterFacts} from '../../deployment/data/cluster-facts.ts';
-import type {ClusterState} from '../../deployment/data/states.ts';
-import {requireRelease, statesOf} from '../../deployment/data/states.ts';
+import type {ClusterState} from '../../deployment/examination/states/state.ts';
+import type {HalfWay} from '../../deployment/plan/site.ts';
 import {decisiveFlags, flagStep} from '../../deployment/steps/flags.ts';
 import type {Stage} from '../../deployment/steps/route.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
@@ -76,6 +76,8 @@ export interface UpgradeAnswer {
   readonly problems: readonly Problem[];
   /** What is wrong before the first member is upgraded. */
   readonly states?: readonly ClusterState[];
+  /** The route and the steps are those of a change that has begun, also on the way back. */
+  readonly halfWay?: HalfWay;
   /** The route with all workarounds, if it passes with every problem found; undefined: some problem remains. */
   readonly recommended: readonly Stage[] | undefined;
   /** What an operator does on the recommended route. */
@@ -123,18 +125,19 @@ export const answerWithoutRuns = (upgrade: Upgrade): UpgradeAnswer => ({
   steps: undefined,
   settings: {all: 0, run: 0, ok: 0},
   undecided: [],
+  unsimulatedFlags: [],
   runCount: 0,
+  leftOut: [],
 });
 
 async function answerWith(upgrade: Upgrade, runs: Runs): Promise<UpgradeAnswer> {
   const {allowed} = runs;
-  const {data, facts, route} = upgrade;
-  if (data !== undefined && facts !== undefined) requireRelease(facts, route[0]?.release ?? '');
+  const {data} = upgrade;
   // A cluster that is full would never reach the release that rejects a flag.
   const {'quota-backend-bytes': _quota, ...flags} = upgrade.commandLine ?? upgrade.flags;
   const problems = await flagProblems({...upgrade, flags, commandLine: flags}, runs);
   const {settings, state, ...solution} = await (data === undefined ? searchInPasts : searchOnData)(upgrade, runs);
-  const states = [...(state === undefined ? [] : [state]), ...statesOf(facts, upgrade.flags)];
+  const states = state === undefined ? [] : [state];
   const undecided = [...(state === undefined ? [] : [state.what]), ...runs.undecided];
   problems.push(...solution.problems);
   const recommended = problems.every(({workaround}) => workaround !== undefined) ? solution.route : undefined;

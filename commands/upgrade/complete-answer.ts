@@ -1,6 +1,5 @@
 // commands/upgrade/complete-answer.ts: adds to an answer what its runs do not show: the notes about the releases, outdated member lists, and the cost.
 
-import {listProblemsOf} from '../../deployment/config/restart-problems.ts';
 import {voterCountOf} from '../../deployment/data/cluster-facts.ts';
 import type {Stage} from '../../deployment/steps/route.ts';
 import {stagesFrom} from '../../deployment/steps/route.ts';
@@ -15,7 +14,7 @@ import {releaseNotes} from './release-notes.ts';
 export async function completeAnswer(given: UpgradeAnswer): Promise<UpgradeAnswer> {
   const sizes = sizesOf(given);
   const isRestore = given.upgrade.by === 'restoring';
-  const answer = isRestore ? withRestoredStates(given) : withRenewedLists(withWrongLists(given), sizes);
+  const answer = isRestore ? given : withRenewedLists(given, sizes);
   const {upgrade, recommended, facts, states = []} = answer;
   const stages = stagesFrom(recommended ?? upgrade.route, upgrade.now);
   const [requested, advised] = [releasesIn(stagesFrom(upgrade.route, upgrade.now)), releasesIn(stages)];
@@ -41,27 +40,4 @@ const releasesIn = (stages: readonly Stage[]): string[] => stages.map(({release}
 function sizesOf({upgrade, facts, allowed}: UpgradeAnswer): readonly number[] {
   const voterCount = voterCountOf(facts);
   return upgrade.size?.counts ?? (voterCount > 0 ? [voterCount] : valuesIn(allowed, 'members').map(Number));
-}
-
-export function withWrongLists(answer: UpgradeAnswer): UpgradeAnswer {
-  const problems = listProblemsOf(answer.facts?.wrongLists);
-  if (problems.length === 0 || answer.upgrade.by === 'restoring') return answer;
-  return {...answer, safety: 'not-safe', restartProblems: [...problems, ...(answer.restartProblems ?? [])]};
-}
-
-/**
- * The state of the old cluster is no condition for a restore: its learners are gone, and the runs meet its alarms.
- * But they have no quota, so a database that exceeds it is judged here.
- */
-function withRestoredStates(answer: UpgradeAnswer): UpgradeAnswer {
-  const full = answer.states?.find((state) => state.kind === 'above-quota');
-  if (full === undefined) return {...answer, states: []};
-  const condition = full.isAssumed ? 'the members have the default quota' : undefined;
-  const advice = `Raise --quota-backend-bytes above the ${full.databaseBytes} bytes of the database, or the cluster rejects writes`;
-  return {
-    ...answer,
-    safety: full.isAssumed && answer.safety !== 'not-safe' ? 'not-safe-if' : 'not-safe',
-    states: [],
-    restartProblems: [...(answer.restartProblems ?? []), {condition, what: full.what, advice}],
-  };
 }

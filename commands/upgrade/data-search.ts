@@ -1,8 +1,7 @@
 // commands/upgrade/data-search.ts: the problems of an upgrade of the user's own data, and one route without them. The past is in the data, and a run can
 // take many seconds, so there are only a few.
 
-import type {ClusterState} from '../../deployment/data/states.ts';
-import {stateOfFailure} from '../../deployment/data/states.ts';
+import {type ClusterState, stateOfFailure} from '../../deployment/examination/states/state.ts';
 import type {WalkFailure} from '../../deployment/steps/failure.ts';
 import type {DataSetting} from '../../deployment/steps/on-data.ts';
 import {withOwnNames} from '../../deployment/steps/own-names.ts';

@@ -5,6 +5,7 @@ import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {
   problemsOfDiffs,
+  problemsOfTalos,
   problemsOfUrls,
   problemsOfUses,
   restartProblemsOf,
@@ -14,12 +15,16 @@ import {stagesFrom} from '../../deployment/steps/route.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import type {UpgradeAnswer} from './answer.ts';
 
-/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. */
-export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfig[]): UpgradeAnswer {
+/** The answer with the configurations. A lost protection makes it NOT SAFE IF, because no run can show that it is missed. What was not read, and an image that is not published, make it UNDECIDED at best. `unchanged`: those that still have the route before them. */
+export function withConfigs(
+  answer: UpgradeAnswer,
+  configs: readonly MemberConfig[],
+  unchanged = configs,
+): UpgradeAnswer {
   if (configs.length === 0) return answer;
   const {upgrade, recommended, problems} = answer;
   const releases = stagesFrom(recommended ?? upgrade.route, upgrade.now).map(({release}) => release);
-  const configChanges = configs.flatMap((config) => changesOnRoute(config, releases));
+  const configChanges = unchanged.flatMap((config) => changesOnRoute(config, releases));
   const isShown = ({setting}: SettingChange, to: string): boolean =>
     setting.source === 'flag' &&
     problems.some(
@@ -35,15 +40,13 @@ export function withConfigs(answer: UpgradeAnswer, configs: readonly MemberConfi
     ].map((change): ConfigProblem => ({...change, release: to})),
   );
   const ofFiles = groupBy(
-    [
-      ...configChanges.flatMap(({image}) => image.problems),
-      ...restartProblemsOf(configs, upgrade.flags, upgrade.size?.counts),
-    ],
+    [...configChanges.flatMap(({image}) => image.problems), ...restartProblemsOf(configs)],
     ({what}) => what,
   );
   const restartProblems = [
     ...[...ofFiles.values()].flatMap((same) => same.slice(0, 1)),
     ...problemsOfUrls(configs, releases),
+    ...problemsOfTalos(configs, releases),
     ...problemsOfDiffs(configChanges.flatMap(({harmed}) => harmed)),
     ...problemsOfUses(upgrade.flags, releases, answer.facts?.v2KeyCount !== undefined),
     ...(answer.restartProblems ?? []),

@@ -66,14 +66,14 @@ export interface ChangedConfig {
 }
 
 const PROTECTIONS: readonly (readonly [RegExp, string])[] = [
-  [/initial-corrupt-check|InitialCorruptCheck=[t1]/i, 'the check for corruption at its start'],
+  [/initial-corrupt-check|InitialCorruptCheck=[t1]/i, 'the check for corruption at each start'],
   [/corrupt-check-time/, 'the periodic check for corruption'],
   [/compact-hash-check-enabled|CompactHashCheck=[t1]/i, 'the comparison of hashes after compactions'],
   [/lease-checkpoint|LeaseCheckpoint\w*=[t1]/i, 'the checkpoints of leases'],
   [/^auto-compaction-retention/, 'automatic compaction'],
   [/skip-client-san/, 'the connections of peers whose certificate has another address'],
   [/ca-file|cert-auth|crl-file|cert-allowed/, 'a check of certificates'],
-  [/^(cipher-suites|tls-m..-version|host-whitelist)/, 'a limit on its connections'],
+  [/^(cipher-suites|tls-m..-version|host-whitelist)/, 'a limit on connections'],
 ];
 
 const MODE = 'auto-compaction-mode';

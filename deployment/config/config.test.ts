@@ -200,7 +200,7 @@ test.each([
   [
     'experimental-initial-corrupt-check: true\n',
     'not-safe-if',
-    'NOT SAFE IF a member must keep the check for corruption at its start.',
+    'NOT SAFE IF you keep experimental-initial-corrupt-check: 3.7.1 ignores it',
   ],
   ['etcd --experimental-initial-corrupt-check\n', 'not-safe', 'NOT SAFE. Use --feature-gates=InitialCorruptCheck=true'],
 ])('the answer for %j', async (text, safety, sentence) => {

@@ -126,8 +126,6 @@ test.each([
     'not-safe-if',
   ],
   [statefulSet('args: [--data-dir=/data/etcd]\nvolumeMounts: [{name: d, mountPath: /data}]'), 'no-problem-found'],
-  ['etcd --force-new-cluster --initial-cluster=a=http://a:2380,b=http://b:2380\n', 'not-safe'],
-  ['etcd --force-new-cluster\n', 'not-safe-if'],
 ])('a restart with %j is %s', (text, safety) => {
   expect(answerFor({file: text}).safety).toBe(safety);
 });

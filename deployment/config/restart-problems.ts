@@ -34,21 +34,8 @@ function losesLog({settings, environment}: MemberConfig): boolean {
   return dir.startsWith('/') && environment.isKept?.(dir) === false;
 }
 
-/** `sizes`: those that the cluster can have, if an input shows that. */
-export function restartProblemsOf(
-  configs: readonly MemberConfig[],
-  flags: UserFlags,
-  sizes?: readonly number[],
-): RestartProblem[] {
-  const hasPeers = sizes?.every((size) => size > 1) === true;
-  const isAlone = sizes?.every((size) => size === 1) === true;
-  const forced: RestartProblem = {
-    condition: hasPeers ? undefined : 'the cluster has several members',
-    what: 'with --force-new-cluster, a member that restarts becomes a cluster of one',
-    advice: 'Remove --force-new-cluster first, or a member that restarts becomes a cluster of one',
-  };
+export function restartProblemsOf(configs: readonly MemberConfig[]): RestartProblem[] {
   return [
-    ...(isOn(flags['force-new-cluster'] ?? '') && !isAlone ? [forced] : []),
     ...(configs.some(({losesData}) => losesData) ? [DATA_ON_NO_VOLUME] : []),
     ...(configs.some(losesLog) ? [onNoVolume('the folder of --wal-dir')] : []),
   ];
@@ -120,10 +107,23 @@ export function problemsOfUses(flags: UserFlags, releases: readonly string[], ha
   ).map(({problem}) => problem);
 }
 
-/** Members with a wrong list reject changes of the membership, and the checks of a plan cannot pass. */
-export function listProblemsOf(wrongLists: readonly string[] = []): RestartProblem[] {
-  if (wrongLists.length === 0) return [];
-  const what = `the members' lists differ: ${wrongLists.join('; ')}`;
-  const advice = `Restart the members one after the other first, and ask again, because ${what}`;
-  return [{condition: undefined, what, advice}];
+/** Talos passes flags that no file of the user shows. It replaced those that 3.7 has removed in siderolabs/talos#13404. */
+export function problemsOfTalos(configs: readonly MemberConfig[], releases: readonly string[]): RestartProblem[] {
+  const [now = '', ...next] = releases;
+  if (!configs.some(({form}) => form === 'talos')) return [];
+  const problemOf = (release: string | undefined, flags: string, remedy: string): RestartProblem[] => {
+    const what = `${release} does not start with the flags that Talos adds`;
+    const condition = `your Talos passes ${flags}`;
+    return release === undefined ? [] : [{condition, what, advice: `${remedy} (siderolabs/talos#13404), or ${what}`}];
+  };
+  const older = next.find((one) => isSince(now, '3.6.0') && !isSince(one, '3.6.0'));
+  const newer = next.find((one) => !isSince(now, '3.7.0') && isSince(one, '3.7.0'));
+  return [
+    ...problemOf(older, '--feature-gates, as recent versions do', 'First go back to a Talos that supports etcd 3.5'),
+    ...problemOf(
+      newer,
+      '--experimental-* flags, as older versions do',
+      'First upgrade to a Talos that supports etcd 3.7',
+    ),
+  ];
 }

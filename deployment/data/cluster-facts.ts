@@ -22,7 +22,13 @@ export interface MemberFacts {
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
   readonly release?: string;
+  /** That of its last start, if the WAL shows it. */
+  readonly minorInWal?: string;
+  /** It was added, and no input shows that it has ever served clients. */
+  readonly isUnstarted?: true;
 }
+
+export const nameOf = ({name, id}: MemberFacts): string => name || id;
 
 export interface AlarmFacts {
   /** The id of the member. */
@@ -45,6 +51,8 @@ export interface ClusterFacts {
   readonly wrongLists?: readonly string[];
   /** As in `3.5.0`. */
   readonly clusterVersion?: string;
+  /** Of a downgrade job that is under way, as in `3.5.0`. */
+  readonly downgradeTarget?: string;
   /** Of the largest database, as etcd compares it with the quota. */
   readonly databaseBytes?: number;
   readonly quotaBytes?: number;

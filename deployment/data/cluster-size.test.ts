@@ -3,7 +3,6 @@ import {expect, test} from 'vitest';
 import {fileOf} from '../config/form-of.ts';
 import {flagsOfConfigs} from '../config/on-route.ts';
 import {configsOf} from '../config/read-config.ts';
-import {restartProblemsOf} from '../config/restart-problems.ts';
 import {usualIn} from '../steps/setting.ts';
 import {failureOf} from '../steps/walk.ts';
 import {clusterSize} from './cluster-size.ts';
@@ -48,16 +47,6 @@ test.each([
 ])('a contradiction is named (%j)', (more, counts, note) => {
   const size = sizeOf([workload('Deployment', 1, list('abc'))], more);
   expect([size?.counts, size?.notes.at(-1)]).toEqual([counts, expect.stringMatching(note)]);
-});
-
-test.each([
-  [undefined, ['the cluster has several members']],
-  [[2], [undefined]],
-  [[1], []],
-])('--force-new-cluster has a condition only if the size is open (%j)', (sizes, conditions) => {
-  expect(restartProblemsOf([], {'force-new-cluster': 'true'}, sizes).map(({condition}) => condition)).toEqual(
-    conditions,
-  );
 });
 
 test('a crash of one of two members is no failure of the upgrade', async () => {

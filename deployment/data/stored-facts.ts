@@ -1,19 +1,37 @@
 // deployment/data/stored-facts.ts: the facts about a cluster that its data directories, or a snapshot file, contain.
 import {shortId} from '../../server-core/datadir/db-content.ts';
-import type {ImportedDir} from '../../server-core/datadir/import-dir.ts';
 import type {StoredMember, StoredState} from '../../server-core/datadir/stored-state.ts';
+import type {Input} from '../examination/inputs/inputs.ts';
+import {newestOf, stateIn} from '../examination/stored/members.ts';
 import type {ClusterFacts, MemberFacts} from './cluster-facts.ts';
 import {mergeFacts} from './cluster-facts.ts';
 
-/** The first directory is the newest one. Each database has its own size and its own mistakes. */
-export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): ClusterFacts {
-  const [{clusterId, state, members}] = dirs;
-  const states = dirs.map((dir) => dir.state);
+/** Of the inputs of one history. Undefined: none can be read. */
+export function factsOfInputs(inputs: readonly Input[]): ClusterFacts | undefined {
+  const readable = inputs.filter(({survey, log}) => (survey.db ?? log) !== undefined);
+  if (readable.length === 0) return undefined;
+  const newest = newestOf(readable);
+  const state = stateIn(newest, readable);
+  if (newest.log === undefined) return factsOfSnapshot(state);
+  const {clusterId} = newest.log;
+  // Each database has its own size and its own mistakes.
+  const others = readable.filter((one) => one !== newest && one.log !== undefined && one.survey.db !== undefined);
+  const states = [state, ...others.map((one) => stateIn(one))];
+  const merged = mergeFacts(
+    ...states.map((one): ClusterFacts => ({sources: ['data-dir'], ...factsOf(one), cannotShow: []})),
+  );
+  const hasDirectory = ({id}: MemberFacts): boolean => readable.some(({log}) => log?.memberId === id);
+  const members = (merged.members ?? []).map((one) => ({
+    ...(hasDirectory(one) ? one : markedIfUnstarted(one)),
+    ...minorInWal(state, one),
+  }));
   const logs = states.flatMap(({log}) => log ?? []);
-  const isComplete = members.every(({id}) => dirs.some(({self}) => self.id === id));
+  const isComplete = members.every(hasDirectory);
   const extra = new Map(states.flatMap(({extraMembers}) => extraMembers).map((member) => [member.id, member]));
   return {
-    ...mergeFacts(...states.map((one): ClusterFacts => ({sources: ['data-dir'], ...factsOf(one), cannotShow: []}))),
+    ...merged,
+    ...jobIn(state),
+    members,
     clusterId,
     hasWholeRecords: states.every(hasWholeRecords),
     extraMembers: [...extra.values()].map(memberFacts),
@@ -29,6 +47,11 @@ export function factsOfDirs(dirs: readonly [ImportedDir, ...ImportedDir[]]): Clu
 export const factsOfSnapshot = (state: StoredState): ClusterFacts => ({
   sources: ['snapshot'],
   ...factsOf(state),
+  ...jobIn(state),
+  // A database of 3.5 can lack the names of members that run (etcd #19557).
+  ...(state.clusterVersion === '3.5.0' || !state.hasRaftMembers
+    ? {}
+    : {members: state.members.map(memberFacts).map(markedIfUnstarted)}),
   hasWholeRecords: hasWholeRecords(state),
   cannotShow: [
     'log',
@@ -39,6 +62,18 @@ export const factsOfSnapshot = (state: StoredState): ClusterFacts => ({
     'flags',
   ],
 });
+
+const jobIn = ({downgradeTarget}: StoredState): Pick<ClusterFacts, 'downgradeTarget'> =>
+  downgradeTarget === undefined ? {} : {downgradeTarget};
+
+const markedIfUnstarted = (member: MemberFacts): MemberFacts =>
+  member.name === '' && member.clientUrls.length === 0 ? {...member, isUnstarted: true} : member;
+
+/** A member announces each start in the log: up to 3.5 with the v2 API, and from 3.6 on without it. */
+function minorInWal({clusterVersion, log}: StoredState, {id}: MemberFacts): Pick<MemberFacts, 'minorInWal'> {
+  const api = clusterVersion === '3.5.0' ? log?.publishedWith.get(id) : undefined;
+  return api === undefined ? {} : {minorInWal: api === 'v2' ? '3.5' : '3.6'};
+}
 
 const hasWholeRecords = ({members}: StoredState): boolean => members.every(({isStoredWhole}) => isStoredWhole === true);
 

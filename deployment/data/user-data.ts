@@ -1,18 +1,21 @@
 // deployment/data/user-data.ts: the data directories of the user's members. They are only read.
 
+import {must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {ImportedDir, ImportedMember} from '../../server-core/datadir/import-dir.ts';
 import {kindOf} from '../../server-core/datadir/inspect.ts';
 import {filesOfOtherMember} from '../../server-core/datadir/other-member.ts';
+import type {Input} from '../examination/inputs/inputs.ts';
+import {memberLogOf} from '../examination/stored/member-log.ts';
 import type {UserFiles} from '../files/data-dir-files.ts';
 import {isFolder, notDataDir} from '../files/data-dir-place.ts';
 import {formatOf} from '../files/file-format.ts';
-import {addressesOf, importAll, requireOneCluster} from '../files/import-data.ts';
+import {addressesOf, importAll, requireOneCluster, type Source} from '../files/import-data.ts';
 import type {Allowed} from '../steps/setting.ts';
 import type {ClusterFacts} from './cluster-facts.ts';
-import {factsOfDirs} from './stored-facts.ts';
+import {factsOfInputs} from './stored-facts.ts';
 
 export interface UserData {
   /** Of each voting member of the cluster. */
@@ -22,6 +25,8 @@ export interface UserData {
   /** What the user should know: members that were rebuilt. */
   readonly notes: readonly string[];
   readonly facts: ClusterFacts;
+  /** The directories, as the examination takes them. */
+  readonly inputs?: readonly Input[] | undefined;
   /** Present if the members have only the database of a snapshot file; their logs are made up. */
   readonly snapshot?: {
     readonly file: FileData;
@@ -53,7 +58,24 @@ export function dataOfDirs(given: readonly UserFiles[], from: string | undefined
     (member) => `${nameOf(member)} has no directory here; it gets the data of ${nameOf(newest.self)}.`,
   );
   if (members.length === 0) throw new InputError(`${given[0]?.path}: its cluster has no voting members`);
-  return {members, release, notes, facts: factsOfDirs([newest, ...dirs.filter((dir) => dir !== newest)])};
+  const inputs = sources.map(inputOf);
+  return {members, release, notes, inputs, facts: must(factsOfInputs(inputs), 'the directories were read')};
+}
+
+/** The import has rejected all damage that a start does not repair. */
+function inputOf({path, dir, survey: read}: Source): Input {
+  const survey = must(read, 'a data directory was surveyed');
+  const {files} = dataOf(dir.self, dir.files);
+  return {
+    path,
+    kind: 'directory',
+    files,
+    survey,
+    log: memberLogOf(survey),
+    problems: [],
+    isRunning: false,
+    hasWalDir: false,
+  };
 }
 
 const lastIndexOf = ({state}: ImportedDir): number => state.log?.lastIndex ?? 0;

@@ -35,7 +35,7 @@ export async function readUserInputs(
   const given = await readAll(packed, dataDirs, '--data-dir');
   const data = dataOfDirs(withLogs(given, await readAll(packed, walDirs, '--wal-dir'), configuredWalDirs), from, next);
   if (snapshot === undefined) return data;
-  const saved = factsOfSnapshot(snapshot.state);
+  const {downgradeTarget: _oldJob, ...saved} = factsOfSnapshot(snapshot.state);
   if (!saved.members?.some(({id}) => data.facts.members?.some((member) => member.id === id)))
     throw new InputError(
       `${path}: none of its members is in the cluster of ${dataDirs[0]}; give the data of one cluster`,

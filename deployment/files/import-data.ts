@@ -30,6 +30,8 @@ export const DEFAULT_RELEASES: Readonly<Record<string, string>> = {
 export interface Source {
   readonly path: string;
   readonly dir: ImportedDir;
+  /** Of a data directory, also of the segments that a start does not need. */
+  readonly survey: Survey | undefined;
 }
 
 export interface ImportOptions {
@@ -52,7 +54,9 @@ export function importAll(
   const readers = next.length === 0 ? undefined : [...now, ...next];
   const named = read.map((one) => {
     stepsWith(one.path, one.files);
-    return {...one, files: purged(one.files, readers)};
+    const survey =
+      kindOf(one.files, one.root) === 'data-dir' ? surveyFiles(one.files, 'data-dir', one.root) : undefined;
+    return {...one, survey, files: purged(one.files, readers, () => survey?.wal?.damage !== undefined)};
   });
   const [first] = named;
   if (first === undefined) throw new InputError('nothing to import');
@@ -76,9 +80,13 @@ export function importAll(
     initialCluster: names.map((name) => ({name, peerUrls: [`http://${name}:2380`]})),
     skipHashCheck: given.skipHashCheck === true,
   };
-  const take = (source: UserFiles, name: string): Source => {
-    const {path, root, files} = source;
-    return {path, dir: imported(source, [release, ...next], () => importDataDir(files, root, {...base, name}))};
+  const take = (source: UserFiles & Pick<Source, 'survey'>, name: string): Source => {
+    const {path, root, files, survey} = source;
+    return {
+      path,
+      survey,
+      dir: imported(source, [release, ...next], () => importDataDir(files, root, {...base, name}, survey)),
+    };
   };
   const sources = snapshot === undefined ? named.map((one) => take(one, '')) : names.map((name) => take(first, name));
   return {sources, release};

@@ -1,7 +1,7 @@
 // deployment/plan/site.ts: how the user's members are run and reached, as far as the inputs show it. The commands of a plan are written for it.
 import type {MemberConfig, Runner} from '../config/member-config.ts';
 import type {RestartProblem} from '../config/restart-problems.ts';
-import type {ClusterState} from '../data/states.ts';
+import type {ClusterState} from '../examination/states/state.ts';
 
 /** What starts and stops a member. */
 export type Manager =

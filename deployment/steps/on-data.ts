@@ -88,7 +88,7 @@ export class OnData {
     await this.endStates();
   };
 
-  /** What the answer advises before the upgrade (states.ts). Without alarms and learners, nothing is written. */
+  /** The answer is for a cluster without learners, and old files can have an alarm that it has no more. Without these, nothing is written. */
   private async endStates(): Promise<void> {
     const {cluster} = this;
     const client = this.clients.of();

@@ -24,6 +24,8 @@ export interface DbContent {
   readonly scheduledCompactRevision: number;
   readonly finishedCompactRevision: number;
   readonly clusterVersion: string;
+  /** From 3.6 on. */
+  readonly storageVersion?: string | undefined;
   /** The downgrade record as JSON. */
   readonly downgrade: string | undefined;
   readonly leases: readonly {readonly id: string; readonly ttl: number; readonly remainingTtl: number}[];
@@ -74,6 +76,7 @@ export function dbContent(file: string, db: BoltFile): DbContent {
     scheduledCompactRevision: revision('scheduledCompactRev'),
     finishedCompactRevision: revision('finishedCompactRev'),
     clusterVersion: textOf('cluster', 'clusterVersion') ?? '',
+    storageVersion: textOf('meta', 'storageVersion'),
     downgrade: textOf('cluster', 'downgrade'),
     leases: all('lease', (_key, value) => {
       const {id, ttl, remainingTtl} = storedLease.decode(value);

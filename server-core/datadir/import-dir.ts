@@ -52,14 +52,14 @@ export class ImportError extends Error {
 
 /**
  * Takes a data directory (or its member/), a snapshot file or a database; `root` is what was named, as for kindOf. Torn ends of a
- * WAL are left to the member. Throws ImportError.
+ * WAL are left to the member. `survey`: of a directory that was read already. Throws ImportError.
  */
-export function importDataDir(files: DataFiles, root: string, options: RestoreOptions): ImportedDir {
+export function importDataDir(files: DataFiles, root: string, options: RestoreOptions, survey?: Survey): ImportedDir {
   const {dataDir} = options;
   const kind = kindOf(files, root);
   if (kind === undefined || kind === 'wal' || kind === 'snap')
     throw new ImportError('neither a data directory nor a snapshot file of etcd');
-  if (kind === 'data-dir') return takeOver(files, root, dataDir);
+  if (kind === 'data-dir') return takeOver(files, root, dataDir, survey);
   const [[file, data] = ['', new Uint8Array(0)]] = files;
   refuseDamage(inspectFiles(files, kind, root));
   // The cluster that the file stands for was not restored, so the bugs of the tool are not its own.
@@ -67,8 +67,12 @@ export function importDataDir(files: DataFiles, root: string, options: RestoreOp
   return takeOver(restoreSnapshot(file, bytesOf(data), {...options, release}), dataDir, dataDir);
 }
 
-function takeOver(files: DataFiles, root: string, dataDir: string): ImportedDir {
-  const survey = surveyFiles(files, 'data-dir', root);
+function takeOver(
+  files: DataFiles,
+  root: string,
+  dataDir: string,
+  survey = surveyFiles(files, 'data-dir', root),
+): ImportedDir {
   refuseDamage(survey);
   const {db, wal} = survey;
   const owner = wal?.metadata;

@@ -35,6 +35,8 @@ export interface StoredState {
   /** Only in the database. */
   readonly extraMembers: readonly Member[];
   readonly clusterVersion: string | undefined;
+  /** Of a downgrade job that is under way. */
+  readonly downgradeTarget: string | undefined;
   readonly databaseBytes: number;
   readonly hasAuth: boolean;
   readonly alarms: DbContent['alarms'];
@@ -44,6 +46,8 @@ export interface StoredState {
     readonly snapshotIndex: number;
     readonly lastIndex: number;
     readonly meanEntryBytes: number;
+    /** The API of each member's last announcement after the snapshot, by its short id. */
+    readonly publishedWith: ReadonlyMap<string, 'v2' | 'v3'>;
   };
 }
 
@@ -51,10 +55,17 @@ export interface StoredState {
 export function storedState(survey: Survey): StoredState | undefined {
   const {db, wal} = survey;
   if (db === undefined) return undefined;
-  const state = wal === undefined ? stateOfDatabase(db.content) : new Replay(survey, db.content).state();
-  const [members, extraMembers] = [state.members.map(memberAsText), state.extraMembers.map(memberAsText)];
-  return {...state, members, extraMembers, databaseBytes: db.sizeBytes};
+  const known = statesOfSurveys.get(survey);
+  if (known !== undefined) return known;
+  const read = wal === undefined ? stateOfDatabase(db.content) : new Replay(survey, db.content).state();
+  const [members, extraMembers] = [read.members.map(memberAsText), read.extraMembers.map(memberAsText)];
+  const state = {...read, members, extraMembers, databaseBytes: db.sizeBytes};
+  statesOfSurveys.set(survey, state);
+  return state;
 }
+
+/** A replay decodes every entry after the snapshot, and an examination needs its result many times. */
+const statesOfSurveys = new WeakMap<Survey, StoredState>();
 
 /** With names and URLs as bytes, as the log has them. */
 type State = Omit<StoredState, 'databaseBytes'>;
@@ -82,10 +93,14 @@ function stateOfDatabase(content: DbContent): State {
     hasRaftMembers,
     extraMembers: stored.filter(({id}) => !ids.includes(id)),
     clusterVersion: content.clusterVersion || undefined,
+    downgradeTarget: downgradeTargetIn(content),
     hasAuth: content.auth.enabled,
     alarms: content.alarms,
   };
 }
+
+const downgradeTargetIn = ({downgrade = ''}: DbContent): string | undefined =>
+  downgrade.includes('"enabled":true') ? /"target-version":"([\d.]+)"/.exec(downgrade)?.[1] : undefined;
 
 /** The ids are 64-bit numbers, of which JSON.parse would lose digits. */
 function idsIn(confState: string | undefined, list: 'voters' | 'learners'): MemberId[] {
@@ -105,6 +120,8 @@ class Replay {
   private lastIndex: number;
   private readonly meanEntryBytes: number;
   private clusterVersion: string | undefined;
+  private downgradeTarget: string | undefined;
+  private readonly publishedWith = new Map<string, 'v2' | 'v3'>();
   private hasAuth: boolean;
   private hasRoot: boolean;
   private alarms: DbContent['alarms'];
@@ -126,6 +143,7 @@ class Replay {
     this.snapshotIndex = snapshot?.metadata.index ?? 0;
     this.lastIndex = this.snapshotIndex;
     this.clusterVersion = content.clusterVersion || readV2ClusterVersion(this.store);
+    this.downgradeTarget = downgradeTargetIn(content);
     this.hasAuth = content.auth.enabled;
     this.hasRoot = content.auth.users.includes('root');
     this.alarms = content.alarms;
@@ -146,6 +164,7 @@ class Replay {
 
   state(): State {
     const {content, pending, clusterVersion, hasAuth, alarms, snapshotIndex, lastIndex} = this;
+    const {downgradeTarget, meanEntryBytes, publishedWith} = this;
     const stored = storedMembers(content);
     const members = [...this.members.values()].sort(byId).map((member): StoredMember => {
       const record = stored.find(({id}) => id === member.id);
@@ -161,8 +180,8 @@ class Replay {
     });
     const extraMembers = stored.filter(({id}) => !this.members.has(id) && !pending.has(id));
     const keys = [...(this.store.root.children?.get('1')?.children?.values() ?? [])];
-    const log = {v2KeyCount: leafCount(keys), snapshotIndex, lastIndex, meanEntryBytes: this.meanEntryBytes};
-    return {members, hasRaftMembers: true, extraMembers, clusterVersion, hasAuth, alarms, log};
+    const log = {v2KeyCount: leafCount(keys), snapshotIndex, lastIndex, meanEntryBytes, publishedWith};
+    return {members, hasRaftMembers: true, extraMembers, clusterVersion, downgradeTarget, hasAuth, alarms, log};
   }
 
   /** A restored member that has not yet started has its name only in the entry that added it. */
@@ -209,6 +228,9 @@ class Replay {
     if (asked?.kind === 'attributes') {
       const member = this.members.get(asked.memberId);
       if (member !== undefined) this.members.set(member.id, {...member, ...asked.attributes});
+      this.publishedWith.set(shortId(asked.memberId), logged.kind === 'v2' ? 'v2' : 'v3');
+    } else if (asked?.kind === 'downgrade') {
+      if (isNew) this.downgradeTarget = asked.job.enabled ? asked.job.targetVersion : undefined;
     } else if (asked?.kind === 'version') {
       if (isNew || this.content.clusterVersion === '') this.clusterVersion = asked.version;
     } else if (logged.kind === 'v2') applyToV2Store(this.store, logged.request);

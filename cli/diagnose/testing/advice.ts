@@ -1,7 +1,8 @@
 // cli/diagnose/testing/advice.ts: all advice of `diagnose`, `known-bugs`, `data-dir` and the states of `upgrade`, and the commands in it.
 import {TROUBLES} from '../../../commands/diagnose/troubles.ts';
 import type {ClusterFacts} from '../../../deployment/data/cluster-facts.ts';
-import {stateOfFailure, statesOf} from '../../../deployment/data/states.ts';
+import {examine} from '../../../deployment/examination/examine.ts';
+import {stateOfFailure} from '../../../deployment/examination/states/state.ts';
 import {DamagedDir, damagedLines} from '../../../deployment/files/damaged-dir.ts';
 import type {WalkFailure} from '../../../deployment/steps/failure.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
@@ -15,7 +16,7 @@ const IN_EVERY_STATE = [
 export const REMEDIES: readonly string[] = [
   ...[...TROUBLES.values()].map(({remedy}) => remedy),
   ...[...KNOWN_BUGS.values()].map(({workaround}) => workaround),
-  ...IN_EVERY_STATE.flatMap((facts) => statesOf(facts, {})).map(({advice}) => advice),
+  ...IN_EVERY_STATE.flatMap((facts) => examine({storedFacts: facts}).states).map(({advice}) => advice),
   stateOfFailure({message: 'it fails'} as WalkFailure, '3.5.16').advice,
   ...[true, false].flatMap((acceptsWrites) =>
     damagedLines(new DamagedDir('m1', [{release: '3.5.16', exit: undefined, acceptsWrites}], [])),

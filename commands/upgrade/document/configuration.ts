@@ -46,7 +46,10 @@ export function configProblemsOf({
     if (first === undefined) return [];
     const fix = printable(fixOf(first));
     const advice = `${fix.charAt(0).toUpperCase()}${fix.slice(1)} before a member starts with ${first.release}`;
-    const condition = first.loses === undefined ? undefined : `a member must keep ${first.loses}`;
+    const condition =
+      first.loses === undefined
+        ? undefined
+        : printable(`you keep ${first.setting.written}: ${first.release} ignores it, which ends ${first.loses}`);
     return [{condition, what: effectOf(first, first.release), workaround: {advice}}];
   });
 }

@@ -132,7 +132,15 @@ test('the verdict names a route that has more than the advice says', async () =>
 });
 
 test.each([true, false])('a state is named once; it prevents a verdict: %s', async (preventsVerdict) => {
-  const states = [{kind: 'alarm', what: 'The alarm NOSPACE is active', advice: 'Disarm it', preventsVerdict}];
+  const states = [
+    {
+      kind: 'alarm',
+      what: 'The alarm NOSPACE is active',
+      advice: 'Disarm it',
+      preventsVerdict,
+      severity: preventsVerdict ? 'unfit' : 'note',
+    },
+  ];
   const safety = preventsVerdict ? 'undecided' : 'no-problem-found';
   const text = textOf(await answerOf(['3.6.13', '3.6.14'], {states, safety}));
   expect(text.match(/NOSPACE is active\. Disarm it\./g)).toHaveLength(1);

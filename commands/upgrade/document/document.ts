@@ -61,6 +61,8 @@ export interface Circumstances {
   readonly isReleaseAssumed?: boolean;
   /** The kinds of clusters that the options have named. */
   readonly chosen?: Allowed;
+  /** The releases that were added to the route, because etcd cannot skip a minor. */
+  readonly addedStops?: readonly string[];
   /** The plan follows the answer. */
   readonly hasPlan?: boolean;
   /** Sentences about the input and the runs. */

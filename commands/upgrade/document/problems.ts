@@ -31,7 +31,12 @@ export function problemSections(answer: UpgradeAnswer): AnswerSection[] {
       answer,
     );
     const need = downgradeNeed(upgrade);
-    const used = need === undefined ? [] : [paragraph(`Each of these downgrades used ${need}.`)];
+    const used = [
+      ...(need === undefined ? [] : [paragraph(`Each of these downgrades used ${need}.`)]),
+      ...(problems.some(({flags}) => flags !== undefined)
+        ? [paragraph('These results are with the changed flags.')]
+        : []),
+    ];
     // Directly below another problem, the table would seem to belong to that one.
     return [{name: 'problem', blocks: blocks.toSpliced(problem === problems[0] ? 0 : 1, 0, routes, ...used)}];
   });
@@ -76,7 +81,8 @@ function table({cause, workaround, needsBadLuck}: Problem, answer: UpgradeAnswer
   const shown = valuesIn(allowed, property).filter(
     (value) => property === 'past' || value === usual[property] || failing.includes(value),
   );
-  const ways = problems.flatMap((one) => (one.foundOn === undefined ? one.cause.ways : []));
+  // Rejected flags fail in every cluster, and all other runs had them changed.
+  const ways = problems.flatMap((one) => (one.foundOn === undefined && one.flags === undefined ? one.cause.ways : []));
   const fixed = chosenIn(allowed).filter((name) => name !== property && name !== 'use');
   const labelWith = (value: string): string =>
     [labelOf(property, value), ...fixed.map((name) => labelOf(name, usual[name]))].map(({label}) => label).join(', ');

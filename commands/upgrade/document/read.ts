@@ -1,8 +1,8 @@
 // commands/upgrade/document/read.ts: what the inputs show about the cluster, and what is wrong with it before any upgrade.
 
-import type {ClusterFacts, FactSource, MemberFacts, Unshown} from '../../../deployment/data/cluster-facts.ts';
-import {staleLearners} from '../../../deployment/data/cluster-facts.ts';
-import type {ClusterState} from '../../../deployment/data/states.ts';
+import type {ClusterFacts, FactSource, Unshown} from '../../../deployment/data/cluster-facts.ts';
+import {nameOf, staleLearners} from '../../../deployment/data/cluster-facts.ts';
+import {stateText} from '../../../deployment/examination/states/state.ts';
 import {counted, grouped, listed, sizeText} from '../../../reports/format.ts';
 import {QUOTA_DEFAULT_BYTES} from '../../../server-core/server/quota.ts';
 import type {UpgradeAnswer} from '../answer.ts';
@@ -24,8 +24,6 @@ const UNSHOWN: Readonly<Partial<Record<Unshown, string>>> = {
   database: 'the member list in the database',
   'other-members': 'the files of the other members',
 };
-
-const nameOf = ({name, id}: MemberFacts): string => name || id;
 
 export function readSection(answer: UpgradeAnswer, {isReleaseAssumed = false}: Circumstances): AnswerSection {
   const {facts, upgrade} = answer;
@@ -107,20 +105,17 @@ function storedText(answer: UpgradeAnswer, facts: ClusterFacts): string {
 }
 
 /** Only runs on the directories of all members show that, and only if every failure has another proven cause. */
-function isHarmless({facts, safety, problems, undecided}: UpgradeAnswer, id: string): boolean {
+function isHarmless({facts, safety, problems, undecided, runCount}: UpgradeAnswer, id: string): boolean {
   const isTried = facts?.sources.includes('data-dir') === true && !facts.cannotShow.includes('other-members');
   const hasOtherCauses = problems.every(
     ({flags, cause}) => flags !== undefined || (cause.ids.length > 0 && !cause.ids.includes(id)),
   );
-  return isTried && safety !== 'undecided' && undecided.length === 0 && hasOtherCauses;
+  return isTried && runCount > 0 && safety !== 'undecided' && undecided.length === 0 && hasOtherCauses;
 }
 
-export const stateText = ({what, advice}: ClusterState): string =>
-  `${what.charAt(0).toUpperCase()}${what.slice(1)}. ${advice}.`;
-
-/** States that prevent a verdict are part of the verdict. */
+/** All other states are part of the verdict. */
 export const statesSection = ({states = []}: UpgradeAnswer): AnswerSection => ({
   name: 'states',
   title: 'State of the cluster, without any upgrade',
-  blocks: bullets(states.filter(({preventsVerdict}) => !preventsVerdict).map(stateText)),
+  blocks: bullets(states.filter(({severity}) => severity === 'note').map(stateText)),
 });

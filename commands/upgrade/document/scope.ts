@@ -22,6 +22,13 @@ export function scopeSection(
   {isReleaseAssumed, hasPlan = false, notes = []}: Circumstances,
 ): AnswerSection {
   const {upgrade} = answer;
+  if (answer.runCount === 0 && (answer.states?.length ?? 0) > 0) {
+    const untried =
+      answer.halfWay === undefined
+        ? 'No route was simulated. Ask again when that has ended.'
+        : 'The way back was not simulated.';
+    return {name: 'scope', blocks: [...notes, untried].map((text) => paragraph(text))};
+  }
   const hasData = upgrade.data !== undefined;
   // A snapshot has no log, so clusters without the user's data stand for it, too.
   const isSnapshot = hasData && upgrade.by !== 'restoring' && answer.facts?.cannotShow.includes('log') === true;

@@ -2,6 +2,7 @@
 
 import {groupBy} from '../../../base/group-by.ts';
 import {printable} from '../../../base/printable.ts';
+import {type ClusterState, stateText} from '../../../deployment/examination/states/state.ts';
 import type {Alternative} from '../../../deployment/steps/route.ts';
 import {beginsWith, capitalized, stagesFrom} from '../../../deployment/steps/route.ts';
 import type {Allowed} from '../../../deployment/steps/setting.ts';
@@ -17,7 +18,6 @@ import type {Circumstances, Verdict} from './document.ts';
 import {bullets} from './document.ts';
 import {downtimeOf, minimumItems, notesOfTargets, regressionsOf} from './notes.ts';
 import {downgradeNeed, hasManyFlags, otherConditions, pathText, routeText} from './problems.ts';
-import {stateText} from './read.ts';
 
 const WORDS: Readonly<Record<Safety, string>> = {
   'no-problem-found': 'NO PROBLEM FOUND',
@@ -37,9 +37,15 @@ interface Reason {
   readonly stage: number;
 }
 
-export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}: Circumstances): Verdict {
+export function verdictOf(
+  answer: UpgradeAnswer,
+  {hasPlan = false, chosen = {}, addedStops = []}: Circumstances,
+): Verdict {
   const {safety, upgrade, states = []} = answer;
-  const need = downgradeNeed(upgrade);
+  const isHalfWay = states.some(({kind}) => kind === 'half-way');
+  const need = isHalfWay || states.some(({severity}) => severity === 'unfit') ? undefined : downgradeNeed(upgrade);
+  const unusual = states.filter(({severity}) => severity !== 'note');
+  const leading = leadingState(unusual, answer);
   const reasons = reasonsOf(answer);
   // What every cluster needs decides the verdict. It is listed in the order in which it is done.
   const certain = reasons.filter(({condition}) => condition === undefined).sort((a, b) => a.stage - b.stage);
@@ -51,16 +57,20 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
   const conditional = reasons.filter(({condition}) => condition !== undefined);
   const [first, ...others] = [...certain, ...conditional].filter((one) => !isCovered(one));
   const items = [
+    ...unusual.filter((state) => state !== leading).map(stateText),
+    ...(answer.halfWay === undefined || hasPlan ? [] : ['Add --steps for the steps.']),
+    ...(need === undefined || leading === undefined ? [] : [`The downgrade needs ${need}.`]),
     ...(need === undefined
       ? []
       : [`Without that, members of the older release do not start.${hasPlan ? '' : ' Add --steps for the steps.'}`]),
     // Someone whom the headline's condition does not concern may read no further.
     ...answer.problems
-      .filter(({condition}) => condition === first?.condition)
+      .filter(({condition}) => condition === first?.condition && leading === undefined)
       .flatMap((problem) => otherConditions(problem, upgrade).map((text) => `The same holds if ${text}.`)),
-    ...states.filter(({preventsVerdict}) => preventsVerdict).map(stateText),
-    // In the headline, the need of a downgrade has the place of the advice.
-    ...(need === undefined || first === undefined ? alsoItems(others, first) : alsoItems([first, ...others])),
+    // In the headline, a state or the need of a downgrade has the place of the advice.
+    ...((need ?? leading) === undefined || first === undefined
+      ? alsoItems(others, first)
+      : alsoItems([first, ...others])),
     ...(answer.binaries?.disagreements ?? []).map(printable),
     ...passingRoute(answer),
     ...whyUndecided(answer),
@@ -74,7 +84,42 @@ export function verdictOf(answer: UpgradeAnswer, {hasPlan = false, chosen = {}}:
     ...sizeItems(upgrade),
     ...chosenClusters(chosen),
   ];
-  return {safety, ...headlineOf(answer, first, need), blocks: bullets([...new Set(items)])};
+  const {headline, summary, condition} =
+    leading === undefined ? headlineOf(answer, first, need) : stateHeadline(answer, leading);
+  const stops = stopsText(addedStops, headline);
+  return {
+    safety,
+    headline: headline + stops,
+    summary: summary + stops,
+    condition,
+    blocks: bullets([...new Set(items)]),
+  };
+}
+
+/** Someone who has asked for the direct step may read only the first line. */
+function stopsText(added: readonly string[], headline: string): string {
+  if (added.length === 0) return '';
+  const text = `Stop on ${listed(added)} on the way: etcd supports only one minor at a time, so the direct step was not tried.`;
+  return `${headline.endsWith('.') ? '' : '.'} ${text}`;
+}
+
+/** The state for the first line. One with a condition must not hide what every cluster needs. */
+const leadingState = (
+  states: readonly ClusterState[],
+  {safety, undecided, halfWay}: UpgradeAnswer,
+): ClusterState | undefined =>
+  states.find(({kind}) => kind === 'half-way' && halfWay !== undefined) ??
+  states.find(({what, condition}) => !undecided.includes(what) && (condition === undefined || safety !== 'not-safe'));
+
+function stateHeadline(
+  {safety, halfWay}: UpgradeAnswer,
+  state: ClusterState,
+): Pick<Verdict, 'headline' | 'condition' | 'summary'> {
+  const {condition} = state;
+  const start = halfWay !== undefined && safety === 'undecided' ? 'HALF-WAY' : WORDS[safety];
+  const hasMore = halfWay !== undefined && safety !== 'undecided';
+  const summary = `${stateText(state)}${hasMore ? ' That alone is not enough:' : ''}`;
+  return {headline: `${start}${condition === undefined ? '' : ` IF ${condition}`}. ${summary}`, condition, summary};
 }
 
 function headlineOf(

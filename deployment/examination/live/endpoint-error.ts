@@ -17,6 +17,16 @@ const REJECTIONS: readonly (readonly [RegExp, string])[] = [
   [/for learner$/, 'add the client URL of a voting member'],
 ];
 
+/** A member that is down or has no leader fails like this, also if all options are right. */
+export function isOutage(error: unknown): error is Error {
+  if (error instanceof CallRejected)
+    return /no leader|timed out|too many requests|deadline exceeded/.test(error.message);
+  return error instanceof EndpointFailed && /^E(?:CONN|NOTFOUND|AI_|\w+UNREACH)|_TIMEOUT$/.test(error.code);
+}
+
+export const outageText = (error: Error): string =>
+  error instanceof EndpointFailed ? error.code.replace(/.*_TIMEOUT/, 'timeout') : error.message.slice(0, TEXT_SIZE_MAX);
+
 /** An InputError for what an endpoint did; any other error unchanged. */
 export function endpointError(endpoint: Endpoint, error: unknown): unknown {
   const refused = (text: string): InputError => new InputError(`--endpoints ${endpoint.url.origin}: ${text}`);

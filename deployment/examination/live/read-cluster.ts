@@ -1,7 +1,7 @@
 // deployment/examination/live/read-cluster.ts: the facts of a running cluster. It contacts only the given endpoints, never those of the member list,
 // and changes no data.
 import {closeSync, openSync, writeFileSync} from 'node:fs';
-import {must} from '../../../base/assert.ts';
+import {setTimeout as sleep} from 'node:timers/promises';
 import {fromUtf8Text, toBytes} from '../../../base/byte-string.ts';
 import {formatId} from '../../../base/ids.ts';
 import {InputError} from '../../../base/input-error.ts';
@@ -22,36 +22,42 @@ import type {
   StatusResponse,
 } from '../../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_AUTH_FAILED, ERR_AUTH_NOT_ENABLED} from '../../../server-core/rpctypes/errors.ts';
-import type {ClusterFacts, MemberFacts} from '../../data/cluster-facts.ts';
-import {mergeFacts} from '../../data/cluster-facts.ts';
+import type {AlarmFacts, ClusterFacts, MemberFacts} from '../../data/cluster-facts.ts';
+import {mergeFacts, nameOf} from '../../data/cluster-facts.ts';
+import {lastingStates, unaskedIn} from '../states/of-endpoints.ts';
+import {hasOneHash} from './compare-data.ts';
 import type {MemberList} from './compare-lists.ts';
 import {differencesOfLists} from './compare-lists.ts';
-import {endpointError} from './endpoint-error.ts';
+import {endpointError, isOutage, outageText} from './endpoint-error.ts';
+import {type AskedMember, ifAnswered, type Look, lookAt, type Observed} from './look.ts';
 
 export interface Login {
   readonly name: string;
   readonly password: string;
 }
 
-export interface LiveCluster {
-  readonly facts: ClusterFacts;
+export interface LiveCluster extends Observed {
   readonly certificates: readonly ShownCertificate[];
   /** A voting member, logged in. */
   readonly voter: Endpoint;
 }
 
-/** `hasAuth` is undefined for a learner, which does not answer that. */
+/** `hasAuth` is undefined for a learner, which does not answer that, and after a failure. */
 interface Session {
   readonly endpoint: Endpoint;
   readonly hasAuth?: boolean;
+  readonly failure?: Error;
 }
 
-interface Seen {
-  readonly endpoint: Endpoint;
+interface Seen extends Session {
   readonly status: StatusResponse;
   readonly id: string;
   readonly clusterId: string;
 }
+
+/** Together they take longer than an election. */
+const LOOKS_MAX = 5;
+const LOOK_EVERY_MS = 1000;
 
 const textOf = (bytes: string): string => new TextDecoder().decode(toBytes(bytes));
 
@@ -74,31 +80,78 @@ async function all<T>(promises: readonly Promise<T>[]): Promise<T[]> {
 /** Throws InputError. */
 export async function readCluster(endpoints: readonly Endpoint[], login: Login | undefined): Promise<LiveCluster> {
   const sessions = await all(endpoints.map((endpoint) => at(endpoint, () => sessionAt(endpoint, login))));
-  const {endpoint: voter, hasAuth} = sessions.find((one) => one.hasAuth !== undefined) ?? {};
-  if (voter === undefined || hasAuth === undefined)
+  const token = sessions.find(serves)?.endpoint.token;
+  const asked = await all(sessions.map((one) => withStatus({...one, endpoint: {token, ...one.endpoint}})));
+  const seen = asked.filter((one) => 'status' in one);
+  const voter = seen.find(serves) ?? seen.find(({status}) => !status.isLearner);
+  if (voter === undefined) {
+    const failed = asked.find(({failure}) => failure !== undefined);
+    if (failed !== undefined) throw endpointError(failed.endpoint, failed.failure);
     throw new InputError('--endpoints: only learners answer, which list no members; add the URL of a voting member');
-  const seen = await all(sessions.map(({endpoint}) => statusAt({token: voter.token, ...endpoint})));
-  const {clusterId, endpoint: first} = must(seen[0], 'there is an endpoint');
+  }
+  const facts = await factsAt(seen, voter);
+  const silent = silentAmong(asked, facts.members ?? []);
+  const shown = await all(seen.flatMap(({endpoint}) => (endpoint.url.protocol === 'https:' ? shownAt(endpoint) : [])));
+  const looks = await looksAt(seen, {facts, silent});
+  return {facts, silent, looks, voter: voter.endpoint, certificates: shown.flat()};
+}
+
+const serves = ({hasAuth, failure}: Session): boolean => hasAuth !== undefined && failure === undefined;
+
+/** Until one look shows a healthy cluster, or several have shown the same trouble. */
+async function looksAt(seen: readonly Seen[], known: Omit<Observed, 'looks'>): Promise<Look[]> {
+  const members = (known.facts.members ?? []).flatMap((member): AskedMember[] => {
+    const own = seen.find(({id}) => id === member.id);
+    return own === undefined ? [] : [{id: own.id, name: nameOf(member), endpoint: own.endpoint, serves: serves(own)}];
+  });
+  if (members.length === 0)
+    throw new InputError('--endpoints: no endpoint is in the member list; give client URLs of members, not of a proxy');
+  const looks: Look[] = [];
+  const isHealthy = (): boolean => looks.some(hasOneHash) && lastingStates({...known, looks}).length === 0;
+  while (looks.length < LOOKS_MAX && !isHealthy()) {
+    if (looks.length > 0) await sleep(LOOK_EVERY_MS);
+    looks.push(await lookAt(members, unaskedIn(known).length > 0));
+  }
+  return looks;
+}
+
+/** Throws InputError for a URL that can be no member's, because all have answered elsewhere. */
+function silentAmong(asked: readonly (Session | Seen)[], members: readonly MemberFacts[]): LiveCluster['silent'] {
+  const missing = members.filter(({release}) => release === undefined);
+  return asked.flatMap((one) => {
+    const {endpoint, failure} = one;
+    if (failure === undefined) return [];
+    const {origin, host} = endpoint.url;
+    const candidates = 'id' in one ? members.filter(({id}) => id === one.id) : missing;
+    if (candidates.length === 0) throw endpointError(endpoint, failure);
+    const owner = candidates.find(
+      ({clientUrls}) => candidates.length === 1 || clientUrls.some((url) => URL.parse(url)?.host === host),
+    );
+    return {member: owner === undefined ? origin : nameOf(owner), why: `${origin}: ${outageText(failure)}`};
+  });
+}
+
+async function factsAt(seen: readonly Seen[], session: Seen): Promise<ClusterFacts> {
+  const {endpoint: voter, hasAuth, clusterId} = session;
   const other = seen.find((one) => one.clusterId !== clusterId);
   if (other !== undefined)
     throw new InputError(
-      `--endpoints: ${first.url.origin} belongs to cluster ${clusterId}, but ${other.endpoint.url.origin} to cluster ${other.clusterId}; give members of one cluster`,
+      `--endpoints: ${voter.url.origin} belongs to cluster ${clusterId}, but ${other.endpoint.url.origin} to cluster ${other.clusterId}; give members of one cluster`,
     );
-  const voters = sessions.filter((one) => one.hasAuth !== undefined).map(({endpoint}) => endpoint);
-  const lists = await all(voters.map(listAt));
+  const lists = await all(seen.filter(({status}) => !status.isLearner).map(({endpoint}) => listAt(endpoint)));
   const members = mergeFacts(...lists.map(({members}) => ({sources: [], cannotShow: [], members}))).members ?? [];
   const wrongLists = differencesOfLists(lists);
-  const {alarms} = await at(voter, () =>
-    call<AlarmResponse>(voter, '/etcdserverpb.Maintenance/Alarm', {action: 'get'}),
-  );
+  const alarms = serves(session) ? await alarmsAt(voter) : undefined;
   const clusterVersion = await clusterVersionAt(voter);
   // From 3.6 on.
   const quotas = seen.map(({status}) => status.dbSizeQuota).filter((bytes) => bytes > 0);
+  const job = seen.map(({status}) => status.downgradeInfo).find((info) => info?.enabled === true);
   const listed = members.map((member): MemberFacts => {
     const release = seen.find(({id}) => id === member.id)?.status.version;
-    return {...member, ...(release === undefined ? {} : {release})};
+    if (release !== undefined) return {...member, release};
+    return member.clientUrls.length === 0 ? {...member, isUnstarted: true} : member;
   });
-  const facts: ClusterFacts = {
+  return {
     sources: ['endpoints'],
     clusterId,
     members: listed.sort((a, b) => a.name.localeCompare(b.name, 'en')),
@@ -106,12 +159,22 @@ export async function readCluster(endpoints: readonly Endpoint[], login: Login |
     ...(clusterVersion === undefined ? {} : {clusterVersion}),
     databaseBytes: Math.max(...seen.map(({status}) => status.dbSize)),
     ...(quotas.length === 0 ? {} : {quotaBytes: Math.min(...quotas)}),
-    hasAuth,
-    alarms: alarms.map(({memberId, alarm}) => ({member: formatId(memberId), alarm: `${alarm}`.toUpperCase()})),
+    ...(job === undefined ? {} : {downgradeTarget: job.targetVersion}),
+    ...(hasAuth === undefined ? {} : {hasAuth}),
+    ...(alarms === undefined ? {} : {alarms}),
     cannotShow: ['log', 'v2-store', 'database', 'other-members', 'flags'],
   };
-  const shown = await all(endpoints.filter(({url}) => url.protocol === 'https:').map(shownAt));
-  return {facts, voter, certificates: shown.flat()};
+}
+
+/** Undefined: the member has lost its leader. Its status has the alarms, too. */
+async function alarmsAt(endpoint: Endpoint): Promise<AlarmFacts[] | undefined> {
+  try {
+    const {alarms} = await call<AlarmResponse>(endpoint, '/etcdserverpb.Maintenance/Alarm', {action: 'get'});
+    return alarms.map(({memberId, alarm}) => ({member: formatId(memberId), alarm: `${alarm}`.toUpperCase()}));
+  } catch (error) {
+    if (isOutage(error)) return undefined;
+    throw endpointError(endpoint, error);
+  }
 }
 
 async function shownAt(endpoint: Endpoint): Promise<ShownCertificate[]> {
@@ -134,7 +197,7 @@ async function listAt(endpoint: Endpoint): Promise<MemberList> {
  * Logs in. Without a user, the rejection of an empty name shows whether authentication is on. AuthStatus is never called: it goes into the log,
  * and a member of 3.4 panics when it applies that entry.
  */
-async function sessionAt(endpoint: Endpoint, login: Login | undefined): Promise<Session> {
+async function sessionAt(endpoint: Endpoint, login: Login | undefined, mayRepeat = true): Promise<Session> {
   const fields = {name: fromUtf8Text(login?.name ?? ''), password: fromUtf8Text(login?.password ?? '')};
   try {
     const {token} = await call<{token: string}>(endpoint, '/etcdserverpb.Auth/Authenticate', fields);
@@ -144,28 +207,31 @@ async function sessionAt(endpoint: Endpoint, login: Login | undefined): Promise<
     if (message === ERR_AUTH_NOT_ENABLED.message) return {endpoint, hasAuth: false};
     if (message.endsWith('for learner')) return {endpoint};
     if (login === undefined && message === ERR_AUTH_FAILED.message) return {endpoint, hasAuth: true};
+    if (message.endsWith('leader changed') && mayRepeat) return sessionAt(endpoint, login, false);
+    if (isOutage(error)) return {endpoint, failure: error};
     throw error;
   }
 }
 
-function statusAt(endpoint: Endpoint): Promise<Seen> {
-  return at(endpoint, async () => {
+/** A member without a leader cannot log in, but it tells its status. */
+async function withStatus(session: Session): Promise<Session | Seen> {
+  const {endpoint} = session;
+  try {
     const status = await call<StatusResponse>(endpoint, '/etcdserverpb.Maintenance/Status');
     const {header} = status;
     if (header === undefined || !/^\d+\.\d+\.\d+[\w.+-]*$/.test(status.version)) throw new EndpointFailed('NOT_GRPC');
-    return {endpoint, status, id: formatId(header.memberId), clusterId: formatId(header.clusterId)};
-  });
+    return {...session, status, id: formatId(header.memberId), clusterId: formatId(header.clusterId)};
+  } catch (error) {
+    if (session.failure !== undefined) return session;
+    if (isOutage(error)) return {endpoint, failure: error};
+    throw endpointError(endpoint, error);
+  }
 }
 
 /** Undefined if the endpoint serves only gRPC, as with --listen-client-http-urls. */
 async function clusterVersionAt(endpoint: Endpoint): Promise<string | undefined> {
-  try {
-    const answer = await requestJson<{etcdcluster?: string} | null>(endpoint, 'GET', '/version');
-    return /^\d+\.\d+\.\d+$/.exec(answer?.etcdcluster ?? '')?.[0];
-  } catch (error) {
-    if (error instanceof CallRejected || error instanceof EndpointFailed) return undefined;
-    throw error;
-  }
+  const answer = await ifAnswered(requestJson<{etcdcluster?: string} | null>(endpoint, 'GET', '/version'));
+  return /^\d+\.\d+\.\d+$/.exec(answer?.etcdcluster ?? '')?.[0];
 }
 
 /** As `etcdctl snapshot save`. Throws InputError. */

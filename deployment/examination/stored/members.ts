@@ -5,7 +5,7 @@ import {shortId} from '../../../server-core/datadir/db-content.ts';
 import type {DbSurvey} from '../../../server-core/datadir/inspect.ts';
 import {type StoredState, storedState} from '../../../server-core/datadir/stored-state.ts';
 import type {MemberConfig} from '../../config/member-config.ts';
-import {countingSettings} from '../../config/rules.ts';
+import {countingSettings, isOn} from '../../config/rules.ts';
 import {addressesOf} from '../../files/import-data.ts';
 import {hasWalDirSetting} from '../../plan/site-of.ts';
 import {committedIn, type Input} from '../inputs/inputs.ts';
@@ -49,6 +49,8 @@ const NO_DATABASE: DbSurvey = {
 
 /** `others`: their databases have the members, if its own is lost. `lastIndex`: later entries are left out. */
 export function stateIn({survey}: Input, others: readonly Input[] = [], lastIndex = Infinity): StoredState {
+  const whole = lastIndex === Infinity ? storedState(survey) : undefined;
+  if (whole !== undefined) return whole;
   const db = survey.db ?? others.find((one) => one.survey.db !== undefined)?.survey.db ?? NO_DATABASE;
   const wal = survey.wal && {...survey.wal, entries: survey.wal.entries.filter(({entry}) => entry.index <= lastIndex)};
   return storedState({...survey, db, wal}) as StoredState;
@@ -192,7 +194,7 @@ export const hasMoved = ({listed, peerUrls}: Machine): boolean =>
 export const lacksInput = ({input, foreign}: Machine): boolean => input === undefined && foreign === undefined;
 
 export const isForced = (config: MemberConfig | undefined): boolean =>
-  settingOf(config, 'force-new-cluster') === 'true';
+  isOn(settingOf(config, 'force-new-cluster') ?? '');
 
 /** Its directory has member/wal, which etcd ignores if it has --wal-dir. */
 export const hasUnusedWal = ({input, config}: Machine): boolean =>
