@@ -165,8 +165,9 @@ export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
   const isKnownGone = isResolved || task.lacksDefect || replay.lacksBugs;
   // A failure that is frequent on the model can be rare on a binary with the same bug.
   const hasOtherRate = !small.isReal && buildsIn(task.spec.overrides) !== undefined;
-  const forItsRate = hasOtherRate ? PASSES_MAX : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
-  const neededCount = isKnownGone ? 0 : forItsRate;
+  const forItsRate = (): number =>
+    hasOtherRate ? PASSES_MAX : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
+  const neededCount = isKnownGone ? 0 : forItsRate();
   const isSame = (one: SeedResult): boolean =>
     one.result === 'fails' && one.run.findings.some((finding) => symptomOf(finding) === small.symptom);
   const wantsMore = (): boolean => {
