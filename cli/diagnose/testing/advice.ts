@@ -16,7 +16,9 @@ const IN_EVERY_STATE = [
 export const REMEDIES: readonly string[] = [
   ...[...TROUBLES.values()].map(({remedy}) => remedy),
   ...[...KNOWN_BUGS.values()].map(({workaround}) => workaround),
-  ...IN_EVERY_STATE.flatMap((facts) => examine({storedFacts: facts}).states).map(({advice}) => advice),
+  ...IN_EVERY_STATE.flatMap((facts) => examine({storedFacts: {...facts, cannotShow: []}}).states).map(
+    ({advice}) => advice,
+  ),
   stateOfFailure({message: 'it fails'} as WalkFailure, '3.5.16').advice,
   ...[true, false].flatMap((acceptsWrites) =>
     damagedLines(new DamagedDir('m1', [{release: '3.5.16', exit: undefined, acceptsWrites}], [])),
