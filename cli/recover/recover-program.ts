@@ -34,6 +34,10 @@ export function addRecover(program: Command, exits: Exits): void {
     .option('--json', 'print one JSON document')
     .addHelpText('after', AFTER)
     .action(
-      exits(async (paths: string[], given) => (await import('./recover-command.ts')).recoverCommand(paths, given)),
+      exits(async (paths: string[], given) => {
+        const {recoverCommand} = await import('./recover-command.ts');
+        const {orUndecided} = await import('../data-dir/unsimulated-data.ts');
+        return orUndecided(() => recoverCommand(paths, given), given, {verdict: 'none-found'});
+      }),
     );
 }

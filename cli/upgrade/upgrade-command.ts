@@ -18,6 +18,7 @@ import type {LiveCluster} from '../../deployment/examination/live/read-cluster.t
 import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
 import {conclude} from '../../history/conclusion.ts';
+import {orUndecided} from '../data-dir/unsimulated-data.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN, EXIT_VIOLATION, tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
@@ -52,8 +53,10 @@ const SEEDS_MAX = 1000;
 
 /** Prints the answer; returns the exit code: 0 if no problem was found, 3 if a run has no result, else 1. */
 export async function upgradeCommand(given: UpgradeGiven): Promise<number> {
+  const answer = (): Promise<number> => withEndpoints(withEnds(given), answered);
+  const hasData = (given.dataDir ?? given.snapshot ?? given.fetchSnapshot) !== undefined;
   try {
-    return await withEndpoints(withEnds(given), answered);
+    return await (hasData ? orUndecided(answer, given, {safety: 'undecided'}) : answer());
   } catch (error) {
     if (!(error instanceof DamagedDir)) throw error;
     return damagedAnswer(error, given.json === true);

@@ -78,7 +78,8 @@ test('a learner is a state, and so is a member that does not start on its presen
     await save(member, 'rejected');
   });
   expect(await ask(NEWEST_35, NEWEST_36, ['learner'])).toMatchObject({
-    safety: 'no-problem-found',
+    safety: 'not-safe',
+    problems: [],
     states: [{kind: 'learner', member: 'm2'}],
   });
   expect(await ask(NEWEST_35, NEWEST_36, ['rejected'], '--flags', '--v2-deprecation=write-only')).toMatchObject({
@@ -89,7 +90,7 @@ test('a learner is a state, and so is a member that does not start on its presen
 });
 
 test.runIf(REAL.has('3.4.23') && REAL.has('3.5.16'))(
-  'users, alarms and a full database do not stop an upgrade',
+  'users and a full database do not stop the runs, and an alarm needs none',
   async () => {
     const etcd = binaries('3.4.23', '3.5.16');
     await make({members: 1, etcd, flags: {'bcrypt-cost': 4}}, async ({cluster, client}) => {
@@ -109,13 +110,15 @@ test.runIf(REAL.has('3.4.23') && REAL.has('3.5.16'))(
       await root().alarm({action: 'deactivate', memberId, alarm: 'nospace'});
       await root().put('a', '2');
     });
-    const ok = {safety: 'no-problem-found', facts: {hasAuth: true}};
+    const ofState = {safety: 'not-safe', problems: [], facts: {hasAuth: true}};
     expect(await ask('3.4.23', '3.5.16', ['users'], '--flags', '--quota-backend-bytes=8192')).toMatchObject({
-      ...ok,
+      ...ofState,
+      recommended: [{release: '3.4.23'}, {release: '3.5.16'}],
       states: [{kind: 'above-quota', isAssumed: false}],
     });
     expect(await ask('3.4.23', '3.5.16', ['alarm'])).toMatchObject({
-      ...ok,
+      ...ofState,
+      runCount: 0,
       states: [{kind: 'alarm', alarm: 'NOSPACE', member: 'm1'}],
     });
   },
@@ -183,4 +186,31 @@ test('a member with two peer URLs is no problem', async () => {
     await save(member, 'two-urls');
   });
   expect((await ask(NEWEST_36, NEWEST_37, ['two-urls'])).problems).toEqual([]);
+});
+
+test('directories show a member that has started with 3.6', async () => {
+  await make({release: NEWEST_35}, async ({cluster}) => {
+    const [first, second] = cluster.members;
+    await cluster.healthy();
+    await first.restart({release: NEWEST_36});
+    await cluster.sleep('1s');
+    await save(second, 'half-way');
+  });
+  expect(await ask(NEWEST_36, NEWEST_35, ['half-way'])).toMatchObject({
+    runCount: 0,
+    halfWay: {way: 'back', members: ['m1']},
+  });
+});
+
+test('a backup of 3.5 that was restored on 3.4 meets the known bug of 3.5.2, and no assertion', async () => {
+  await make({members: 1, release: '3.5.16'}, async ({cluster, client}) => {
+    const [member] = cluster.members;
+    for (let term = 0; term < 8; term++) await member.restart();
+    await cluster.eventually(() => client.put('a', '1'));
+    await cluster.restore(await member.snapshot(), {release: '3.4.23'});
+    await cluster.eventually(() => cluster.client().put('a', '2'));
+    await save(cluster.members[0], 'stale-term');
+  });
+  const {safety, problems} = await ask('3.4.23', '3.5.2', ['stale-term']);
+  expect([safety, problems[0].cause.ids]).toEqual(['not-safe', ['stale-term-in-3.5']]);
 });

@@ -17,7 +17,7 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
   let folder: string;
   let member: Awaited<ReturnType<typeof liveMember>>;
   let tls: EndpointsGiven;
-  const read = (given: EndpointsGiven) => withEndpoints(given, async ({from}, live) => ({from, ...live}));
+  const read = (given: EndpointsGiven) => withEndpoints(given, async (_, live) => ({...live}));
 
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'etcdsim-endpoints-'));
@@ -120,7 +120,6 @@ describe.skipIf(binary === undefined)('a real member of 3.5.16', () => {
       [{cacert: other.key}, /not a certificate in PEM format/],
       [{user: `root:wrong-${PASSWORD}`}, /invalid user ID or password"; check --user and --password/],
       [{user: `alice:${PASSWORD}`, fetchSnapshot: true}, /permission denied"; this user has no permission to read it/],
-      [{from: '3.5.9'}, /the members run 3\.5\.16 \(one\); omit --from/],
     ];
     for (const [given, solution] of cases) {
       const error = await read({...tls, ...given}).catch((thrown) => thrown);

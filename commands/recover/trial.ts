@@ -1,5 +1,5 @@
 // commands/recover/trial.ts: one recovery on copies of the inputs, on the model, a binary or real servers.
-import {must} from '../../base/assert.ts';
+import {InvariantError, must} from '../../base/assert.ts';
 import type {FileData} from '../../base/env/file-image.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import {databaseOf, filesForStart} from '../../deployment/examination/inputs/inputs.ts';
@@ -62,7 +62,7 @@ export async function runScript(
     recovered = await new RecoveryExecutor(cluster, script).run(onStep);
   });
   const own = run.findings.find(({kind}) => kind === 'error');
-  if (own !== undefined) throw new Error(own.stack ?? own.message);
+  if (own !== undefined) throw new InvariantError(own.stack ?? own.message);
   if (run.failure !== undefined && !isOfEtcd(run.failure)) throw run.failure;
   const exit = run.findings.find(({rule}) => rule === 'member-exited');
   const failure = exit?.message ?? run.failure?.message;

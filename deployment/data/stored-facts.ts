@@ -26,11 +26,15 @@ export function factsOfInputs(inputs: readonly Input[]): ClusterFacts | undefine
     ...minorInWal(state, one),
   }));
   const logs = states.flatMap(({log}) => log ?? []);
+  // An older copy can have a job or an alarm that has ended since.
+  const current = states.filter(({log}) => log?.lastIndex === state.log?.lastIndex);
+  const alarms = current.flatMap((one) => factsOf(one).alarms ?? []);
   const isComplete = members.every(hasDirectory);
   const extra = new Map(states.flatMap(({extraMembers}) => extraMembers).map((member) => [member.id, member]));
   return {
     ...merged,
-    ...jobIn(state),
+    ...jobIn(current.find(({downgradeTarget}) => downgradeTarget !== undefined) ?? state),
+    alarms: [...new Map(alarms.map((one) => [`${one.member} ${one.alarm}`, one])).values()],
     members,
     clusterId,
     hasWholeRecords: states.every(hasWholeRecords),

@@ -56,7 +56,7 @@ export function importAll(
     stepsWith(one.path, one.files);
     const survey =
       kindOf(one.files, one.root) === 'data-dir' ? surveyFiles(one.files, 'data-dir', one.root) : undefined;
-    return {...one, survey, files: purged(one.files, readers, () => survey?.wal?.damage !== undefined)};
+    return {...one, survey, files: purged(one.files, readers, survey?.wal)};
   });
   const [first] = named;
   if (first === undefined) throw new InputError('nothing to import');

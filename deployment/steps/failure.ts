@@ -1,5 +1,5 @@
 // deployment/steps/failure.ts: the first thing that goes wrong in one upgrade, as a rule and its fields.
-import {must} from '../../base/assert.ts';
+import {InvariantError, must} from '../../base/assert.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {ruleOfStepFailure} from '../../history/findings/rules/operator.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
@@ -45,7 +45,7 @@ export function walkFailureOf({verdict, findings}: CaseOutcome, thrown: unknown,
     findings.find(({kind}) => kind === verdict),
     'a failed run has a finding',
   );
-  if (verdict === 'error') throw new Error(`${first.check}: ${first.message}`);
+  if (verdict === 'error') throw new InvariantError(`${first.check}: ${first.message}`);
   if (verdict === 'unknown') return {...position, ...identityOf(first), isUndecided: true};
   // A member that has exited explains why a step got no answer.
   const exit = thrown instanceof StepFailed ? findings.find(isExit) : undefined;

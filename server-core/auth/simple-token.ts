@@ -1,11 +1,5 @@
-// server-core/auth/simple-token.ts: tokens that members store: 16 letters, a dot, the index of the entry that created
-// it (or one less).
-// etcd: auth/simple_token.go. All members that apply the entry have the token, in memory only. A token expires if it
-// was not used for its TTL. The real keeper checks once a second; here the same ticks are computed when a token is
-// used, so no fiber runs: a token is invalid once a tick after its expiry has passed.
-import {assert} from '../../base/assert.ts';
 import type {ByteString} from '../../base/byte-string.ts';
-import {NIL_POINTER, panic} from '../../base/env/program-panic.ts';
+import {NIL_POINTER, panic, panicUnless} from '../../base/env/program-panic.ts';
 import type {AuthBehaviours} from './behaviours.ts';
 import type {AuthEnv, AuthInfo} from './ports.ts';
 import type {TokenOutcome, TokenProvider, TokenSeed} from './tokens.ts';
@@ -77,8 +71,7 @@ export class SimpleTokens implements TokenProvider {
     const token = `${prefix}.${index}`;
     if (this.startedUs !== undefined) {
       this.sweep();
-      // etcd panics as well: the index makes every token its own.
-      assert(!this.holders.has(token), 'a simple token was given out before', {token});
+      panicUnless(!this.holders.has(token), 'failed to assign already-used simple token to a user', {token});
       this.holders.set(token, {username, endUs: this.env.clock.monotonicUs() + this.options.ttlUs});
     } else if (this.options.behaviours.exitsAtLoginAfterSnapshot) panic(NIL_POINTER);
     return {kind: 'ok', token};

@@ -2,6 +2,7 @@
 import {expect, test} from 'vitest';
 import {Lab, three} from '../server/testing/lab.ts';
 import {purged} from './purged.ts';
+import {dumpWal} from './wal-dump.ts';
 
 const ROOT = '/etcd/member';
 
@@ -30,7 +31,7 @@ test('segments that are older than the newest snapshot are removed, unless one i
   const damaged = (files.get(oldest) ?? new Uint8Array(0)).slice();
   damaged[200] = (damaged[200] ?? 0) ^ 1;
   const all = new Map(files).set(oldest, damaged);
-  expect([...purged(all).keys()]).toEqual([...all.keys()]);
+  expect([...purged(all, undefined, dumpWal(all)).keys()]).toEqual([...all.keys()]);
 });
 
 test('a complete log stays so if a release that needs it can start on it', () => {

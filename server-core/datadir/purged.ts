@@ -8,7 +8,7 @@ import {decodeSnapFile} from '../snap/snapshotter.ts';
 import {parseWalName, segmentsFrom} from '../wal/names.ts';
 import {WalError} from '../wal/wal-error.ts';
 import type {DataFiles} from './memory-disk.ts';
-import {hasDamage, nameOf} from './wal-dump.ts';
+import {nameOf, type WalDump} from './wal-dump.ts';
 
 /**
  * A log that was never purged is complete: some releases need that (#14469), so it stays as it is, unless `readers` names all releases that will
@@ -16,15 +16,15 @@ import {hasDamage, nameOf} from './wal-dump.ts';
  */
 export function purged(
   files: Map<string, FileData>,
-  readers?: readonly string[],
-  isDamaged = hasDamage,
+  readers: readonly string[] | undefined,
+  wal: WalDump | undefined,
 ): Map<string, FileData> {
   const segments = [...files.keys()].filter((path) => parseWalName(nameOf(path)) !== undefined).sort();
   const names = segments.map(nameOf);
   const needed = segmentsFrom(names, newestSnapshot(files));
   const needsAll = readers?.some((release) => switchesOf(WAL_CHANGES, release).exitsAfterPurge) ?? true;
   if (needed === undefined || (needsAll && parseWalName(names[0] ?? '')?.sequence === 0)) return files;
-  if (needed.length < names.length && isDamaged(files)) return files;
+  if (wal?.damage !== undefined) return files;
   return new Map([...files].filter(([path]) => !segments.includes(path) || needed.includes(nameOf(path))));
 }
 

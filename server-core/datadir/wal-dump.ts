@@ -70,20 +70,6 @@ const segmentsIn = (files: DataFiles): SegmentBytes[] =>
     .sort(([a], [b]) => (nameOf(a) < nameOf(b) ? -1 : 1))
     .map(([file, data]) => ({file, bytes: recordsOf(data), sizeBytes: data.length}));
 
-/** Is there a record that cannot be read, or a missing segment? A torn end of the last segment counts too. Keeps nothing in memory. */
-export function hasDamage(files: DataFiles): boolean {
-  const segments = segmentsIn(files);
-  if (gapIn(segments) !== undefined) return true;
-  const decoder = new WalDecoder(segments);
-  try {
-    for (let record = decoder.next(); record !== undefined; record = decoder.next()) understandRecord(decoder, record);
-    return false;
-  } catch (error) {
-    if (error instanceof WalError) return true;
-    throw error;
-  }
-}
-
 /** Reads the segments among the files, by their names. Other files are ignored. */
 export function dumpWal(files: DataFiles): WalDump {
   const segments = segmentsIn(files);

@@ -49,7 +49,7 @@ export const databaseOf = ({files, survey}: Input): FileData | undefined => surv
 
 /** Without the segments that a start does not need, which can be most of its bytes. */
 export const filesForStart = ({files, survey}: Input, release: string): DataFiles =>
-  purged(new Map(files), [release], () => survey.wal?.damage !== undefined);
+  purged(new Map(files), [release], survey.wal);
 
 /** The last entry that the input shows as committed. */
 export const committedIn = ({survey, log}: Input): number =>

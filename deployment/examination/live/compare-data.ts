@@ -43,6 +43,12 @@ function byHashes(look: Look): ClusterState | undefined {
   return undefined;
 }
 
+function byAuthentication(look: Look): ClusterState | undefined {
+  const [on, off] = [look.filter(({hasAuth}) => hasAuth === true), look.filter(({hasAuth}) => hasAuth === false)];
+  if (on.length === 0 || off.length === 0) return undefined;
+  return divergedState([on, off].map(titleOf), `authentication is enabled only on ${titleOf(on)}`);
+}
+
 /** Leases come and go, so one and the same must be missing on a member in every look. */
 function byNames(looks: readonly Look[]): ClusterState | undefined {
   const [first = []] = looks;
@@ -67,7 +73,9 @@ export function dataStates(looks: readonly Look[], isAnyBehind: boolean): Cluste
   // A compaction can make one look useless, which must not clear the members.
   const isLasting =
     found.length >= Math.min(2, looks.length) && looks.every((one, at) => ofKeys[at] ?? !hasOneHash(one));
-  const state = (isLasting ? found.at(-1) : undefined) ?? (isAnyBehind ? undefined : byNames(looks));
+  const state =
+    (isLasting ? found.at(-1) : undefined) ??
+    (isAnyBehind ? undefined : (byNames(looks) ?? byAuthentication(looks[0] ?? [])));
   return state === undefined ? [] : [state];
 }
 

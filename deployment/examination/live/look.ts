@@ -11,6 +11,7 @@ export interface AskedMember {
   readonly endpoint: Endpoint;
   /** It answers requests that go through raft, which a learner or a member without a leader does not. */
   readonly serves: boolean;
+  readonly hasAuth: boolean | undefined;
 }
 
 export interface KeysHash {
@@ -24,6 +25,7 @@ export const NAMED = ['leases', 'users', 'roles'] as const;
 /** Undefined here and in the lists: the member has not told it. */
 export interface MemberLook extends Readonly<Partial<Record<(typeof NAMED)[number], ReadonlySet<string> | undefined>>> {
   readonly name: string;
+  readonly hasAuth: boolean | undefined;
   /** Each was asked for after all members had answered the one before. */
   readonly statuses: readonly (StatusResponse | undefined)[];
   readonly hash?: KeysHash | undefined;
@@ -110,6 +112,7 @@ export async function lookAt(members: readonly AskedMember[], hasOthers: boolean
   return Promise.all(
     members.map(async (member, at) => ({
       name: member.name,
+      hasAuth: member.hasAuth,
       statuses: rounds.map((round) => round[at]),
       hash: hashes[serving.indexOf(member)],
       peers: hasOthers ? await peersAt(member.endpoint) : undefined,

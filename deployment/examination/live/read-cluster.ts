@@ -78,7 +78,11 @@ async function all<T>(promises: readonly Promise<T>[]): Promise<T[]> {
 }
 
 /** Throws InputError. */
-export async function readCluster(endpoints: readonly Endpoint[], login: Login | undefined): Promise<LiveCluster> {
+export async function readCluster(
+  endpoints: readonly Endpoint[],
+  login: Login | undefined,
+  pauseMs = LOOK_EVERY_MS,
+): Promise<LiveCluster> {
   const sessions = await all(endpoints.map((endpoint) => at(endpoint, () => sessionAt(endpoint, login))));
   const token = sessions.find(serves)?.endpoint.token;
   const asked = await all(sessions.map((one) => withStatus({...one, endpoint: {token, ...one.endpoint}})));
@@ -92,24 +96,25 @@ export async function readCluster(endpoints: readonly Endpoint[], login: Login |
   const facts = await factsAt(seen, voter);
   const silent = silentAmong(asked, facts.members ?? []);
   const shown = await all(seen.flatMap(({endpoint}) => (endpoint.url.protocol === 'https:' ? shownAt(endpoint) : [])));
-  const looks = await looksAt(seen, {facts, silent});
+  const looks = await looksAt(seen, {facts, silent}, pauseMs);
   return {facts, silent, looks, voter: voter.endpoint, certificates: shown.flat()};
 }
 
 const serves = ({hasAuth, failure}: Session): boolean => hasAuth !== undefined && failure === undefined;
 
 /** Until one look shows a healthy cluster, or several have shown the same trouble. */
-async function looksAt(seen: readonly Seen[], known: Omit<Observed, 'looks'>): Promise<Look[]> {
-  const members = (known.facts.members ?? []).flatMap((member): AskedMember[] => {
-    const own = seen.find(({id}) => id === member.id);
-    return own === undefined ? [] : [{id: own.id, name: nameOf(member), endpoint: own.endpoint, serves: serves(own)}];
+async function looksAt(seen: readonly Seen[], known: Omit<Observed, 'looks'>, pauseMs: number): Promise<Look[]> {
+  const listedAs = (id: string): MemberFacts | undefined => known.facts.members?.find((member) => member.id === id);
+  const members = [...new Map(seen.map((one) => [one.id, one])).values()].map((one): AskedMember => {
+    const {id, endpoint, hasAuth} = one;
+    return {id, endpoint, hasAuth, name: listedAs(id)?.name || id, serves: serves(one)};
   });
-  if (members.length === 0)
+  if (members.every(({id}) => listedAs(id) === undefined))
     throw new InputError('--endpoints: no endpoint is in the member list; give client URLs of members, not of a proxy');
   const looks: Look[] = [];
   const isHealthy = (): boolean => looks.some(hasOneHash) && lastingStates({...known, looks}).length === 0;
   while (looks.length < LOOKS_MAX && !isHealthy()) {
-    if (looks.length > 0) await sleep(LOOK_EVERY_MS);
+    if (looks.length > 0) await sleep(pauseMs);
     looks.push(await lookAt(members, unaskedIn(known).length > 0));
   }
   return looks;
@@ -147,8 +152,9 @@ async function factsAt(seen: readonly Seen[], session: Seen): Promise<ClusterFac
   const quotas = seen.map(({status}) => status.dbSizeQuota).filter((bytes) => bytes > 0);
   const job = seen.map(({status}) => status.downgradeInfo).find((info) => info?.enabled === true);
   const listed = members.map((member): MemberFacts => {
-    const release = seen.find(({id}) => id === member.id)?.status.version;
-    if (release !== undefined) return {...member, release};
+    const status = seen.find(({id}) => id === member.id)?.status;
+    if (status !== undefined)
+      return {...member, release: status.version, isLearner: member.isLearner || status.isLearner};
     return member.clientUrls.length === 0 ? {...member, isUnstarted: true} : member;
   });
   return {

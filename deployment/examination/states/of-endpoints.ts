@@ -41,6 +41,10 @@ function statesOfMember(look: MemberLook, committed: number, facts: ClusterFacts
   const [member, status] = [look.name, lastStatus(look)];
   if (status === undefined)
     return [stateOf('unfit', {kind: 'no-answer', member}, `${member} has stopped answering`, DIAGNOSE)];
+  if (facts.members?.some((one) => nameOf(one) === member) === false) {
+    const what = `The member ${member} answers at one of the endpoints, but is in no member list`;
+    return [stateOf('unusual', {kind: 'removed', member}, what, 'Stop it, and make sure that no client uses it')];
+  }
   const {alarms = [], downgradeTarget, clusterVersion} = facts;
   const hasStorage = status.storageVersion !== '' && downgradeTarget === undefined;
   const states = hasStorage ? storageStates(member, status.storageVersion, clusterVersion) : [];
