@@ -198,18 +198,25 @@ export async function saveBackup(cluster: RealMachines, first: RealMachine, file
 async function restore(cluster: RealMachines, first: RealMachine): Promise<void> {
   const file = join(cluster.site.root, 'restored.db');
   await saveBackup(cluster, first, file);
+  await restoreAll(cluster, () => file);
+  await write(cluster, 3);
+}
+
+export async function restoreAll(cluster: RealMachines, backupOf: (machine: RealMachine) => string): Promise<void> {
   await cluster.killAll();
   const token = `restored-${cluster.newUrl().split(':').at(-1)}`;
   const {'initial-cluster': all} = initialOf(cluster.members, 'new', token);
-  for (const {name, dataDir, walDir, peerUrl, release} of cluster.members) {
+  for (const machine of cluster.members) {
+    const {name, dataDir, walDir, peerUrl, release} = machine;
     for (const path of [dataDir, walDir ?? dataDir]) rmSync(path, {recursive: true, force: true});
     const flags = [`--name=${name}`, `--data-dir=${dataDir}`, `--initial-advertise-peer-urls=${peerUrl}`];
     flags.push(`--initial-cluster=${all}`, `--initial-cluster-token=${token}`);
     if (walDir !== undefined) flags.push(`--wal-dir=${walDir}`);
-    await run(cluster.fileTool(release), ['snapshot', 'restore', file, ...flags], {env: {ETCDCTL_API: '3'}});
+    await run(cluster.fileTool(release), ['snapshot', 'restore', backupOf(machine), ...flags], {
+      env: {ETCDCTL_API: '3'},
+    });
   }
   await startNew(cluster, token);
-  await write(cluster, 3);
 }
 
 async function forceNew(cluster: RealMachines, first: RealMachine): Promise<void> {

@@ -9,7 +9,7 @@ import {RealFailure} from './waiting.ts';
 const REQUEST_MS = 15_000;
 export const V2_KEY = '/v2/keys/coreos.com/network/config';
 
-const base64 = (text: string): string => Buffer.from(text).toString('base64');
+export const base64 = (text: string): string => Buffer.from(text).toString('base64');
 
 interface Sent {
   readonly method?: string;

@@ -86,7 +86,7 @@ export function settingsOn(release: string, settings: Settings): Settings {
   return Object.fromEntries(Object.entries(settings).filter(isAccepted));
 }
 
-const percent = (random: Random, numerator: number): boolean => random.chance({numerator, denominator: 100});
+export const percent = (random: Random, numerator: number): boolean => random.chance({numerator, denominator: 100});
 
 /** The same seed and releases give the same past. There must be two minors that follow each other. */
 export function drawPast(seed: number, releases: readonly string[]): RealPast {

@@ -41,7 +41,7 @@ function overwrite(path: string, offset: number, bytes: Uint8Array): void {
 }
 
 /** Free pages can have older copies. */
-function placesOf(text: string, path: string): number[] {
+export function placesOf(text: string, path: string): number[] {
   const bytes = readFileSync(path);
   const places: number[] = [];
   for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) places.push(at);

@@ -1,6 +1,6 @@
 // tools/upgrade-truth/outages/draw-outage.ts: how a seed draws an outage.
 import {Random} from '../../../base/random.ts';
-import {FORMS, type Form, minorIn, type PastEvent} from '../past.ts';
+import {FORMS, type Form, minorIn, type PastEvent, percent} from '../past.ts';
 import {
   DATABASE_DAMAGES,
   type Damage,
@@ -27,8 +27,6 @@ const SYSTEMD_FORMS: readonly Form[] = [
 ];
 /** Each is before a snapshot of raft or after several. */
 const WRITE_COUNTS = [3, 20, 70];
-
-const percent = (random: Random, numerator: number): boolean => random.chance({numerator, denominator: 100});
 
 /** The positions of `count` members. */
 function drawMembers(random: Random, size: number, count: number): number[] {

@@ -67,6 +67,8 @@ export class Operator {
     const isOffered = JSON.stringify(answered.answer).includes('--without');
     const options = away.length > 0 && isOffered && !this.isHoping ? ['--without', away.join()] : [];
     if (options.length > 0) answered = await questioner.ask(paths, options);
+    if (outage.choosesSide === true && answered.answer.divergence?.rule === 'open')
+      answered = await questioner.ask(paths, [...options, '--recovery', this.chooseSide(answered)]);
     const {recoveries, chosen: best} = answered.answer;
     const restores = recoveries.filter(({method, result}) => method === 'restore' && result !== 'fails');
     const wanted = outage.wantsRestore ? (restores[0]?.name ?? best) : best;
@@ -109,6 +111,13 @@ export class Operator {
     } finally {
       kubelet.close();
     }
+  }
+
+  private chooseSide({answer, exitCode}: Answered): string {
+    const choices = answer.divergence?.sides.flatMap(({recovery}) => recovery ?? []) ?? [];
+    this.score.note('a side that the operator chooses');
+    this.score.judge('open', (typeof answer.steps !== 'string' && 'it has steps') || (exitCode === 0 && 'it has 0'));
+    return Random.fromSeed(this.outage.seed).stream('side').pick(choices);
   }
 
   /** The names that the answer has for the machines that stay away. */

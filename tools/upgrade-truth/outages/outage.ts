@@ -63,6 +63,8 @@ export interface Outage {
   readonly writesOn: boolean;
   /** The operator asks for the steps of a restore, also if that is not the best recovery. */
   readonly wantsRestore: boolean;
+  /** If the answer leaves the choice between sides open, the operator draws one. */
+  readonly choosesSide?: boolean;
   /** The operator leaves out the machines that stay away only after the first answer has led nowhere. */
   readonly hopesForReturn: boolean;
   readonly mistakes: readonly Mistake[];

@@ -66,7 +66,7 @@ export class Questioner {
   async ask(paths: readonly string[], options: readonly string[]): Promise<Answered> {
     const {cluster} = this;
     const args = ['recover', ...paths, ...this.commonOptions(), ...options, '--json'];
-    const running = run(join(ROOT, 'bin/etcdsim'), args, {maxBuffer: 1 << 26});
+    const running = run(join(ROOT, 'bin/etcdsim'), args, {maxBuffer: 1 << 26, cwd: cluster.site.root});
     cluster.site.watchdog.guard(running.child);
     const {stdout, stderr} = await running.catch((error: {stdout: string; stderr: string}) => error);
     const logs = join(cluster.site.root, 'logs', `question-${++this.answerCount}`);

@@ -1,7 +1,8 @@
 // tools/upgrade-truth/outages/score.ts: what is judged in an outage, what has really occurred in it, and the sums.
+import {WAYS} from '../diverged/draw-divergence.ts';
 import {MISTAKES} from './outage.ts';
 
-const RULES = {
+const OUTAGE_RULES = {
   answer: 'the command answers',
   prediction: 'no acknowledged write is lost beyond the prediction',
   exactness: 'with current inputs, the predicted loss and revision occur',
@@ -15,9 +16,25 @@ const RULES = {
   identity: "step 1 refuses another member's directory",
   healthy: 'no member of a healthy cluster is restarted',
 };
+
+const DIVERGENCE_RULES = {
+  answer: OUTAGE_RULES.answer,
+  upgrade: 'upgrade is not green, and names the state of the cluster',
+  open: 'an open choice has neither steps nor exit code 0',
+  firstStep: OUTAGE_RULES.firstStep,
+  end: OUTAGE_RULES.end,
+  agreement: 'the members agree after the steps',
+  saved: 'each confirmed write is in the cluster or among the saved keys',
+  privacy: 'only their owner can read the saved keys',
+  counts: 'the counts and the saved keys fit each other and the cluster',
+  majority: 'a majority is overwritten only by a side with every write',
+  firstRule: 'the exit code is 0 only for a side with every write',
+};
+
+const RULES = {...OUTAGE_RULES, ...DIVERGENCE_RULES};
 export type Rule = keyof typeof RULES;
 
-const EVENTS = [
+const OUTAGE_EVENTS = [
   'a healthy cluster',
   'a cluster that still serves',
   'two damages on one member',
@@ -44,7 +61,23 @@ const EVENTS = [
   ...MISTAKES,
   'a mistake while the cluster serves',
 ] as const;
-export type OutageEvent = (typeof EVENTS)[number];
+
+const DIVERGENCE_EVENTS = [
+  ...WAYS,
+  'clients of every member',
+  'compactions',
+  'a member that stops earlier',
+  'members that are killed',
+  'a directory that is not given',
+  'writes after the copy',
+  'a STOP that says to ask again',
+  'a side with every write',
+  'a majority that decides',
+  'a side that the operator chooses',
+  'a majority that is overwritten',
+  'saved keys',
+] as const;
+export type OutageEvent = (typeof OUTAGE_EVENTS | typeof DIVERGENCE_EVENTS)[number];
 
 export class Score {
   readonly occurred = new Set<OutageEvent>();
@@ -79,11 +112,12 @@ export class Score {
   }
 }
 
-export function summaryLines(scores: readonly Score[]): string[] {
+export function summaryLines(scores: readonly Score[], areDiverged = false): string[] {
+  const [rules, events] = areDiverged ? [DIVERGENCE_RULES, DIVERGENCE_EVENTS] : [OUTAGE_RULES, OUTAGE_EVENTS];
   const count = (test: (score: Score) => boolean): number => scores.filter(test).length;
   const width = Math.max(...Object.values(RULES).map(({length}) => length));
   const row = (what: string, value: number | string): string => `  ${what.padEnd(width)} ${`${value}`.padStart(10)}`;
-  const ruleRows = (Object.keys(RULES) as Rule[]).map((rule) => {
+  const ruleRows = (Object.keys(rules) as Rule[]).map((rule) => {
     const heldCount = count(({judged}) => judged.has(rule) && judged.get(rule) === undefined);
     return row(RULES[rule], `${heldCount} of ${count(({judged}) => judged.has(rule))}`);
   });
@@ -93,7 +127,7 @@ export function summaryLines(scores: readonly Score[]): string[] {
   };
   return [
     'Outages in which this has occurred:',
-    ...EVENTS.map(eventRow),
+    ...events.map(eventRow),
     'Outages in which a rule holds, of those in which it was put to the test:',
     ...ruleRows,
     `${count(({isRight}) => isRight)} of ${scores.length} outages are right, and ${count(({problem}) => problem !== undefined)} could not be tried to the end`,

@@ -132,9 +132,16 @@ async function measure(trial: Trial, asksBinary: boolean): Promise<void> {
   if (advice?.isBest !== false) await compare(trial, broken, lostCount, asItWas && missingIn(asItWas));
 }
 
-export async function tryOutage(
+export const tryOutage = (outage: Outage, options: TrialOptions): Promise<Score> =>
+  scoreOnMachines(outage, options, (cluster, score) =>
+    measure({cluster, outage, writer: new Writer(), score}, options.asksBinaries === true),
+  );
+
+/** The files of a trial that is not right are kept. */
+export async function scoreOnMachines(
   outage: Outage,
-  {binaries, keepIn, asksBinaries = false}: TrialOptions,
+  {binaries, keepIn}: TrialOptions,
+  work: (cluster: RealMachines, score: Score) => Promise<void>,
 ): Promise<Score> {
   const root = mkdtempSync(join(temporaryRoot(), 'etcdsim-truth-'));
   const watchdog = startWatchdog(root);
@@ -142,7 +149,7 @@ export async function tryOutage(
   const cluster = new RealMachines(outage.past, {root, binaries, ports, watchdog});
   const score = new Score();
   try {
-    await measure({cluster, outage, writer: new Writer(), score}, asksBinaries).catch((error: unknown) => {
+    await work(cluster, score).catch((error: unknown) => {
       if (error instanceof NoAnswer) score.judge('answer', error.message);
       else if (error instanceof RealFailure) score.problem = {of: 'the outage', text: error.message};
       else if (error instanceof CannotGoOn) score.problem = {of: 'the tool', text: error.message};
@@ -152,7 +159,9 @@ export async function tryOutage(
     rmSync(keepIn, {recursive: true, force: true});
     if (score.isRight) return score;
     mkdirSync(keepIn, {recursive: true});
-    for (const name of ['logs', 'broken', 'copies', 'backup.db'].filter((one) => existsSync(join(root, one))))
+    for (const name of ['logs', 'broken', 'copies', 'backup.db', 'etcdsim-out'].filter((one) =>
+      existsSync(join(root, one)),
+    ))
       await copyFolder(join(root, name), join(keepIn, name));
     writeFileSync(join(keepIn, 'outage.json'), JSON.stringify(outage, undefined, 2));
     return score;
