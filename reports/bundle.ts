@@ -2,6 +2,7 @@
 // files. In a checkout the template is built from reports/page/ on first use and cached; a published package contains
 // it.
 // Guarantee: equal records give equal pages, from any working directory; no page loads anything.
+
 import {existsSync, readFileSync} from 'node:fs';
 import {fileURLToPath} from 'node:url';
 import type {RunRecord} from '../history/run-record.ts';
@@ -18,7 +19,7 @@ import type {CommandPlace} from './reproduce.ts';
 import {pageDataOf} from './run/page-data.ts';
 import type {RecordedSteps} from './run/page-steps.ts';
 import {runText} from './run/text.ts';
-import type {UpgradePage} from './upgrade/upgrade-page.ts';
+import type {Script, UpgradePage} from './upgrade/upgrade-page.ts';
 
 /** Files of a published package; TEMPLATES in build-template.ts has the same names. */
 const SHIPPED: Readonly<Record<TemplateName, string>> = {
@@ -54,10 +55,10 @@ export const renderUpgradePage = async (page: UpgradePage, text: string): Promis
   fillTemplate(await template('upgrade'), {title: `etcd ${page.path}: ${page.verdict}`, data: page, text});
 
 /** The page of a recovery. Its text also begins with the verdict, which a terminal gets only after the state. */
-export const renderRecoveryPage = async (answer: RecoveryAnswer): Promise<string> =>
+export const renderRecoveryPage = async (answer: RecoveryAnswer, download?: Script): Promise<string> =>
   fillTemplate(await template('recover'), {
     title: `etcdsim recover: ${verdictText(answer)}`,
-    data: answer,
+    data: {...answer, download},
     text: answerLines(answer).join('\n'),
   });
 

@@ -1,6 +1,6 @@
 // cli/recover/recover-command.ts: `etcdsim recover`: from what is left of a cluster to the recovery that loses least.
 
-import {join} from 'node:path';
+import {dirname, join} from 'node:path';
 import {writePrivateFile} from '../../base/host/private-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
@@ -12,16 +12,20 @@ import {isSlow} from '../../commands/recover/recoveries.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
 import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
+import type {Runbook} from '../../deployment/plan/runbook.ts';
+import {scriptOf} from '../../deployment/plan/script.ts';
 import {conclude} from '../../history/conclusion.ts';
 import type {Build} from '../../history/overrides.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import type {OutageState, RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
-import {answerLines, stateLines} from '../../reports/recover/text.ts';
+import {answerLines, stateLines, verdictLines} from '../../reports/recover/text.ts';
 import {tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
+import {folderForFiles} from '../output/files-folder.ts';
+import {screenLines, type WrittenScript, writeScript} from '../output/steps-output.ts';
 import {seenInLogs} from './recover-logs.ts';
-import {folderForFiles, recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
+import {recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
 
 interface RecoverGiven {
   readonly config: readonly string[];
@@ -56,26 +60,23 @@ async function programOf(
   return {release: own, build};
 }
 
-async function answered(outage: Outage, state: OutageState, given: RecoverGiven): Promise<RecoveryAnswer> {
-  const {answer, chosen} = await answerOf(outage, state, {wanted: given.use, onProgress: console.error});
-  if (given.rehearse !== true || chosen === undefined || outage.build === undefined) return answer;
+interface Answered {
+  readonly answer: RecoveryAnswer;
+  readonly runbook?: Runbook | undefined;
+}
+
+async function answered(outage: Outage, state: OutageState, given: RecoverGiven): Promise<Answered> {
+  const {answer, chosen, runbook} = await answerOf(outage, state, {wanted: given.use, onProgress: console.error});
+  if (given.rehearse !== true || chosen === undefined || outage.build === undefined) return {answer, runbook};
   console.error('real servers execute the steps');
   const rehearsal = await rehearse(outage, chosen, outage.build.file);
-  if (rehearsal?.works === true) return {...answer, rehearsal};
+  if (rehearsal?.works === true) return {answer: {...answer, rehearsal}, runbook};
   const steps = 'No steps. To rehearse another recovery, add --recovery NAME.';
   const recoveries = answer.recoveries.map((one) =>
     one === chosen.shown ? {...one, result: 'fails' as const, failure: rehearsal?.failure} : one,
   );
-  return {
-    ...answer,
-    verdict: 'none-found',
-    recoveries,
-    chosen: undefined,
-    isHealthy: false,
-    rehearsal,
-    steps,
-    overview: [],
-  };
+  const withoutSteps = {chosen: undefined, isHealthy: false, steps, overview: []};
+  return {answer: {...answer, verdict: 'none-found', recoveries, rehearsal, ...withoutSteps}};
 }
 
 /** The file exists before the operator sees a step that drops its keys. */
@@ -85,8 +86,23 @@ function withSavedKeys(answer: RecoveryAnswer, outage: Outage, folderOf: () => s
   return {...answer, divergence: {...answer.divergence, savedIn}};
 }
 
+/** A terminal gets a longer state only in the saved answer. */
+const EARLY_LINES_MAX = 15;
+
+/** `printed`: the state, if it was shown while the recoveries were tried. */
+function linesOf(
+  answer: RecoveryAnswer,
+  script: WrittenScript | undefined,
+  printed: OutageState | undefined,
+): string[] {
+  if (script === undefined) return answerLines(answer, printed);
+  const list = [...script.list, ...script.usage];
+  if (process.stdout.isTTY !== true) return answerLines(answer, printed, list);
+  const reasons = [...(printed === undefined ? [] : ['']), ...verdictLines(answer)];
+  return screenLines(script, reasons, answerLines(answer, undefined, list), printed && stateLines(printed).length);
+}
+
 export async function recoverCommand(paths: readonly string[], given: RecoverGiven): Promise<number> {
-  const print = (lines: readonly string[]): void => (given.json === true ? undefined : console.log(lines.join('\n')));
   const configs = readConfigs(given.config, [], {harmless: given.harmless ?? []});
   const page = given.out === undefined ? undefined : recoveryPagePath(given.out, paths);
   const program = await programOf(given);
@@ -114,15 +130,16 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   if (outage !== undefined && given.rehearse === true) await requireRehearsal(outage);
   const found = outage === undefined ? emptyAnswerOf(read) : outageStateOf(outage);
   const state = {...found, notes: [...found.notes, ...seen.notes]};
-  const printed = outage !== undefined && isSlow(outage) ? state : undefined;
-  if (printed !== undefined) print(stateLines(printed));
-  const answer =
-    outage === undefined
-      ? {...emptyAnswerOf(read), ...state}
-      : withSavedKeys(await answered(outage, state, given), outage, () => folderForFiles(page, paths));
-  print(answerLines(answer, printed));
-  if (given.json === true) console.log(JSON.stringify(answer, undefined, 2));
-  if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true);
+  const hasRoom = process.stdout.isTTY !== true || stateLines(state).length <= EARLY_LINES_MAX;
+  const printed = outage !== undefined && isSlow(outage) && hasRoom ? state : undefined;
+  if (printed !== undefined && given.json !== true) console.log(stateLines(printed).join('\n'));
+  const {answer: tried, runbook}: Answered =
+    outage === undefined ? {answer: {...emptyAnswerOf(read), ...state}} : await answered(outage, state, given);
+  const script = runbook && writeScript(runbook, folderForFiles(page, paths));
+  const folderOf = (): string => (script === undefined ? folderForFiles(page, paths) : dirname(script.path));
+  const answer = {...(outage === undefined ? tried : withSavedKeys(tried, outage, folderOf)), script: script?.path};
+  console.log(given.json === true ? JSON.stringify(answer, undefined, 2) : linesOf(answer, script, printed).join('\n'));
+  if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true, runbook && scriptOf(runbook));
   const count = answer.recoveries.filter(({result}) => result === 'works').length;
   const ofRecoveries = {count, lack: 'no recovery has worked on the copies', advice: 'add a backup'};
   return tellExitCode(conclude(VERDICTS[answer.verdict], ofRecoveries));

@@ -1,49 +1,13 @@
-// cli/recover/recover-page.ts: where `recover` writes its page and its other files. That is never in an input.
-import {accessSync, constants, existsSync, mkdtempSync, readdirSync, realpathSync} from 'node:fs';
-import {tmpdir} from 'node:os';
-import {dirname, join, resolve, sep} from 'node:path';
+// cli/recover/recover-page.ts: where `recover` writes its page. That is never in an input.
+
+import {join} from 'node:path';
 import {isFolder, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {pagePath} from '../../commands/upgrade/page/write-page.ts';
 import {renderRecoveryPage} from '../../reports/bundle.ts';
 import type {RecoveryAnswer} from '../../reports/recover/recovery-answer.ts';
-import {DEFAULT_OUT} from '../run/save.ts';
-
-/** As deep as data directories are looked for, and then down to `member/wal`. */
-const LINK_DEPTH_MAX = 6;
-
-/** Where a path really is, and where the links below it lead: a member's directory or its WAL is often a link. */
-function placesOf(path: string, depth = 0): string[] {
-  const places: string[] = [];
-  try {
-    places.push(realpathSync(path));
-    for (const entry of depth < LINK_DEPTH_MAX ? readdirSync(path, {withFileTypes: true}) : [])
-      if (entry.isDirectory() || entry.isSymbolicLink()) places.push(...placesOf(join(path, entry.name), depth + 1));
-  } catch {
-    // It is a file, or reading the inputs will report it.
-  }
-  return places;
-}
-
-const nearestExisting = (path: string): string =>
-  existsSync(path) || dirname(path) === path ? path : nearestExisting(dirname(path));
-
-function inputAround(out: string, inputs: readonly string[]): string | undefined {
-  const target = join(realpathSync(nearestExisting(resolve(out))), sep);
-  return inputs.find((path) => placesOf(path).some((place) => target.startsWith(join(place, sep))));
-}
-
-/** The folder of the page, or the default one, or a temporary one if that is in an input or cannot be written to. */
-export function folderForFiles(page: string | undefined, inputs: readonly string[]): string {
-  if (page !== undefined) return dirname(page);
-  try {
-    accessSync(nearestExisting(resolve(DEFAULT_OUT)), constants.W_OK);
-    if (inputAround(DEFAULT_OUT, inputs) === undefined) return DEFAULT_OUT;
-  } catch {
-    // An answer in an outage must not depend on the current folder.
-  }
-  return mkdtempSync(join(tmpdir(), 'etcdsim-out-'));
-}
+import type {Script} from '../../reports/upgrade/upgrade-page.ts';
+import {inputAround} from '../output/files-folder.ts';
 
 /** Throws InputError if the page cannot be written, or would be in one of `inputs`. */
 export function recoveryPagePath(out: string, inputs: readonly string[]): string {
@@ -56,7 +20,12 @@ export function recoveryPagePath(out: string, inputs: readonly string[]): string
   return path;
 }
 
-export async function writeRecoveryPage(path: string, answer: RecoveryAnswer, isJson: boolean): Promise<void> {
-  writeText(path, await renderRecoveryPage(answer));
+export async function writeRecoveryPage(
+  path: string,
+  answer: RecoveryAnswer,
+  isJson: boolean,
+  script?: Script,
+): Promise<void> {
+  writeText(path, await renderRecoveryPage(answer, script));
   (isJson ? console.error : console.log)(`\nPage: ${path}`);
 }

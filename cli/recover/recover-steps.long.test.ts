@@ -1,7 +1,8 @@
-// The parts of the printed steps that read etcd's files and messages, in bash with a real member of each minor.
+// The parts of the script that read etcd's files and messages, with a real member of each minor.
+
 import {execFile} from 'node:child_process';
 import {once} from 'node:events';
-import {cpSync} from 'node:fs';
+import {cpSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
 import {expect, test, vi} from 'vitest';
@@ -9,16 +10,19 @@ import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.
 import {childEnvironment} from '../../cluster/real/direct.ts';
 import {reservePorts} from '../../cluster/real/free-ports.ts';
 import {plainFlags, startEtcd} from '../../cluster/real/start-etcd.ts';
+import {SAVED_KEYS_FILE} from '../../commands/recover/plan/put-back.ts';
+import {functionsFor} from '../../commands/recover/plan/set-up.ts';
 import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
+import {COMMON_FUNCTIONS} from '../../deployment/plan/runbook.ts';
+import {functionLines} from '../../deployment/plan/shell/functions.ts';
+import {UNKNOWN_SITE} from '../../deployment/plan/site.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
 const RELEASES = [...findRealBinaries(), ...findCurrentBinaries()].filter(([release]) => /^3\.[4-7]\./.test(release));
 
-const shellOf = ({lines}) => lines.flatMap(({kind, text}) => (kind === 'shell' ? text : [])).join('\n');
-
 // The members share nothing, and most of the time is spent waiting for them.
 test.concurrent.for(RELEASES)(
-  'on %s, only a write makes the data newer, and deleted keys come back',
+  'on %s, only a write makes the data newer, and deleted and saved keys come back',
   async ([release, binaries], {onTestFinished}) => {
     const folder = temporaryFolder();
     const reserved = await reservePorts(2);
@@ -33,22 +37,18 @@ test.concurrent.for(RELEASES)(
     });
     const env = {
       ...childEnvironment(),
-      PATH: `${binaries}:${process.env['PATH']}`,
+      PATH: `${folder}:${binaries}:${process.env['PATH']}`,
       ETCDCTL_ENDPOINTS: clientUrl,
       ETCDCTL_DIAL_TIMEOUT: '30s',
       ETCDCTL_COMMAND_TIMEOUT: '30s',
     };
-    const bash = async (script, password = 'secret') => {
-      const running = promisify(execFile)('bash', ['-c', `exec 2>&1; systemctl() { true; }\n${script}\ntrue`], {
-        env,
-        cwd: folder,
-      });
-      running.child.stdin.end(`${password}\n`);
-      return (await running).stdout;
-    };
+    writeFileSync(join(folder, 'systemctl'), '#!/bin/sh\n[ "$1" != show ] || echo ExecStart=\n', {mode: 0o755});
+    const bash = async (script) =>
+      (await promisify(execFile)('bash', ['-c', `exec 2>&1\n${script}\ntrue`], {env, cwd: folder})).stdout;
     const asRoot = (script) => bash(`export ETCDCTL_USER=root:secret; ${script}`);
     await vi.waitFor(async () => expect(await bash('etcdctl put stays 1')).toContain('OK'), {timeout: 60_000});
     await bash(`for i in $(seq 20); do printf "a\\n\\0$i\\n" | etcdctl put "/app/my $i"; done; etcdctl put /app/empty ''
+    etcdctl put $'/app/\\xff\\n")' -- -v
     etcdctl user add root:secret; etcdctl user grant-role root root; etcdctl auth enable`);
     const values = () => asRoot('etcdctl get --prefix /app/ -w fields | grep -aE \'^"(Key|Value)"\'');
     const before = await values();
@@ -61,17 +61,11 @@ test.concurrent.for(RELEASES)(
       return JSON.parse(stdout);
     };
     const [healthy, restore] = [await ask(), await ask('--recovery', 'restore-one')];
-    const paste = ({steps}, parts, password) =>
+    const run = ({script}, step, password = 'secret') =>
       bash(
-        [steps[0], ...parts]
-          .map(shellOf)
-          .join('\n')
-          .replace('<DATA-DIR>', 'one')
-          .replace(/client=\S+/, `client=${clientUrl}`)
-          .replace(/all=\S+/, `all=${clientUrl}`),
-        password,
+        `ETCDCTL_PASSWORD=${password} bash ${script} ${step} one dir=one client=${clientUrl} all=${clientUrl} by_hand=done`,
       );
-    const check = (password) => paste(restore, [restore.steps[1]], password);
+    const check = (password) => run(restore, 1, password);
 
     expect(await check()).toContain('Step 1 is done');
     etcd = start();
@@ -80,11 +74,35 @@ test.concurrent.for(RELEASES)(
       {timeout: 60_000},
     );
     await fetch(`${clientUrl}/health`);
-    expect(await check('typo')).toMatch(/^STOP: the password is wrong/);
-    expect(await check()).toMatch(/^STOP: one serves clients/);
+    expect(await check('typo')).toMatch(/^STOP: the password is wrong/m);
+    expect(await check()).toMatch(/^STOP: one serves clients/m);
 
-    expect(await paste(healthy, healthy.steps.slice(1))).toContain('Step 3 is done');
+    for (const step of [1, 2, 3, 5]) expect(await run(healthy, step)).toContain(`Step ${step} is done`);
     expect(await values()).toBe(before);
-    expect(await check()).toMatch(/^STOP: one has data that was not examined/);
+    expect(await check()).toMatch(/^STOP: one has data that was not examined/m);
+
+    const put = async (key) => JSON.parse(await asRoot(`etcdctl put -w json -- ${key} kept`)).header.revision;
+    const saved = [
+      ['-\0\xff\n"', 'lost', 0, '-\0\xfe\n'],
+      ['-changed', 'taken-back', (await put('-changed')) - 1, 'old'],
+      ['-deleted', 'brought-back', await put('-deleted')],
+      ['-empty', 'taken-back', await put('-empty'), ''],
+      ['-leased', 'lost', 0, 'old', '1f'],
+      ['-perhaps', 'perhaps-brought-back', await put('-perhaps')],
+    ].map(([name, fate, keptRevision, value, lease]) =>
+      JSON.stringify({name, fate, keptRevision, lease, key: btoa(name), value: value && btoa(value)}),
+    );
+    writeFileSync(join(folder, SAVED_KEYS_FILE), saved.join('\n'));
+    const functions = {...COMMON_FUNCTIONS, ...functionsFor(UNKNOWN_SITE.manager, 1, false, release)};
+    expect(await asRoot([...functionLines(functions, 'put_saved_keys'), 'put_saved_keys'].join('\n'))).toBe(
+      'Left as it is, because it has changed since: -changed\n',
+    );
+    const {kvs} = JSON.parse(await asRoot('etcdctl get -w json --prefix -- -'));
+    expect(kvs.map(({key, value = ''}) => [atob(key), atob(value)])).toEqual([
+      ['-\0\xff\n"', '-\0\xfe\n'],
+      ['-changed', 'kept'],
+      ['-empty', ''],
+      ['-perhaps', 'kept'],
+    ]);
   },
 );

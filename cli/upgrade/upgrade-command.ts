@@ -34,6 +34,7 @@ import {withEndpoints} from './upgrade-endpoints.ts';
 import {type QuestionGiven, questionOf} from './upgrade-question.ts';
 import {withExactReleases} from './upgrade-releases.ts';
 import {searched} from './upgrade-search.ts';
+import {linesWithSteps, writeUpgradeScript} from './upgrade-steps.ts';
 
 /** Options as typed by the user. */
 export interface UpgradeGiven extends QuestionGiven, EndpointsGiven {
@@ -128,15 +129,20 @@ async function answered(typed: UpgradeGiven, live?: LiveCluster): Promise<number
     chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
   };
   const document = answerDocument(answer, circumstances);
+  const inputs = [given.dataDir ?? [], given.walDir ?? []].flat();
+  const script = plan || page !== undefined ? writeUpgradeScript(answer, page, inputs) : undefined;
   if (json)
     printJson(
       {...answer, steps: stepsIn(answer)},
-      {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {})},
+      {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {}), script: script?.path},
     );
   else {
-    for (const line of upgradeLines(document)) console.log(line);
-    for (const line of real === undefined ? [] : ['', ...real.lines]) console.log(line);
-    if (plan) for (const line of ['', ...planOf(answer)]) console.log(line);
+    const rehearsed = real === undefined ? [] : ['', ...real.lines];
+    const lines = plan
+      ? linesWithSteps(answer, document, rehearsed, script)
+      : [...upgradeLines(document), ...rehearsed];
+    for (const line of lines) console.log(line);
+    if (!plan && script !== undefined) console.log(`\nScript: ${script.path}`);
   }
   if (page !== undefined) {
     const whole = answerDocument(answer, {...circumstances, hasPlan: true});

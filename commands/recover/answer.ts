@@ -18,11 +18,9 @@ import {
   whyNone,
 } from './advice.ts';
 import {divergenceOf, otherChoices} from './choices.ts';
-import {dropsKeys} from './dropped-values.ts';
 import {type Outage, readablePartsOf, sideNamed} from './outage.ts';
 import {inputStateOf} from './outage-state.ts';
-import {stepsOf} from './plan/instructions.ts';
-import {putBackParts, SAVED_KEYS_PART} from './plan/put-back.ts';
+import {type Instructions, stepsOf} from './plan/instructions.ts';
 import {type RecoveriesOptions, type Recovery, recoveriesOf} from './recoveries.ts';
 import {Reference} from './reference.ts';
 import {cleaningIn} from './steps.ts';
@@ -74,12 +72,11 @@ const isHealthy = ({wrongBinary, states, machines, decision}: Outage, {steps, sh
   !states.some(({kind}) => kind === 'forced') &&
   !machines.some(hasUnusedWal);
 
-type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'advice' | 'steps' | 'overview'>;
+type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'advice'> & Instructions;
 
 function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: Recovery): ChosenParts {
   const deletions = deletionsOf(outage, reference, chosen);
   const endsHistory = chosen.shown.revisions === 'raised' || cleaningIn(chosen.steps)?.freesSpace === true;
-  const {steps, overview} = stepsOf(outage, chosen);
   const readable = deletions.filter(({isReadable}) => isReadable && !endsHistory);
   return {
     isHealthy: isHealthy(outage, chosen),
@@ -92,11 +89,7 @@ function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: 
       ...behindAdvice(outage),
       ...missingAdvice(outage),
     ],
-    steps:
-      typeof steps === 'string'
-        ? steps
-        : [...steps, ...putBackParts(readable), ...(dropsKeys(outage) ? [SAVED_KEYS_PART] : [])],
-    overview,
+    ...stepsOf(outage, chosen, readable),
   };
 }
 
@@ -112,7 +105,7 @@ export async function answerOf(
   outage: Outage,
   state: OutageState,
   options: RecoveriesOptions,
-): Promise<{readonly answer: RecoveryAnswer; readonly chosen: Recovery | undefined}> {
+): Promise<{readonly answer: RecoveryAnswer; readonly chosen: Recovery | undefined} & Pick<Instructions, 'runbook'>> {
   const reference = new Reference(outage);
   const {stored, decision} = outage;
   const namesOnlySide = options.wanted?.startsWith('keep-') === true && sideNamed(stored, options.wanted) !== undefined;
@@ -129,7 +122,7 @@ export async function answerOf(
   );
   const shown = recoveries.map((one) => one.shown);
   const failing = shown.filter(({result}) => result === 'fails');
-  const parts =
+  const {runbook, ...parts} =
     chosen === undefined
       ? withoutRecovery(
           [...(isOpen ? [] : whyNone(outage, recoveries.length)), ...missingAdvice(outage)],
@@ -150,7 +143,7 @@ export async function answerOf(
     ...parts,
     advice: parts.advice.map(printable),
   };
-  return {answer, chosen};
+  return {answer, chosen, runbook};
 }
 
 /** If none of the inputs can be read. */

@@ -1,59 +1,86 @@
-// commands/upgrade/instructions.ts: the steps of an upgrade (steps.ts) with the commands to copy, and the rollback of each move. It adds no step of its own.
-//
-// People and programs follow the text literally:
-// - Part 0 lists the other parts, and sets up one bash on each member's machine. Part 1 changes nothing. A new shell needs both.
-// - Lines with four spaces in front belong to the line of prose above them. Below one that begins with "For each member" or
-//   "On each member's machine", they are for one machine after the other. All others are for any one machine.
-// - A step is one command, from `begin` to `end`. It prints "Step N is done on NAME.", or "STOP:", and can be pasted again.
-// - A line that begins with `#` is done by hand. `#   ` begins a line of the diff for the user's file: `@@ PATHS`, then lines with `-` and `+`.
-// - Parts whose title begins with "Only to" come last, and undo the others.
-// - Placeholders stand only for what no input shows: <NAME>, <CLIENT-URL>, <DATA-DIR>, <WAL-DIR> (of the member on this machine); <CLIENT-URLS>,
-//   <HTTP-URLS> (of all members); <CA-FILE>, <CERT-FILE>, <KEY-FILE> (for etcdctl); <NEW-NAME>, <NEW-PEER-URL>, <NEW-CLIENT-URL> (of a new
-//   machine); <SERVICE>, <CONTAINER>, <NAMESPACE>, <NUMBER> (of the member, for its manager).
+// commands/upgrade/instructions.ts: the steps of an upgrade (steps.ts) with their commands, and the rollback of each move. It adds no step of its own.
 
+import {must} from '../../base/assert.ts';
 import {dataDirInside} from '../../deployment/config/data-place.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {changesOnRoute} from '../../deployment/config/on-route.ts';
 import {byHand, prose} from '../../deployment/plan/lines.ts';
 import {linesOf} from '../../deployment/plan/manager.ts';
 import {COPY_IF_BROKEN} from '../../deployment/plan/recover-first.ts';
+import type {Runbook} from '../../deployment/plan/runbook.ts';
 import type {Site} from '../../deployment/plan/site.ts';
 import type {ClusterStep, EachMember, MemberStep, Move, Precaution, Section} from '../../deployment/steps/steps.ts';
-import type {PlanLine, PlanPart} from '../../reports/upgrade/upgrade-page.ts';
-import {isSince} from '../../server-core/release/release.ts';
-import {clusterCommands, listCheck, releaseCheck} from './plan/cluster-commands.ts';
+import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
+import {isSince, versionOf} from '../../server-core/release/release.ts';
+import {clusterCommands, comparison, listCheck, releaseCheck} from './plan/cluster-commands.ts';
 import {MachineLines} from './plan/machine.ts';
-import {type Draft, type Item, numbered} from './plan/numbered.ts';
+import {type Draft, heading, type Item, numbered} from './plan/numbered.ts';
 import {backupItems, restorePart, restorePlan} from './plan/restore-plan.ts';
 import {canRollBack, hasPointOfNoReturn, limitLines, rollbackChecks, rollbackPart} from './plan/rollback.ts';
-import {assignments, firstStep, NEW_SHELL, type Needs, releaseOfTool, setUpLines} from './plan/set-up.ts';
+import {firstStep, NEW_URLS, type Needs, releaseOfTool, withSetUp} from './plan/set-up.ts';
 
 /** The number of the first section's part, after the set-up and the checks. */
 const FIRST_SECTION = 2;
 const NOTE_STATE = "within 'its state' note_state";
 
-/** The set-up and the checks, one part for each section, then one for each rollback, and one for the restore. */
-export function planParts(sections: readonly Section[], site: Site): PlanPart[] {
-  const needs = needsOf(sections);
-  const parts = [firstStep(site, needs), ...draftsOf(sections, site)].map((draft, at) => numbered(draft, at + 1));
-  const commands = parts.flatMap(({lines}) => lines.flatMap(({kind, text}) => (kind === 'shell' ? text : [])));
-  const lines = [
-    ...parts.map(({title}, at) => prose(`${at + 1}) ${title}`)),
-    ...introduction(sections, site),
-    ...setUpLines(site, needs, commands.join('\n')),
-  ];
-  return [{title: 'The parts of this plan, and the shells for them', lines}, ...parts];
+/** The checks, one part for each section, then one for each rollback, and one for the restore. */
+export function runbookFor(sections: readonly Section[], site: Site): Runbook {
+  const needs = needsOf(sections, site);
+  const drafts =
+    site.halfWay?.way === 'back' ? [wayBack(sections, site, site.halfWay.members)] : draftsOf(sections, site);
+  const parts = [firstStep(site, needs), ...drafts].map((draft, at) => numbered(draft, at + 1));
+  return withSetUp(site, needs, introduction(sections, site), parts);
 }
 
-function needsOf(sections: readonly Section[]): Needs {
+const firstMove = (sections: readonly Section[]): Move =>
+  must(
+    sections.find((section) => section.purpose === 'move'),
+    'a change that has begun has a move',
+  );
+
+/** Half-way through a change, the files of the members that still need a turn. */
+const configsToChange = ({configs, halfWay}: Site): MemberConfig[] =>
+  configs.filter(({name}) => name === undefined || halfWay === undefined || halfWay.members.includes(name));
+
+/** The release before the steps, and each that they install. */
+function releasesOf(sections: readonly Section[], {halfWay}: Site): string[] {
+  if (halfWay?.way === 'back') return [firstMove(sections).release, firstMove(sections).from];
+  const [first] = sections;
+  const now = first?.purpose === 'restore' ? first.from : (first?.release ?? '');
+  return [now, ...sections.flatMap((section) => ('from' in section ? [section.release] : []))];
+}
+
+function imageChanges(sections: readonly Section[], site: Site): {readonly names: string[]; readonly notes: string[]} {
+  const [config] = configsToChange(site);
+  const images = config === undefined ? [] : changesOnRoute(config, releasesOf(sections, site)).map(({image}) => image);
+  return {names: images.flatMap(({name}) => name ?? []), notes: [...new Set(images.flatMap(({notes}) => notes))]};
+}
+
+/** The rollback of a move that has begun. The files of `members` already have its changes. */
+function wayBack(sections: readonly Section[], site: Site, members: readonly string[]): Draft {
+  const move = firstMove(sections);
+  const machine = new MachineLines({...site, configs: configsToChange(site)}, move.release);
+  machine.prepare(move.from);
+  const changes = [byHand('put back the flags that it had before, if they were changed'), ...machine.changes()];
+  const isReplaced = replacesMachines(move);
+  const turn = turnBack(move, changes, {site, machine, release: move.release, isReplaced});
+  return rollbackPart(move, {title: 'Roll back', members, isReplaced, turn});
+}
+
+function needsOf(sections: readonly Section[], site: Site): Needs {
   const tool = sections[0]?.release ?? '';
   const precautions = sections.flatMap((section) => ('precautions' in section ? section.precautions : []));
   const checker = precautions.find((one) => one.kind === 'check-v2-store')?.tool;
   const isRestore = sections.some(({purpose}) => purpose === 'restore');
   return {
     tool,
-    changesTool: sections.some((section) => toolFor(section, tool) !== tool),
-    etcdutl: checker ?? (isSince(tool, '3.5.0') ? tool : undefined),
+    changesTool:
+      (site.halfWay !== undefined && !sections.some(hasJob)) ||
+      sections.some((section) => toolFor(section, tool) !== tool),
+    etcdutl: site.halfWay?.way === 'back' ? undefined : (checker ?? (isSince(tool, '3.5.0') ? tool : undefined)),
+    movesLeader: sections.some(replacesMachines),
+    // A machine that is replaced never runs them.
+    images: sections.some(replacesMachines) ? [] : imageChanges(sections, site).names,
     hasNewMachines: isRestore || sections.some(replacesMachines),
     usesHttp: !isRestore,
   };
@@ -71,7 +98,8 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
     const needed = toolFor(section, tool);
     const isReplaced = replacesMachines(section);
     const rollback = FIRST_SECTION + sections.length + rollbacks.length;
-    const context = {site, machine, release: section.release, isReplaced};
+    const members = site.halfWay && at <= sections.indexOf(firstMove(sections)) ? site.halfWay.members : undefined;
+    const context = {site, machine, release: section.release, isReplaced, members};
     const earlier = machine.files;
     const items = [
       ...(section.purpose === 'move' ? limitLines(section, isReplaced, {rollback, restore}) : []),
@@ -80,12 +108,12 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
     ];
     tool = needed;
     if (section.purpose === 'move' && canRollBack(section)) {
-      const turn = turnBack(section, earlier, context);
-      rollbacks.push(rollbackPart(section, {number: FIRST_SECTION + at, isReplaced, turn}));
+      const turn = turnBack(section, machine.undo(earlier, turnOf(section).some(isOfFlags)), context);
+      rollbacks.push(rollbackPart(section, {title: `Only to roll back part ${FIRST_SECTION + at}`, isReplaced, turn}));
     }
     if (at === sections.length - 1) {
       const left = machine.changes();
-      if (left.length > 0) items.push(prose('For each member, when it is stopped the next time:'), ...left);
+      if (left.length > 0) items.push(heading('For each member, when it is stopped the next time'), ...left);
       if (moves.length > 0) items.push(prose('You are done. What follows is only for going back.'));
     }
     return {title: titleOf(section), items};
@@ -95,7 +123,6 @@ function draftsOf(sections: readonly Section[], site: Site): Draft[] {
 }
 
 function sectionItems(section: Section, context: Context): Item[] {
-  const {site} = context;
   const items: Item[] = [];
   if (section.purpose === 'empty-v2')
     items.push(
@@ -103,19 +130,20 @@ function sectionItems(section: Section, context: Context): Item[] {
         `This part deletes keys that no snapshot file contains. First copy the data directory of one member while it is stopped. ${COPY_IF_BROKEN}`,
       ),
     );
-  if (section.purpose === 'move') items.push(...section.precautions.flatMap((one) => precautionItems(one, site)));
+  if (section.purpose === 'move') items.push(...section.precautions.flatMap((one) => precautionItems(one, context)));
   for (const [at, step] of section.steps.entries()) {
     if (step.kind === 'each-member') {
-      items.push(prose('For each member:'), ...turnItems(step.steps, context));
-      if (context.isReplaced) items.push(prose("On each member's machine, after the last one:"), NEW_SHELL);
+      items.push(heading('For each member', context.members), ...turnItems(step, context));
+      if (context.isReplaced) items.push(heading("On each member's machine, after the last one"), NEW_URLS);
     } else {
       const before = section.steps[at - 1];
-      if (before === undefined) items.push(prose('On one machine:'));
-      if (before?.kind === 'each-member') items.push(prose('After the last member:'));
+      if (before === undefined) items.push(heading('On one machine'));
+      if (before?.kind === 'each-member') items.push(heading('After the last member'));
       items.push(...(step.kind === 'check-members' ? [listCheck(section.purpose !== 'move')] : clusterCommands(step)));
     }
   }
-  if (section.purpose === 'before') items.push(...section.precautions.flatMap((one) => precautionItems(one, site)));
+  if (section.purpose === 'before')
+    items.push(...comparison(section.release), ...section.precautions.flatMap((one) => precautionItems(one, context)));
   if (section.purpose === 'snapshots')
     items.push(
       prose(
@@ -125,42 +153,39 @@ function sectionItems(section: Section, context: Context): Item[] {
   return items;
 }
 
+const hasJob = ({steps}: Section): boolean => steps.some(({kind}) => kind === 'downgrade');
+
 /** The etcdctl of the first release stays as long as it has the commands: from 3.6 on it lacks the v2 API, and before it lacks `downgrade`. */
 function toolFor(section: Section, tool: string): string {
   const running = section.purpose === 'move' ? section.from : section.release;
-  const hasJob = section.steps.some(({kind}) => kind === 'downgrade');
-  if (hasJob && !isSince(tool, '3.6.0')) return running;
+  if (hasJob(section) && !isSince(tool, '3.6.0')) return running;
   return section.purpose === 'empty-v2' && isSince(tool, '3.6.0') ? running : tool;
 }
 
-function introduction(sections: readonly Section[], site: Site): PlanLine[] {
+function introduction(sections: readonly Section[], site: Site): string[] {
   const {manager, members, configs, states = [], restartProblems = []} = site;
   const names = members.map(({name, clientUrl}) => (clientUrl === undefined ? name : `${name} (${clientUrl})`));
-  const releases = sections.flatMap((section) => ('from' in section ? [section.release] : []));
+  const [now = '', ...releases] = releasesOf(sections, site);
   const [first] = sections;
-  const now = first?.purpose === 'restore' ? first.from : (first?.release ?? '');
   const [config] = configs;
-  const changes = config === undefined ? [] : changesOnRoute(config, [now, ...releases]);
-  const images = changes.flatMap(({image}) => image.name ?? []);
+  const images = imageChanges(sections, site);
   const inside =
     site.dataDir === undefined && config?.dataDir === undefined ? config && dataDirInside(config, now) : undefined;
   return [
     ...(site.routeNote === undefined ? [] : [site.routeNote]),
     ...(names.length === 0 ? [] : [`Members: ${names.join(', ')}.`]),
     ...restartProblems.map(({advice}) => `${advice}.`),
-    ...new Set(changes.flatMap(({image}) => image.notes)),
+    ...images.notes,
     ...states.map(({what, advice}) => `First: ${what}. ${advice}.`),
-    'Fill in what is in angle brackets, and do the lines with # by hand. Paste one step at a time, from "begin" to "end", and go on when it has printed "is done".',
-    'A step can always be pasted again. If you lose a shell, repeat parts 0 and 1 in a new one, in the same folder, and go on.',
     ...(first?.purpose === 'restore' ? [] : [COPY_IF_BROKEN]),
     ...(config === undefined || configs.length >= Math.max(2, members.length) || members.length === 1
       ? []
       : [`Paths and diffs are those of ${config.path}. Adapt them where other members differ.`]),
-    ...linesOf(manager).introduction(images, releases),
+    ...linesOf(manager).introduction(images.names, releases),
     ...(inside === undefined
       ? []
-      : [`The member's container has its data in ${inside}. DATA-DIR is the path of that folder in your shell.`]),
-  ].map(prose);
+      : [`The member's container has its data in ${inside}. dir= is the path of that folder where the steps run.`]),
+  ];
 }
 
 const replacesMachines = ({steps}: Section): boolean =>
@@ -168,7 +193,7 @@ const replacesMachines = ({steps}: Section): boolean =>
 
 const toolItems = (tool: string): Item[] => [
   prose(`Put etcdctl ${tool} from etcd's release archives on the PATH of each machine.`),
-  prose("On each member's machine:"),
+  heading("On each member's machine"),
   releaseOfTool('etcdctl', tool),
 ];
 
@@ -201,12 +226,16 @@ interface Context {
   readonly release: string;
   /** The turn brings a new member in its place. */
   readonly isReplaced: boolean;
+  /** Those that still need their turn, if the others have had it before this plan. */
+  readonly members?: readonly string[] | undefined;
 }
 
 /** The comparison of a member's state only reads, so it is no step of the simulation. */
-function turnItems(steps: EachMember['steps'], context: Context): Item[] {
+function turnItems({steps, order}: EachMember, context: Context): Item[] {
   const restarts = steps.some(({kind}) => kind === 'stop' || kind === 'restart');
-  return [...(restarts ? [NOTE_STATE] : []), ...steps.flatMap((step) => memberItems(step, context))];
+  // A leader that is replaced hands over to its successor, which costs no election.
+  const checks = [NOTE_STATE, ...(order === 'leader-last' ? [`is_in_order ${versionOf(context.release)}`] : [])];
+  return [...(restarts ? checks : []), ...steps.flatMap((step) => memberItems(step, context))];
 }
 
 function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplaced}: Context): Item[] {
@@ -225,13 +254,15 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
       machine.prepare(step.release);
       return [
         byHand(`prepare a new machine with etcd ${step.release} and an empty data directory`),
-        byHand('in the shell of the old member, put the URL of the new member into all=, in place of its own'),
-        ...assignments([
-          'new_name=<NEW-NAME>',
-          'new_peer=<NEW-PEER-URL>',
-          'new_client=<NEW-CLIENT-URL>',
-          'all=<CLIENT-URLS>',
-        ]),
+        byHand('put the URL of the new member into all=, in place of that of the old one'),
+        {
+          variables: {
+            new_name: '<NEW-NAME>',
+            new_peer: '<NEW-PEER-URL>',
+            new_client: '<NEW-CLIENT-URL>',
+            all: '<CLIENT-URLS>',
+          },
+        },
         NOTE_STATE,
         // etcd rejects a change of members until all have been connected for five seconds.
         "within 'the cluster to add the new member' add_new",
@@ -243,9 +274,9 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
         byHand('start etcd there with --initial-cluster-state=existing and the printed --initial-cluster'),
       ];
     case 'check-endpoints': {
-      const [prefix, kind] = isReplaced ? ['on_new ', ' new'] : ['', ''];
+      const [prefix, kind] = isReplaced ? ['on_new ', 'new'] : ['', 'same'];
       // A new member answers before it has caught up.
-      const state = `within 'its state' ${prefix}unharmed${kind}`;
+      const state = `within 'its state' ${prefix}unharmed ${kind}`;
       return [
         releaseCheck(release, prefix),
         `within 'the member to be healthy' ${prefix}healthy`,
@@ -266,7 +297,7 @@ function memberItems(step: MemberStep | ClusterStep, {machine, release, isReplac
   }
 }
 
-function precautionItems(precaution: Precaution, site: Site): Item[] {
+function precautionItems(precaution: Precaution, {site, members}: Context): Item[] {
   switch (precaution.kind) {
     case 'backup':
       return backupItems(precaution.release, site);
@@ -275,27 +306,28 @@ function precautionItems(precaution: Precaution, site: Site): Item[] {
         prose(
           `Not simulated, because it only reads: 3.6 rejects data of the v2 API. Use the etcdutl of ${precaution.tool}; older ones cannot do it.`,
         ),
-        prose("On each member's machine:"),
+        heading("On each member's machine", members),
         `etcdutl check v2store --data-dir "$dir"${site.wal === undefined ? '' : ' --wal-dir "$wal"'}`,
       ];
   }
 }
 
-/** Brings one member back, directly after the lines of the move. `earlier`: its files before the move. */
-function turnBack(move: Move, earlier: readonly MemberConfig[], context: Context): Item[] {
+const turnOf = ({steps}: Move): EachMember['steps'] =>
+  steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
+const isOfFlags = ({kind}: MemberStep | ClusterStep): boolean => kind === 'add-flag' || kind === 'change-flags';
+
+/** Brings one member back. `changes`: those of its files. */
+function turnBack(move: Move, changes: readonly PlanLine[], context: Context): Item[] {
   const {from} = move;
   const {site, machine, isReplaced} = context;
-  const turn = move.steps.flatMap((step) => (step.kind === 'each-member' ? step.steps : []));
-  const isOfFlags = ({kind}: MemberStep | ClusterStep): boolean => kind === 'add-flag' || kind === 'change-flags';
-  const changes = machine.undo(earlier, turn.some(isOfFlags));
   // It waits for this member alone, because others can be down until their turn.
   const checks = [releaseCheck(from), "within 'the member to be healthy' healthy"];
   if (!isReplaced) return [...machine.returnTo(from, changes, rollbackChecks(move)), ...checks];
   // A removed member never starts again on its data, so the same steps bring another machine.
   const back = {...context, release: from, machine: new MachineLines(site, from)};
-  const items = turn.flatMap((step) => {
+  const items = turnOf(move).flatMap((step) => {
     if (step.kind === 'add-member') return [...memberItems({...step, release: from}, back), ...changes];
     return isOfFlags(step) ? [] : memberItems(step, back);
   });
-  return [NEW_SHELL, ...rollbackChecks(move), ...items];
+  return [NEW_URLS, ...rollbackChecks(move), ...items];
 }

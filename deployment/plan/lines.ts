@@ -26,6 +26,9 @@ export const wordOr = (text: string | undefined, placeholder: string): string =>
 /** A line for the shell is printed with four spaces in front. */
 export const SHELL_WIDTH = WIDTH - 4;
 
+/** A command, or its words if it can be too long for a line. */
+export type Command = string | readonly string[];
+
 /** A command that is continued with backslashes where it is too long. No line ends within one of `words`. */
 export function continued(words: readonly string[], indent = ''): string[] {
   const line = `${indent}${words.join(' ')}`;

@@ -2,7 +2,7 @@
 // Guarantee: a plan has those of the user's form, or steps by hand, and never those of another form.
 import {posix} from 'node:path';
 import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
-import {byHand, shell, word, wordOr} from './lines.ts';
+import {byHand, shell, word} from './lines.ts';
 import type {Manager} from './site.ts';
 
 type Of<Kind> = Extract<Manager, {readonly kind: Kind}>;
@@ -22,8 +22,8 @@ export interface ManagerLines extends Stopping {
   readonly check?: string;
   /** Prints the end of the member's log. */
   readonly log?: string;
-  /** The assignments that its commands need in the shell of each member. */
-  readonly variables?: readonly string[];
+  /** Fails unless the image that follows it is on this machine. */
+  readonly inspect?: string | undefined;
   /** It does not wait until the member serves. */
   readonly start: (isChanged: boolean) => PlanLine[];
   /** What to do by hand. */
@@ -58,6 +58,7 @@ const systemd = ({unit, reloads, engine, tagVariable}: Of<'systemd'>): ManagerLi
       ? ['Keep the old binary and a copy of the configuration, for a rollback.']
       : [pulls(engine, images, releases), KEEP_CONFIGURATION],
   tools: ['systemctl'],
+  inspect: engine && `${engine} image inspect`,
   check: `systemctl cat ${word(unit)} >/dev/null`,
   log: `journalctl -u ${word(unit)} -n ${LOG_LINES} -o cat --no-pager`,
   stop: [shell(`systemctl stop ${word(unit)}`)],
@@ -83,6 +84,7 @@ function staticPod({manifest}: Of<'static-pod'>): ManagerLines {
       'kubeadm upgrade writes the manifest again: set etcd.local.imageTag in its ClusterConfiguration, or use --etcd-upgrade=false.',
     ],
     tools: ['crictl'],
+    inspect: 'crictl inspecti',
     check: [
       `crictl ps --quiet --name '^etcd$' >/dev/null && {`,
       `  [ -e ${word(manifest)} ] || [ -e ${word(parked)} ] ||`,
@@ -104,7 +106,7 @@ function compose({file, services}: Of<'compose'>): ManagerLines {
   const command = `docker compose -f ${word(file)}`;
   return {
     introduction: (images, releases) => [
-      `Each member is a service of ${file}: ${services.join(', ')}. Open one shell for each, in which the advertised client URLs of all can be reached.`,
+      `Each member is a service of ${file}: ${services.join(', ')}. Run its steps where the advertised client URLs of all can be reached.`,
       'If those have the names of services, add the names to /etc/hosts with the addresses of the containers, or use a container in the same network.',
       'Always name the service: without it, `up` restarts all members that have changed at once.',
       'Make each change in the service whose turn it is. A line that the services share changes at the first one.',
@@ -114,14 +116,15 @@ function compose({file, services}: Of<'compose'>): ManagerLines {
     tools: ['docker'],
     check: `${command} ps --all --quiet "$service" >/dev/null`,
     log: `${command} logs --no-log-prefix --tail ${LOG_LINES} "$service"`,
-    variables: [`service=${wordOr(services.length === 1 ? services[0] : undefined, 'SERVICE')}`],
+    inspect: 'docker image inspect',
     stop: [shell(`${command} stop "$service"`)],
     start: () => [shell(`${command} up -d --no-deps "$service"`)],
     replace: replaceImage,
   };
 }
 
-export const kubectlOf = ({namespace}: Of<'stateful-set'>): string => `kubectl -n ${wordOr(namespace, 'NAMESPACE')}`;
+export const kubectlOf = ({namespace}: Of<'stateful-set'>): string =>
+  `kubectl -n ${namespace === undefined ? '"$namespace"' : word(namespace)}`;
 
 /** With OnDelete, a changed template reaches a pod only when that is deleted, so the plan decides the order. */
 export const onDeleteWords = (manager: Of<'stateful-set'>): string[] => [
@@ -135,7 +138,7 @@ function statefulSet(manager: Of<'stateful-set'>): ManagerLines {
   const scale = `${kubectl} scale statefulset ${word(name)} --replicas=`;
   return {
     introduction: () => [
-      `Each member is a pod of the StatefulSet ${name}. Open one shell for each, where the members' URLs can be reached, such as in another pod.`,
+      `Each member is a pod of the StatefulSet ${name}. Run its steps where the members' URLs can be reached, such as in another pod.`,
       "The checks need the member's volume: mount its claim in that pod, on the same node.",
       'Apply a change to the StatefulSet once, at its first member. If Helm or an operator manages it, make the changes there, and keep the strategy OnDelete.',
       'Keep a copy of the StatefulSet, for a rollback, and restore its updateStrategy at the end.',
@@ -148,7 +151,6 @@ function statefulSet(manager: Of<'stateful-set'>): ManagerLines {
       `  [ "$policy" != Delete ] || stop 'scaling down would delete the volumes.' 'Set whenScaled to Retain.'; }`,
     ].join('\n'),
     log: `${kubectl} logs --tail ${LOG_LINES} "$pod"`,
-    variables: [`pod=${word(name)}-<NUMBER>`],
     stop: [],
     start: () => [shell(`${kubectl} delete pod "$pod" --ignore-not-found`)],
     together: (count) => ({
@@ -163,12 +165,12 @@ function statefulSet(manager: Of<'stateful-set'>): ManagerLines {
   };
 }
 
-const container = ({engine, name}: Of<'container'>): ManagerLines => ({
+const container = ({engine}: Of<'container'>): ManagerLines => ({
   introduction: (images, releases) => [pulls(engine, images, releases), KEEP_CONFIGURATION],
   tools: [engine],
   check: `${engine} container inspect "$container" >/dev/null`,
   log: `${engine} logs --tail ${LOG_LINES} "$container"`,
-  variables: [`container=${wordOr(name, 'CONTAINER')}`],
+  inspect: `${engine} image inspect`,
   stop: [shell(`${engine} stop "$container"`)],
   resume: [shell(`${engine} start "$container"`)],
   start: () => [byHand(`remove the container, but not its volumes, and repeat its command \`${engine} run\``)],

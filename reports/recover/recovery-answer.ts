@@ -166,6 +166,8 @@ export interface RecoveryAnswer extends OutageState {
   readonly advice: readonly string[];
   /** Of the chosen one. If there are none, a text says why, with a line for each paragraph. */
   readonly steps: readonly PlanPart[] | string;
+  /** The path of the script that has these steps. */
+  readonly script?: string | undefined;
   /** The steps from 1 on, with the members on whose machines they run. */
   readonly overview: readonly {readonly title: string; readonly members: readonly string[]}[];
   /** With --rehearse. */

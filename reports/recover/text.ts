@@ -70,7 +70,8 @@ function divergenceLines(divergence: Divergence): string[] {
   ];
 }
 
-function summaryLines(answer: RecoveryAnswer): string[] {
+/** The sides come before the other reasons, whose end a terminal may have no room for. */
+export function verdictLines(answer: RecoveryAnswer): string[] {
   const chosen = chosenIn(answer);
   const details = (chosen === undefined ? [] : detailsOf(chosen)).map(({text, items}) =>
     items.length === 0 ? text : `${text.replace(/\.$/, '')} (${items.join('; ')}).`,
@@ -78,10 +79,8 @@ function summaryLines(answer: RecoveryAnswer): string[] {
   const reasons = [...details, ...answer.advice, ...[rehearsalText(answer) ?? []].flat()];
   return [
     ...paragraph([verdictText(answer), choiceText(answer) ?? []].flat().join(' ')),
+    ...(answer.divergence === undefined ? [] : divergenceLines(answer.divergence)),
     ...reasons.flatMap((text) => item(text, '  - ', '    ')),
-    ...(answer.divergence === undefined ? [] : ['', ...divergenceLines(answer.divergence)]),
-    '',
-    ...overviewLines(answer),
   ];
 }
 
@@ -102,8 +101,8 @@ function recoveriesLines(answer: RecoveryAnswer): string[] {
   ];
 }
 
-/** `printed`: the state, if stateLines() has shown it while the recoveries were tried. */
-export function answerLines(answer: RecoveryAnswer, printed?: OutageState): string[] {
+/** `printed`: the state, if stateLines() has shown it while the recoveries were tried. `list`: of the steps. */
+export function answerLines(answer: RecoveryAnswer, printed?: OutageState, list = overviewLines(answer)): string[] {
   const {steps, notes} = answer;
   const state =
     printed === undefined
@@ -111,7 +110,9 @@ export function answerLines(answer: RecoveryAnswer, printed?: OutageState): stri
       : notes.filter((note) => !printed.notes.includes(note)).flatMap(paragraph);
   return [
     ...(printed === undefined ? [] : ['']),
-    ...summaryLines(answer),
+    ...verdictLines(answer),
+    '',
+    ...list,
     ...(state.length === 0 ? [] : ['', ...state]),
     ...recoveriesLines(answer),
     ...(typeof steps === 'string' ? [] : ['', ...partsText(steps)]),

@@ -14,13 +14,19 @@ export interface PlanPart {
   readonly lines: readonly PlanLine[];
 }
 
+/** The steps as one file for bash. */
+export interface Script {
+  readonly name: string;
+  readonly lines: readonly string[];
+}
+
 const MARGINS: Readonly<Record<PlanLine['kind'], string>> = {prose: '', shell: '', 'by-hand': '# ', diff: '#   '};
 
 /** The line as a shell takes it: what is done by hand is a comment. */
 export const typedLine = ({kind, text}: PlanLine): string => `${MARGINS[kind]}${text}`;
 
 /** A line that is done by hand continues after `#` and two spaces. It keeps its verb with the next word, which can be long. */
-function wrappedLine(line: PlanLine): string[] {
+export function wrappedLine(line: PlanLine): string[] {
   if (line.kind === 'prose') return wrapped(line.text, '   ');
   if (line.kind !== 'by-hand') return [`    ${typedLine(line)}`];
   const [verb, ...rest] = line.text.split(' ');
@@ -81,6 +87,7 @@ export interface UpgradePage {
   readonly sections: readonly PageSection[];
   /** The plan, or why there is none. */
   readonly steps: readonly PlanPart[] | string;
+  readonly download?: Script | undefined;
   /** What was tried, and what was not. */
   readonly scope: readonly PageBlock[];
   readonly codeVersion: string;

@@ -1,5 +1,8 @@
 // tools/upgrade-truth/ask.ts: runs the command `etcdsim upgrade`, with what an operator has: directories, configuration files and releases.
-import {join} from 'node:path';
+
+import {readFileSync} from 'node:fs';
+import {join, resolve} from 'node:path';
+import {temporaryFolder} from '../../deployment/files/temporary-folder.ts';
 import {ROOT} from '../source-files.ts';
 import {hasImage} from './config-forms.ts';
 import {type RealMachines, run} from './machines.ts';
@@ -14,9 +17,11 @@ export interface PrintedAnswer {
   readonly states: readonly {readonly kind: string; readonly alarm?: string; readonly preventsVerdict: boolean}[];
   /** The printed lines; empty if they have no command. */
   readonly plan: readonly string[];
+  /** Its text. */
+  readonly script?: string | undefined;
 }
 
-interface Printed extends Pick<Partial<PrintedAnswer>, 'safety' | 'states' | 'plan'> {
+interface Printed extends Pick<Partial<PrintedAnswer>, 'safety' | 'states' | 'plan' | 'script'> {
   readonly problems?: readonly {readonly what: string; readonly condition?: string}[];
   readonly restartProblems?: readonly {readonly what: string; readonly condition?: string}[];
   readonly undecided?: readonly string[];
@@ -51,7 +56,8 @@ export async function ask(
   guard?: RealMachines['site']['watchdog'],
 ): Promise<PrintedAnswer> {
   const args = ['upgrade', ...question, '--plan', '--json', '--jobs', '1'];
-  const running = run(join(ROOT, 'bin/etcdsim'), args, {maxBuffer: 64 * 1024 * 1024});
+  const cwd = temporaryFolder();
+  const running = run(join(ROOT, 'bin/etcdsim'), args, {cwd, maxBuffer: 64 * 1024 * 1024});
   guard?.guard(running.child);
   const {stdout, stderr} = await running.catch((error: {stdout: string; stderr: string}) => error);
   if (!stdout.startsWith('{')) return {error: stderr.trim().slice(-1000), problems: [], states: [], plan: []};
@@ -62,6 +68,7 @@ export async function ask(
     undecided = [],
     states = [],
     plan = [],
+    script,
   } = JSON.parse(stdout) as Printed;
   return {
     ...(safety === undefined ? {} : {safety}),
@@ -70,5 +77,6 @@ export async function ask(
       .concat(undecided),
     states,
     plan: plan.some((line) => line.startsWith('    ')) ? plan : [],
+    script: script && readFileSync(resolve(cwd, script), 'utf8'),
   };
 }

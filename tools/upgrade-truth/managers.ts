@@ -1,13 +1,28 @@
 // tools/upgrade-truth/managers.ts: stand-ins for systemctl, journalctl, crictl, docker and kubectl.
 // Each form has only the commands of its own manager, with the names of this member. Any other ends the trial.
+
 import {readFileSync} from 'node:fs';
-import {NAMESPACE} from './config-forms.ts';
+import {hasImage, NAMESPACE} from './config-forms.ts';
+import {launchOf} from './launch.ts';
 import type {RealMachine, RealMachines} from './machines.ts';
 import {CannotGoOn} from './waiting.ts';
 
 export const MANAGERS = ['systemctl', 'journalctl', 'crictl', 'docker', 'kubectl'];
 
 export const podNumberOf = ({name}: RealMachine): string => name.slice(1);
+
+/** As systemd 252 prints these properties. */
+function shownUnit(cluster: RealMachines, machine: RealMachine): string {
+  const {form} = cluster.past;
+  const {args, env} = launchOf(form, cluster.textOf(machine), {...machine, annotations: {}});
+  const words = form === 'wrapper' ? [machine.configPath] : ['/usr/local/bin/etcd', ...args];
+  const variables = form === 'drop-in' ? Object.entries(env).map((pair) => pair.join('=')) : [];
+  return [
+    `ExecStart={ path=${words[0]} ; argv[]=${words.join(' ')} ; ignore_errors=no ; start_time=[n/a] ; status=0/0 }`,
+    `Environment=${variables.join(' ')}`,
+    ...(form === 'environment' ? [`EnvironmentFiles=${machine.configPath} (ignore_errors=yes)`] : []),
+  ].join('\n');
+}
 
 /** Each returns what it prints, if that is a string. */
 function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string, () => unknown> {
@@ -24,7 +39,6 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
       return {
         'docker stop etcd': stop,
         'docker start etcd': start,
-        'docker run': restart,
         'docker container inspect etcd': accept,
       };
     case 'compose': {
@@ -64,6 +78,7 @@ function commandsOf(cluster: RealMachines, machine: RealMachine): Record<string,
     default:
       return {
         'systemctl cat etcd': settings,
+        'systemctl show -p ExecStart -p Environment -p EnvironmentFiles etcd': () => shownUnit(cluster, machine),
         'systemctl daemon-reload': accept,
         'systemctl stop etcd': stop,
         'systemctl start --no-block etcd': start,
@@ -100,6 +115,8 @@ export async function manage(cluster: RealMachines, machine: RealMachine, line: 
   if (readersOf(cluster, machine).test(line)) return logOf(machine, line);
   // The container of a member has the name of its machine as its id.
   if (cluster.past.form === 'static-pod' && /^crictl ps -a .*--name \^etcd\$/.test(line)) return machine.name;
+  if (hasImage(cluster.past.form) && /^(crictl inspecti|docker image inspect) example\.com\/etcd:/.test(line))
+    return '';
   const command = commandsOf(cluster, machine)[line];
   if (command === undefined) throw new CannotGoOn(`this machine has no \`${line}\``);
   const output = await command();

@@ -1,4 +1,4 @@
-// tools/upgrade-truth/operator.ts: an operator who does the lines of a printed plan on real members. What it does not understand ends the trial.
+// tools/upgrade-truth/operator.ts: an operator who reads the printed plan, and runs its script on real members. What it does not understand ends the trial.
 import {
   appendFileSync,
   copyFileSync,
@@ -13,9 +13,8 @@ import {basename, join} from 'node:path';
 import {memberAt} from './build-past.ts';
 import {issue} from './certificates.ts';
 import type {RealMachine, RealMachines} from './machines.ts';
-import {podNumberOf} from './managers.ts';
-import {type Action, type Paragraph, pasted, patched} from './printed-plan.ts';
-import {Shell} from './shell.ts';
+import {type Action, type Paragraph, patched} from './printed-plan.ts';
+import {Shell, type Values} from './shell.ts';
 import {CannotGoOn, RealFailure} from './waiting.ts';
 
 /** The diff below such a line is the change. */
@@ -24,8 +23,8 @@ const TITLE_OF_DIFF =
 /** An added or removed flag has none if the file has that value anyway. */
 const NEEDS_DIFF = /^(change its flags: |replace the image )/;
 /** These need no action here. */
-const REMARK = /^(unless podManagementPolicy is Parallel|in the shell of the old member)/;
-/** Steps whose request etcd rejects the second time, or that replace files. The operator pastes them twice. */
+const REMARK = /^(unless podManagementPolicy is Parallel|put the URL of the new member)/;
+/** Steps whose request etcd rejects the second time, or that replace files. The operator runs them twice. */
 const CHANGES_ONCE = /^begin .*(add_new|remove_old|downgrade enable|save_backup|delete_v2_keys|replace_data)/s;
 const STEP_SECONDS = 120;
 const KUBELET_MS = 100;
@@ -41,12 +40,15 @@ export class Operator {
   /** The operator's copies of the configurations. */
   private readonly copies: ReadonlyMap<RealMachine, string>;
   private readonly backupFolder: string;
-  /** What a new shell needs: the set-up, and step 1. */
-  private readonly setUp: Action[] = [];
+  private readonly script: string;
+  /** Since the last step. */
+  private hasWorkedByHand = false;
   /** The machine that replaces the one whose turn it is. */
   private successor: RealMachine | undefined;
 
-  constructor(cluster: RealMachines) {
+  /** `script`: its text. */
+  constructor(cluster: RealMachines, script: string) {
+    this.script = script;
     this.cluster = cluster;
     this.tools = join(cluster.site.root, 'tools');
     this.copies = new Map(cluster.members.map((machine) => [machine, cluster.textOf(machine)]));
@@ -59,16 +61,13 @@ export class Operator {
   }
 
   /** On one machine after the other. */
-  async follow({prose, actions: lines}: Paragraph, machines: readonly RealMachine[]): Promise<void> {
-    const actions = pasted(lines);
+  async follow({prose, actions}: Paragraph, machines: readonly RealMachine[]): Promise<void> {
     if (prose.startsWith('Put etcdctl '))
       for (const [, tool = '', release = ''] of prose.matchAll(/(etcd[cu]tl) (\d+\.\d+\.\d+)/g)) {
         rmSync(join(this.tools, tool), {force: true});
         symlinkSync(join(this.cluster.folderOf(release), tool), join(this.tools, tool));
       }
     if (prose.startsWith('Replace a certificate')) issue(this.cluster.pki, false);
-    const isFirstStep = actions.some((one) => one.kind === 'shell' && one.text.startsWith('begin 1 '));
-    if (isFirstStep || prose.includes('a bash that stays open')) this.setUp.push(...actions);
     const edit = actions.find((one) => one.kind === 'by-hand' && NEEDS_DIFF.test(one.text));
     if (edit !== undefined && !actions.some(({kind}) => kind === 'diff'))
       throw new CannotGoOn(`a change has no diff: ${JSON.stringify(edit)}`);
@@ -81,16 +80,20 @@ export class Operator {
 
   private async act(machine: RealMachine, action: Action): Promise<void> {
     const {cluster} = this;
+    this.hasWorkedByHand ||= action.kind !== 'step';
     if (action.kind === 'diff') return this.edit(this.successor ?? machine, action.paths, action.lines);
     this.note(`${machine.name}$ ${action.text}`);
     if (action.kind === 'by-hand') return this.byHand(machine, action.text);
     // A cluster of one cannot be asked between the addition of a member and its start.
     const isRepeated = CHANGES_ONCE.test(action.text) && cluster.members.length > 1;
-    if (action.text.includes('remove_old') && action.text.startsWith('begin ')) cluster.forget(machine);
+    if (action.text.includes('remove_old')) cluster.forget(machine);
+    const [number = ''] = /[\d.]+/.exec(action.text) ?? [];
+    const values = this.hasWorkedByHand ? ['by_hand=done'] : [];
+    this.hasWorkedByHand = false;
     const kubelet = setInterval(() => this.syncPod(machine), KUBELET_MS);
     try {
-      await this.command(machine, action.text);
-      if (isRepeated) await this.command(machine, action.text);
+      await this.step(machine, number, values);
+      if (isRepeated) await this.step(machine, number, values);
     } finally {
       clearInterval(kubelet);
     }
@@ -119,8 +122,10 @@ export class Operator {
     else if (says('prepare a new machine')) {
       this.successor = cluster.successorOf(machine);
       this.successor.release = release;
-    } else if (says('repeat parts 0 and 1')) {
-      for (const action of this.setUp) await this.act(machine, action);
+    } else if (says('repeat step 1')) {
+      // The script knows only the service of a cluster of one.
+      const service = cluster.past.form === 'compose' ? [`service=${machine.name}`] : [];
+      await this.step(machine, '1', [`all=${this.valuesOn(machine)['all']}`, ...service]);
     } else if (says('start etcd there') && successor !== undefined) {
       cluster.members.push(successor);
       cluster.start(successor);
@@ -135,30 +140,12 @@ export class Operator {
       throw new CannotGoOn(`the tool cannot follow "# ${text}"`);
   }
 
-  /** Real machines have the same paths. Here each has a folder, which also stands for its /etc/kubernetes. */
-  private onMachine(machine: RealMachine, text: string): string {
+  private valuesOn(machine: RealMachine): Values {
     const {cluster, successor} = this;
     const next =
       successor === undefined ? cluster.members : [...cluster.members.filter((one) => one !== machine), successor];
-    const values: Record<string, string | undefined> = {
-      NAME: machine.name,
-      SERVICE: machine.name,
-      CONTAINER: 'etcd',
-      NUMBER: podNumberOf(machine),
-      'CLIENT-URL': machine.clientUrl,
-      'CLIENT-URLS': next.map(({clientUrl}) => clientUrl).join(),
-      'DATA-DIR': machine.dataDir,
-      'WAL-DIR': machine.walDir,
-      'CA-FILE': cluster.pki.ca,
-      'NEW-NAME': successor?.name,
-      'NEW-PEER-URL': successor?.peerUrl,
-      'NEW-CLIENT-URL': successor?.clientUrl,
-    };
-    return text
-      .replaceAll(new RegExp(`${cluster.folder}/m\\d+`, 'g'), machine.home)
-      .replace(/\bservice=\S+/, (line) => (machine.origin === undefined ? line : 'service=<SERVICE>'))
-      .replaceAll('/etc/kubernetes', machine.home)
-      .replace(/<([A-Z-]+)>/g, (whole, name: string) => values[name] ?? whole);
+    const all = [...new Set(next)].map(({clientUrl}) => clientUrl).join();
+    return {all, new_name: successor?.name, new_peer: successor?.peerUrl, new_client: successor?.clientUrl};
   }
 
   private edit(machine: RealMachine, paths: readonly string[], lines: readonly string[]): void {
@@ -173,21 +160,17 @@ export class Operator {
     else writeFileSync(parked, patched(readFileSync(parked, 'utf8'), lines));
   }
 
-  /** A restore must refuse to drop the later writes until the operator agrees. */
-  private async command(machine: RealMachine, text: string): Promise<void> {
-    const pasted = this.onMachine(machine, text);
-    const [blank] = /<[A-Z-]+>/.exec(pasted) ?? [];
-    if (blank !== undefined) throw new CannotGoOn(`the tool cannot fill in ${blank}`);
-    const shell = this.shells.get(machine) ?? new Shell(this.cluster, machine, this.tools);
+  /** A restore must refuse to drop the later writes until the operator agrees. On a busy machine, the leader can change. */
+  private async step(machine: RealMachine, number: string, values: readonly string[]): Promise<void> {
+    const shell = this.shells.get(machine) ?? new Shell(this.cluster, machine, this.script, this.tools);
     this.shells.set(machine, shell);
-    let {code, output} = await shell.run(pasted, STEP_SECONDS);
-    if (code !== 0 && output.includes('set discard_writes=yes')) {
-      this.note(output);
-      this.wasWarned = true;
-      ({code, output} = await shell.run(`discard_writes=yes\n${pasted}`, STEP_SECONDS));
-    }
+    const {code, output} = await shell.run([number, machine.name, ...values], STEP_SECONDS, this.valuesOn(machine));
     this.note(output);
-    if (code !== 0)
-      throw new RealFailure('command', `\`${text.slice(0, 300)}\` ends with ${code}: ${output.slice(-400)}`);
+    if (code === 0) return;
+    const [consent] = /discard_writes=yes|order=any/.exec(output) ?? [];
+    if (consent === undefined || values.includes(consent))
+      throw new RealFailure('command', `step ${number} on ${machine.name} ends with ${code}: ${output.slice(-500)}`);
+    this.wasWarned ||= consent === 'discard_writes=yes';
+    await this.step(machine, number, [...values, consent]);
   }
 }

@@ -2,7 +2,7 @@
 import {CannotGoOn} from './waiting.ts';
 
 export type Action =
-  | {readonly kind: 'shell' | 'by-hand'; text: string}
+  | {readonly kind: 'step' | 'by-hand'; text: string}
   | {readonly kind: 'diff'; readonly paths: string[]; readonly lines: string[]};
 
 /** A line of prose, and the indented lines below it. */
@@ -40,21 +40,11 @@ export function paragraphsOf(plan: readonly string[]): Paragraph[] {
       else actions.push({kind: 'diff', paths, lines: []});
     } else if (text.startsWith('#   ') && last?.kind === 'diff') last.lines.push(text.slice(4));
     else if (text.startsWith('#  ') && last?.kind === 'by-hand') last.text += text.slice(2);
-    else actions.push(text.startsWith('# ') ? {kind: 'by-hand', text: text.slice(2)} : {kind: 'shell', text});
+    else if (text.startsWith('# ')) actions.push({kind: 'by-hand', text: text.slice(2)});
+    else if (text.startsWith('begin ')) actions.push({kind: 'step', text});
+    else if (text.startsWith(' ') && last?.kind === 'step') last.text += text;
   }
   return paragraphs;
-}
-
-/** Lines for the shell that follow each other are pasted together, but only one step at a time. */
-export function pasted(actions: readonly Action[]): Action[] {
-  const joined: Action[] = [];
-  for (const action of actions) {
-    const last = joined.at(-1);
-    if (action.kind === 'shell' && last?.kind === 'shell' && !action.text.startsWith('begin '))
-      last.text += `\n${action.text}`;
-    else joined.push({...action});
-  }
-  return joined;
 }
 
 /** The diff has no context. A new line takes the place of the one removed before it, or goes to the other settings. */

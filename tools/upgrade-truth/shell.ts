@@ -1,14 +1,13 @@
-// tools/upgrade-truth/shell.ts: a bash that stays open on one machine, with stand-ins for its manager.
+// tools/upgrade-truth/shell.ts: runs the script of an answer on one machine, with stand-ins for its manager.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
-import {existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
+import {existsSync, mkdirSync, writeFileSync} from 'node:fs';
 import {type AddressInfo, createServer, type Server, type Socket} from 'node:net';
 import {join} from 'node:path';
 import {createInterface} from 'node:readline';
-import type {Readable} from 'node:stream';
 import {setTimeout as sleep} from 'node:timers/promises';
 import type {RealMachine, RealMachines} from './machines.ts';
-import {MANAGERS, manage} from './managers.ts';
+import {MANAGERS, manage, podNumberOf} from './managers.ts';
 import {CannotGoOn} from './waiting.ts';
 
 // A stand-in is a program, so that it can be missing or interrupted. It passes its command line to the machine.
@@ -17,7 +16,7 @@ exec 4<>"/dev/tcp/127.0.0.1/$MACHINE_PORT"
 echo "\${0##*/} $*" >&4
 exec /bin/cat <&4
 `;
-const LINE_SECONDS = 45;
+const STEP_SECONDS = 45;
 const INTERRUPT_MS = 500;
 
 export interface Ended {
@@ -34,82 +33,100 @@ function installStandIns({site}: RealMachines): string {
   return folder;
 }
 
+/** By the name of an argument of the script. */
+export type Values = Readonly<Record<string, string | undefined>>;
+
 export class Shell {
-  /** What the operator types if a command reads a line. */
-  password: string;
-  /** A text has not ended yet. */
-  isBusy = false;
+  /** The operator can change the password and the PATH. */
+  readonly env: Record<string, string>;
   private readonly cluster: RealMachines;
   private readonly machine: RealMachine;
-  private readonly child: ChildProcess;
   private readonly server: Server;
   private readonly port: Promise<number>;
-  private readonly prompts: AsyncIterator<string>;
-  private textCount = 0;
+  private child: ChildProcess | undefined;
+  /** Of the last command, so far. */
+  output = '';
   /** Of a stand-in. */
   private failure: unknown;
 
-  /** `tools`: the folder with etcdctl and etcdutl. `seconds`: how long etcdctl waits for a member. */
-  constructor(cluster: RealMachines, machine: RealMachine, tools: string, seconds = 30) {
+  /** `script`: its text. `tools`: the folder with etcdctl and etcdutl. `seconds`: how long etcdctl waits for a member. */
+  constructor(cluster: RealMachines, machine: RealMachine, script: string, tools: string, seconds = 30) {
     this.cluster = cluster;
     this.machine = machine;
-    this.password = cluster.password ?? '';
     this.server = createServer((socket) => this.serve(socket)).listen(0, '127.0.0.1');
     this.port = once(this.server, 'listening').then(() => (this.server.address() as AddressInfo).port);
-    // On a busy machine, a login takes longer than the two seconds that etcdctl waits.
-    const timeouts = {ETCDCTL_DIAL_TIMEOUT: `${seconds}s`, ETCDCTL_COMMAND_TIMEOUT: `${seconds}s`};
-    const env = {PATH: `${tools}:${installStandIns(cluster)}:/usr/bin:/bin`, GOMAXPROCS: '1', ...timeouts};
-    // Only an interactive bash drops the rest of a command after Ctrl-C, and then goes on.
-    this.child = spawn('bash', ['--norc', '--noediting', '-i'], {
-      cwd: machine.home,
-      env: {...env, HISTFILE: '', PROMPT_COMMAND: 'echo "$__text $?" >&3'},
-      stdio: ['pipe', 'ignore', 'ignore', 'pipe'],
-      detached: true,
-    });
-    cluster.site.watchdog.guardGroup(this.child);
-    // The shell is killed in the end.
-    this.child.stdin?.on('error', () => undefined);
-    this.prompts = createInterface({input: this.child.stdio[3] as Readable})
-      .on('error', () => undefined)
-      [Symbol.asyncIterator]();
+    this.env = {
+      PATH: `${tools}:${installStandIns(cluster)}:/usr/bin:/bin`,
+      GOMAXPROCS: '1',
+      ETCDCTL_PASSWORD: cluster.password ?? '',
+      // On a busy machine, a login takes longer than the two seconds that etcdctl waits.
+      ETCDCTL_DIAL_TIMEOUT: `${seconds}s`,
+      ETCDCTL_COMMAND_TIMEOUT: `${seconds}s`,
+    };
+    // Real machines have the same paths. Here each has a folder, which also stands for its /etc/kubernetes.
+    const paths = new RegExp(`${cluster.folder}/m\\d+|/etc/kubernetes`, 'g');
+    const copy = script.split('\n').map((line) => (/^ *#/.test(line) ? line : line.replaceAll(paths, machine.home)));
+    writeFileSync(join(machine.home, 'steps.sh'), copy.join('\n'));
   }
 
-  /** `text` can have several lines. */
-  async run(text: string, seconds = LINE_SECONDS): Promise<Ended> {
-    writeFileSync(join(this.machine.home, 'pasted'), text);
-    writeFileSync(join(this.machine.home, 'password'), `${this.password}\n`);
-    writeFileSync(join(this.machine.home, 'output'), '');
-    this.isBusy = true;
-    const start = `export MACHINE_PORT=${await this.port}; __text=${++this.textCount}`;
-    this.child.stdin?.write(`${start}; eval "$(<pasted)" >output 2>&1 <password\n`);
-    const ended = this.nextPrompt().finally(() => {
-      this.isBusy = false;
+  get isBusy(): boolean {
+    return this.child !== undefined;
+  }
+
+  /** Runs the script, and again with the values that it asks for. `more`: those that the machine does not show. */
+  async run(words: readonly string[], seconds = STEP_SECONDS, more: Values = {}): Promise<Ended> {
+    const {cluster, machine} = this;
+    const ended = await this.runOnce(words, seconds);
+    const [, asked] = ended.output.split('STOP: no input shows these values');
+    if (asked === undefined || ended.code !== 1) return ended;
+    const values: Values = {
+      ...{client: machine.clientUrl, dir: machine.dataDir, wal: machine.walDir},
+      ...{service: machine.name, container: 'etcd', pod: `etcd-${podNumberOf(machine)}`},
+      ...{ETCDCTL_CACERT: cluster.pki.ca, ETCDCTL_CERT: cluster.pki.cert, ETCDCTL_KEY: cluster.pki.key},
+      ...more,
+    };
+    const given = (asked.match(/(?<=^ +)\w+(?==)/gm) ?? []).map((name) => {
+      if (values[name] === undefined) throw new CannotGoOn(`the tool has no value for ${name}`);
+      return `${name}=${values[name]}`;
+    });
+    return this.runOnce([...words, ...given], seconds);
+  }
+
+  private async runOnce(words: readonly string[], seconds: number): Promise<Ended> {
+    const {cluster, machine} = this;
+    const child = spawn('/bin/sh', ['-c', 'exec bash steps.sh "$@" 2>&1', 'sh', ...words], {
+      cwd: machine.home,
+      env: {...this.env, MACHINE_PORT: `${await this.port}`},
+      stdio: ['ignore', 'pipe', 'ignore'],
+      detached: true,
+    });
+    cluster.site.watchdog.guardGroup(child);
+    this.child = child;
+    this.output = '';
+    createInterface({input: child.stdout}).on('line', (line) => {
+      this.output += `${line}\n`;
+      if (line.startsWith('Now remove the container')) cluster.start(machine);
+    });
+    const ended = once(child, 'close').then(() => {
+      this.child = undefined;
+      return child.exitCode ?? -1;
     });
     const attempt = async (): Promise<number> => {
       const code = await Promise.race([ended, sleep(1000, undefined, {ref: false})]);
       if (this.failure !== undefined) throw this.failure;
-      if (code === undefined) throw new Error(this.output().split('\n').slice(-3).join(' | '));
+      if (code === undefined) throw new Error(this.output.split('\n').slice(-4).join(' | '));
       return code;
     };
-    return {code: await this.cluster.until(`\`${text}\` does not end`, attempt, seconds), output: this.output()};
+    return {code: await cluster.until(`step ${words.join(' ')} does not end`, attempt, seconds), output: this.output};
   }
 
-  /** Of the last text, so far. */
-  output(): string {
-    return readFileSync(join(this.machine.home, 'output'), 'utf8').trim();
-  }
-
-  /** Presses Ctrl-C until the prompt is back. */
-  async interrupt(): Promise<void> {
-    while (this.isBusy) {
-      this.signal('SIGINT');
+  /** Ctrl-C, or a lost connection. */
+  async interrupt(signal: 'SIGINT' | 'SIGHUP' = 'SIGINT'): Promise<void> {
+    const {child} = this;
+    while (child !== undefined && this.child === child) {
+      this.signal(signal);
       await sleep(INTERRUPT_MS);
     }
-  }
-
-  /** As when the connection is lost. What ignores that goes on until `close`. */
-  hangUp(): void {
-    this.signal('SIGHUP');
   }
 
   close(): void {
@@ -119,19 +136,9 @@ export class Shell {
 
   private signal(signal: NodeJS.Signals): void {
     try {
-      if (this.child.pid !== undefined) process.kill(-this.child.pid, signal);
+      if (this.child?.pid !== undefined) process.kill(-this.child.pid, signal);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error;
-    }
-  }
-
-  /** Returns the exit code of the last text. Ctrl-C can repeat the prompt of an earlier one. */
-  private async nextPrompt(): Promise<number> {
-    for (;;) {
-      const {done, value} = await this.prompts.next();
-      if (done) throw new CannotGoOn('the shell has ended');
-      const [count, code] = value.split(' ');
-      if (count === `${this.textCount}`) return Number(code);
     }
   }
 

@@ -23,7 +23,7 @@ export interface Measured {
   /** The options of the command, and the folder that its paths begin with. */
   readonly question: readonly string[];
   readonly folder: string;
-  readonly answer: Omit<PrintedAnswer, 'plan'>;
+  readonly answer: Omit<PrintedAnswer, 'plan' | 'script'>;
   readonly truth: Truth;
   readonly plan: PlanResult;
   readonly rollback: PlanResult;
@@ -105,7 +105,7 @@ async function measure(cluster: RealMachines, isPlainFirst: boolean, asksBinarie
   await copyFolder(folder, join(site.root, 'asked'));
   const question = questionOf(cluster);
   const whole = await ask(question, site.watchdog);
-  const {plan: lines, ...answer} = whole;
+  const {plan: lines, script = '', ...answer} = whole;
   writeFileSync(join(site.root, 'logs', 'plan.txt'), `${lines.join('\n')}\n`);
   const ofBinaries = asksBinaries ? await ask([...question, ...binaryOptions(cluster)], site.watchdog) : undefined;
   cluster.signalAll('SIGCONT');
@@ -113,8 +113,8 @@ async function measure(cluster: RealMachines, isPlainFirst: boolean, asksBinarie
   const hasPlan = lines.length > 0 && had.alarms.length === 0;
   const [parts, members] = [partsOf(lines), [...cluster.members]];
   const plainly = () => outcomeOf(cluster, () => upgradePlainly(cluster).then(() => examineTwice(cluster, had)));
-  const byPlan = () => withOperator(cluster, (operator) => planResults(operator, parts, had));
-  const rollBack = () => withOperator(cluster, (operator) => rollbackResult(operator, parts, had));
+  const byPlan = () => withOperator(cluster, script, (operator) => planResults(operator, parts, had));
+  const rollBack = () => withOperator(cluster, script, (operator) => rollbackResult(operator, parts, had));
   // A restart can repair a member. So the members that never stopped get the upgrade that the answer calls safe, and the copies get the other.
   let plain: Truth['plain'];
   let followed: Followed = {plan: 'none', restore: 'none'};
@@ -174,8 +174,8 @@ async function examineTwice(cluster: RealMachines, had: Belongings): Promise<voi
   await examine(cluster, had);
 }
 
-function withOperator<T>(cluster: RealMachines, work: (operator: Operator) => Promise<T>): Promise<T> {
-  const operator = new Operator(cluster);
+function withOperator<T>(cluster: RealMachines, script: string, work: (operator: Operator) => Promise<T>): Promise<T> {
+  const operator = new Operator(cluster, script);
   return work(operator).finally(() => operator.close());
 }
 

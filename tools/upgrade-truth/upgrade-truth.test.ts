@@ -43,12 +43,20 @@ test.each([
 );
 
 test('a plan is read as prose with commands, work by hand and diffs', () => {
-  const plan = ['   For each member:', '    stop', '    # edit', '    #   @@ a, b', '    #   -x', '    #   +y'];
+  const plan = [
+    '   For each member:',
+    '    begin 2 &&',
+    '      stop; end',
+    '    # edit',
+    '    #   @@ a, b',
+    '    #   -x',
+    '    #   +y',
+  ];
   expect(paragraphsOf(plan)).toEqual([
     {
       prose: 'For each member:',
       actions: [
-        {kind: 'shell', text: 'stop'},
+        {kind: 'step', text: 'begin 2 &&  stop; end'},
         {kind: 'by-hand', text: 'edit'},
         {kind: 'diff', paths: ['a', 'b'], lines: ['-x', '+y']},
       ],

@@ -2,6 +2,7 @@
 //
 // Equal bytes would be too strict, because a member without a quorum goes on writing its votes. So the newest segment of
 // the WAL must begin as it did, and no request that changes data may follow. Without such a segment, the database decides.
+
 import {sizeWithoutZeros} from '../../../base/byte-string.ts';
 import {bytesOf, type FileData, imageOf} from '../../../base/env/file-image.ts';
 import {DATABASE, type Input} from '../../../deployment/examination/inputs/inputs.ts';
@@ -10,6 +11,7 @@ import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import type {Functions} from '../../../deployment/plan/shell/functions.ts';
 import {fileTool} from '../../../deployment/plan/shell/restore.ts';
+import type {Variables} from '../../../deployment/plan/variables.ts';
 import {nameOf} from '../../../server-core/datadir/wal-dump.ts';
 import type {Outage} from '../outage.ts';
 
@@ -39,18 +41,18 @@ export function examinedWords({inputs}: Outage): string[] {
   const directories = inputs.filter(({kind}) => kind === 'directory');
   const segments = directories.flatMap(segmentOf).sort((a, b) => b.size - a.size);
   const databases = directories.flatMap(({log, files}) => (log === undefined ? (files.get(DATABASE) ?? []) : []));
-  return ['seen=(', ...new Set([...segments.map(({text}) => text), ...databases.map(sumOf)]), ')'];
+  return [...new Set([...segments.map(({text}) => text), ...databases.map(sumOf)])];
 }
 
 /** A directory whose WAL does not say whose it is can be that of any machine. */
-export function examinedVariables({inputs}: Outage, {input, foreign}: Machine): string[] {
+export function examinedVariables({inputs}: Outage, {input, foreign}: Machine): Variables {
   const own = input ?? foreign;
   const examined =
     own === undefined ? inputs.filter(({kind, log}) => kind === 'directory' && log === undefined) : [own];
-  return [
-    `own_wal=${word((own === undefined ? [] : segmentOf(own))[0]?.text ?? '')}`,
-    `own_revision=${Math.max(1, ...examined.map(({survey}) => survey.db?.revision ?? 0))}`,
-  ];
+  return {
+    own_wal: word((own === undefined ? [] : segmentOf(own))[0]?.text ?? ''),
+    own_revision: `${Math.max(1, ...examined.map(({survey}) => survey.db?.revision ?? 0))}`,
+  };
 }
 
 /**
@@ -60,19 +62,13 @@ export function examinedVariables({inputs}: Outage, {input, foreign}: Machine): 
  */
 export const examinedFunctions = (release: string, stopsAll: boolean): Functions => ({
   checksum: `sha256sum | cut -c -${SUM_LENGTH}`,
-  newest_wal: `local files=("\${wal:-$dir/member/wal}"/*.wal); [ ! -e "\${files[-1]}" ] || echo "\${files[-1]}"`,
-  wal_owner: `# Prints the id of the member, from the head of its WAL.
-  local file byte found=0 bits=0 head=' 08 01 10( [89a-f].)* .. 1a .. 08(( [89a-f].)* ..)'; file=$(newest_wal)
-  [ "$file" ] && [[ $(od -An -v -tx1 -N64 "$file" | tr -d '\\n') =~ $head ]] || return 0
-  for byte in \${BASH_REMATCH[2]}; do found=$((found | (0x$byte & 127) << bits)) bits=$((bits + 7)); done
-  printf '%x\\n' "$found"`,
   is_this_machine: `
   local found; found=$(wal_owner)
   [ "$found" = "$id" ] || [[ ,$ids, != *,$found,* ]] ||
-    stop "$dir belongs to the member $found, which is not $name." 'Paste the variables of this machine.' \\
+    stop "$dir belongs to the member $found, which is not $name." 'Name the member of this machine.' \\
       "If it is that of $name, and has a copy of other files, stop etcd here and move $dir/member away."`,
   has_one_wal: `
-  [ ! "$(wal= newest_wal)" ] || stop "$name has --wal-dir, and also a WAL in $dir/member/wal, which etcd ignores." \\
+  [ ! "$(wal='' newest_wal)" ] || stop "$name has --wal-dir, and a WAL in $dir/member/wal, which etcd ignores." \\
     'If the setting is new, remove it, and ask again. If not, ask again with that folder too.'`,
   has_own_wal: `
   [ "$(wal_owner)" = "$id" ] ||

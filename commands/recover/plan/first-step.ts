@@ -1,10 +1,10 @@
 // commands/recover/plan/first-step.ts: the step that changes nothing. It checks on each machine all that the later steps need there.
 
 import {hasUnusedWal, type Machine} from '../../../deployment/examination/stored/members.ts';
+import type {Command} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import {certificateChecks} from '../../../deployment/plan/shell/checks.ts';
 import {fileTool} from '../../../deployment/plan/shell/restore.ts';
-import type {Command} from '../../../deployment/plan/shell/turns.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {forcedIn, keptIn, sourceIn} from '../steps.ts';
 import type {Plan} from './plan.ts';

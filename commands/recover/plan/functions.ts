@@ -2,7 +2,6 @@
 import {word} from '../../../deployment/plan/lines.ts';
 import {PROBE_KEY} from '../../../deployment/plan/shell/checks.ts';
 import {type Functions, IN_SUBSHELL} from '../../../deployment/plan/shell/functions.ts';
-import {MEMBER_FUNCTIONS} from '../../../deployment/plan/shell/members.ts';
 import {ERR_COMPACTED} from '../../../server-core/rpctypes/errors.ts';
 
 export const GIVEN = 'given.db';
@@ -37,7 +36,6 @@ const OF_CLUSTER: Functions = {
 };
 
 const OF_MEMBERS: Functions = {
-  ...MEMBER_FUNCTIONS,
   is_removed: 'local line; line=$(listed_as "$1") && echo "The cluster still lists $1." && [ ! "$line" ]',
   promote: `
   local line; line=$(listed_as "$peer") && [ "$line" ] &&
@@ -49,7 +47,7 @@ const OF_MEMBERS: Functions = {
     ids=$(awk -F' : ' '/^"(MemberID|Leader)"/ {print $2}' <<<"$ids")
     if [ "\${ids%%$'\\n'*}" = "\${ids##*$'\\n'}" ]; then leader=$url; else other=\${ids%%$'\\n'*}; fi
   done
-  [ "$leader" ] && [ "$other" ] && on_url "$leader" etcdctl move-leader "$(printf %x "$other")"`,
+  [ "$leader" ] && [ "$other" ] && hand_over "$leader" "$other"`,
   // raft's commitTo panics if the leader takes it for granted that a member has an entry. A new leader asks first.
   serves_or_moves_leader: `# URLS
   answers && return
@@ -65,7 +63,7 @@ const OF_MEMBERS: Functions = {
   local line; line=$(on_url "$1" listed_as "$peer") || return
   [[ $line != *', started,'* ]] || { start_member; return; }
   stop_member && make_folders && empty_checked &&
-    on_url "$1" within "the cluster to add $name" add_member "\${@:2}" && start_changed`,
+    on_url "$1" within "the cluster to add $name" add_member "$name" "$peer" "\${@:2}" && start_changed`,
 };
 
 const OF_FILES: Functions = {
@@ -73,30 +71,33 @@ const OF_FILES: Functions = {
   [ ! -e "$work/done-\${todo##* }" ] || echo "All these steps were already done on $name, and none runs again."
   [ -d "$work" ]`,
   copy_to: `# FOLDER
-  mkdir -p -m 700 "$1" && { [ ! -e "$dir/member" ] || cp -aLT "$dir/member" "$1/member"; } &&
+  private_folder "$1" && { [ ! -e "$dir/member" ] || cp -aLT "$dir/member" "$1/member"; } &&
     { [ ! -e "$wal" ] || { mkdir -p "$1/member" && move_file "$1/member/wal" "$1/unused-wal" &&
       cp -aLT "$wal" "$1/member/wal"; }; } && sync -f "$1"`,
   is_given: `
   [ "$(sha256sum <${GIVEN})" = "$1  -" ] || stop '${GIVEN} is not the file that was examined.' \\
     'Do the line with #. If its member has changed that file since, ask again.'`,
   set_snaps_aside: `# DATA-DIR FOLDER FILE...
-  local file; mkdir -p -m 700 "$1/member/snap" "$2" || return
+  local file; private_folder "$1/member/snap" && private_folder "$2" || return
   for file in "\${@:3}"; do move_file "$1/member/snap/$file" "$2/$file" || return; done`,
   put_database: `# DATA-DIR SIZE, without the checksum that a backup has at its end.
   (umask 077 && head -c "$2" ${GIVEN} >"$1/member/snap/db")`,
+  escaped: `tr -d ' \\n' | sed 's/../\\\\x&/g'`,
   commit_wal: `# SEGMENT OFFSET RECORD. In the copy, it marks the last entries as committed.
   local copy=$part/data/member/wal/$1
-  head -c "$2" "\${wal:-$dir/member/wal}/$1" >"$copy" && printf "$(sed 's/../\\\\x&/g' <<<"$3")" >>"$copy"`,
+  head -c "$2" "\${wal:-$dir/member/wal}/$1" >"$copy" && printf %b "$(printf %s "$3" | escaped)" >>"$copy"`,
   save: 'slowly etcdctl snapshot save "$saved"',
   // The shell can have the variables of the real member, such as ETCD_WAL_DIR.
   run_alone: `${IN_SUBSHELL} FLAG FUNCTION...
-  local one; cd "$part" || exit; unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY; ETCDCTL_ENDPOINTS=${ALONE.client}
+  local one; cd "$part" || exit; unset ETCDCTL_CACERT ETCDCTL_CERT ETCDCTL_KEY
   env -i PATH="$PATH" ETCD_UNSUPPORTED_ARCH=arm64 etcd --data-dir data "$1" --quota-backend-bytes -1 \\
     --listen-peer-urls ${ALONE.peer} --listen-client-urls ${ALONE.client} --advertise-client-urls ${ALONE.client} \\
     >etcd.log 2>&1 &
-  trap 'kill %% && wait' EXIT; member_log() { tail -n 60 etcd.log; }
-  within 'the temporary member' answers || exit
-  for one in "\${@:2}"; do "$one" || exit; done`,
+  trap 'kill %% && wait' EXIT
+  # shellcheck disable=SC2317,SC2329 # last_error calls it.
+  member_log() { tail -n 60 etcd.log; }
+  on_url ${ALONE.client} within 'the temporary member' answers || exit
+  for one in "\${@:2}"; do on_url ${ALONE.client} "$one" || exit; done`,
 };
 
 export const RECOVERY_FUNCTIONS: Functions = {...OF_CLUSTER, ...OF_MEMBERS, ...OF_FILES};

@@ -1,10 +1,12 @@
-// The printed steps in a real bash, with stand-ins for etcd's tools: what they may do, and what stops them.
+// The printed steps, pasted into a real bash, with stand-ins for etcd's tools: what they may do, and what stops them.
 // cli/recover/recover-steps.long.test.ts has real members, and `upgrade-truth --outages` follows the steps to their end.
+
 import {spawnSync} from 'node:child_process';
 import {readdirSync, readFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {beforeAll, describe, expect, test} from 'vitest';
 import {SHELL_WIDTH} from '../../../deployment/plan/lines.ts';
+import {COMMON_FUNCTIONS} from '../../../deployment/plan/runbook.ts';
 import {functionLines} from '../../../deployment/plan/shell/functions.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
 import {answerLines} from '../../../reports/recover/text.ts';
@@ -51,7 +53,7 @@ function blockOf({lines}, name) {
 const STAND_INS = `
   ports=closed; port_state() { echo "$ports"; }
   sleep() { SECONDS=$((SECONDS + 300)); }
-  systemctl() { echo "systemctl $1" >>calls; }
+  shown=ExecStart=; systemctl() { echo "systemctl $1" >>calls; [ "$1" != show ] || echo "$shown"; }
   journalctl() { echo '{"level":"fatal","msg":"permission denied"}'; }
   etcdctl() { false; }
   etcdutl() { echo 'etcdutl version: 3.5.16'; [ "$2" != restore ] || mkdir -p "$part/data/member/restored"; }`;
@@ -62,10 +64,15 @@ function paste({steps}, files, scripts, name) {
   const setUp = `${blockOf(steps[0], name)}\n${blockOf(steps[0], 'each machine')}`.replace('<DATA-DIR>', 'data');
   const outputs = scripts.map((script) => {
     const lines = script.map((line) => (typeof line === 'number' ? blockOf(steps[line], name) : line));
-    return spawnSync('bash', ['-c', ['exec 2>&1', setUp, STAND_INS, ...lines].join('\n')], {cwd, encoding: 'utf8'})
-      .stdout;
+    return spawnSync(
+      'bash',
+      ['-c', ['exec 2>&1; shopt -s expand_aliases; alias mv=false cp=false', setUp, STAND_INS, ...lines].join('\n')],
+      {cwd, encoding: 'utf8'},
+    ).stdout;
   });
-  const all = readdirSync(cwd, {recursive: true}).sort();
+  const all = readdirSync(cwd, {recursive: true})
+    .filter((path) => !path.startsWith('etcdsim-'))
+    .sort();
   return {
     output: outputs.join(''),
     all,
@@ -186,10 +193,10 @@ test.each([
   {kind: 'stateful-set', name: 'etcd-cluster', namespace: 'infrastructure'},
 ])('each function for a $kind fits a terminal, and is valid bash', (manager) => {
   for (const stopsAll of [true, false]) {
-    const all = functionsFor(manager, 3, stopsAll, '3.5.16');
+    const all = {...COMMON_FUNCTIONS, ...functionsFor(manager, 3, stopsAll, '3.5.16')};
     const lines = functionLines(all, Object.keys(all).join(' '));
-    expect(lines.filter(({text}) => text.length > SHELL_WIDTH)).toEqual([]);
-    expect(spawnSync('bash', ['-n'], {input: shellOf(lines), encoding: 'utf8'}).stderr).toBe('');
+    expect(lines.filter((text) => text.length > SHELL_WIDTH)).toEqual([]);
+    expect(spawnSync('bash', ['-n'], {input: lines.join('\n'), encoding: 'utf8'}).stderr).toBe('');
   }
 });
 
@@ -215,7 +222,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
     const onOther = paste(answer, {data: three.m1}, [[1, numberOf('Stop m3')]], 'm3');
     expect([onOther.output, onOther.calls]).toEqual([expect.stringContaining('which is not m3'), '']);
     const {output} = paste(answer, {data: three.m1}, [[1, blockOf(answer.steps[numberOf('Stop m3')], 'm3')]], 'm1');
-    expect(output).toContain('this block is for m3, and this is the shell of m1');
+    expect(output).toContain('these commands are for m3, and not for m1');
   });
 
   test('needs a new answer if a member that is down has other files than its copy', () => {
@@ -230,11 +237,31 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
     ['m1', 'Start m1', '--force-new-cluster', 'has force-new-cluster'],
     ['m3', 'Add m3', '--initial-cluster m3=http://m3:2380 --initial-cluster-state=new', 'would found a cluster'],
   ])('%s does not start if a line with # was overlooked', (name, title, flags, message) => {
-    const unit = 'systemctl() { [ "$1" != cat ] && echo "$1" >>calls || echo "ExecStart=$PWD/start.sh"; }';
+    const unit = 'shown="ExecStart={ path=$PWD/start.sh ; argv[]=$PWD/start.sh }"';
     const files = {...(name === 'm1' ? {data: three.m1} : wiped), 'start.sh': `etcd ${flags}\n`};
     const earlier = name === 'm1' ? [] : ['etcdctl() { true; }', numberOf('Stop m3')];
     const {output, calls} = paste(answer, files, [[unit, 1, ...earlier, numberOf(title)]], name);
     expect([output, calls]).toEqual([expect.stringContaining(message), expect.not.stringContaining('start')]);
+  });
+
+  test.each([
+    ['EnvironmentFiles=$PWD/my forced (ignore_errors=yes)', 'STOP: m1 has force-new-cluster'],
+    ['EnvironmentFiles=$PWD/*ced (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
+    ['EnvironmentFiles=$PWD/indirect (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
+    ['EnvironmentFiles=$PWD/absent (ignore_errors=no)', 'absent cannot be read'],
+    ['ExecStart={ path=/bin/true ; argv[]=/bin/true --config-file $PWD/absent ; }', 'absent cannot be read'],
+    ['', 'STOP: its configuration cannot be read'],
+    ['EnvironmentFiles=$PWD/absent (ignore_errors=yes)', 'it starts'],
+    ['EnvironmentFiles=$PWD/comment (ignore_errors=yes)', 'it starts'],
+  ])('if systemd shows %j: %s', (shown, message) => {
+    const files = {
+      'my forced': 'ETCD_FORCE_NEW_CLUSTER=true\n',
+      comment: '# ETCD_FORCE_NEW_CLUSTER=true\n',
+      indirect: 'ETCD_CONFIG_FILE="etcd.yaml"\n',
+      'etcd.yaml': 'force-new-cluster: true\n',
+    };
+    const {output} = paste(answer, files, [[`shown="${shown}"; is_not_forced && echo it starts`]], 'm1');
+    expect([output, output.includes('it starts')]).toEqual([expect.stringContaining(message), message === 'it starts']);
   });
 
   test('is stopped again if it has founded a cluster of its own', () => {
@@ -260,7 +287,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
     const joining = numberOf('Add m3');
     const [, old] = /is_removed (\w+)/.exec(blockOf(answer.steps[joining], 'm3'));
     // Each start leaves files, and the member never answers.
-    const tools = `systemctl() { [ "$1" != start ] || mkdir -p data/member; }
+    const tools = `systemctl() { echo "$shown"; [ "$1" != start ] || mkdir -p data/member; }
       etcdctl() { [ "$ETCDCTL_ENDPOINTS" != "$client" ] && { [ "$1" != member ] || { [ "$listed" ] && echo "$listed"; }; }; }`;
     const [waiting, started] = ['unstarted', 'started'].map((state) => `1234, ${state}, m3, http://m3:2380`);
     const lists = [`${old}, started, m3, http://m3:2380`, waiting, waiting, '', started];

@@ -1,28 +1,22 @@
-// commands/recover/plan/instructions.ts: the steps of a recovery with the commands to paste.
-//
-// People and programs follow the text literally:
-// - Each machine has one bash that stays open. Commands belong to the machines that the line "On …:" above them names.
-// - A step is one command over several lines (deployment/plan/shell/turns.ts). It prints "Step N is done on NAME.", or a line
-//   that begins with "STOP:" and how to go on. Its machines can take it in any order, and it can be pasted again.
-// - Step 1 changes nothing. A new shell needs the set-up and step 1, and then continues.
-// - A line that begins with `#` is done by hand, on each of those machines.
-// - A part whose title begins with "Only to" is optional.
-// - Placeholders stand only for what no input shows: <DATA-DIR>, <WAL-DIR>, the files for TLS, and the names of a manager.
+// commands/recover/plan/instructions.ts: the steps of a recovery. The machines of a step can take it in any order.
 
 import {printable} from '../../../base/printable.ts';
 import type {Machine} from '../../../deployment/examination/stored/members.ts';
-import {byHand, prose} from '../../../deployment/plan/lines.ts';
-import {stepLines} from '../../../deployment/plan/shell/turns.ts';
+import {byHand} from '../../../deployment/plan/lines.ts';
+import {pastedParts} from '../../../deployment/plan/pasted.ts';
+import type {Group, Part, Runbook} from '../../../deployment/plan/runbook.ts';
 import {listed} from '../../../reports/format.ts';
 import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
-import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
 import {isOn} from '../../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../../server-core/release/ledger/membership.ts';
 import {isSince} from '../../../server-core/release/release.ts';
+import type {Deletion} from '../deletions.ts';
+import {dropsKeys} from '../dropped-values.ts';
 import type {Outage} from '../outage.ts';
 import type {Recovery} from '../recoveries.ts';
 import {type Plan, planOf} from './plan.ts';
-import {setUpLines} from './set-up.ts';
+import {deletedKeysPart, savedKeysPart} from './put-back.ts';
+import {withSetUp} from './set-up.ts';
 import {type Block, StepLines} from './step-lines.ts';
 import {whyWithheld} from './withheld.ts';
 
@@ -33,9 +27,11 @@ const CACHES = {
     'Revisions may repeat with other data, and a client with a cache would not notice. Restart every such client: with Kubernetes, each kube-apiserver, and then the controllers and kubelets.',
 };
 
-function blockLines({machines, byHand: hands = [], commands}: Block, number: number): PlanLine[] {
-  const names = machines.map(({name}) => name);
-  return [prose(`On ${listed(names)}:`), ...hands.map(byHand), ...stepLines(number, names, commands)];
+const SAVED_KEYS = `The keys that this recovery has dropped are saved on the machine where etcdsim ran, in the file that its answer names. Give it to the application's owner. The last, optional step puts them back.`;
+
+function groupOf({machines, byHand: hands = [], commands}: Block, number: number): Group {
+  const members = machines.map(({name}) => name);
+  return {where: `On ${listed(members)}`, members, steps: [{number: `${number}`, byHand: hands.map(byHand), commands}]};
 }
 
 function ofLeftOut({leftOut, release}: Outage): string[] {
@@ -76,6 +72,7 @@ function afterwards(plan: Plan, {shown: {revisions}}: Recovery): string[] {
   ];
   return [
     ...(revisions === undefined ? [] : [CACHES[revisions]]),
+    ...(dropsKeys(outage) ? [SAVED_KEYS] : []),
     ...ofLeftOut(outage),
     ...(forgetsPromotion
       ? [
@@ -87,29 +84,28 @@ function afterwards(plan: Plan, {shown: {revisions}}: Recovery): string[] {
   ];
 }
 
-/** Part 0 is the set-up. A text: why there are no steps, in paragraphs. */
-export function stepsOf(outage: Outage, recovery: Recovery): Pick<RecoveryAnswer, 'steps' | 'overview'> {
+export interface Instructions extends Pick<RecoveryAnswer, 'steps' | 'overview'> {
+  readonly runbook?: Runbook | undefined;
+}
+
+/** `deletions`: those whose keys can still be read afterwards. */
+export function stepsOf(outage: Outage, recovery: Recovery, deletions: readonly Deletion[]): Instructions {
   const withheld = whyWithheld(outage, recovery);
   if (withheld.length > 0) return {steps: withheld.join('\n'), overview: []};
   const plan = planOf(outage, recovery);
   const printed = new StepLines(plan).all();
-  const parts = printed.map(({title, blocks}, at) => ({
-    title: printable(title),
-    lines: blocks.flatMap((block) => blockLines(block, at + 1)),
-  }));
-  const text = parts.flatMap((part) => part.lines.flatMap(({kind, text}) => (kind === 'shell' ? text : []))).join('\n');
+  const parts: Part[] = [
+    ...printed.map(({title, blocks}, at) => ({title, contents: blocks.map((block) => groupOf(block, at + 1))})),
+    {title: 'Afterwards', contents: afterwards(plan, recovery)},
+  ];
+  for (const deletion of deletions) parts.push(deletedKeysPart(deletion, parts.length + 1));
+  if (dropsKeys(outage)) parts.push(savedKeysPart(parts.length + 1));
+  const runbook = withSetUp(plan, parts);
   const isOnMachine = (machine: Machine, blocks: readonly Block[]): boolean =>
     blocks.some(({machines}) => machines.includes(machine));
-  const todoOf = (machine: Machine): number[] =>
-    printed.flatMap(({blocks}, at) => (isOnMachine(machine, blocks) ? [at + 1] : []));
-  const steps: PlanPart[] = [
-    {title: 'Prepare the shells', lines: setUpLines(plan, text, todoOf)},
-    ...parts,
-    {title: 'Afterwards', lines: afterwards(plan, recovery).map(prose)},
-  ];
   const overview = printed.map(({title, blocks}) => ({
     title: printable(title),
     members: outage.machines.filter((one) => isOnMachine(one, blocks)).map(({name}) => printable(name)),
   }));
-  return {steps, overview};
+  return {steps: pastedParts(runbook), overview, runbook};
 }

@@ -14,7 +14,6 @@ export interface Plan {
   readonly steps: readonly RecoveryStep[];
   /** It tells the files of these steps from those of other steps. */
   readonly id: string;
-  readonly hasWalDir: boolean;
   /** The database needs at least this quota, and the members may have less. */
   readonly quotaBytes: number | undefined;
   /** The members keep their data, and can have more than their copies. */
@@ -55,9 +54,12 @@ export function planOf(outage: Outage, recovery: Recovery): Plan {
   const examined = machines.map((machine) => examinedVariables(outage, machine));
   return {
     ...{outage, steps, quotaBytes, keepsServing},
-    site: {...site, hasAuth: site.hasAuth === true || recovery.contents.hasAuth},
+    site: {
+      ...(history.some((input) => input.hasWalDir) && {wal: {dir: undefined}}),
+      ...site,
+      hasAuth: site.hasAuth === true || recovery.contents.hasAuth,
+    },
     id: digestText(JSON.stringify([steps, examined, examinedWords(outage)])).slice(0, 6),
-    hasWalDir: site.wal !== undefined || history.some((input) => input.hasWalDir),
     stopsAll: stopsAll(steps),
     savesV2Keys: !keepsServing && (recovery.shown.loss?.v2KeyCount ?? 0) > 0,
   };

@@ -6,11 +6,11 @@ import {groupBy} from '../../../base/group-by.ts';
 import {DATABASE} from '../../../deployment/examination/inputs/inputs.ts';
 import {isForced, type Machine} from '../../../deployment/examination/stored/members.ts';
 import {sha256Of} from '../../../deployment/files/snapshot-file.ts';
+import type {Command} from '../../../deployment/plan/lines.ts';
 import {word} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import {writtenIn} from '../../../deployment/plan/setting-words.ts';
 import {fileTool, restoreCommand} from '../../../deployment/plan/shell/restore.ts';
-import type {Command} from '../../../deployment/plan/shell/turns.ts';
 import {listed} from '../../../reports/format.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import type {Cleaning, Forced, ListedPeer, RecoveryStep, Repair, Source} from '../steps.ts';
@@ -25,7 +25,7 @@ interface Work {
   readonly commands: readonly Command[];
 }
 
-/** What is pasted in one piece. */
+/** A step on the machines that have the same work. */
 export interface Block extends Work {
   readonly machines: readonly Machine[];
 }

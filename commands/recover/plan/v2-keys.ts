@@ -23,5 +23,8 @@ export const V2_FUNCTIONS: Functions = {
   [ "$state" = serving ] && [ "$v2_keys" != drop ] || return 0
   commands=$(v2_commands) && (umask 077 && echo "$commands" >${FILE}) ||
     stop "$name serves, and its keys of the v2 API could not be saved." 'To go on without them, set v2_keys=drop.'`,
-  put_v2_keys: `local file=${FILE}; [ ! -e "$file" ] || { . "$file" && mv -b "$file" "$file.done"; }`,
+  put_v2_keys: `
+  local file=${FILE}
+  # shellcheck source=/dev/null
+  [ ! -e "$file" ] || { . "$file" && mv -b "$file" "$file.done"; }`,
 };

@@ -5,12 +5,12 @@ import {placeOf} from '../../../deployment/config/member-config.ts';
 import {compareLogs} from '../../../deployment/examination/stored/member-log.ts';
 import {hasOwnLog, lacksInput} from '../../../deployment/examination/stored/members.ts';
 import {word} from '../../../deployment/plan/lines.ts';
+import {podNumberOf} from '../../../deployment/plan/variables.ts';
 import {type Need, vendorProcedure} from '../../../deployment/plan/vendors.ts';
 import {listed} from '../../../reports/format.ts';
 import type {Outage} from '../outage.ts';
 import type {Recovery} from '../recoveries.ts';
 import {cleaningIn, forcedIn, keptIn, sourceIn} from '../steps.ts';
-import {podNumberOf} from './set-up.ts';
 
 const NO_VOLUME =
   "No steps: a member's data is on no volume, so a new container would begin without it. Copy it out with `docker cp`, mount that copy, and ask again.";

@@ -1,13 +1,16 @@
 // commands/upgrade/page/write-page.ts: `upgrade --out`: writes the page of an answer, and next to it one that explains each problem.
+
 import {basename, dirname, join} from 'node:path';
 import {requireFolder, writeText} from '../../../base/host/files.ts';
+import {pastedParts} from '../../../deployment/plan/pasted.ts';
+import {scriptOf} from '../../../deployment/plan/script.ts';
 import {renderUpgradePage} from '../../../reports/bundle.ts';
 import {renderStoryPage} from '../../../reports/story/story-page.ts';
 import type {PageBlock} from '../../../reports/upgrade/upgrade-page.ts';
 import type {Problem, UpgradeAnswer} from '../answer.ts';
 import {upgradeLines} from '../answer-text.ts';
 import type {AnswerDocument} from '../document/document.ts';
-import {planOf, planPartsOf} from '../plan/plan-of.ts';
+import {planOf, runbookIn} from '../plan/plan-of.ts';
 import {failureStory} from './failure-story.ts';
 import {upgradePage} from './page-data.ts';
 
@@ -29,7 +32,9 @@ export async function writePage(
   // For a rejected flag, the message is the whole explanation.
   for (const [i, problem] of answer.problems.entries())
     failures.push(problem.flags === undefined ? await explained(path, i + 1, problem, answer) : undefined);
-  const page = upgradePage(answer, document, planPartsOf(answer), failures);
+  const runbook = runbookIn(answer);
+  const [steps, download] = typeof runbook === 'string' ? [runbook] : [pastedParts(runbook), scriptOf(runbook)];
+  const page = {...upgradePage(answer, document, steps, failures), download};
   const items = real
     .slice(1)
     .map((line) => line.trim())

@@ -2,7 +2,7 @@
 import {unreachable} from '../../../base/assert.ts';
 import {byHand} from '../../../deployment/plan/lines.ts';
 import type {ClusterStep} from '../../../deployment/steps/steps.ts';
-import {minorOf, versionOf} from '../../../server-core/release/release.ts';
+import {isSince, minorOf, versionOf} from '../../../server-core/release/release.ts';
 import type {Item} from './numbered.ts';
 
 export const ALL_HEALTHY = "within 'all members to be healthy' on_each healthy";
@@ -18,10 +18,16 @@ export const releaseCheck = (release: string, prefix = ''): string =>
 export const clusterVersionCheck = (version: string): string =>
   `within 'the cluster version' has_cluster_version ${minorOf(version)}`;
 
+/** HashKV exists from 3.3 on. */
+export const comparison = (release: string): string[] => [
+  "within 'all members to answer' others_serve",
+  `within 'a comparison of the members' ${isSince(release, '3.3.0') ? 'have_same_data' : 'common_revision'}`,
+];
+
 export function clusterCommands(step: ClusterStep): Item[] {
   switch (step.kind) {
     case 'check-endpoints':
-      return [ALL_HEALTHY, 'on_url "$all" etcdctl endpoint status -w table'];
+      return [ALL_HEALTHY, 'on_url "$all" etcdctl endpoint status -w table', 'name_leader'];
     case 'check-alarms':
       return ['has_no_alarm'];
     case 'disarm-alarms':

@@ -1,28 +1,9 @@
 // commands/upgrade/plan/functions.ts: the functions of bash that only an upgrade needs. deployment/plan/shell/functions.ts has their rules.
 //
 // `http` has the URLs that answer HTTP requests, if those in `all` serve only gRPC.
+import {PROBE_KEY} from '../../../deployment/plan/shell/checks.ts';
 import type {Functions} from '../../../deployment/plan/shell/functions.ts';
 import {fileTool} from '../../../deployment/plan/shell/restore.ts';
-import {TURN_FUNCTIONS} from '../../../deployment/plan/shell/turns.ts';
-
-const {step: _once, ...ENDING} = TURN_FUNCTIONS;
-
-/**
- * Unlike those of a recovery, these steps run again whenever they are pasted: a member can get its old binary by mistake,
- * and an upgrade can be tried again after its rollback.
- */
-const OF_ORDER: Functions = {
-  ...ENDING,
-  begin: `# STEP
-  local one; now=$1 turn=refused work= noted=etcd-state-\${client//[^[:alnum:]]/-}; export ETCDCTL_ENDPOINTS=$client
-  [ "$now" = 1 ] || is_done 1 || stop 'paste step 1 first.' || return
-  for one in $failed; do
-    ((\${one%.*} * 100 + \${one#*.} >= \${now%.*} * 100 + \${now#*.})) ||
-      stop "step $one has not ended. Paste it again." 'To leave it and go back, run: failed=' || return
-  done
-  failed+=" $now "; turn=begun`,
-  end: `finish && failed=\${failed// $now /}`,
-};
 
 const OF_MEMBER: Functions = {
   field: `# NAME, in the status of the member.
@@ -33,24 +14,28 @@ const OF_MEMBER: Functions = {
   [ "$name" ] && [ "$dir" ] && [[ $client && ,$all, = *,"$client",* ]] ||
     stop 'name, dir and client must be set, and client must be among the URLs in all.'`,
   is_local: `
-  local state; state=$(own_state) || return
-  [ "$state" != serving ] || is_running || stop "$client serves, but not from $dir." 'Check client= and dir=.'`,
+  local state id found; state=$(own_state) || return
+  [ "$state" = serving ] || return 0
+  id=$(field MemberID) && found=$(wal_owner) || return
+  is_running && [[ ! $found || $found = "$(printf %x "$id")" ]] ||
+    stop "$client serves, but not from $dir." 'Check the name of the member, client= and dir=.'`,
   runs_release: `# RELEASE
   local found; found=$(field Version) || return
   [ "$found" = "\\"$1\\"" ] || stop "the member runs $found, not $1." 'Repeat the previous step, and its change.'`,
+  state_file: `echo "etcd-state-\${client//[^[:alnum:]]/-}"`,
   state: 'local c m r; c=$(field ClusterID) && m=$(field MemberID) && r=$(field Revision) && echo "$c $m $r"',
-  unharmed: `# [new]. A member that has lost its data directory is healthy too. A new member has another id.
+  unharmed: `# same|new. A member that has lost its data is healthy too. A new member has another id.
   local cluster member revision c m r found; found=$(state) || return
-  read -r cluster member revision <"$noted" || stop "$PWD/$noted is missing." || return
+  read -r cluster member revision <"$(state_file)" || stop "$PWD/$(state_file) is missing." || return
   read -r c m r <<<"$found"
   [ "$c" = "$cluster" ] && [[ $m = "$member" || $1 = new ]] && [ "$r" -ge "$revision" ] ||
     stop "cluster id, member id and revision were $cluster $member $revision, and are $found." \\
       "Leave the other members alone, and check the data directory of this one." \\
-      "If $noted is from an earlier upgrade, delete it."`,
+      "If $(state_file) is from an earlier upgrade, delete it."`,
   note_state: `# A member that is down keeps its earlier note.
-  local state; state=$(own_state) || return
+  local state file; file=$(state_file) && state=$(own_state) || return
   [[ $state != @(closed|unreachable) ]] || return 0
-  { [ ! -e "$noted" ] || unharmed; } && state >"$noted.part" && mv "$noted.part" "$noted"`,
+  { [ ! -e "$file" ] || unharmed same; } && state >"$file.part" && mv "$file.part" "$file"`,
 };
 
 /** During a move to 3.6, a member can list the others without client URLs (#19557), so `all` has them. */
@@ -58,7 +43,7 @@ const OF_CLUSTER: Functions = {
   on_each: `local url; for url in \${all//,/ }; do on_url "$url" "$@" || return; done`,
   healthy: 'etcdctl endpoint health',
   others_serve: `# [URL of a member that is still to be added]
-  local url last=$client ids= list
+  local url last=$client ids='' list
   for url in \${all//,/ }; do
     [[ $url != @("$client"|"$1") ]] || continue
     on_url "$url" healthy && ids+=$(on_url "$url" field MemberID)$'\\n' && last=$url || return
@@ -85,10 +70,59 @@ const OF_CLUSTER: Functions = {
     etcdctl member update "$id" --peer-urls "$(awk -F', ' '{print $4}' <<<"$line")"`,
 };
 
+const OF_LEADER: Functions = {
+  name_leader: `
+  local id line; id=$(field Leader) && line=$(listed_as "$(printf %x "$id")")
+  awk -F', ' '{print "The leader is " ($3 ? $3 : $4 ? $4 : "not known") "."}' <<<"$line"`,
+  is_in_order: `# RELEASE. may_restart notices a member that does not answer.
+  local state id leader url found waiting=''; state=$(own_state) || return
+  [ "$state" = serving ] || return 0
+  id=$(field MemberID) && leader=$(field Leader) && found=$(field Version) || return
+  [[ $id = "$leader" && $found != "\\"$1\\"" ]] || return 0
+  for url in \${all//,/ }; do
+    [[ $url != "$client" && $(port_state "$url") = open ]] || continue
+    found=$(on_url "$url" field Version) || continue
+    [ "$found" = "\\"$1\\"" ] || waiting+=" $url"
+  done
+  [ "$waiting" ] || return 0
+  [ "$order" = any ] || stop "$name is the leader, and goes last. First take:$waiting" \\
+    'To accept one more election, set order=any.' || return
+  echo "$name is the leader, and does not go last. That can cost one more election."`,
+};
+
+/**
+ * A busy cluster never shows two members at the same applied index. But a linearizable read waits until its member has applied
+ * all that an earlier read has seen, so the revisions of equal members never fall from one read to the next.
+ */
+const OF_COMPARISON: Functions = {
+  differ: `
+  stop "the data of the members differs: $1." \\
+    'Restart none of them. Copy each data directory, and run: etcdsim recover DIRS'`,
+  common_revision: `# Prints one that all members have applied, or 0 if nothing is being written.
+  local url found first before last=0
+  for url in \${all//,/ } \${all%%,*}; do
+    found=$(on_url "$url" etcdctl get ${PROBE_KEY} -w fields | revision_in) || return
+    [ "$found" -ge "$last" ] || differ "$url has revision $found, after $before had $last" || return
+    first=\${first:-$found} last=$found before=$url
+  done
+  echo $((first == last ? 0 : first))`,
+  // A hash depends on the last compaction. Revision 0 is the newest one, which can be hashed also if it is compacted.
+  have_same_data: `
+  local at said one scope=compact_revision; at=$(common_revision) || return
+  said=$(on_url "$all" slowly etcdctl endpoint hashkv --rev "$at" -w json) || return
+  [ "$at" != 0 ] || scope+=' revision'
+  for one in $scope; do
+    [ "$(distinct "$one" <<<"$said")" -le 1 ] ||
+      { echo "Their $one differs. If that stays so, run: etcdsim recover DIRS"; return 1; }
+  done
+  [ "$(distinct hash <<<"$said")" = 1 ] || differ 'they have other hashes at the same revision'`,
+  distinct: `grep -oE "\\"$1\\":-?[0-9]+" | sort -u | wc -l`,
+};
+
 /** Before 3.6, only `/version` has the cluster version. */
 const OF_VERSIONS: Functions = {
   fetch: `
-  curl -fsS -m 5 \${ETCDCTL_CACERT:+--cacert "$ETCDCTL_CACERT"} \\
+  curl -q --noproxy '*' -fsS -m 5 \${ETCDCTL_CACERT:+--cacert "$ETCDCTL_CACERT"} \\
     \${ETCDCTL_CERT:+--cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY"} "$1"`,
   answers_http: `
   local url urls=\${http:-$all}
@@ -128,17 +162,17 @@ const OF_VERSIONS: Functions = {
 
 /** In the shell of the old member. `new_name`, `new_peer` and `new_client` describe the one that takes its place. */
 const OF_REPLACING: Functions = {
-  old_id: 'local member; read -r _ member _ <"$noted" && printf %x "$member"',
+  old_id: 'local member; read -r _ member _ <"$(state_file)" && printf %x "$member"',
   add_new: `# A cluster of one answers no request until the new member runs, so the list is read first.
   local list url=$client; [ "$(port_state "$new_client")" != open ] || url=$new_client
   list=$(on_url "$url" etcdctl member list) || return
-  grep -Fwv -- "$new_peer" <<<"$list" | cluster_in >"$noted.cluster" || return
-  grep -Fwq -- "$new_peer" <<<"$list" || { others_serve "$new_client" && name=$new_name peer=$new_peer add_member; }`,
-  show_cluster: 'echo "--initial-cluster=$(<"$noted.cluster"),$new_name=$new_peer"',
+  grep -Fwv -- "$new_peer" <<<"$list" | cluster_in >"$(state_file).cluster" || return
+  grep -Fwq -- "$new_peer" <<<"$list" || { others_serve "$new_client" && add_member "$new_name" "$new_peer"; }`,
+  show_cluster: 'echo "--initial-cluster=$(<"$(state_file).cluster"),$new_name=$new_peer"',
   on_new: 'on_url "$new_client" "$@"',
   move_leader: `
   local old new leader; old=$(old_id) && new=$(field MemberID) && leader=$(field Leader) || return
-  [ "$(printf %x "$leader")" != "$old" ] || on_url "$client" etcdctl move-leader "$(printf %x "$new")"`,
+  [ "$(printf %x "$leader")" != "$old" ] || hand_over "$client" "$new"`,
   remove_old: 'local old; old=$(old_id) && on_each healthy && remove_member "$old"',
   cluster_in: `awk -F', ' '{gsub(",", "," $3 "=", $4); print $3 "=" $4}' | paste -sd, -`,
 };
@@ -150,7 +184,7 @@ const OF_V2: Functions = {
     ETCDCTL_KEY_FILE=$ETCDCTL_KEY etcdctl "$@"`,
   save_v2_keys: `
   local url=\${http:-$client}
-  fetch "\${url%%,*}/v2/keys/?recursive=true" >v2-keys.part && move_file v2-keys.part v2-keys.json`,
+  (umask 077 && fetch "\${url%%,*}/v2/keys/?recursive=true" >v2-keys.part) && move_file v2-keys.part v2-keys.json`,
   delete_v2_keys: `
   local keys key; [ -s v2-keys.json ] || stop 'v2-keys.json is missing.' || return
   keys=$(v2 ls /) && while IFS= read -r key; do [ ! "$key" ] || v2 rm --recursive "$key" || return; done <<<"$keys"`,
@@ -169,6 +203,9 @@ const ofBackup = (release: string): Functions => ({
   local sum; sum=$(sha256sum <backup.db) && cluster=$(cluster_in <backup.members) || return
   work=$dir/restore-\${sum::12} peer=$(name=$name awk -F', ' '$3 == ENVIRON["name"] {print $4}' backup.members)
   [[ $peer && ,$cluster != *,=* ]] || stop "backup.members must have the name of each member, and $name among them."`,
+  have_all_stopped: `
+  local peers; peers=$(awk -F', ' '{gsub(",", " ", $4); printf "%s ", $4}' backup.members) || return
+  local -a peer_urls; read -ra peer_urls <<<"$peers" && are_closed "\${peer_urls[@]}"`,
   is_restored: `[ -e "$work/replaced" ] && echo "$name already has this backup. To restore it again, rename $work."`,
   is_not_newer: `
   local saved own db=$dir/member/snap/db; saved=$(revision_of backup.db) || return
@@ -180,6 +217,6 @@ const ofBackup = (release: string): Functions => ({
 });
 
 export const upgradeFunctions = (release: string): Functions => ({
-  ...{...OF_ORDER, ...OF_MEMBER, ...OF_CLUSTER, ...OF_VERSIONS},
+  ...{...OF_MEMBER, ...OF_CLUSTER, ...OF_LEADER, ...OF_COMPARISON, ...OF_VERSIONS},
   ...{...OF_REPLACING, ...OF_V2, ...ofBackup(release)},
 });

@@ -22,11 +22,16 @@ const PATHS_WIDTH = WIDTH - '    #   @@ ,'.length;
 
 const typed = ({name, value}: AddedFlag): string => (value === 'true' ? `--${name}` : `--${name}=${value}`);
 
+/** A member that has moved before this plan may have no copy of its old file. */
+export const putBackOf = ({manager, halfWay}: Site): ManagerLines['putBack'] =>
+  halfWay === undefined ? linesOf(manager).putBack : undefined;
+
 /** Follows the configuration through a plan. All members take the same steps, so one stands for all. */
 export class MachineLines {
   private readonly manager: ManagerLines;
   /** A pod of a StatefulSet does not stay stopped. It is deleted after the change, and then starts with it. */
   private readonly statefulSet: Extract<Manager, {kind: 'stateful-set'}> | undefined;
+  private readonly putBack: ManagerLines['putBack'];
   private release: string;
   /** By name. */
   private readonly added = new Map<string, AddedFlag>();
@@ -40,6 +45,7 @@ export class MachineLines {
 
   constructor(site: Site, release: string) {
     this.manager = linesOf(site.manager);
+    this.putBack = putBackOf(site);
     this.statefulSet = site.manager.kind === 'stateful-set' ? site.manager : undefined;
     this.release = release;
     this.configuredFor = release;
@@ -84,8 +90,7 @@ export class MachineLines {
 
   /** Restarts a member with an earlier release. `changes`: from `undo`. `checks`: whether that is still possible. */
   returnTo(release: string, changes: readonly PlanLine[], checks: readonly Item[]): Item[] {
-    const {putBack, replace} = this.manager;
-    const back = itemsOf(putBack?.(release) ?? [byHand(replace(release)), ...changes]);
+    const back = itemsOf(this.putBack?.(release) ?? [byHand(this.manager.replace(release)), ...changes]);
     const guard = 'may_roll_back';
     return [...checks, ...this.stop(guard), ...back, ...(this.statefulSet ? checks : []), ...this.startChanged(guard)];
   }

@@ -1,4 +1,5 @@
 // Real Compose and a real kube-apiserver accept the commands of a plan, and the files that its diffs lead to.
+
 import {execFileSync} from 'node:child_process';
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -10,9 +11,10 @@ import {fileOf} from '../../../deployment/config/form-of.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
 import {word} from '../../../deployment/plan/lines.ts';
+import {pastedParts} from '../../../deployment/plan/pasted.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {stepsOf} from '../../../deployment/steps/steps.ts';
-import {planParts} from '../instructions.ts';
+import {runbookFor} from '../instructions.ts';
 import {startApiServer} from './testing/api-server.ts';
 
 const [CHECKS, KUBERNETES, ETCD] = [findWorkflowChecks(), findKubernetes(), findRealBinaries().get('3.5.16')];
@@ -26,7 +28,7 @@ function planFor(text: string) {
   const configs = configsOf([fileOf('my etcd.yaml', text)]);
   const upgrade = {by: 'in-place', flags: flagsOfConfigs(configs, [FROM]).flags};
   const steps = stepsOf([{release: FROM, snapshot: true}, {release: TO}], upgrade);
-  const parts = planParts(steps, siteOf({upgrade, configs}));
+  const parts = pastedParts(runbookFor(steps, siteOf({upgrade, configs})));
   const lines = parts.slice(1).flatMap((part) => part.lines);
   const of = (kind: string) => [...new Set(lines.filter((line) => line.kind === kind).map((line) => line.text))];
   const changes = [{to: FROM, added: {'snapshot-count': '10'}}, {to: TO}];

@@ -1,13 +1,56 @@
-// commands/upgrade/plan/numbered.ts: joins the commands of a part into numbered steps, in which nothing runs after a failure.
-import {type Command, chainLines} from '../../../deployment/plan/shell/turns.ts';
-import type {PlanLine, PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
+// commands/upgrade/plan/numbered.ts: joins the commands of a part into numbered steps.
 
-export type Item = Command | PlanLine;
+import {assert} from '../../../base/assert.ts';
+import type {Command} from '../../../deployment/plan/lines.ts';
+import type {Heading, Part, Step} from '../../../deployment/plan/runbook.ts';
+import type {Variables} from '../../../deployment/plan/variables.ts';
+import {listed} from '../../../reports/format.ts';
+import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
+
+export type Item = Command | PlanLine | Heading | {readonly variables: Variables};
 
 /** A part before it has its number. */
 export interface Draft {
   readonly title: string;
   readonly items: readonly Item[];
+}
+
+interface Work {
+  readonly byHand: PlanLine[];
+  readonly commands: Command[];
+  variables: Variables;
+}
+
+export const heading = (where: string, members?: readonly string[]): Heading => ({
+  where: members === undefined ? where : `${where} (only ${listed(members)})`,
+  members,
+});
+
+/** What the list of steps says about a step with such a command. */
+const ACTIONS: readonly (readonly [RegExp, string])[] = [
+  [/have_same_data/, 'compare the members'],
+  [/save_backup/, 'save the backup'],
+  [/note_state/, 'note its state'],
+  [/downgrade enable/, 'enable the downgrade'],
+  [/cancel_job/, 'cancel the downgrade'],
+  [/add_new/, 'add the new member'],
+  [/remove_old/, 'remove the old member'],
+  [/patch statefulset/, 'set the strategy OnDelete'],
+  [/stop_member/, 'stop etcd'],
+  [/replace_data/, 'replace its data'],
+  [/start_member|start_changed/, 'start etcd'],
+  [/delete pod/, 'replace its pod'],
+  [/rewrite_peer_url/, 'write its address again'],
+  [/save_v2_keys/, 'save the v2 keys'],
+  [/delete_v2_keys/, 'delete the v2 keys'],
+  [/write_keys/, 'write a test key'],
+  [/etcdctl del/, 'delete the test key'],
+];
+
+function titleOf({byHand, commands}: Work): string {
+  const actions = ACTIONS.flatMap(([command, action]) => (command.test(commands.join(' ')) ? action : []));
+  const checks = actions.length === 0 && commands.length > 0 ? ['run checks'] : [];
+  return [...(byHand.length > 0 ? ['work by hand'] : []), ...actions, ...checks].join(', ');
 }
 
 const isCommand = (item: Item): item is Command => typeof item === 'string' || Array.isArray(item);
@@ -16,20 +59,33 @@ const isCommand = (item: Item): item is Command => typeof item === 'string' || A
 export const itemsOf = (lines: readonly PlanLine[]): Item[] =>
   lines.map((line) => (line.kind !== 'shell' ? line : line.text.includes(' || ') ? `{ ${line.text}; }` : line.text));
 
-/** Commands that follow each other are one step. The only step of part 3 is step 3, and several are 3.1, 3.2 and so on. */
-export function numbered({title, items}: Draft, number: number): PlanPart {
-  const groups: (Command[] | PlanLine)[] = [];
+/** A step is work by hand and the commands after it. The only step of part 3 is step 3, and several are 3.1, 3.2 and so on. */
+export function numbered({title, items}: Draft, number: number): Part {
+  const contents: (string | (Heading & {readonly steps: Work[]}))[] = [];
+  const workFor = (item: Item): Work => {
+    const group = contents.at(-1);
+    assert(typeof group === 'object', 'a step has a heading');
+    const last = group.steps.at(-1);
+    if (last !== undefined && (isCommand(item) || last.commands.length === 0)) return last;
+    const work: Work = {byHand: [], commands: [], variables: {}};
+    group.steps.push(work);
+    return work;
+  };
   for (const item of items) {
-    const last = groups.at(-1);
-    if (!isCommand(item)) groups.push(item);
-    else if (Array.isArray(last)) last.push(item);
-    else groups.push([item]);
+    if (isCommand(item)) workFor(item).commands.push(item);
+    else if ('where' in item) contents.push({...item, steps: []});
+    else if ('variables' in item) workFor(item).variables = item.variables;
+    else if (item.kind === 'prose') contents.push(item.text);
+    else workFor(item).byHand.push(item);
   }
-  const steps = groups.filter((group) => Array.isArray(group));
-  const nameOf = (step: Command[]): string =>
-    steps.length === 1 ? `${number}` : `${number}.${steps.indexOf(step) + 1}`;
-  const lines = groups.flatMap((group) =>
-    Array.isArray(group) ? chainLines([`begin ${nameOf(group)}`, ...group], 'end') : group,
-  );
-  return {title, lines};
+  const needed = contents.filter((one) => typeof one === 'string' || one.members?.length !== 0);
+  const all = needed.flatMap((one) => (typeof one === 'string' ? [] : one.steps));
+  const stepOf = (work: Work): Step =>
+    all.length === 1
+      ? {...work, number: `${number}`}
+      : {...work, number: `${number}.${all.indexOf(work) + 1}`, title: titleOf(work)};
+  return {
+    title,
+    contents: needed.map((one) => (typeof one === 'string' ? one : {...one, steps: one.steps.map(stepOf)})),
+  };
 }

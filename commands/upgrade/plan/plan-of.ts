@@ -1,30 +1,34 @@
 // commands/upgrade/plan/plan-of.ts: the plan of an answer, for the user's cluster.
+
 import {printable} from '../../../base/printable.ts';
 import {dataDirInside} from '../../../deployment/config/data-place.ts';
 import {DATA_MUST_SURVIVE} from '../../../deployment/config/restart-problems.ts';
+import {pastedParts} from '../../../deployment/plan/pasted.ts';
+import type {Runbook} from '../../../deployment/plan/runbook.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {listed} from '../../../reports/format.ts';
-import {type PlanPart, partsText} from '../../../reports/upgrade/upgrade-page.ts';
+import {partsText} from '../../../reports/upgrade/upgrade-page.ts';
 import {wrapped} from '../../../reports/wrap.ts';
 import type {UpgradeAnswer} from '../answer.ts';
 import {otherRouteText, requestedText} from '../document/problems.ts';
-import {planParts} from '../instructions.ts';
+import {runbookFor} from '../instructions.ts';
 import {whyUntried} from './withheld.ts';
 
 /** As text. */
 export function planOf(answer: UpgradeAnswer): string[] {
-  const parts = planPartsOf(answer);
-  return typeof parts === 'string' ? parts.split('\n').flatMap((paragraph) => wrapped(paragraph)) : partsText(parts);
+  const runbook = runbookIn(answer);
+  if (typeof runbook === 'string') return runbook.split('\n').flatMap((paragraph) => wrapped(paragraph));
+  return partsText(pastedParts(runbook));
 }
 
-/** Its parts, or paragraphs that say why there are none. */
-export function planPartsOf(answer: UpgradeAnswer): PlanPart[] | string {
+/** A string has paragraphs that say why there is none. */
+export function runbookIn(answer: UpgradeAnswer): Runbook | string {
   const [steps, site] = [stepsIn(answer), siteOnRoute(answer)];
   if (steps === undefined) return whyNone(answer);
   const paths = site.configs.flatMap(({path, dataDir}) => [path, dataDir ?? '']);
   const untried = whyUntried(steps, site, [...paths, site.dataDir ?? '']);
-  return untried.length > 0 ? untried.map(printable).join('\n') : planParts(steps, site);
+  return untried.length > 0 ? untried.map(printable).join('\n') : runbookFor(steps, site);
 }
 
 function siteOnRoute(answer: UpgradeAnswer): Site {

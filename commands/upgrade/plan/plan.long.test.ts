@@ -1,5 +1,16 @@
-// The printed plan, followed with bash on real members with TLS and users, also by an operator who makes mistakes.
-import {copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync} from 'node:fs';
+// The script of a plan on real members with TLS and users, also by an operator who makes mistakes.
+
+import {
+  closeSync,
+  copyFileSync,
+  existsSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
@@ -7,9 +18,10 @@ import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outsi
 import {reservePorts} from '../../../cluster/real/free-ports.ts';
 import {flagsOfConfigs} from '../../../deployment/config/on-route.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
+import type {HalfWay} from '../../../deployment/plan/site.ts';
 import {siteOf} from '../../../deployment/plan/site-of.ts';
 import {stepsOf} from '../../../deployment/steps/steps.ts';
-import {planParts} from '../instructions.ts';
+import {runbookFor} from '../instructions.ts';
 import {PASSWORD, PodOperator, realPods} from './testing/real-pods.ts';
 
 const BINARIES = new Map([...findRealBinaries(), ...findCurrentBinaries()]);
@@ -30,12 +42,14 @@ async function clusterFor(route, {size = 1, by = 'in-place', hasHttpUrl = false}
     rmSync(folder, {recursive: true});
   };
   await pods.enableAuth(BINARIES.get(first));
-  const configs = configsOf([{path: 'etcd.yaml', form: 'static-pod', text: pods.manifests[0]}]);
-  const {flags} = flagsOfConfigs(configs, [first]);
-  const site = siteOf({upgrade: {flags}, configs, facts: {sources: [], cannotShow: [], hasAuth: true}});
   const tools = BINARIES.get(by === 'restoring' ? route[1].release : first);
-  const operator = new PodOperator(planParts(stepsOf(route, {by, flags}), site), pods, tools);
-  return {operator, machines: pods.machines, http, close};
+  const operatorFor = (text, halfWay) => {
+    const configs = configsOf([{path: 'etcd.yaml', form: 'static-pod', text}]);
+    const {flags} = flagsOfConfigs(configs, [first]);
+    const site = siteOf({upgrade: {flags}, configs, halfWay, facts: {sources: [], cannotShow: [], hasAuth: true}});
+    return new PodOperator(runbookFor(stepsOf(route, {by, flags}), site), pods.machines, tools);
+  };
+  return {operator: operatorFor(pods.manifests[0]), operatorFor, machines: pods.machines, http, close};
 }
 
 const isParked = ({home}) => !existsSync(join(home, 'manifests/etcd.yaml'));
@@ -51,20 +65,20 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     const [machine] = machines;
     const {starts, home} = machine;
     let output = '';
-    for (const part of [2, 3, 4, 5]) output += await operator.follow(part);
+    for (const part of [1, 2, 3, 4, 5]) output += await operator.follow(part);
     await expect(operator.follow(6)).rejects.toThrow('STOP: too late: the cluster version is 3.5');
     // The upgrade has written keys.
     for (const step of ['7.1', '7.2'])
-      await expect(operator.run(machine, [operator.step(step)])).rejects.toThrow(
+      await expect(operator.run(machine, `${step} failed=leave`)).rejects.toThrow(
         /STOP: the backup has revision 2, and cp1 has \d\d.*discard_writes=yes/s,
       );
     expect(isParked(machine)).toBe(false);
-    await operator.run(machine, ['stop_member']);
-    await expect(operator.run(machine, [operator.step('7.3')])).rejects.toThrow('STOP: the backup has revision 2');
-    output += await operator.follow(7, ['discard_writes=yes']);
-    await operator.run(machine, ['etcdctl put after restore']);
-    expect(await operator.follow(7, ['discard_writes=yes'])).toContain('already has this backup');
-    expect(await operator.run(machine, ['etcdctl get after'])).toContain('after\nrestore');
+    await operator.call(machine, 'stop_member');
+    await expect(operator.run(machine, '7.3 failed=leave')).rejects.toThrow('STOP: the backup has revision 2');
+    output += await operator.follow(7, 'discard_writes=yes');
+    await operator.call(machine, 'etcdctl put after restore');
+    expect(await operator.follow(7, 'discard_writes=yes')).toContain('already has this backup');
+    expect(await operator.call(machine, 'etcdctl get after')).toContain('after\nrestore');
 
     expect(starts).toEqual([
       '3.4.23 --snapshot-count=10000',
@@ -83,9 +97,9 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
   }) => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16', again: true}]);
     onTestFinished(close);
-    await operator.follow(2);
+    for (const part of [1, 2]) await operator.follow(part);
     const lose = 'stop_member && mv data/member lost && start_member';
-    await operator.run(machines[0], [lose, 'unset ETCDCTL_USER', 'within health healthy']);
+    await operator.call(machines[0], `${lose} && ETCDCTL_USER= within health healthy`);
     await expect(operator.follow(3)).rejects.toThrow(/STOP: .* were \d+ \d+ 2, and are \d+ \d+ 1\./);
   });
 
@@ -96,23 +110,22 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
       hasHttpUrl: true,
     });
     onTestFinished(close);
-    const ask = (url) =>
-      operator.paste(machines[0], [`${operator.step('1')} && has_cluster_version 3.5`], PASSWORD, (line) =>
-        line.replace('<HTTP-URLS>', url),
-      );
+    const ask = (url) => operator.attempt(machines[0], `1 http=${url}`, {after: 'has_cluster_version 3.5'});
     expect(await ask(http)).toMatchObject({code: 0});
-    expect(await ask("''")).toMatchObject({code: 1, output: expect.stringContaining('does not answer /version')});
+    expect(await ask('')).toMatchObject({code: 1, output: expect.stringContaining('does not answer /version')});
   });
 
-  test('the keys of the v2 API are saved and then deleted, and a second paste keeps the first file', async ({
+  test('the keys of the v2 API are saved and then deleted, and a second run keeps the first file', async ({
     onTestFinished,
   }) => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16', emptiesV2: true}]);
     onTestFinished(close);
     const [machine] = machines;
-    await operator.run(machine, [operator.step('2.3'), ...operator.around('3.1'), 'v2 set "/a b/c" kept']);
-    const deletion = operator.around('3.3');
-    await operator.run(machine, [...deletion, ...deletion, 'left=$(v2 ls /) && [ ! "$left" ]']);
+    for (const step of ['1', '3.1']) await operator.run(machine, step);
+    operator.edit(machine, '3.2');
+    await operator.run(machine, '3.2', {after: 'v2 set "/a b/c" kept'});
+    for (const step of ['3.3', '3.4', '3.3']) await operator.run(machine, step);
+    await operator.run(machine, '3.4', {after: 'left=$(v2 ls /) && [ ! "$left" ]'});
     expect(readFileSync(join(machine.home, 'v2-keys.json.~1~'), 'utf8')).toContain('"value":"kept"');
   });
 
@@ -122,14 +135,13 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     const {operator, machines, close} = await clusterFor([{release: '3.5.16'}, {release: '3.6.18'}], {by: 'restoring'});
     onTestFinished(close);
     const [machine] = machines;
-    await operator.run(machine, ['etcdctl snapshot save backup.db', 'etcdctl member list >backup.members']);
-    await operator.run(machine, [operator.step('2.1'), operator.step('2.2')]);
-    const interrupted = ['put_in_place() { exit 130; }', operator.step('2.4')];
-    await expect(operator.run(machine, interrupted)).rejects.toThrow();
+    await operator.call(machine, 'etcdctl snapshot save backup.db && etcdctl member list >backup.members');
+    for (const step of ['2.1', '2.2']) await operator.run(machine, step);
+    await expect(operator.run(machine, '2.4', {before: 'put_in_place() { exit 130; }'})).rejects.toThrow();
     expect(existsSync(join(machine.home, 'data/member'))).toBe(false);
-    await expect(operator.run(machine, [operator.step('2.5')])).rejects.toThrow('does not have the backup yet');
+    await expect(operator.run(machine, '2.5 failed=leave')).rejects.toThrow('does not have the backup yet');
     await operator.follow(2);
-    expect(await operator.run(machine, ['etcdctl get k'])).toContain('k\nv');
+    expect(await operator.call(machine, 'etcdctl get k')).toContain('k\nv');
     expect(machine.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18']);
   });
 });
@@ -139,76 +151,132 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
   let operator: PodOperator;
   let machines: ReturnType<typeof realPods>['machines'];
   let close: () => Promise<void>;
-  const turn = () => [operator.step('1'), operator.step('3.2'), operator.step('3.3')];
+  let operatorFor: (manifest: string, halfWay: HalfWay) => PodOperator;
+  const isUntouched = (machine) => !isParked(machine) && machine.starts.length === 1;
+  const manifestOf = ({home}) => readFileSync(join(home, 'manifests/etcd.yaml'), 'utf8');
   beforeAll(async () => {
-    ({operator, machines, close} = await clusterFor([{release: '3.5.16'}, {release: '3.6.18'}], {size: 3}));
-    await operator.follow(2);
+    const route = [{release: '3.5.16'}, {release: '3.6.18'}];
+    ({operator, operatorFor, machines, close} = await clusterFor(route, {size: 3}));
+    for (const part of [1, 2]) await operator.follow(part);
   }, 300_000);
   afterAll(() => close());
 
   test.sequential.each([
-    ['a missing tool', 'unset -f crictl', PASSWORD, 'crictl is not on the PATH'],
-    ['a wrong password', '', 'wrong', 'the password is wrong'],
-    ['a wrong directory', 'dir=$PWD', PASSWORD, 'serves, but not from'],
-    ['a full disk', "df() { printf '\\nx 9 8 1\\n'; }", PASSWORD, 'the steps need'],
-  ])('after %s, step 1 stops, and so do the steps that are pasted with it', async (_, mistake, typed, message) => {
-    const {output} = await operator.paste(machines[0], [mistake, ...turn()], typed);
-    expect(output).toContain(message);
-    expect(output.match(/STOP: paste step 1 first/g)).toHaveLength(2);
-    expect([isParked(machines[0]), machines[0].starts.length]).toEqual([false, 1]);
+    ['a missing tool', '1', {before: 'unset -f crictl'}, 'crictl is not on the PATH'],
+    [
+      'a missing image',
+      '1',
+      {before: 'crictl() { [ "$1" != inspecti ]; }'},
+      'crictl pull images.example/etcd:3.6.18-0',
+    ],
+    ['a wrong password', '1', {password: 'wrong'}, 'the password is wrong'],
+    ['a wrong directory', '1 dir=.', {}, 'serves, but not from'],
+    ["another member's machine", '1 dir=../cp2/data', {}, 'serves, but not from'],
+    ['a full disk', '1', {before: "df() { printf '\\nx 9 8 1\\n'; }"}, 'the steps need'],
+  ])('after %s, step 1 stops, and so do the later steps', async (_, step, mistake, message) => {
+    await expect(operator.run(machines[0], step, mistake)).rejects.toThrow(message);
+    await expect(operator.run(machines[0], '3.2')).rejects.toThrow('STOP: the next step on cp1 is 1');
+    expect(isUntouched(machines[0])).toBe(true);
+  });
+
+  test.sequential('equal members pass the comparison during writes and compactions, and others do not', async () => {
+    const [machine, other] = machines;
+    // Each request of the comparison follows a write, and the first one for hashes also a compaction.
+    const busy = `etcdctl() {
+      local at; at=$(command etcdctl put busy precious -w fields | revision_in)
+      [ "$2" != hashkv ] || ! mkdir compacted || command etcdctl compaction "$at" >&2; command etcdctl "$@"; }`;
+    const compact = 'command etcdctl compaction --physical "$(command etcdctl get k -w fields | revision_in)"';
+    const output = await operator.call(machine, `${busy}; within equality have_same_data && ${compact}`);
+    expect(output).toContain('Waiting for equality');
+    await operator.run(machine, '2.1');
+
+    // The member has mapped its database, so it reads the changed bytes.
+    const path = join(other.home, 'data/member/snap/db');
+    const replace = (old, text) => {
+      const file = openSync(path, 'r+');
+      for (const {index} of readFileSync(path, 'latin1').matchAll(old)) writeSync(file, text, index);
+      closeSync(file);
+    };
+    replace(/precious/g, 'spoiled!');
+    await expect(operator.run(machine, '2.1')).rejects.toThrow(/STOP: .* other hashes.*etcdsim recover/s);
+    await expect(operator.run(machine, '3.2')).rejects.toThrow('step 2.1 has not ended');
+    replace(/spoiled!/g, 'precious');
+    const ahead = `revision_in() { cat >/dev/null; [ "$url" = ${other.client} ] && echo 9 || echo 5; }`;
+    await expect(operator.run(machine, '2.1', {before: ahead})).rejects.toThrow(/STOP: .* revision 5, after .* had 9/);
+    expect(await operator.run(machine, '2.1')).toMatch(/^The leader is cp\d\.$/m);
+  });
+
+  test.sequential('the leader is not stopped before the others', async () => {
+    // A real leader could change between the question and the step.
+    const leads = 'eval "real_$(declare -f field)"; field() { real_field "$(sed s/Leader/MemberID/ <<<"$1")"; }';
+    await expect(operator.run(machines[0], '3.2', {before: leads})).rejects.toThrow('cp1 is the leader, and goes last');
+    expect(isUntouched(machines[0])).toBe(true);
   });
 
   test.sequential('a client that fails later stops no member, and shows no alarm as absent', async () => {
-    const [first, ...others] = turn();
-    const failing = [IMPATIENT, 'etcdctl() { return 1; }', 'has_no_alarm || echo unknown'];
-    const {output} = await operator.paste(machines[0], [first, ...failing, ...others]);
-    expect(output).toMatch(/unknown.*STOP: etcdctl cannot talk.*STOP: step 3\.2 has not ended\. Paste it again/s);
-    expect([isParked(machines[0]), machines[0].starts.length]).toEqual([false, 1]);
+    const before = 'etcdctl() { return 1; }; has_no_alarm || echo unknown';
+    await expect(operator.run(machines[0], '3.2', {before})).rejects.toThrow(/unknown.*STOP: etcdctl cannot talk/s);
+    await expect(operator.run(machines[0], '3.3')).rejects.toThrow('STOP: step 3.2 has not ended');
+    expect(isUntouched(machines[0])).toBe(true);
   });
 
   test.sequential('a member is not stopped while another is down, or is missing from all=', async () => {
-    const [one, , down] = machines;
-    await operator.run(down, ['stop_member']);
-    for (const [before, reason] of [
-      [[], 'unhealthy'],
-      [[`all=\${all%,*}`], 'one URL for each of the 3 members'],
+    const [one, other, down] = machines;
+    await operator.call(down, 'stop_member');
+    for (const [step, reason] of [
+      ['3.2 order=any', 'unhealthy'],
+      [`3.2 order=any all=${one.client},${other.client}`, 'one URL for each of the 3 members'],
     ]) {
-      const quick = 'ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s';
-      const {output} = await operator.paste(one, [turn()[0], IMPATIENT, quick, ...before, turn()[1]]);
+      const before = `${IMPATIENT}; ETCDCTL_DIAL_TIMEOUT=3s ETCDCTL_COMMAND_TIMEOUT=3s`;
+      const {output} = await operator.attempt(one, step, {before});
       expect(output).toMatch(/Waiting for the other members.*The log of cp1: .*STOP: waited 5 minutes/s);
       expect(output).toContain(reason);
       expect(isParked(one)).toBe(false);
     }
-    await operator.run(down, ['start_changed', 'within health on_each healthy']);
+    await operator.call(down, 'start_changed && within health on_each healthy');
   });
 
   test.sequential('a turn can be repeated, notices a forgotten change, and keeps the first copy of the manifest', async () => {
     const [machine] = machines;
-    const [stop, edit, start] = operator.around('3.2');
-    await expect(operator.run(machine, [stop, stop, start])).rejects.toThrow('runs "3.5.16", not 3.6.18');
-    await operator.run(machine, [stop, edit]);
-    await operator.run(machine, [stop, start, start]);
+    const stop = '3.2 order=any';
+    await operator.run(machine, stop);
+    await expect(operator.run(machine, '3.3')).rejects.toThrow('runs "3.5.16", not 3.6.18');
+    await operator.run(machine, stop);
+    operator.edit(machine, '3.3');
+    for (const step of [stop, '3.3', '3.3']) await operator.run(machine, step);
     expect(readFileSync(join(machine.home, 'etcd.yaml.3.5.16'), 'utf8')).toContain('etcd:3.5.16-0');
     const backup = readFileSync(join(machine.home, 'backup.db'));
-    await operator.run(machine, ['etcdctl put later 1', operator.step('2.2')]);
+    await operator.call(machine, 'etcdctl put later 1');
+    await operator.run(machine, '2.2');
     expect(readFileSync(join(machine.home, 'backup.db')).equals(backup)).toBe(true);
+  });
+
+  test.sequential('half-way, a new plan moves another member, and a third brings it back while it is down', async () => {
+    const [moved, next] = machines;
+    const on = operatorFor(manifestOf(next), {way: 'on', members: ['cp2', 'cp3']});
+    await expect(on.run(moved, '3.2')).rejects.toThrow('step 3.2 is only for cp2 and cp3');
+    for (const step of ['1', '2.1', '3.2 order=any']) await on.run(next, step);
+    on.edit(next, '3.3');
+    await on.run(next, '3.3');
+    const back = operatorFor(manifestOf(next), {way: 'back', members: ['cp2']});
+    await on.call(next, 'stop_member');
+    for (const part of [1, 2]) await back.follow(part);
+    expect(next.starts.map((start) => start.split(' ')[0])).toEqual(['3.5.16', '3.6.18', '3.5.16']);
   });
 
   test.sequential('a rollback needs to know the cluster version', async () => {
     const [machine] = machines;
-    await expect(operator.run(machine, ['curl() { return 22; }', operator.step('4.1')])).rejects.toThrow(
-      'is not known',
-    );
+    await expect(operator.run(machine, '4.1', {before: 'curl() { return 22; }'})).rejects.toThrow('is not known');
     expect(isParked(machine)).toBe(false);
-    await operator.run(machine, [operator.step('4.1'), operator.step('4.2')]);
+    for (const step of ['4.1', '4.2']) await operator.run(machine, step);
     expect(machine.starts.at(-1)).toMatch(/^3\.5\.16/);
   });
 
   test.sequential('a restore replaces no data while another member runs', async () => {
     const [machine, other] = machines;
     for (const name of ['backup.db', 'backup.members']) copyFileSync(join(machine.home, name), join(other.home, name));
-    const steps = ['discard_writes=yes', operator.step('5.2'), operator.step('5.3')];
-    await expect(operator.run(other, steps)).rejects.toThrow('a member still runs at');
+    await operator.run(other, '5.2 discard_writes=yes');
+    await expect(operator.run(other, '5.3 discard_writes=yes')).rejects.toThrow('a member still runs at');
     expect(readdirSync(join(other.home, 'data'))).toEqual(['member']);
   });
 });

@@ -27,11 +27,11 @@ spec:
     name: etcd
 `;
 
-function plan(stages, {files = [], facts = undefined, by = 'in-place', ...given} = {}): string {
+function plan(stages, {files = [], facts = undefined, by = 'in-place', halfWay = undefined, ...given} = {}): string {
   const route = stages.map((stage) => (typeof stage === 'string' ? {release: stage} : stage));
   const configs = configsOf(files);
   const flags = given.flags ?? flagsOfConfigs(configs, [route[0].release]).flags;
-  return planLines(stepsOf(route, {by, flags}), siteOf({upgrade: {flags}, facts, configs})).join('\n');
+  return planLines(stepsOf(route, {by, flags}), siteOf({upgrade: {flags}, facts, configs, halfWay})).join('\n');
 }
 
 test('a manifest is changed only outside the folder of kubelet, and gets its snapshot count back', () => {
@@ -183,14 +183,12 @@ const FORMS = [
 ];
 
 test.each(FORMS.flatMap((file) => ['in-place', 'replacing', 'restoring'].map((by) => [file.form, by, file])))(
-  'the plan for the form %s, %s, fits a terminal, lists its parts first, and is valid bash',
+  'the plan for the form %s, %s, fits a terminal, and is valid bash',
   (_, by, file) => {
     const stages = [{release: '3.5.33', emptiesV2: true, urls: true}, '3.6.14', '3.5.33'];
     const text = plan(by === 'restoring' ? ['3.5.33', '3.6.14'] : stages, {files: [file], by});
     const lines = text.split('\n');
     expect(lines.filter((line) => line.length > 120)).toEqual([]);
-    const titles = [...text.matchAll(/^([1-9]\d*)\. (.*)/gm)].map(([, number, title]) => `   ${number}) ${title}`);
-    expect(lines.slice(1, titles.length + 1)).toEqual(titles);
     const input = lines.filter((line) => line.startsWith('    ')).join('\n');
     execFileSync('bash', ['-O', 'extglob', '-n'], {input: input.replace(/<[A-Z-]+>/g, 'x')});
   },
@@ -203,6 +201,26 @@ test('a StatefulSet is scaled down only for a restore, and a pod is deleted only
     );
   const text = plan(['3.5.33', '3.6.14'], {files: FORMS.slice(-1)}).split(/^1\. /m)[1];
   expect(text.match(/\w+(?= &&\s+kubectl .* delete pod)/g)).toEqual(['may_restart', 'may_roll_back']);
+});
+
+test('step 1 needs each image on the machine, and an etcdctl that can move the leader', () => {
+  expect(plan(['3.6.5', '3.7.1'], {files: [FORMS[0]]})).toContain(
+    'has_image images.example/etcd:3.7.1-0 crictl inspecti',
+  );
+  expect(plan(['3.5.4', '3.5.33'], {by: 'replacing'})).toMatch(/Put etcdctl 3\.5\.3\d .*^ +can_move_leader &&$/ms);
+});
+
+test('half-way, only the first move is limited to the members that still need their turn', () => {
+  const text = plan(['3.5.33', '3.6.14', '3.7.1'], {halfWay: {way: 'on', members: ['c']}});
+  expect(text.match(/(?<=begin )[\d.]+(?= c &&)/g)).toEqual(['3.1', '3.2', '3.3']);
+  const ended = plan(['3.5.33', '3.6.14'], {halfWay: {way: 'on', members: []}});
+  expect(ended.match(/^3\. .*^4\. /ms)[0]).not.toContain('stop_member');
+});
+
+test('the way back from half-way needs no copy of the old manifest', () => {
+  const text = plan(['3.5.33', '3.6.5'], {files: [FORMS[0]], halfWay: {way: 'back', members: ['a', 'b']}});
+  expect(text.match(/^[2-9]\. .*/gm)).toEqual(['2. Roll back: return to 3.5.33 and keep the data']);
+  expect(text).toMatch(/has_image \S+:3\.5\.33-0.*begin 2\.1 a b .*is_still 3\.5 3\.6.*\+ +image: \S+:3\.5\.33-0/s);
 });
 
 test('a title stays on its line', () => {

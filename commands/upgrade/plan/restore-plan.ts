@@ -1,5 +1,6 @@
 // commands/upgrade/plan/restore-plan.ts: the backup before the first move, its restore, and `--by restoring`.
 // The old cluster need not answer any command of a restore. etcd: "Disaster recovery".
+
 import {byHand, prose} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
 import {COPY_BEFORE_RESTORE} from '../../../deployment/plan/recover-first.ts';
@@ -8,17 +9,18 @@ import type {Site} from '../../../deployment/plan/site.ts';
 import {type Restore, revisionBumpOf} from '../../../deployment/steps/steps.ts';
 import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {ALL_HEALTHY, clusterCommands, listCheck, releaseCheck} from './cluster-commands.ts';
-import {MachineLines} from './machine.ts';
-import {type Draft, type Item, itemsOf} from './numbered.ts';
-import {NEW_SHELL, releaseOfTool, WAL_MIB} from './set-up.ts';
+import {MachineLines, putBackOf} from './machine.ts';
+import {type Draft, heading, type Item, itemsOf} from './numbered.ts';
+import {NEW_URLS, releaseOfTool, WAL_MIB} from './set-up.ts';
 
-export const GOING_BACK = 'In a shell in which a step has failed, first run `failed=`.';
+export const GOING_BACK = 'On a machine where a step has failed, set failed=leave.';
 
 export function backupItems(release: string, site: Site): Item[] {
   return [
     prose('Not simulated, because it only reads: the backup. Keep a copy on another machine.'),
+    heading('On one machine'),
     'save_backup',
-    prose("On each member's machine:"),
+    heading("On each member's machine"),
     "within 'its state' note_state",
     ...itemsOf(linesOf(site.manager).backUp?.(`${release}.backup`) ?? []),
   ];
@@ -47,7 +49,7 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
   const options = {file: 'backup.db', initialCluster: '"$cluster"', token: 'restored', skipsHashCheck};
   const restore = restoreCommand({...options, bump: revisionBumpOf(release)});
   // A member of the old cluster that still runs would take writes that are then lost. A StatefulSet has stopped all.
-  const closed = together === undefined ? [`are_closed $(awk -F', ' '{print $4}' backup.members | tr , ' ') &&`] : [];
+  const closed = together === undefined ? ['have_all_stopped &&'] : [];
   const tool = releaseOfTool(fileTool(release), release);
   const room = ['size=$(mib_of backup.db) &&', `has_room "$dir" $((size + ${WAL_MIB}))`];
   // A new machine is not in backup.members, and only stops.
@@ -56,28 +58,28 @@ function restoreItems({release, skipsHashCheck, files, changes, isReplaced}: Res
   return [
     ...(isReplaced
       ? [
-          prose(`${ofBackup}, before any is stopped:`),
+          heading(`${ofBackup}, before any is stopped`),
           ...files,
           tool,
           'use_backup',
           unlessRestored('is_not_newer &&', ...room),
         ]
       : []),
-    prose('For each member, before any is stopped:'),
+    heading('For each member, before any is stopped'),
     ...files,
     tool,
     ...(isReplaced ? ['is_not_newer'] : ofRunning('is_not_newer &&', ...room)),
-    prose('For each member:'),
+    heading('For each member'),
     ...ofRunning('is_not_newer &&', 'stop_member'),
-    prose(`${ofBackup}, when all have stopped:`),
-    ...(isReplaced ? [NEW_SHELL] : []),
+    heading(`${ofBackup}, when all have stopped`),
+    ...(isReplaced ? [NEW_URLS] : []),
     ...changes,
     'use_backup',
-    unlessRestored(...closed, 'rm -f "$noted" &&', ...restore),
-    prose('For each member, without waiting for the one before it:'),
+    unlessRestored(...closed, 'rm -f "$(state_file)" &&', ...restore),
+    heading('For each member, without waiting for the one before it'),
     ...(together?.start.filter(({kind}) => kind !== 'shell') ?? []),
     ...startItems(site, together !== undefined),
-    prose('After the last member:'),
+    heading('After the last member'),
     releaseCheck(release),
   ];
 }
@@ -89,7 +91,7 @@ function startItems(site: Site, isTogether: boolean): Item[] {
 
 /** `release`: what the members ran when the backup was taken. */
 export function restorePart(release: string, site: Site, isReplaced: boolean): Draft {
-  const putBack = linesOf(site.manager).putBack?.(`${release}.backup`);
+  const putBack = putBackOf(site)?.(`${release}.backup`);
   const changes = itemsOf(putBack ?? [byHand(`put back etcd ${release} and your copy of its configuration`)]);
   const files = [byHand('copy backup.db and backup.members into the folder of this shell')];
   const tools = [...new Set(['etcdctl', fileTool(release)])].map((tool) => `${tool} ${release}`);

@@ -7,8 +7,9 @@ import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
 import {ALL_HEALTHY, clusterVersionCheck} from './cluster-commands.ts';
 import type {Draft, Item} from './numbered.ts';
+import {heading} from './numbered.ts';
 import {GOING_BACK} from './restore-plan.ts';
-import {NEW_SHELL} from './set-up.ts';
+import {NEW_URLS} from './set-up.ts';
 
 const has = ({waysBack}: Move, ...kinds: readonly WayBack['kind'][]): boolean =>
   waysBack.some(({kind}) => kinds.includes(kind));
@@ -61,30 +62,34 @@ export const rollbackChecks = (move: Move): Item[] =>
 const cancel = (command: string): string => `within 'the end of the downgrade' on_each ${command}`;
 
 export interface Rollback {
-  /** Of the move's own part. */
-  readonly number: number;
+  readonly title: string;
+  /** Those that have moved, if that is known. */
+  readonly members?: readonly string[];
   readonly isReplaced: boolean;
   /** What brings one member back. */
   readonly turn: readonly Item[];
 }
 
-export function rollbackPart(move: Move, {number, isReplaced, turn}: Rollback): Draft {
+export function rollbackPart(move: Move, {title, members, isReplaced, turn}: Rollback): Draft {
   const {from, release: to} = move;
   const hasJob = has(move, 'cancel-downgrade');
   return {
-    title: `Only to roll back part ${number}: return to ${from} and keep the data`,
+    title: `${title}: return to ${from} and keep the data`,
     items: [
       prose(
         isReplaced
           ? `These commands were not simulated. If a new member does not start, copy its data directory, start it with etcd ${from} and an empty one, and finish its turn. ${COPY_IF_BROKEN}`
           : 'These commands were not simulated. If the cluster has lost its quorum, continue with the next member while a command waits.',
       ),
-      prose(GOING_BACK),
-      ...(hasJob ? [prose('On one machine:'), cancel('if_serving cancel_job')] : []),
-      prose(`For each member that was given ${to}, in reverse order:`),
+      ...(members === undefined ? [prose(GOING_BACK)] : []),
+      ...(hasJob ? [heading('On one machine'), cancel('if_serving cancel_job')] : []),
+      heading(
+        `For each member that was given ${to}, ${members === undefined ? 'in reverse order' : 'beginning with one that is down'}`,
+        members,
+      ),
       ...turn,
-      ...(isReplaced ? [prose("On each member's machine, after the last one:"), NEW_SHELL] : []),
-      prose('After the last member:'),
+      ...(isReplaced ? [heading("On each member's machine, after the last one"), NEW_URLS] : []),
+      heading('After the last member'),
       ALL_HEALTHY,
       // At first, no member that knows the job may have been serving.
       ...(hasJob ? [cancel('cancel_job')] : []),

@@ -1,29 +1,39 @@
-// commands/upgrade/plan/set-up.ts: the shell on each member's machine, and the step that checks it and changes nothing.
-import {credentialLines} from '../../../deployment/plan/client.ts';
-import {byHand, prose, SHELL_WIDTH, shell, word, wordOr} from '../../../deployment/plan/lines.ts';
+// commands/upgrade/plan/set-up.ts: the variables and functions of an upgrade, and the step that checks each machine and changes nothing.
+
+import {byHand, word, wordOr} from '../../../deployment/plan/lines.ts';
 import {linesOf} from '../../../deployment/plan/manager.ts';
-import {certificateChecks, MACHINE_CHECKS, MEMBER_CHECKS} from '../../../deployment/plan/shell/checks.ts';
-import {BASIC_FUNCTIONS, functionLines} from '../../../deployment/plan/shell/functions.ts';
+import {type Part, type Runbook, runbookOf} from '../../../deployment/plan/runbook.ts';
+import {certificateChecks} from '../../../deployment/plan/shell/checks.ts';
 import {managerFunctions} from '../../../deployment/plan/shell/manager-functions.ts';
-import {MEMBER_FUNCTIONS} from '../../../deployment/plan/shell/members.ts';
 import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 import type {Site} from '../../../deployment/plan/site.ts';
-import {commonPath, ownerOf} from '../../../deployment/plan/site-of.ts';
-import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
-import {filled} from '../../../reports/wrap.ts';
-import {isSince, minorOf} from '../../../server-core/release/release.ts';
+import {commonPath} from '../../../deployment/plan/site-of.ts';
+import {
+  clientVariables,
+  factsOf,
+  isPlaceholder,
+  machineVariables,
+  ownerIn,
+  type Variables,
+} from '../../../deployment/plan/variables.ts';
+import {minorOf} from '../../../server-core/release/release.ts';
+import {newestOf} from '../../../server-core/release/released.ts';
 import {upgradeFunctions} from './functions.ts';
 import type {Draft} from './numbered.ts';
+import {heading} from './numbered.ts';
 
 /** What the steps need on each machine. */
 export interface Needs {
   /** The release of etcdctl at the start, which is also that of the restore. */
   readonly tool: string;
-  /** A new shell can be opened after the plan has asked for another etcdctl. */
+  /** Step 1 can be repeated when a machine already has another etcdctl. */
   readonly changesTool: boolean;
   /** The release of etcdutl, if any step needs one. */
   readonly etcdutl: string | undefined;
   readonly hasNewMachines: boolean;
+  readonly movesLeader: boolean;
+  /** As far as the files show them. */
+  readonly images: readonly string[];
   /** Some step asks for the cluster version. */
   readonly usesHttp: boolean;
 }
@@ -31,75 +41,77 @@ export interface Needs {
 /** A member preallocates a segment of its WAL, and then the next one. */
 export const WAL_MIB = 128;
 const MEMBER_COUNT = '"$(grep -c . backup.members)"';
-const SHELL_TOOLS = 'awk du find flock sed sha256sum timeout';
+const SHELL_TOOLS = 'awk du find flock od sed sha256sum timeout';
 
-export const NEW_SHELL = byHand('repeat parts 0 and 1 in its shell, with the URLs that the members have now');
-
-export const assignments = (variables: readonly string[]): PlanLine[] => filled(variables, SHELL_WIDTH).map(shell);
+export const NEW_URLS = byHand('repeat step 1 on this machine, with the URLs that the members have now in all=');
 
 export const releaseOfTool = (tool: string, release: string): string =>
   `has_release ${minorOf(release)} ${tool} version`;
 
-const ownerIn = ({configs}: Site): string => {
-  const [owner = '', ...others] = new Set(configs.map(ownerOf));
-  return others.length === 0 ? owner : '';
-};
-
-function variablesOf(site: Site, {hasNewMachines, usesHttp}: Needs): string[] {
-  const {manager, members, configs, dataDir, wal, hasHttpUrls} = site;
+function variablesOf(site: Site, {tool, hasNewMachines}: Needs): Variables {
+  const {members, configs, hasHttpUrls} = site;
   // A backup can be restored into other members than those that it came from.
   const [name, ...others] = new Set([...members, ...configs].flatMap((one) => one.name ?? []));
   const urls = members.flatMap(({clientUrl}) => clientUrl ?? []);
   const all = hasNewMachines || urls.length === 0 || urls.length < members.length ? undefined : urls.join();
   const isAlone = members.length === 1 && others.length === 0;
-  return [
-    `name=${wordOr(isAlone && all !== undefined ? name : undefined, 'NAME')}`,
-    `client=${wordOr(members.length === 1 ? all : undefined, 'CLIENT-URL')}`,
-    `dir=${wordOr(dataDir, 'DATA-DIR')}`,
-    `wal=${wal === undefined ? "''" : wordOr(wal.dir?.replace(/\/+$/, ''), 'WAL-DIR')}`,
-    `owner=${word(ownerIn(site))}`,
-    ...(manager.kind === 'systemd' ? [`unit=${word(manager.unit)}`] : []),
-    ...(linesOf(manager).variables ?? []),
-    `all=${wordOr(all, 'CLIENT-URLS')}`,
-    ...(usesHttp && hasHttpUrls === true ? ['http=<HTTP-URLS>'] : []),
-  ];
-}
-
-/** `text`: the commands of all steps. */
-export function setUpLines(site: Site, needs: Needs, text: string): PlanLine[] {
-  const {manager, tls, hasAuth, hasHttpUrls} = site;
-  const {tool, etcdutl, usesHttp} = needs;
-  const all = {
-    ...{...BASIC_FUNCTIONS, ...MACHINE_CHECKS, ...MEMBER_CHECKS, ...MEMBER_FUNCTIONS},
-    ...{...managerFunctions(manager, MEMBER_COUNT, true), ...restoreFunctions(tool), ...upgradeFunctions(tool)},
+  return {
+    name: wordOr(isAlone && all !== undefined ? name : undefined, 'NAME'),
+    client: wordOr(members.length === 1 ? all : undefined, 'CLIENT-URL'),
+    ...machineVariables(site, site),
+    all: wordOr(all, 'CLIENT-URLS'),
+    http: hasHttpUrls === true ? '<HTTP-URLS>' : "''",
+    gone: "''",
+    todo: '1',
+    mark: "''",
+    ...clientVariables(site, tool),
   };
-  const tools = `etcdctl ${tool}${etcdutl === undefined ? '' : ` and etcdutl ${etcdutl}`}`;
-  const why = manager.kind === 'static-pod' ? ' The tools in the pod stop with it.' : '';
-  const sentences = [
-    `Put ${tools} from etcd's release archives on the PATH of each machine.${why}`,
-    'Below, name=, client= and dir= describe the member on that machine, and all= has the client URL of each member, with commas.',
-    ...(usesHttp && hasHttpUrls === true
-      ? ['http= has the URLs of --listen-client-http-urls that the shell can reach.']
-      : []),
-    ...(tls === undefined ? ['With TLS, also export ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY.'] : []),
-    ...(hasAuth === undefined
-      ? ['With authentication, also export ETCDCTL_USER as root, a colon and the password.']
-      : []),
-    "On each member's machine, as root, in a bash that stays open:",
-  ];
-  return [
-    ...sentences.map(prose),
-    ...assignments(variablesOf(site, needs)),
-    ...(isSince(tool, '3.4.0') ? [] : [shell('export ETCDCTL_API=3')]),
-    ...functionLines(all, text),
-    // It can ask for the password, which must not be the next line of what is pasted.
-    ...credentialLines(site),
-  ];
 }
 
-/** It also passes while members are down, because a new shell needs it in the middle of a step, and before a rollback. */
-export function firstStep(site: Site, {tool, changesTool, etcdutl, usesHttp}: Needs): Draft {
-  const {manager, members, configs, tls} = site;
+/** What the inputs show about each member, and not about all. */
+function membersOf(site: Site): Runbook['members'] {
+  const {members, configs} = site;
+  return [...new Set([...members, ...configs].flatMap((one) => one.name ?? []))].map((name) => {
+    const config = configs.find((one) => one.name === name);
+    const variables = {
+      client: wordOr(members.find((one) => one.name === name)?.clientUrl, 'CLIENT-URL'),
+      ...machineVariables(site, config === undefined ? site : factsOf(config), name),
+    };
+    return {
+      name,
+      variables: Object.fromEntries(Object.entries(variables).filter(([, value]) => !isPlaceholder(value))),
+    };
+  });
+}
+
+/** See can_move_leader. */
+const failsToMoveLeader = (tool: string): boolean => /^3\.(4\.(1?\d|20)|5\.[0-4])$/.test(tool);
+
+export function withSetUp(site: Site, needs: Needs, paragraphs: readonly string[], parts: readonly Part[]): Runbook {
+  const {manager, tls, hasAuth} = site;
+  const {tool, etcdutl, movesLeader} = needs;
+  const etcdctl = movesLeader && failsToMoveLeader(tool) ? newestOf(minorOf(tool)) : tool;
+  const tools = `etcdctl ${etcdctl}${etcdutl === undefined ? '' : ` and etcdutl ${etcdutl}`}`;
+  const why = manager.kind === 'static-pod' ? ' The tools in the pod stop with it.' : '';
+  const introduction = [
+    ...paragraphs,
+    `Put ${tools} from etcd's release archives on the PATH of each machine.${why}`,
+    ...(tls === undefined
+      ? ['With TLS, set ETCDCTL_CACERT, ETCDCTL_CERT and ETCDCTL_KEY: as arguments of the script, or else with export.']
+      : []),
+    ...(hasAuth === undefined ? ['With authentication, export ETCDCTL_USER as root, a colon and the password.'] : []),
+  ];
+  const variables = variablesOf(site, needs);
+  return runbookOf(
+    {command: 'upgrade', introduction, variables, members: membersOf(site), hasPassword: hasAuth === true, parts},
+    {...managerFunctions(manager, MEMBER_COUNT, true), ...restoreFunctions(tool), ...upgradeFunctions(tool)},
+  );
+}
+
+/** It also passes while members are down, because a rollback needs it too. */
+export function firstStep(site: Site, {tool, changesTool, etcdutl, usesHttp, movesLeader, images}: Needs): Draft {
+  const {manager, members, configs, tls, halfWay} = site;
+  const {inspect} = linesOf(manager);
   const names = [...members, ...configs].map(({name}) => name);
   const paths = (['tls', 'peerTls'] as const).flatMap((side) =>
     (['caFile', 'certFile'] as const).map((file) =>
@@ -118,15 +130,17 @@ export function firstStep(site: Site, {tool, changesTool, etcdutl, usesHttp}: Ne
     ...linesOf(manager).tools,
   ];
   const items = [
-    prose("On each member's machine:"),
+    heading("On each member's machine"),
     'fits_variables',
     `has_tools ${tools.join(' ')} ${SHELL_TOOLS}`,
     changesTool ? 'etcdctl version' : releaseOfTool('etcdctl', tool),
-    ...(etcdutl === undefined ? [] : [releaseOfTool('etcdutl', etcdutl)]),
+    ...(etcdutl === undefined || halfWay !== undefined ? [] : [releaseOfTool('etcdutl', etcdutl)]),
+    ...(movesLeader ? ['can_move_leader'] : []),
     ...certificates,
     'knows_member',
+    ...(inspect === undefined ? [] : images.map((image) => ['has_image', word(image), inspect])),
     'has_owner',
-    ...(/^(root|0|)(:|$)/.test(ownerIn(site)) ? [] : ['{ [ ! -e "$dir/member" ] || owns_files; }']),
+    ...(/^(root|0|)(:|$)/.test(ownerIn(configs)) ? [] : ['{ [ ! -e "$dir/member" ] || owns_files; }']),
     `size=$(mib_of "$dir/member/snap/db") && has_room "$dir" ${WAL_MIB} "$PWD" "$size"`,
     'reaches_members',
     'is_local',

@@ -1,8 +1,9 @@
 // deployment/plan/shell/checks.ts: the functions of the first step. None changes a file or a member.
+
+import type {Command} from '../lines.ts';
 import {word} from '../lines.ts';
 import type {Site} from '../site.ts';
 import type {Functions} from './functions.ts';
-import type {Command} from './turns.ts';
 
 /** The key that checks read, write and delete. */
 export const PROBE_KEY = 'etcdsim-recover';
@@ -22,6 +23,10 @@ export const MACHINE_CHECKS: Functions = {
   // etcdutl writes the storage version of its own release, and an older etcd refuses newer data.
   has_release: `# MINOR TOOL ARGUMENT
   [[ $("\${@:2}" 2>&1) = *[Vv]"ersion: $1."* ]] || stop "$2 does not run, or is not that of etcd $1."`,
+  // Not every patch release has a tag in each registry, and the operator must not learn that with a stopped member.
+  has_image: `# IMAGE ENGINE COMMAND...
+  [ "$images" = other ] || "\${@:2}" "$1" >/dev/null ||
+    stop "the image $1 is not on this machine." "Run: $2 pull $1" 'If you use another one, set images=other.'`,
   has_certificates: `
   local file
   for file; do
@@ -36,7 +41,7 @@ export const MACHINE_CHECKS: Functions = {
   has_room: `# FOLDER MIB [FOLDER MIB]
   local place need=$2 free; place=$(existing "$1") || return
   [ $# = 2 ] || [ "$(stat -Lc %d "$place")" != "$(stat -Lc %d "$(existing "$3")")" ] || need=$(($2 + $4))
-  [ -w "$place" ] || stop "you cannot write to $place." 'Open the shell as root.' || return
+  [ -w "$place" ] || stop "you cannot write to $place." 'Run the steps as root.' || return
   free=$(df -Pm "$place" | awk 'NR == 2 {print $4}') && [ "$free" -ge "$need" ] ||
     stop "the steps need $need MiB in $place, which has $free." 'Make room, and delete no file of etcd.' || return
   [ $# = 2 ] || has_room "$3" "$4"`,
@@ -59,19 +64,26 @@ export const MACHINE_CHECKS: Functions = {
  * confirmed it (EtcdServer.Range).
  */
 export const MEMBER_CHECKS: Functions = {
+  newest_wal: `local files=("\${wal:-$dir/member/wal}"/*.wal); [ ! -e "\${files[-1]}" ] || echo "\${files[-1]}"`,
+  wal_owner: `# Prints the id of the member, from the head of its WAL.
+  local file byte found=0 bits=0 head=' 08 01 10( [89a-f].)* .. 1a .. 08(( [89a-f].)* ..)'; file=$(newest_wal)
+  [ "$file" ] && [[ $(od -An -v -tx1 -N64 "$file" | tr -d '\\n') =~ $head ]] || return 0
+  for byte in \${BASH_REMATCH[2]}; do found=$((found | (0x$byte & 127) << bits)) bits=$((bits + 7)); done
+  printf '%x\\n' "$found"`,
   lock_state: `# Prints free or locked.
   [ ! -e "$dir/member/snap/db" ] || flock -n -E 75 "$dir/member/snap/db" true
   case $? in 0) echo free ;; 75) echo locked ;; *) false ;; esac`,
   is_stopped: '[ "$(lock_state)" = free ]',
   is_running: '[ "$(lock_state)" = locked ]',
   port_state: `# URL. Prints closed, silent, open or unreachable.
+  # shellcheck disable=SC2016 # The inner bash expands them.
   local place=\${1#*://} knock='exec 3<>"/dev/tcp/$0/$1"; echo silent; printf "HEAD / HTTP/1.0\\r\\n\\r\\n" >&3'
   local host=\${place%:*}; host=\${host#[}
-  case $(LC_ALL=C timeout 3 bash -ec "$knock; read -rn1 <&3 || true; echo open" "\${host%]}" "\${place##*:}" 2>&1) in
+  case $(LC_ALL=C timeout 3 bash -pec "$knock; read -rn1 <&3 || true; echo open" "\${host%]}" "\${place##*:}" 2>&1) in
     silent) echo silent ;; silent*) echo open ;; *refused*) echo closed ;; *) echo unreachable ;;
   esac`,
   reads: `# Without a login.
-  local said; said=$(ETCDCTL_USER= etcdctl get ${PROBE_KEY} "$@" 2>&1) ||
+  local said; said=$(ETCDCTL_USER='' etcdctl get ${PROBE_KEY} "$@" 2>&1) ||
     [[ $said =~ etcdserver:\\ (user\\ name\\ is\\ empty|permission\\ denied) ]] || { echo "$said" >&2; false; }`,
   member_state: `# URL. Prints serving, waiting, or the state of its port.
   local port; port=$(port_state "$1"); [ "$port" = open ] || { echo "$port"; return; }
@@ -100,7 +112,7 @@ export const MEMBER_CHECKS: Functions = {
   done
   [ ! "$ETCDCTL_USER" ] || echo 'No member serves, so the password is checked later. A wrong one does no harm.'`,
   are_closed: `# PEER-URL... Those in $gone need not be reachable.
-  local url open= unknown=
+  local url open='' unknown=''
   for url; do
     [[ " $sure " != *" $url "* ]] || continue
     case $(port_state "$url") in
@@ -110,7 +122,7 @@ export const MEMBER_CHECKS: Functions = {
     esac
   done
   [ ! "$open" ] || stop "a member still runs at$open, and could take writes that are then lost." \\
-    "Stop it. If it already has the new data, set sure+='$open'." || return
+    "Stop it. If it already has the new data, set sure='$sure$open'." || return
   [ ! "$unknown" ] || stop "it is not known whether a member runs at$unknown." \\
-    "If you know that none does, set sure+='$unknown'."`,
+    "If you know that none does, set sure='$sure$unknown'."`,
 };

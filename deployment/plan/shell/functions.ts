@@ -1,16 +1,4 @@
-// deployment/plan/shell/functions.ts: the functions of bash that printed steps are made of, and how a plan defines them.
-//
-// All functions in this folder keep these rules:
-// - A function that cannot find out what it is asked fails. A question with several answers prints its answer, so
-//   that a failure matches none of them.
-// - A function can be called again, also after an interruption.
-// - A function that ends a step says why, and what to do, with `stop`.
-//
-// They read these variables, which describe the member on this machine: `name`, `client` and `peer` (its URLs), `dir`,
-// `wal` (empty without --wal-dir), `owner` (empty if no file shows it), and `work` (a folder in `dir` for what the steps
-// leave). `all` has the client URLs of all members, with commas.
-import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
-import {SHELL_WIDTH, shell} from '../lines.ts';
+import {SHELL_WIDTH} from '../lines.ts';
 
 /** By name. A body of several lines begins with a line break, or with a comment. */
 export type Functions = Readonly<Record<string, string>>;
@@ -20,7 +8,7 @@ const WAIT_SECONDS = 300;
 /** Needs `member_log`, which prints the end of the member's log. */
 export const BASIC_FUNCTIONS: Functions = {
   stop: `echo "STOP: $1" >&2; shift; [ $# = 0 ] || printf '      %s\\n' "$@" >&2; false`,
-  wrong_password: `stop 'the password is wrong.' 'Paste the last line of the set-up again.'`,
+  wrong_password: `stop 'the password is wrong.' 'Give it again, or correct ETCDCTL_PASSWORD or ETCDCTL_USER.'`,
   last_error: `
   local log; log=$(member_log 2>&1) || { echo "it cannot be read: \${log##*$'\\n'}"; return; }
   log=$(sed '/look like a TLS handshake/{/peer/!d}' <<<"$log")   # port_state causes that.
@@ -34,7 +22,9 @@ export const BASIC_FUNCTIONS: Functions = {
     [ "$SECONDS" -lt "$end" ] || stop "waited ${WAIT_SECONDS / 60} minutes for $1." || return
     sleep 2
   done`,
-  by_hand: `read -rp "Now $1. Then press Enter. " </dev/tty`,
+  // The step then waits for the result, so it needs no terminal.
+  ask_for: `echo "Now $1."; [ ! -t 0 ] || read -rp 'Then press Enter. '`,
+  private_folder: '[ -d "$1" ] || { mkdir -p "$(dirname "$1")" && mkdir -m 700 "$1"; }',
   slowly: 'ETCDCTL_COMMAND_TIMEOUT=1h "$@"',
   on_url: `ETCDCTL_ENDPOINTS=$1 "\${@:2}"`,
   revision_in: `awk -F' : ' '/^"Revision"/ && !seen++ {print $2}' | grep .`,
@@ -51,12 +41,12 @@ function definitionOf(name: string, body: string): string[] {
 }
 
 /** Defines the functions that `text` calls, and those that they call, in the order of `all`. */
-export function functionLines(all: Functions, text: string): PlanLine[] {
+export function functionLines(all: Functions, text: string): string[] {
   const used = new Set<string>();
   const add = (caller: string): void => {
     for (const name of caller.split(/[\s;()|&]+/))
       if (Object.hasOwn(all, name) && !used.has(name) && used.add(name)) add(all[name] ?? '');
   };
   add(text);
-  return Object.entries(all).flatMap(([name, body]) => (used.has(name) ? definitionOf(name, body).map(shell) : []));
+  return Object.entries(all).flatMap(([name, body]) => (used.has(name) ? definitionOf(name, body) : []));
 }

@@ -7,7 +7,7 @@ import type {Manager} from '../site.ts';
 import type {Functions} from './functions.ts';
 
 const commandsOf = (lines: readonly PlanLine[]): string[] =>
-  lines.map(({kind, text}) => (kind === 'shell' ? text : `by_hand ${word(text)}`));
+  lines.map(({kind, text}) => (kind === 'shell' ? text : `ask_for ${word(text.replaceAll('`', '"'))}`));
 
 const grouped = (command: string): string => (command.includes(' || ') ? `{ ${command}; }` : command);
 const chained = (commands: readonly string[]): string => commands.map(grouped).join(' &&\n  ');

@@ -12,7 +12,7 @@ export const fileTool = (release: string): string => (isSince(release, '3.5.0') 
  * directory can be a mount point, so only its contents move.
  */
 export const restoreFunctions = (release: string): Functions => ({
-  make_folders: 'mkdir -p -m 700 "$dir" "$work"',
+  make_folders: 'private_folder "$dir" && private_folder "$work"',
   once: `# MARK COMMAND...
   [ -e "$work/$1" ] || { "\${@:2}" && sync -f "$work" && : >"$work/$1"; }`,
   move_file: '[ ! -e "$1" ] || mv -T --backup=numbered "$1" "$2"',

@@ -1,46 +1,50 @@
-// deployment/plan/shell/turns.ts: a step runs only on its machines, in its turn, and once.
+// deployment/plan/shell/turns.ts: a step runs only on its machines and in its turn, and nothing runs after a failure.
 //
-// A step is one command: `step NUMBER NAME... && COMMAND && ...; finish`. `todo` has the numbers of this machine's steps.
-// Step 1 only checks, so each shell repeats it, and so does a shell whose variables have changed. The other steps are
-// noted in $work once that folder exists, and a new shell continues after them.
-import type {PlanLine} from '../../../reports/upgrade/upgrade-page.ts';
-import {continued, shell, word} from '../lines.ts';
+// A step is one command: `begin NUMBER [NAME...] && COMMAND && ...; end`. `todo` has the steps that this machine must not skip.
+// Progress is noted in the current folder, and holds only for the same `dir`, `wal` and `client`. Once a recovery has made
+// $work, it notes its steps there, next to the data, and does not run them again. All other steps do run again: a member can
+// get its old binary by mistake, and an upgrade can be tried again after its rollback.
 import type {Functions} from './functions.ts';
 
-/** `mark` names the plan and the machine. */
+/** `mark` names a recovery and its machine. */
 export const TURN_FUNCTIONS: Functions = {
-  is_done: '[[ $done_here = *"[$1 $mark $dir $client]"* ]] || [ -e "$work/done-$1" ]',
-  step: `# NUMBER MACHINE...
-  local one; now=$1 turn=refused work=$dir/recovery-$mark; export ETCDCTL_ENDPOINTS=$client
-  for one in "\${@:2}"; do [ "$one" != "$name" ] || turn=; done
-  [ ! "$turn" ] || stop "this block is for \${*:2}, and this is the shell of $name." || return
+  is_among: `local one; for one in "\${@:2}"; do [ "$one" != "$1" ] || return 0; done; false`,
+  is_earlier: `((\${1%.*} * 100 + \${1#*.} < \${now%.*} * 100 + \${now#*.}))`,
+  notes: `echo "$PWD/etcdsim-$plan-\${name//\\//%}"`,
+  make_notes: `
+  private_folder "$(notes)" && [ -O "$(notes)" ] || stop "you do not own $(notes)." 'Use a folder of your own.'`,
+  note_step: 'echo "$2" >"$(notes)/step-$1"',
+  is_noted: '[ -e "$(notes)/step-$1" ] && [ "$(<"$(notes)/step-$1")" = "$2" ]',
+  is_final: '[ "$work" ] && [ -e "$work/done-$1" ]',
+  has_turn: `
+  local one
   for one in $todo; do
-    [ "$one" -lt "$now" ] || break
-    is_done "$one" || { turn=refused; stop "the next step on $name is $one, not $now."; return; }
+    ! is_earlier "$one" || is_final "$one" || is_noted "$one" "done $dir $wal $client" ||
+      stop "the next step on $name is $one, not $now." || return
   done
-  if [ "$now" != 1 ] && is_done "$now"; then turn=done; false; else turn=begun; fi`,
-  finish: `
-  local code=$? was=$turn; turn=
+  for one in "$(notes)"/step-*; do
+    one=\${one##*-}; if is_final "$one" || ! is_noted "$one" begun; then continue; fi
+    if [ "$failed" != stops ]; then note_step "$one" left; elif is_earlier "$one"; then
+      stop "step $one has not ended. Run it again." 'To leave it and go back, set failed=leave.'; return
+    fi
+  done
+  failed=stops`,
+  begin: `# STEP [MEMBER...]
+  now=$1 turn=refused work=\${mark:+$dir/recovery-$mark}; export ETCDCTL_ENDPOINTS=$client
+  [ $# = 1 ] || is_among "$name" "\${@:2}" || stop "these commands are for \${*:2}, and not for $name." || return
+  make_notes && has_turn || return
+  ! is_final "$now" || { turn=over; return 1; }
+  turn=begun; note_step "$now" begun && { [ "$now" = 1 ] || has_owner; }`,
+  note_done: `
+  if [[ $now != 1 && " $todo " = *" $now "* && -d $work ]]; then : >"$work/done-$now"
+  else note_step "$now" "done $dir $wal $client"; fi`,
+  end: `
+  local code=$? was=$turn; turn=''
   case $was/$code in
-    begun/0) [ "$now" = 1 ] || [ ! -d "$work" ] || : >"$work/done-$now" || return ;;
-    begun/*) stop "step $now has not ended on $name." 'Correct what is named above, and paste it again.'; return ;;
-    done/*) ;;
+    begun/0) note_done || return ;;
+    begun/*) stop "step $now has not ended on $name." 'Correct what is named above, and run it again.'; return ;;
+    over/*) ;;
     *) return 1 ;;
   esac
-  done_here+="[$now $mark $dir $client]"; echo "Step $now is done on $name."`,
+  echo "Step $now is done on $name."`,
 };
-
-/** A command, or its words if it can be too long for a line. */
-export type Command = string | readonly string[];
-
-/** Each command runs only if the one before it has succeeded. */
-export function chainLines(commands: readonly Command[], last: string): PlanLine[] {
-  return commands.flatMap((command, at) => {
-    const words = [command].flat();
-    const end = at === commands.length - 1 ? `; ${last}` : ' &&';
-    return continued(words.with(-1, `${words.at(-1)}${end}`), at === 0 ? '' : '  ').map(shell);
-  });
-}
-
-export const stepLines = (number: number, names: readonly string[], commands: readonly Command[]): PlanLine[] =>
-  chainLines([[`step ${number}`, ...names.map(word)], ...commands], 'finish');

@@ -1,16 +1,38 @@
 // reports/page/answer/steps.ts: the numbered steps of a plan.
-import {type PlanLine, type PlanPart, typedLine} from '../../upgrade/upgrade-page.ts';
+import {type PlanLine, type PlanPart, type Script, typedLine} from '../../upgrade/upgrade-page.ts';
 import {h} from '../dom.ts';
 
 /** A string has paragraphs that say why there are none. */
-export const stepsOf = (steps: readonly PlanPart[] | string): HTMLElement =>
+export const stepsOf = (steps: readonly PlanPart[] | string, script: Script | undefined): HTMLElement =>
   typeof steps === 'string'
     ? h('div', {}, ...steps.split('\n').map((text) => h('p', {}, text)))
-    : h('ol', {class: 'steps'}, ...steps.map(partOf));
+    : h('div', {}, script !== undefined && offerOf(script), h('ol', {class: 'steps'}, ...steps.map(partOf)));
+
+function offerOf({name, lines}: Script): HTMLElement {
+  const href = URL.createObjectURL(new Blob([`${lines.join('\n')}\n`], {type: 'application/x-sh'}));
+  const use = (words: string, effect: string): HTMLElement =>
+    h('li', {}, h('code', {}, `bash ${name}${words}`), effect);
+  return h(
+    'div',
+    {class: 'script'},
+    h('a', {href, download: name}, 'Download the script'),
+    h('p', {}, "Copy it to each member's machine, and run it there as root, always in the same folder:"),
+    h(
+      'ul',
+      {},
+      use('', ' lists the steps.'),
+      use(' show 1 MEMBER', ' shows a step, and does nothing.'),
+      use(' 1 MEMBER', ' runs it for the member on this machine.'),
+    ),
+  );
+}
 
 /** Lines for the shell that follow each other are one block, which can be selected and copied. */
 function partOf({title, lines}: PlanPart, index: number): HTMLElement {
-  const item = h('li', {}, h('h3', {}, `${index}. ${title}`));
+  const head = h('h3', {}, `${index}. ${title}`);
+  // The script needs no set-up.
+  const item =
+    index === 0 ? h('details', {}, h('summary', {}, head, ' (only without the script)')) : h('div', {}, head);
   for (const line of lines) {
     if (line.kind === 'prose') item.append(h('p', {}, line.text));
     else {
@@ -18,7 +40,7 @@ function partOf({title, lines}: PlanPart, index: number): HTMLElement {
       item.lastElementChild?.append(h('span', {class: classOf(line)}, ...withBlanks(`${typedLine(line)}\n`)));
     }
   }
-  return item;
+  return h('li', {}, item);
 }
 
 function classOf({kind, text}: PlanLine): string {

@@ -17,7 +17,7 @@ import {
   stateText,
   verdictText,
 } from '../../recover/words.ts';
-import type {Tone} from '../../upgrade/upgrade-page.ts';
+import type {Script, Tone} from '../../upgrade/upgrade-page.ts';
 import {blockOf, section} from '../answer/blocks.ts';
 import {stepsOf} from '../answer/steps.ts';
 import {appElement, copyButton, h, readData} from '../dom.ts';
@@ -30,7 +30,7 @@ const TONES: Readonly<Record<RecoveryAnswer['verdict'], Tone>> = {
   'none-found': 'bad',
 };
 
-const answer = readData<RecoveryAnswer>();
+const answer = readData<RecoveryAnswer & {readonly download?: Script}>();
 const chosen = chosenIn(answer);
 const rehearsal = rehearsalText(answer);
 const picture = h('div', {class: 'card bars'});
@@ -169,7 +169,7 @@ function detailList(recovery: TriedRecovery): HTMLElement | false {
 /** Each block is pasted as a whole, so that a failed check stops the rest of it. */
 function stepsSection(): HTMLElement | false {
   if (chosen === undefined || typeof answer.steps === 'string') return false;
-  const steps = stepsOf(answer.steps);
+  const steps = stepsOf(answer.steps, answer.download);
   for (const code of steps.querySelectorAll('pre')) {
     const block = h('div', {class: 'block'});
     code.replaceWith(block);

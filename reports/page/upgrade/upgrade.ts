@@ -16,7 +16,7 @@ appElement().append(
     h('div', {class: 'summary'}, ...page.summary.map(blockOf)),
     picture,
     ...page.sections.map(({title, blocks}) => section(title, ...blocks.map(blockOf))),
-    section('Steps', stepsOf(page.steps)),
+    section('Steps', stepsOf(page.steps, page.download)),
     h('footer', {class: 'muted'}, ...page.scope.map(blockOf), h('p', {}, `etcdsim ${page.codeVersion}`)),
   ),
 );

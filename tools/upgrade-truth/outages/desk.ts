@@ -1,75 +1,65 @@
 // tools/upgrade-truth/outages/desk.ts: the operator's shells and hands, for the steps of one answer.
 // What it does not understand ends the trial.
-import {appendFileSync, copyFileSync, existsSync} from 'node:fs';
-import {join} from 'node:path';
-import type {PlanPart} from '../../../reports/upgrade/upgrade-page.ts';
+
+import {appendFileSync, copyFileSync, existsSync, readFileSync} from 'node:fs';
+import {join, resolve} from 'node:path';
+import {must} from '../../../base/assert.ts';
+import type {RecoveryAnswer} from '../../../reports/recover/recovery-answer.ts';
 import {type RealMachine, type RealMachines, run} from '../machines.ts';
-import {podNumberOf} from '../managers.ts';
 import type {Settings} from '../past.ts';
+import {paragraphsOf} from '../printed-plan.ts';
 import {type Ended, Shell} from '../shell.ts';
 import {CannotGoOn, RealFailure} from '../waiting.ts';
 import {park} from './kubelet.ts';
-import {type Block, blocksOf} from './printed-steps.ts';
 
 /** The steps often ask a member that has no quorum, and wait so long each time. */
 const ETCDCTL_SECONDS = 8;
 
+/** A step on one machine. */
+export interface Turn {
+  readonly number: number;
+  readonly machine: RealMachine;
+}
+
 export class Desk {
   readonly cluster: RealMachines;
-  /** Without the set-up. */
-  readonly steps: readonly Block[];
-  private readonly setUpBlocks: readonly Block[];
-  /** Also those that stay away. */
-  private readonly machines: readonly RealMachine[];
+  /** On the machines that are left, and without the optional steps. */
+  readonly turns: readonly Turn[];
+  /** Also those that stay away. The steps call a member by its id if no input has its name. */
+  private readonly names: ReadonlyMap<RealMachine, string | undefined>;
+  private readonly script: string;
   private readonly shells = new Map<RealMachine, Shell>();
-  private readonly lostShells: Shell[] = [];
   private readonly settings = new Map<RealMachine, Settings>();
 
-  constructor(cluster: RealMachines, machines: readonly RealMachine[], parts: readonly PlanPart[]) {
-    const blocks = blocksOf(parts);
+  constructor(cluster: RealMachines, machines: readonly RealMachine[], {script, members, overview}: RecoveryAnswer) {
     this.cluster = cluster;
-    this.machines = machines;
-    this.setUpBlocks = blocks.filter(({number}) => number === 0);
-    this.steps = blocks.filter(({number}) => number > 0);
+    this.script = readFileSync(resolve(cluster.site.root, must(script, 'steps have a script')), 'utf8');
+    this.names = new Map(machines.map((one) => [one, members.find(({peerUrl}) => peerUrl === one.peerUrl)?.name]));
+    this.turns = overview
+      .flatMap((step, at) => step.members.map((name) => ({number: at + 1, machine: this.machineNamed(name)})))
+      .filter(({machine}) => cluster.members.includes(machine));
   }
 
-  /** Those of the block that are left. */
-  machinesOf({names}: Block): RealMachine[] {
-    const named = names.length === 0 ? this.machines : names.map((name) => this.machineNamed(name));
-    return named.filter((one) => this.cluster.members.includes(one));
-  }
-
-  /** Those that the set-up names, and that are left. */
+  /** Those that have steps. */
   get used(): RealMachine[] {
-    return this.setUpBlocks.flatMap((block) => (block.names.length === 0 ? [] : this.machinesOf(block)));
+    return [...new Set(this.turns.map(({machine}) => machine))];
   }
 
-  /** Whether the set-up or a step has that word. */
+  /** Whether the script has that word. */
   mentions(word: string): boolean {
-    return [...this.setUpBlocks, ...this.steps].some(({text}) => text.split(/[\s;(]+/).includes(word));
-  }
-
-  firstStepOf(machine: RealMachine): Block | undefined {
-    return this.steps.find((block) => block.number === 1 && this.machinesOf(block).includes(machine));
+    return this.script.split(/[\s;(]+/).includes(word);
   }
 
   shellOf(machine: RealMachine): Shell {
-    const {cluster} = this;
-    const shell =
-      this.shells.get(machine) ?? new Shell(cluster, machine, cluster.folderOf(machine.release), ETCDCTL_SECONDS);
+    const {cluster, script} = this;
+    const tools = cluster.folderOf(machine.release);
+    const shell = this.shells.get(machine) ?? new Shell(cluster, machine, script, tools, ETCDCTL_SECONDS);
     this.shells.set(machine, shell);
     return shell;
   }
 
-  /** The next text goes into a new shell. */
-  loseShell(machine: RealMachine): void {
-    this.shellOf(machine).hangUp();
-    this.lostShells.push(this.shellOf(machine));
-    this.shells.delete(machine);
-  }
-
   close(): void {
-    for (const shell of [...this.shells.values(), ...this.lostShells]) shell.close();
+    for (const shell of this.shells.values()) shell.close();
   }
 
   note(text: string): void {
@@ -77,37 +67,35 @@ export class Desk {
     appendFileSync(join(this.cluster.site.root, 'logs', 'operator.log'), `${time} ${text}\n`);
   }
 
-  /** Real machines have equal paths, so the set-up of another `member` has those of this machine. */
-  async setUp(machine: RealMachine, member = machine): Promise<void> {
-    for (const block of this.setUpBlocks.filter((one) => this.machinesOf(one).includes(member))) {
-      const text = this.filledIn(member, block.text).replaceAll(member.home, machine.home);
-      const {code, output} = await this.paste(machine, text);
-      if (code !== 0) throw new RealFailure('command', `the set-up ends with ${code}: ${output.slice(-300)}`);
-    }
-  }
-
-  /** The last line of the set-up asks for it. */
-  async typePassword(machine: RealMachine, password: string): Promise<void> {
-    this.shellOf(machine).password = password;
-    await this.paste(machine, this.setUpBlocks.at(-1)?.text.split('\n').at(-1) ?? '');
-  }
-
-  /** A command that does not end within `seconds` is interrupted, and has no exit code. */
-  async paste(machine: RealMachine, text: string, seconds?: number): Promise<Partial<Ended> & {output: string}> {
-    const [shell, filled] = [this.shellOf(machine), this.filledIn(machine, text)];
-    if (/<[A-Z-]+>/.test(filled)) throw new CannotGoOn(`the tool cannot fill in "${filled}"`);
-    this.note(`${machine.name}$ ${filled}`);
-    const ended = await shell.run(filled, seconds).catch(async (error: unknown) => {
-      if (this.lostShells.includes(shell)) return {output: ''};
+  /** A step that does not end within `seconds` is interrupted, and has no exit code. `member`: whose name the operator types. */
+  async run(
+    {number, machine}: Turn,
+    values: readonly string[] = [],
+    seconds?: number,
+    member = machine,
+  ): Promise<Partial<Ended> & {output: string}> {
+    const shell = this.shellOf(machine);
+    // The answer tells the operator to correct a client URL that no input has, and here all members share one host.
+    const urls = [`client=${member.clientUrl}`, `all=${this.used.map(({clientUrl}) => clientUrl).join()}`];
+    const words = [`${number}`, `${this.names.get(member)}`, ...(/:2379\b/.test(this.script) ? urls : []), ...values];
+    this.note(`${machine.name}$ ${words.join(' ')}`);
+    const ended = await shell.run(words, seconds).catch(async (error: unknown) => {
       if (!(error instanceof RealFailure)) throw error;
       await shell.interrupt();
-      return {output: shell.output()};
+      return {output: shell.output};
     });
     this.note(`${machine.name}: ${'code' in ended ? `exit code ${ended.code}` : 'no end'}\n${ended.output}`);
     return ended;
   }
 
-  async doByHand(machine: RealMachine, text: string): Promise<void> {
+  /** Does what the script shows as work by hand. */
+  async prepare({number, machine}: Turn): Promise<void> {
+    const {output} = await this.shellOf(machine).run(['show', `${number}`, `${this.names.get(machine)}`]);
+    for (const action of paragraphsOf(output.split('\n')).flatMap(({actions}) => actions))
+      if (action.kind === 'by-hand') await this.doByHand(machine, action.text);
+  }
+
+  private async doByHand(machine: RealMachine, text: string): Promise<void> {
     this.note(`${machine.name}# ${text}`);
     const [, given, saved, from = ''] =
       /^copy (?:(.*), unpacked, to given\.db|(\S+) from the shell of (\S+))/.exec(text) ?? [];
@@ -118,10 +106,8 @@ export class Desk {
     if (!text.startsWith('make sure that')) throw new CannotGoOn(`the tool cannot follow "# ${text}"`);
   }
 
-  /** The steps call a member by its id if no input has its name, so the peer URL in its set-up identifies it. */
   private machineNamed(name: string): RealMachine {
-    const words = this.setUpBlocks.find(({names}) => names.join() === name)?.text.split(/\s+/);
-    const machine = this.machines.find(({peerUrl}) => words?.includes(`peer=${peerUrl}`));
+    const [machine] = [...this.names].find(([, own]) => own === name) ?? [];
     if (machine === undefined) throw new RealFailure('command', `the steps name ${name}, and no machine is that`);
     return machine;
   }
@@ -132,22 +118,6 @@ export class Desk {
     else this.settings.set(machine, {...this.settings.get(machine), [name]: value});
     this.cluster.configure(machine, this.settings.get(machine));
     if (isParked) park(machine);
-  }
-
-  private filledIn(machine: RealMachine, text: string): string {
-    const {ca, cert, key} = this.cluster.pki;
-    const values: Record<string, string | undefined> = {
-      ...{'DATA-DIR': machine.dataDir, 'WAL-DIR': machine.walDir, NUMBER: podNumberOf(machine)},
-      ...{'CA-FILE': ca, 'CERT-FILE': cert, 'KEY-FILE': key},
-    };
-    // The text tells the operator to correct a client URL that no input has, and here all members share one host.
-    const urls = this.used.map(({clientUrl}) => clientUrl).join();
-    return text
-      .replace(/client=\S+:2379\b/, `client=${machine.clientUrl}`)
-      .replace(/^all=\S*:2379\S*/m, `all=${urls}`)
-      .replaceAll('/etc/kubernetes', machine.home)
-      .replace(/^by_hand\(\) .*/m, 'by_hand() { docker run; }')
-      .replace(/<([A-Z-]+)>/g, (whole, name: string) => values[name] ?? whole);
   }
 }
 

@@ -1,4 +1,4 @@
-// tools/upgrade-truth/outages/follow-steps.ts: an operator who pastes the printed steps of `recover` on real machines,
+// tools/upgrade-truth/outages/follow-steps.ts: an operator who runs the script of `recover` on real machines,
 // makes mistakes, and does what a STOP says.
 import {existsSync, lstatSync, mkdtempSync, readdirSync, symlinkSync} from 'node:fs';
 import {join} from 'node:path';
@@ -7,9 +7,8 @@ import type {Random} from '../../../base/random.ts';
 import type {RealMachine} from '../machines.ts';
 import {MANAGERS} from '../managers.ts';
 import {RealFailure} from '../waiting.ts';
-import type {Desk} from './desk.ts';
+import type {Desk, Turn} from './desk.ts';
 import type {Mistake} from './outage.ts';
-import type {Block} from './printed-steps.ts';
 import type {Score} from './score.ts';
 import type {Client} from './serving.ts';
 
@@ -34,12 +33,7 @@ export interface Shift {
   readonly client: Client | undefined;
 }
 
-interface Turn {
-  readonly block: Block;
-  readonly machine: RealMachine;
-}
-
-type Pasted = Awaited<ReturnType<Desk['paste']>>;
+type Result = Awaited<ReturnType<Desk['run']>>;
 
 /** How long the operator watches a step that cannot succeed, before Ctrl-C. */
 const SHORT_SECONDS = 5;
@@ -64,8 +58,9 @@ export class Follower {
   /** The turn from which each mistake is made at the first opportunity. */
   private readonly moments = new Map<Mistake, number>();
   private readonly done: Turn[] = [];
-  /** By machine: what undoes the mistakes in its set-up. */
-  private readonly corrections = new Map<RealMachine, (() => Promise<unknown>)[]>();
+  /** By machine: its environment before the mistakes. */
+  private readonly corrections = new Map<RealMachine, Record<string, string>>();
+  private readonly values = ['by_hand=done'];
   private readonly seconds: number | undefined;
   private delayMs: number;
 
@@ -74,22 +69,19 @@ export class Follower {
     this.desk = desk;
     this.shift = shift;
     this.seconds = isHopeless ? SHORT_SECONDS : undefined;
-    const turns = desk.steps.flatMap((block) => desk.machinesOf(block).map((machine) => ({block, machine})));
     // The machines of one step can take it in any order.
-    this.turns = shift.random.shuffle(turns).sort((one, other) => one.block.number - other.block.number);
+    this.turns = shift.random.shuffle([...desk.turns]).sort((one, other) => one.number - other.number);
     for (const mistake of shift.mistakes) this.moments.set(mistake, shift.random.below(this.turns.length || 1));
     this.delayMs = shift.random.pick(INTERRUPT_DELAYS_MS);
   }
 
   /** Whether a step that changes something is done. */
   get hasChanged(): boolean {
-    return this.done.some(({block}) => block.number > 1);
+    return this.done.some(({number}) => number > 1);
   }
 
   /** Throws AskAgain, or RealFailure if a step fails although no mistake is left to correct. */
   async follow(): Promise<void> {
-    const {desk} = this;
-    for (const machine of desk.used) await desk.setUp(machine);
     await this.spoilSetUp();
     for (const turn of this.turns) {
       await this.take(turn);
@@ -113,24 +105,24 @@ export class Follower {
     const {desk} = this;
     const {mistakes, random} = this.shift;
     const {password, past} = desk.cluster;
-    const correctLater = (machine: RealMachine, correct: () => Promise<unknown>): unknown =>
-      this.corrections.set(machine, [...(this.corrections.get(machine) ?? []), correct]);
+    const spoil = (machine: RealMachine, name: string, value: string): void => {
+      const {env} = desk.shellOf(machine);
+      if (!this.corrections.has(machine)) this.corrections.set(machine, {...env});
+      env[name] = value;
+    };
     // The members of these forms are not told apart by their machines.
     const hasOwnMachines = past.form !== 'compose' && past.form !== 'stateful-set';
-    if (mistakes.has('the set-up of another member') && hasOwnMachines && desk.used.length > 1) await this.mixUp();
+    if (mistakes.has('the name of another member') && hasOwnMachines && desk.used.length > 1) await this.mixUp();
     if (mistakes.has('a wrong password') && password !== undefined) {
       const machine = random.pick(desk.used);
       this.make('a wrong password', machine);
-      await desk.typePassword(machine, `not-${password}`);
-      correctLater(machine, () => desk.typePassword(machine, password));
+      spoil(machine, 'ETCDCTL_PASSWORD', `not-${password}`);
     }
     if (mistakes.has('a missing tool')) {
       const machine = random.pick(desk.used);
       const tool = random.pick(TOOLS.filter((one) => desk.mentions(one)));
-      const {output: path} = await desk.paste(machine, 'echo "$PATH"');
       this.make('a missing tool', machine, tool);
-      await desk.paste(machine, `PATH=${folderWithout(tool, path, desk.cluster.site.root)}`);
-      correctLater(machine, () => desk.paste(machine, `PATH=${path}`));
+      spoil(machine, 'PATH', folderWithout(tool, `${desk.shellOf(machine).env['PATH']}`, desk.cluster.site.root));
     }
   }
 
@@ -140,71 +132,54 @@ export class Follower {
     const {random, score, identifiable} = this.shift;
     const machine = random.pick(desk.used);
     const other = random.pick(desk.used.filter((one) => one !== machine));
-    const block = desk.firstStepOf(other);
-    if (block === undefined) return;
-    this.make('the set-up of another member', machine, other.name);
-    await desk.setUp(machine, other);
-    const {code} = await this.paste({block, machine});
+    this.make('the name of another member', machine, other.name);
+    const {code} = await desk.run({number: 1, machine}, [], this.seconds, other);
     if (identifiable.includes(machine))
-      score.judge('identity', code === 0 && `it passes on ${machine.name} with the set-up of ${other.name}`);
-    await desk.setUp(machine);
+      score.judge('identity', code === 0 && `it passes on ${machine.name} with the name of ${other.name}`);
   }
 
-  /** Pastes it once, and looks at what that has done to the member and the cluster. */
-  private async paste({block, machine}: Turn, seconds = this.seconds, meanwhile?: Promise<unknown>): Promise<Pasted> {
+  /** Runs it once, and looks at what that has done to the member and the cluster. */
+  private async run({number, machine}: Turn, seconds = this.seconds, meanwhile?: Promise<unknown>): Promise<Result> {
     const {score, client} = this.shift;
     const [before, hasRun] = [stateOf(machine).split('\n'), machine.running?.child];
-    if (client !== undefined) client.lastAction = `step ${block.number} on ${machine.name}`;
-    const [pasted] = await Promise.all([this.desk.paste(machine, block.text, seconds), meanwhile]);
-    // A damaged member can exit by itself, and the other machines can be at work when a step is pasted again.
+    if (client !== undefined) client.lastAction = `step ${number} on ${machine.name}`;
+    const [result] = await Promise.all([this.desk.run({number, machine}, this.values, seconds), meanwhile]);
+    // A damaged member can exit by itself, and the other machines can be at work when a step is run again.
     const hasCrashed = hasRun !== undefined && (hasRun.exitCode ?? 0) > 0;
-    if (block.number === 1 && !hasCrashed && !this.hasChanged) {
+    if (number === 1 && !hasCrashed && !this.hasChanged) {
       const after = stateOf(machine).split('\n');
       const change = after.find((one) => !before.includes(one)) ?? before.find((one) => !after.includes(one));
       score.judge('firstStep', change !== undefined && `${machine.name}: ${change}`);
     }
     await client?.settle();
-    return pasted;
+    return result;
   }
 
   private async take(turn: Turn): Promise<void> {
-    const {block, machine} = turn;
-    for (const text of block.byHand) await this.desk.doByHand(machine, text);
+    await this.desk.prepare(turn);
     for (const mistake of ['Ctrl-C', 'a lost shell'] as const)
       if (this.isDue(mistake, turn)) return this.interrupt(turn, mistake);
     await this.complete(turn);
   }
 
-  /** `first`: the result, if it has just been pasted. */
-  private async complete(turn: Turn, first?: Pasted): Promise<void> {
+  /** `first`: the result, if it has just been run. */
+  private async complete(turn: Turn, first?: Result): Promise<void> {
     const {desk} = this;
-    const {block, machine} = turn;
+    const {number, machine} = turn;
     const {score, client} = this.shift;
-    const corrections = this.corrections.get(machine) ?? [];
-    const isDone = ({code, output}: Pasted): boolean => code === 0 && output.includes(`Step ${block.number} is done`);
-    const redone = new Set<Turn>();
-    let hasConsent = false;
-    for (let pasted = first ?? (await this.paste(turn)); !isDone(pasted); pasted = await this.paste(turn)) {
-      const stop = /^STOP: [\s\S]*/m.exec(pasted.output)?.[0].replaceAll(/\s+/g, ' ') ?? '';
-      const [, next] = /the next step on \S+ is (\d+), not/.exec(stop) ?? [];
-      const earlier = this.done.find((one) => one.machine === machine && `${one.block.number}` === next);
-      if (corrections.length > 0) for (const correct of corrections.splice(0)) await correct();
-      else if (stop.includes('downtime=yes') && !hasConsent) {
-        hasConsent = true;
+    const isDone = ({code, output}: Result): boolean => code === 0 && output.includes(`Step ${number} is done`);
+    for (let result = first ?? (await this.run(turn)); !isDone(result); result = await this.run(turn)) {
+      const stop = /^STOP: [\s\S]*/m.exec(result.output)?.[0].replaceAll(/\s+/g, ' ') ?? '';
+      const correction = this.corrections.get(machine);
+      if (this.corrections.delete(machine)) Object.assign(desk.shellOf(machine).env, correction);
+      else if (stop.includes('downtime=yes') && !this.values.includes('downtime=yes')) {
         score.note('consent to downtime');
         client?.allowDowntime();
-        await desk.paste(machine, 'downtime=yes');
-      } else if (earlier !== undefined && !redone.has(earlier)) {
-        redone.add(earlier);
-        score.note('a STOP that asks for an earlier step');
-        await this.complete(earlier);
+        this.values.push('downtime=yes');
       } else if (/ask again/i.test(stop)) throw new AskAgain(stop, machine);
       else {
-        const end = pasted.code === undefined ? 'does not end' : `ends with ${pasted.code}`;
-        throw new RealFailure(
-          'command',
-          `step ${block.number} on ${machine.name} ${end}: ${pasted.output.slice(-400)}`,
-        );
+        const end = result.code === undefined ? 'does not end' : `ends with ${result.code}`;
+        throw new RealFailure('command', `step ${number} on ${machine.name} ${end}: ${result.output.slice(-400)}`);
       }
     }
     this.done.push(turn);
@@ -213,7 +188,7 @@ export class Follower {
   /** If the step is quicker than the operator, the next one is interrupted earlier. */
   private async interrupt(turn: Turn, mistake: 'Ctrl-C' | 'a lost shell'): Promise<void> {
     const {desk} = this;
-    const {machine, block} = turn;
+    const {machine} = turn;
     const shell = desk.shellOf(machine);
     let isHit = false;
     const hit = async (): Promise<void> => {
@@ -221,38 +196,31 @@ export class Follower {
       isHit = shell.isBusy && this.shift.mistakes.has(mistake);
       if (!isHit) return;
       this.make(mistake, machine, `after ${this.delayMs} ms`);
-      if (mistake === 'Ctrl-C') await shell.interrupt();
-      else desk.loseShell(machine);
+      await shell.interrupt(mistake === 'Ctrl-C' ? 'SIGINT' : 'SIGHUP');
     };
-    const pasted = await this.paste(turn, this.seconds, hit());
+    const result = await this.run(turn, this.seconds, hit());
     if (!isHit) this.delayMs = Math.ceil(this.delayMs / 3);
-    else if (mistake === 'a lost shell') {
-      this.corrections.delete(machine);
-      await desk.setUp(machine);
-      const first = desk.firstStepOf(machine);
-      if (first !== undefined && first !== block) await this.complete({block: first, machine});
-    }
-    await this.complete(turn, isHit ? undefined : pasted);
+    await this.complete(turn, isHit ? undefined : result);
   }
 
-  /** After a step is done, the operator pastes one that is not wanted. */
+  /** After a step is done, the operator runs one that is not wanted. */
   private async stray(turn: Turn): Promise<void> {
     const {desk} = this;
     const {random} = this.shift;
-    if (this.isDue('a step pasted twice', turn)) await this.repeat('a step pasted twice', turn);
-    const earlier = this.done.filter(
-      ({block, machine}) => machine === turn.machine && block.number < turn.block.number,
-    );
+    if (this.isDue('a step run twice', turn)) await this.repeat('a step run twice', turn);
+    const earlier = this.done.filter(({number, machine}) => machine === turn.machine && number < turn.number);
     // Step 1 changes nothing, so the later ones are of more interest.
-    const changing = earlier.filter(({block}) => block.number > 1);
-    if (this.isDue('a step pasted again later', turn) && earlier.length > 0)
-      await this.repeat('a step pasted again later', random.pick(changing.length > 0 ? changing : earlier));
-    const {block} = this.turns[this.turns.indexOf(turn) + 1] ?? turn;
-    const others = desk.used.filter((one) => !desk.machinesOf(block).includes(one));
+    const changing = earlier.filter(({number}) => number > 1);
+    if (this.isDue('a step run again later', turn) && earlier.length > 0)
+      await this.repeat('a step run again later', random.pick(changing.length > 0 ? changing : earlier));
+    const {number} = this.turns[this.turns.indexOf(turn) + 1] ?? turn;
+    const others = desk.used.filter(
+      (one) => !this.turns.some((other) => other.number === number && other.machine === one),
+    );
     if (this.isDue('a step on the wrong machine', turn) && others.length > 0) {
       const machine = random.pick(others);
       this.make('a step on the wrong machine', machine);
-      await this.paste({block, machine}, SHORT_SECONDS);
+      await this.run({number, machine}, SHORT_SECONDS);
     }
   }
 

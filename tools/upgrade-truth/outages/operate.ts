@@ -130,7 +130,7 @@ export class Operator {
   private async followOnce(shift: Shift): Promise<AskAgain | undefined> {
     const {advice, isHoping} = this;
     if (advice === undefined || typeof advice.answer.steps === 'string') return undefined;
-    const desk = new Desk(this.cluster, this.machines, advice.answer.steps);
+    const desk = new Desk(this.cluster, this.machines, advice.answer);
     const follower = new Follower(desk, isHoping ? {...shift, mistakes: new Set()} : shift, isHoping);
     this.isHoping = false;
     this.score.note('the first answer followed without them', isHoping);

@@ -28,10 +28,10 @@ export type Damage = FileDamage | (typeof MISHANDLINGS)[number];
 export const MISTAKES = [
   'a wrong password',
   'a missing tool',
-  'a step pasted twice',
-  'a step pasted again later',
+  'a step run twice',
+  'a step run again later',
   'a step on the wrong machine',
-  'the set-up of another member',
+  'the name of another member',
   'Ctrl-C',
   'a lost shell',
   'broken members stopped before',

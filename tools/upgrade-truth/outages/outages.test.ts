@@ -4,7 +4,6 @@ import {drawOutage, leavesTrace} from './draw-outage.ts';
 import {judgeLoss} from './judge-loss.ts';
 import type {Advice} from './operate.ts';
 import {MISTAKES, type Outage} from './outage.ts';
-import {blocksOf} from './printed-steps.ts';
 import {Score, summaryLines} from './score.ts';
 import {Writer} from './writer.ts';
 
@@ -55,16 +54,4 @@ test('a rule counts only where it was put to the test, and a later success does 
   const text = summaryLines([wrong, right, new Score()]).join('\n');
   expect(text).toMatch(/keeps its quorum.* 1 of 2\n/);
   expect(text).toMatch(/exit code 0.* 0 of 0\n/);
-});
-
-test('the shell lines below one heading are one text, and optional parts are left out', () => {
-  const lines = [
-    {kind: 'prose', text: 'Read this first.'},
-    {kind: 'prose', text: 'On m1 and m2:'},
-    {kind: 'by-hand', text: 'edit'},
-    {kind: 'shell', text: 'one &&'},
-    {kind: 'shell', text: '  two'},
-  ] as const;
-  const parts = ['Only to undo it', 'Start'].map((title) => ({title, lines}));
-  expect(blocksOf(parts)).toEqual([{number: 1, names: ['m1', 'm2'], byHand: ['edit'], text: 'one &&\n  two'}]);
 });

@@ -12,7 +12,7 @@ const OUTAGE_RULES = {
   guide: "the best recovery keeps no less than etcd's guide",
   end: 'the steps end with a serving cluster',
   firstStep: 'step 1 changes nothing',
-  repeat: 'a step can be pasted again',
+  repeat: 'a step can be run again',
   identity: "step 1 refuses another member's directory",
   healthy: 'no member of a healthy cluster is restarted',
 };
@@ -54,7 +54,6 @@ const OUTAGE_EVENTS = [
   'an alarm',
   'a restore by choice',
   'a STOP that says to ask again',
-  'a STOP that asks for an earlier step',
   'consent to downtime',
   'a loss of writes',
   'a loss that the answer has warned of, and could not count',

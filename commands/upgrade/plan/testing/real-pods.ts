@@ -1,11 +1,13 @@
-// commands/upgrade/plan/testing/real-pods.ts: real members with TLS and users, a small kubelet that runs them, and an operator who follows a plan with bash.
+// commands/upgrade/plan/testing/real-pods.ts: real members with TLS and users, a small kubelet that runs them, and an operator who runs the script of a plan.
 
 import {execFile, execFileSync, type spawn} from 'node:child_process';
 import {appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
+import {must} from '../../../../base/assert.ts';
 import {startEtcd} from '../../../../cluster/real/start-etcd.ts';
 import {word} from '../../../../deployment/plan/lines.ts';
-import type {PlanLine, PlanPart} from '../../../../reports/upgrade/upgrade-page.ts';
+import {groupsOf, type Runbook, stepsIn} from '../../../../deployment/plan/runbook.ts';
+import {scriptOf} from '../../../../deployment/plan/script.ts';
 
 export const PASSWORD = "it's $ecret";
 
@@ -32,21 +34,21 @@ const STAND_INS = [
   'sleep() { command sleep 0.2; }',
 ];
 
-/** In a new shell, as an operator's is: it goes on after a failure. Paths of the machine are in its folder. */
-function bash({name, home, client}: Machine, lines: readonly string[], path: string, typed = PASSWORD): Promise<Ended> {
-  const script = [...STAND_INS, ...lines]
-    .join('\n')
-    .replaceAll('/etc/kubernetes', home)
-    .replaceAll('<NAME>', name)
-    .replaceAll('<CLIENT-URL>', client)
-    .replaceAll('<DATA-DIR>', join(home, 'data'));
+function bash({home}: Machine, words: readonly string[], path: string, password?: string): Promise<Ended> {
   // On a busy machine, a login takes longer than the two seconds that etcdctl waits.
-  const env = {PATH: `${path}:/usr/bin:/bin`, ETCDCTL_DIAL_TIMEOUT: '10s', ETCDCTL_COMMAND_TIMEOUT: '10s'};
+  const env = {
+    PATH: `${path}:/usr/bin:/bin`,
+    ETCDCTL_DIAL_TIMEOUT: '10s',
+    ETCDCTL_COMMAND_TIMEOUT: '10s',
+    ETCDCTL_PASSWORD: password,
+  };
   return new Promise((resolve) => {
-    const child = execFile('timeout', ['150', 'bash', '-c', `exec 2>&1\n${script}`], {cwd: home, env}, (_, output) =>
-      resolve({code: child.exitCode ?? -1, output}),
+    const child = execFile(
+      'timeout',
+      ['150', 'bash', '-c', 'exec bash "$@" 2>&1', 'bash', ...words],
+      {cwd: home, env},
+      (_, output) => resolve({code: child.exitCode ?? -1, output}),
     );
-    child.stdin?.on('error', () => undefined).end(`${typed}\n`);
   });
 }
 
@@ -128,11 +130,15 @@ export function realPods(
       const files = `ETCDCTL_CACERT=${word(cert)} ETCDCTL_CERT=${word(cert)} ETCDCTL_KEY=${word(key)}`;
       const commands = [`user add ${word(`root:${PASSWORD}`)}`, 'user grant-role root root', 'put k v', 'auth enable'];
       const start = [
-        `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=<CLIENT-URL> ${files}`,
-        'until etcdctl get k; do sleep 1; done',
+        `export ETCDCTL_API=3 ETCDCTL_ENDPOINTS=${first.client} ${files}`,
+        'until etcdctl get k; do sleep 0.2; done',
         'set -e',
       ];
-      const {code, output} = await bash(first, [...start, ...commands.map((one) => `etcdctl ${one}`)], path);
+      const {code, output} = await bash(
+        first,
+        ['-c', [...start, ...commands.map((one) => `etcdctl ${one}`)].join('\n')],
+        path,
+      );
       if (code !== 0) throw new Error(output);
     },
     async stop(): Promise<void> {
@@ -143,104 +149,84 @@ export function realPods(
   };
 }
 
-/** The user's edit of a file, from the lines of its diff, as a command. */
-function editOf([head = '', ...lines]: readonly string[]): string {
-  const edit = `const fs = require('fs'), [, path, ...diff] = process.argv;
-    const part = (sign) => diff.filter((line) => line[0] === sign).map((line) => line.slice(1));
-    const lines = fs.readFileSync(path, 'utf8').split('\\n');
-    if (part('-').some((line) => !lines.includes(line))) throw new Error('the diff does not fit');
-    const isFlag = (line) => line.includes('- --');
-    fs.writeFileSync(path, lines.flatMap((line) => {
-      if (line.endsWith('- etcd')) return [line, ...part('+').filter(isFlag)];
-      return !part('-').includes(line) ? [line] : isFlag(line) ? [] : part('+').filter((one) => !isFlag(one));
-    }).join('\\n'));`;
-  return [process.execPath, '-e', edit.replaceAll('\n', ''), '--', head.replace('@@ ', ''), ...lines]
-    .map(word)
-    .join(' ');
+/** What a test changes in one run of the script. */
+interface Changes {
+  /** Lines that run before and after the step, with the functions of the script. */
+  readonly before?: string;
+  readonly after?: string;
+  readonly password?: string;
 }
 
-/** A line of prose, and the commands below it. A diff is the command that makes its change. */
-interface Paragraph {
-  readonly head: string;
-  readonly commands: string[];
-}
-
-function paragraphsOf(lines: readonly PlanLine[]): Paragraph[] {
-  const paragraphs: Paragraph[] = [];
-  for (const [at, {kind, text}] of lines.entries()) {
-    const commands = paragraphs.at(-1)?.commands ?? [];
-    if (kind === 'prose') paragraphs.push({head: text, commands: []});
-    else if (kind === 'shell' && text.startsWith(' ') && commands.length > 0)
-      commands.push(`${commands.pop()}\n${text}`);
-    else if (kind === 'shell') commands.push(text);
-    else if (kind === 'diff' && text.startsWith('@@')) {
-      const rest = lines.slice(at);
-      const end = rest.findIndex((line) => line.kind !== 'diff');
-      commands.push(editOf(rest.slice(0, end < 0 ? undefined : end).map((line) => line.text)));
-    }
-  }
-  return paragraphs.filter(({commands}) => commands.length > 0);
-}
-
-/** Follows the parts as the comment in instructions.ts says, and loses the shell after each paragraph. */
 export class PodOperator {
-  private readonly pods: ReturnType<typeof realPods>;
+  private readonly runbook: Runbook;
+  private readonly machines: readonly Machine[];
   private readonly path: string;
-  private readonly setUp: readonly string[];
-  private readonly paragraphs: readonly Paragraph[];
 
-  constructor(parts: readonly PlanPart[], pods: ReturnType<typeof realPods>, path: string) {
-    const [first, ...others] = parts;
-    const all = pods.machines.map(({client}) => client).join();
-    this.pods = pods;
+  constructor(runbook: Runbook, machines: readonly Machine[], path: string) {
+    this.runbook = runbook;
+    this.machines = machines;
     this.path = path;
-    this.setUp = (first?.lines ?? []).flatMap(({kind, text}) =>
-      kind === 'shell' ? text.replace('<CLIENT-URLS>', all) : [],
-    );
-    this.paragraphs = others.flatMap(({lines}) => paragraphsOf(lines));
   }
 
-  /** The commands of the paragraph that has this step. */
-  around(step: string): string[] {
-    const found = this.paragraphs.find(({commands}) => commands.some((one) => one.startsWith(`begin ${step} `)));
-    if (found === undefined) throw new Error(`the plan has no step ${step}`);
-    return found.commands;
-  }
-
-  step(step: string): string {
-    return this.around(step)
-      .filter((one) => one.startsWith(`begin ${step} `))
-      .join();
-  }
-
-  /** After the set-up alone. `change`: what the operator makes of each of its lines. */
-  paste(
+  /** `step`: its number and its values. The paths of the machine are in its folder. */
+  attempt(
     machine: Machine,
-    commands: readonly string[],
-    typed?: string,
-    change = (line: string) => line,
+    step: string,
+    {before = '', after = '', password = PASSWORD}: Changes = {},
   ): Promise<Ended> {
-    return bash(machine, [...this.setUp.map(change), ...commands], this.path, typed);
+    const {name, home, client} = machine;
+    const {lines} = scriptOf(this.runbook);
+    const script = [...lines.slice(0, -1), ...STAND_INS, before, `${lines.at(-1)} || exit`, after].join('\n');
+    writeFileSync(join(home, 'steps.sh'), script.replaceAll('/etc/kubernetes', home));
+    const [number = '', ...values] = step.split(' ');
+    const own = [`client=${client}`, `dir=${home}/data`, `all=${this.machines.map((one) => one.client).join()}`];
+    return bash(machine, ['steps.sh', number, name, ...own, 'by_hand=done', ...values], this.path, password);
   }
 
-  /** After step 1. Each command must succeed. */
-  async run(machine: Machine, commands: readonly string[]): Promise<string> {
-    const {code, output} = await this.paste(
-      machine,
-      [this.step('1'), ...commands].flatMap((one) => [one, '[ $? = 0 ] || exit']),
-    );
+  /** The step must succeed. */
+  async run(machine: Machine, step: string, changes?: Changes): Promise<string> {
+    const {code, output} = await this.attempt(machine, step, changes);
     if (code !== 0) throw new Error(output);
     return output;
   }
 
-  /** Returns what the commands printed. `before`: for each shell. */
-  async follow(part: number, before: readonly string[] = []): Promise<string> {
-    const {machines} = this.pods;
+  /** Commands of the test, after step 1. */
+  call(machine: Machine, commands: string): Promise<string> {
+    return this.run(machine, '1', {after: commands});
+  }
+
+  /** Applies the diff of that step to the manifest of a stopped member. */
+  edit({home}: Machine, number: string): void {
+    const {byHand} = must(
+      stepsIn(this.runbook.parts).find((step) => step.number === number),
+      'the step exists',
+    );
+    const linesWith = (sign: string): string[] =>
+      byHand.flatMap(({kind, text}) => (kind === 'diff' && text.startsWith(sign) ? text.slice(1) : []));
+    const [removed, added] = [linesWith('-'), linesWith('+')];
+    if (removed.length + added.length === 0) return;
+    const lines = readFileSync(join(home, 'etcd.yaml'), 'utf8').split('\n');
+    if (removed.some((line) => !lines.includes(line))) throw new Error('the diff does not fit');
+    const isFlag = (line: string): boolean => line.includes('- --');
+    const edited = lines.flatMap((line) => {
+      if (line.endsWith('- etcd')) return [line, ...added.filter(isFlag)];
+      if (!removed.includes(line)) return [line];
+      return isFlag(line) ? [] : added.filter((one) => !isFlag(one));
+    });
+    writeFileSync(join(home, 'etcd.yaml'), edited.join('\n'));
+  }
+
+  /** Returns what the steps of that part have printed. */
+  async follow(part: number, ...values: readonly string[]): Promise<string> {
     let output = '';
-    for (const {head, commands} of this.paragraphs)
-      if (commands.some((one) => new RegExp(`^begin ${part}\\b`).test(one)))
-        for (const machine of /^(For|On) each member/.test(head) ? machines : machines.slice(0, 1))
-          output += await this.run(machine, [...before, ...commands]);
+    for (const {where, members, steps} of groupsOf(must(this.runbook.parts[part - 1], 'the part exists'))) {
+      const machines = this.machines.filter(({name}) => members?.includes(name) ?? true);
+      for (const machine of where.includes(' each member') ? machines : machines.slice(0, 1))
+        for (const {number} of steps) {
+          this.edit(machine, number);
+          output += await this.run(machine, [number, ...values].join(' '));
+        }
+    }
     return output;
   }
 }

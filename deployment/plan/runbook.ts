@@ -1,0 +1,99 @@
+// deployment/plan/runbook.ts: the steps of `upgrade` or `recover` as data. script.ts makes the script of it, and pasted.ts the
+// commands to paste.
+import {digestText} from '../../base/digest.ts';
+import type {PlanLine} from '../../reports/upgrade/upgrade-page.ts';
+import {type Command, continued, word} from './lines.ts';
+import {MACHINE_CHECKS, MEMBER_CHECKS} from './shell/checks.ts';
+import {BASIC_FUNCTIONS, type Functions, functionLines} from './shell/functions.ts';
+import {MEMBER_FUNCTIONS} from './shell/members.ts';
+import {TURN_FUNCTIONS} from './shell/turns.ts';
+import {CONSENTS, type Variables} from './variables.ts';
+
+export interface Step {
+  /** That of its part, or 3.1, 3.2 and so on. The groups of a recovery have the same step in their own ways. */
+  readonly number: string;
+  /** If its part has several steps. */
+  readonly title?: string | undefined;
+  /** What the operator does first, with diffs. */
+  readonly byHand: readonly PlanLine[];
+  /** What the operator fills in at this step. */
+  readonly variables?: Variables;
+  readonly commands: readonly Command[];
+}
+
+export interface Heading {
+  /** As in "On one machine". */
+  readonly where: string;
+  /** The steps refuse all other members. */
+  readonly members?: readonly string[] | undefined;
+}
+
+/** A machine takes all steps of a group before the next machine begins. */
+export interface Group extends Heading {
+  readonly steps: readonly Step[];
+}
+
+/** A part whose title begins with "Only to" is optional. */
+export interface Part {
+  readonly title: string;
+  /** A string is a paragraph. */
+  readonly contents: readonly (Group | string)[];
+}
+
+interface Contents {
+  readonly command: 'upgrade' | 'recover';
+  /** Paragraphs. */
+  readonly introduction: readonly string[];
+  /** If `name` is among them, they fit any member, also one that is not in `members`. */
+  readonly variables: Variables;
+  readonly members: readonly {readonly name: string; readonly variables: Variables}[];
+  readonly hasPassword: boolean;
+  /** They are numbered from 1. */
+  readonly parts: readonly Part[];
+}
+
+export interface Runbook extends Contents {
+  /** It names the script, and the notes of its progress. */
+  readonly id: string;
+  /** The lines that define the functions. */
+  readonly definitions: readonly string[];
+}
+
+export const COMMON_FUNCTIONS: Functions = {
+  ...BASIC_FUNCTIONS,
+  ...TURN_FUNCTIONS,
+  ...MACHINE_CHECKS,
+  ...MEMBER_CHECKS,
+  ...MEMBER_FUNCTIONS,
+};
+
+export const groupsOf = ({contents}: Part): Group[] => contents.filter((one) => typeof one !== 'string');
+export const stepsIn = (parts: readonly Part[]): Step[] => parts.flatMap(groupsOf).flatMap(({steps}) => steps);
+export const commandsIn = (steps: readonly Step[]): string => steps.flatMap(({commands}) => commands.flat()).join(' ');
+export const fitsAnyMember = ({variables}: Runbook): boolean => 'name' in variables;
+
+/** It has only the functions and variables that its steps use. */
+export function runbookOf(contents: Contents, functions: Functions): Runbook {
+  const commands = `begin ${commandsIn(stepsIn(contents.parts))} end`;
+  const definitions = functionLines({...COMMON_FUNCTIONS, ...functions}, commands);
+  const read = new Set([commands, ...definitions].join('\n').match(/(?<=\$\{?)\w+/g));
+  const used = (variables: Variables): Variables =>
+    Object.fromEntries(Object.entries(variables).filter(([name]) => read.has(name) || name.startsWith('ETCDCTL_')));
+  const id = digestText(JSON.stringify([contents, definitions])).slice(0, 6);
+  return {
+    ...contents,
+    id,
+    definitions,
+    variables: used({...contents.variables, plan: id, ...CONSENTS}),
+    members: contents.members.map(({name, variables}) => ({name, variables: used(variables)})),
+  };
+}
+
+/** Each command runs only if the one before it has succeeded. */
+export function chainLines({number, commands}: Step, members: readonly string[] = []): string[] {
+  return [[`begin ${number}`, ...members.map(word)], ...commands].flatMap((command, at) => {
+    const words = [command].flat();
+    const end = at === commands.length ? '; end' : ' &&';
+    return continued(words.with(-1, `${words.at(-1)}${end}`), at === 0 ? '' : '  ');
+  });
+}
