@@ -126,7 +126,7 @@ async function answered(typed: UpgradeGiven, live?: LiveCluster): Promise<number
     hasPlan: plan,
     addedStops,
     notes,
-    chosen: given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
+    chosen: isTried && given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
   };
   const document = answerDocument(answer, circumstances);
   const inputs = [given.dataDir ?? [], given.walDir ?? []].flat();

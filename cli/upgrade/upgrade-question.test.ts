@@ -91,3 +91,11 @@ test('the first line names a stop that etcd needs, and the flags that Talos adds
   expect((await ask({from: '3.6.18', to: '3.7.5'}, {configs})).headline).toMatch(/^NOT SAFE IF your Talos passes/);
   expect((await ask({from: '3.6.18', to: '3.5.33'}, {configs})).headline).toMatch(/^NOT SAFE IF/);
 });
+
+test.each([
+  ['3.5.2', 'not-safe'],
+  ['3.5.16', 'no-problem-found'],
+])('a stale term that the runs to %s have missed is %s', (release, safety) => {
+  const passed = {safety: 'no-problem-found', upgrade: {}, recommended: [{release: '3.4.23'}, {release}]};
+  expect(withStates(passed, [{kind: 'stale-term', severity: 'note'}]).safety).toBe(safety);
+});

@@ -3,8 +3,11 @@
 
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import type {ClusterState} from '../../deployment/examination/states/state.ts';
+import {newestPatch, stagesFrom} from '../../deployment/steps/route.ts';
 import {stepsOf} from '../../deployment/steps/steps.ts';
 import type {Upgrade} from '../../deployment/steps/upgrade.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {VERSION_CHANGES} from '../../server-core/release/ledger/version.ts';
 import {answerWithoutRuns, type Safety, type UpgradeAnswer} from './answer.ts';
 import {configsBefore, type Way, withWay} from './half-way.ts';
 import {withConfigs} from './with-configs.ts';
@@ -35,7 +38,19 @@ function safetyWith(state: ClusterState, way: Way | undefined): Safety {
   return state.condition === undefined ? 'not-safe' : 'not-safe-if';
 }
 
-export function withStates(answer: UpgradeAnswer, found: readonly ClusterState[], way?: Way): UpgradeAnswer {
+/** Runs can miss a stale term: each of their elections brings the cluster nearer to it, and those of large data end early. */
+function onRoute(state: ClusterState, {recommended = [], upgrade}: UpgradeAnswer): ClusterState {
+  if (state.kind !== 'stale-term') return state;
+  const stage = stagesFrom(recommended, upgrade.now)
+    .slice(1)
+    .find(({release}) => switchesOf(VERSION_CHANGES, release).indexOnlyGrows);
+  if (stage === undefined) return state;
+  const advice = `Use ${newestPatch(stage.release)} instead of ${stage.release}, which then stores no applied index; see \`etcdsim known-bugs show stale-term-in-3.5\``;
+  return {...state, severity: 'unusual', advice, preventsVerdict: true};
+}
+
+export function withStates(answer: UpgradeAnswer, states: readonly ClusterState[], way?: Way): UpgradeAnswer {
+  const found = states.map((state) => onRoute(state, answer));
   const safeties = [answer.safety, ...found.map((state) => safetyWith(state, way))];
   const safety = WORST_FIRST.find((one) => safeties.includes(one)) ?? answer.safety;
   const own = found.map((one) => (way === undefined && stopsUpgrade(one) ? {...one, preventsVerdict: true} : one));

@@ -73,6 +73,8 @@ export class Trial {
     await cluster.sleep('1s');
     const flags = this.executor.addedFlags;
     await joining.start({release, flags, initialCluster: [...others, joining], initialClusterState: 'existing'});
+    // Only a start checks the database that the member has got from the user's data.
+    if (this.isQuiet) await joining.restart();
     await joining.remove();
   }
 

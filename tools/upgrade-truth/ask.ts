@@ -14,7 +14,12 @@ export interface PrintedAnswer {
   readonly safety?: string;
   readonly error?: string;
   readonly problems: readonly string[];
-  readonly states: readonly {readonly kind: string; readonly alarm?: string; readonly preventsVerdict: boolean}[];
+  readonly states: readonly {
+    readonly kind: string;
+    readonly alarm?: string;
+    readonly severity?: string;
+    readonly preventsVerdict: boolean;
+  }[];
   /** The printed lines; empty if they have no command. */
   readonly plan: readonly string[];
   /** Its text. */

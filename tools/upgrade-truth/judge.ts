@@ -38,7 +38,8 @@ export function judge(
   // Each drawn cluster runs and serves, and only one with an alarm is above its quota.
   const isReal = ({kind, alarm}: PrintedAnswer['states'][number]): boolean =>
     kind === 'above-quota' ? alarms.includes('NOSPACE') : alarms.includes(alarm ?? '');
-  if (!states.every(isReal) || !alarms.every((alarm) => named.includes(alarm))) return 'wrong state';
+  const unusual = states.filter(({severity}) => severity !== 'note');
+  if (!unusual.every(isReal) || !alarms.every((alarm) => named.includes(alarm))) return 'wrong state';
   if (safety === 'no-problem-found' && plain !== 'passes') return 'wrong NO PROBLEM FOUND';
   if (alarms.length > 0) return 'right';
   if (safety === 'undecided') return 'no verdict';
