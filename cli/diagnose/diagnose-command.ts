@@ -5,6 +5,7 @@ import {isFolder} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {situationOf, withRelease} from '../../commands/diagnose/situation.ts';
 import {asMessage, evidenceIn} from '../../deployment/examination/logs/evidence.ts';
 import {fileSource, type LogSource} from '../../deployment/examination/logs/log-source.ts';
 import {numbersOf, parseRelease} from '../../server-core/release/release.ts';
@@ -73,8 +74,8 @@ export async function diagnoseCommand(typed: readonly string[], given: DiagnoseG
   const seen = text === undefined ? read : asMessage(read, {source: MESSAGE, number: 1, text}, wanted);
   if (text !== undefined && !/\s/.test(text) && seen.phrases.size === 0)
     throw new InputError(`${text}: no such file; check the path, or give the whole message in quotes`);
-  const evidence = release === undefined ? seen : {...seen, releases: [release]};
-  const diagnosis = diagnosisOf(evidence, fittingCauses(evidence, signatures));
+  const situation = release === undefined ? situationOf(seen) : withRelease(seen, release);
+  const diagnosis = diagnosisOf(situation, fittingCauses(situation, signatures));
   console.log(given.json === true ? JSON.stringify(diagnosis, undefined, 2) : diagnosisLines(diagnosis).join('\n'));
   return EXIT_OK;
 }

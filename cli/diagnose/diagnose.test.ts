@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import * as fc from 'fast-check';
 import {afterAll, afterEach, expect, test, vi} from 'vitest';
-import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {allPhrases, BUG_TRAITS, readSignatures} from '../../commands/diagnose/signatures.ts';
 import {TROUBLES} from '../../commands/diagnose/troubles.ts';
 import {PhraseSearch} from '../../deployment/examination/logs/phrase-search.ts';
 import {squeezed} from '../../deployment/examination/logs/squeezed.ts';
@@ -276,8 +276,9 @@ test.each([
 test('the signatures are those of the present causes', () => {
   const {troubles, bugs} = readSignatures();
   expect(Object.keys(troubles)).toEqual([...TROUBLES].flatMap(([id, {provocations}]) => (provocations ? id : [])));
-  expect([...TROUBLES.values()].flatMap(({leadsTo = []}) => leadsTo).filter((id) => !TROUBLES.has(id))).toEqual([]);
-  expect(Object.keys(bugs).filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
+  const effects = [...TROUBLES.values(), ...Object.values(BUG_TRAITS)].flatMap(({leadsTo = []}) => leadsTo);
+  expect(effects.filter((id) => !TROUBLES.has(id) && !KNOWN_BUGS.has(id))).toEqual([]);
+  expect(Object.keys({...bugs, ...BUG_TRAITS}).filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
 });
 
 test('the search finds each occurrence of each phrase once', () => {

@@ -3,7 +3,8 @@ import {must} from '../../base/assert.ts';
 import {printable} from '../../base/printable.ts';
 import type {FittingCause} from '../../commands/diagnose/rank.ts';
 import {canRunOn, TROUBLES} from '../../commands/diagnose/troubles.ts';
-import type {Evidence, SeenLine} from '../../deployment/examination/logs/evidence.ts';
+import type {SeenLine} from '../../deployment/examination/logs/entry.ts';
+import type {Evidence} from '../../deployment/examination/logs/evidence.ts';
 import type {MemberStory} from '../../deployment/examination/logs/story.ts';
 import {counted, grouped, listed} from '../../reports/format.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -38,7 +39,9 @@ function named(cause: FittingCause, releases: readonly string[]): NamedCause {
     const reproduce = `${programName()} known-bugs find ${id}`;
     return {...cause, title: bug.title, releases: bug.releases, check: bug.affects, remedy: bug.workaround, reproduce};
   }
-  const {title, check, remedy, provocations, needsOlder} = must(TROUBLES.get(id), 'a signature has its cause', {id});
+  const trouble = must(TROUBLES.get(id), 'a signature has its cause', {id});
+  const {title, provocations, needsOlder} = trouble;
+  const {check = trouble.check, remedy = trouble.remedy} = cause;
   if (provocations === undefined) return {...cause, title, check, remedy, reproduce: ''};
   const canRun = (release: string): boolean =>
     isReleased(release) && provocations.some((one) => canRunOn(one, release));
@@ -66,7 +69,9 @@ function causeLines(
   all: readonly NamedCause[],
 ): string[] {
   const shown = lines.map(({source, number, count, text}) =>
-    printable(`  ${source}:${number}${count === 1 ? '' : ` (${grouped(count)} times)`}: ${text}`),
+    printable(
+      `  ${source}${number === 0 ? '' : `:${number}`}${count === 1 ? '' : ` (${grouped(count)} times)`}: ${text}`,
+    ),
   );
   return [
     '',

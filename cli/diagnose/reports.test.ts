@@ -2,6 +2,7 @@
 import {expect, test} from 'vitest';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {situationOf} from '../../commands/diagnose/situation.ts';
 import {evidenceIn} from '../../deployment/examination/logs/evidence.ts';
 import {diagnosisLines, diagnosisOf} from './diagnosis.ts';
 
@@ -10,7 +11,7 @@ const signatures = readSignatures();
 async function diagnosed(...lines: string[]): Promise<ReturnType<typeof diagnosisOf>> {
   const source = {name: 'log', open: () => [Buffer.from(lines.join('\n'))]};
   const evidence = await evidenceIn([source], allPhrases(signatures));
-  return diagnosisOf(evidence, fittingCauses(evidence, signatures));
+  return diagnosisOf(evidence, fittingCauses(situationOf(evidence), signatures));
 }
 
 const logrus = (message: string): string => `time="2026-01-01T00:00:00Z" level=error msg="${message}"`;

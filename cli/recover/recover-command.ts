@@ -12,6 +12,7 @@ import {isSlow} from '../../commands/recover/recoveries.ts';
 import {rehearse, requireRehearsal} from '../../commands/recover/rehearse.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
 import {readInputs} from '../../deployment/examination/inputs/inputs.ts';
+import {logFactsOf} from '../../deployment/examination/logs/logged-member.ts';
 import type {Runbook} from '../../deployment/plan/runbook.ts';
 import {scriptOf} from '../../deployment/plan/script.ts';
 import {conclude} from '../../history/conclusion.ts';
@@ -24,7 +25,7 @@ import {tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
 import {folderForFiles} from '../output/files-folder.ts';
 import {screenLines, type WrittenScript, writeScript} from '../output/steps-output.ts';
-import {seenInLogs} from './recover-logs.ts';
+import {notesOnLogs, readLogs} from './recover-logs.ts';
 import {recoveryPagePath, writeRecoveryPage} from './recover-page.ts';
 
 interface RecoverGiven {
@@ -114,22 +115,24 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
     );
   if (inputs.every(({kind, files}) => kind === 'directory' && files.size === 0))
     throw new InputError(`${inputs[0]?.path}: no files of etcd; give the folder that contains member/, or a backup`);
-  const seen = await seenInLogs(logs);
-  const seenReleases = [...seen.releases, ...configs.flatMap(({release}) => release ?? [])];
+  const evidence = await readLogs(logs);
+  const logged = evidence?.releases.toReversed() ?? [];
+  const seenReleases = [...logged, ...configs.flatMap(({release}) => release ?? [])];
   const without = given.without.flatMap((names) => names.split(','));
   const outage = outageOf({
     inputs,
     skipped,
     configs,
     seenReleases,
-    lastLogged: seen.releases[0],
+    lastLogged: logged[0],
+    logFacts: evidence && logFactsOf(evidence.members),
     without,
     wanted: given.use,
     ...program,
   });
   if (outage !== undefined && given.rehearse === true) await requireRehearsal(outage);
   const found = outage === undefined ? emptyAnswerOf(read) : outageStateOf(outage);
-  const state = {...found, notes: [...found.notes, ...seen.notes]};
+  const state = {...found, notes: [...found.notes, ...notesOnLogs(evidence, outage)]};
   const hasRoom = process.stdout.isTTY !== true || stateLines(state).length <= EARLY_LINES_MAX;
   const printed = outage !== undefined && isSlow(outage) && hasRoom ? state : undefined;
   if (printed !== undefined && given.json !== true) console.log(stateLines(printed).join('\n'));

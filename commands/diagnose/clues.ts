@@ -1,7 +1,10 @@
 // commands/diagnose/clues.ts: the phrases of one cause that the logs have, and how much each of them says.
+
+import type {Sample} from '../../deployment/examination/logs/entry.ts';
 import {READY} from '../../deployment/examination/logs/events.ts';
-import {type Evidence, isExit, type Sample, type Sighting} from '../../deployment/examination/logs/evidence.ts';
+import {type Evidence, isExit, type Sighting} from '../../deployment/examination/logs/evidence.ts';
 import type {Signature} from './signatures.ts';
+import type {Condition, Situation} from './situation.ts';
 import type {Reported, ReportedPhrase, Words} from './trouble.ts';
 
 export interface Clue {
@@ -14,6 +17,10 @@ export interface Clue {
   readonly isNarrowed: boolean;
   /** It only supports other evidence. */
   readonly isCommon: boolean;
+  /** It is a state of the cluster, which can be much older than its line. */
+  readonly isState?: true;
+  /** Of a bug: the versions or other lines point to that bug too. */
+  readonly isCorroborated?: true;
 }
 
 export const WEIGHTS = {
@@ -95,4 +102,15 @@ export function cluesOf(
   for (const [phrase, pattern] of stuck)
     if (isStuck(phrases.get(phrase)?.samples ?? [], pattern)) add(phrase, () => WEIGHTS.other);
   return [...clues.values()];
+}
+
+/** A state that shows the cause counts like the words of an exit, unless a line does that already. */
+export function withConditions(clues: Clue[], shownBy: readonly Condition[], {conditions}: Situation): Clue[] {
+  const [shown] = shownBy.flatMap((condition) => conditions.get(condition) ?? []);
+  if (shown === undefined || clues.some(({weight}) => weight >= WEIGHTS.decisive)) return clues;
+  const {state, line: sample} = shown;
+  return [
+    ...clues,
+    {phrase: state.what, sample, count: 1, weight: WEIGHTS.decisive, isNarrowed: true, isCommon: false, isState: true},
+  ];
 }

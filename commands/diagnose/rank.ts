@@ -1,17 +1,14 @@
-// commands/diagnose/rank.ts: the causes that fit the evidence, the most likely one first. A phrase counts for less if
-// several causes have it, and a cause comes before what follows from it.
-import {must} from '../../base/assert.ts';
-import {secondsBetween} from '../../deployment/examination/logs/entry.ts';
-import {type Evidence, isExit, type SeenLine} from '../../deployment/examination/logs/evidence.ts';
-import {releasesIn} from '../../library/file/release-range.ts';
-import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
-import {isSince, minorOf} from '../../server-core/release/release.ts';
-import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
-import {type Clue, cluesOf, WEIGHTS} from './clues.ts';
-import {NO_SIGNATURE, REPORTED_OF_BUGS, type Signature, type Signatures} from './signatures.ts';
+import {type SeenLine, secondsBetween} from '../../deployment/examination/logs/entry.ts';
+import {type Evidence, isExit} from '../../deployment/examination/logs/evidence.ts';
+import {isPlayable, modelOf} from '../../server-core/release/released.ts';
+import {cluesOfBug} from './bugs.ts';
+import {type Clue, cluesOf, WEIGHTS, withConditions} from './clues.ts';
+import {BUG_TRAITS, NO_SIGNATURE, type Signatures} from './signatures.ts';
+import {releaseAt, type Situation} from './situation.ts';
+import type {Advice} from './trouble.ts';
 import {TROUBLES} from './troubles.ts';
 
-export interface FittingCause {
+export interface FittingCause extends Advice {
   readonly kind: 'ordinary' | 'bug';
   readonly id: string;
   /** `likely`: a process has exited at a line with words that no other cause has. */
@@ -48,33 +45,19 @@ interface Scored extends Candidate {
   readonly best: Clue;
   /** The clues that no other ordinary cause has. */
   readonly own: readonly Clue[];
-  /** It is strong enough to explain other causes. */
-  readonly canLead: boolean;
+  /** The clues by which it can explain other causes. None: it is too weak for that. */
+  readonly leading: readonly Clue[];
   score: number;
 }
 
-function hasBug(id: string, {exitsOn}: Signature, release: string): boolean {
-  const affected = releasesIn(must(KNOWN_BUGS.get(id), 'a signature has its bug', {id}).releases, id);
-  return affected.includes(isNewerThanTables(release) ? modelOf(release) : release) || exitsOn === minorOf(release);
-}
-
-function canWrite(id: string, {exitsOn}: Signature, {sample: {firstRelease}}: Clue): boolean {
-  if (firstRelease === undefined) return true;
-  const affected = releasesIn(must(KNOWN_BUGS.get(id), 'a signature has its bug', {id}).releases, id);
-  return [...affected, ...(exitsOn === undefined ? [] : [`${exitsOn}.0`])].some((one) => isSince(one, firstRelease));
-}
-
-function candidatesOf(evidence: Evidence, {troubles, bugs}: Signatures): Candidate[] {
-  const {releases} = evidence;
-  const ordinary = [...TROUBLES].map(([id, {reported = {}}]): Candidate => {
-    return {kind: 'ordinary', id, clues: cluesOf(evidence, troubles[id] ?? NO_SIGNATURE, reported, false)};
+function candidatesOf(situation: Situation, {troubles, bugs}: Signatures): Candidate[] {
+  const ordinary = [...TROUBLES].map(([id, {reported = {}, shownBy = []}]): Candidate => {
+    const clues = cluesOf(situation, troubles[id] ?? NO_SIGNATURE, reported, false);
+    return {kind: 'ordinary', id, clues: withConditions(clues, shownBy, situation)};
   });
-  const ofBugs = Object.keys({...bugs, ...REPORTED_OF_BUGS}).flatMap((id): Candidate[] => {
-    const signature = bugs[id] ?? NO_SIGNATURE;
-    if (releases.length > 0 && !releases.some((release) => hasBug(id, signature, release))) return [];
-    const clues = cluesOf(evidence, signature, REPORTED_OF_BUGS[id] ?? {}, true);
-    return [{kind: 'bug', id, clues: clues.filter((clue) => canWrite(id, signature, clue))}];
-  });
+  const ofBugs = Object.keys({...bugs, ...BUG_TRAITS}).map(
+    (id): Candidate => ({kind: 'bug', id, clues: cluesOfBug(id, bugs[id] ?? NO_SIGNATURE, situation)}),
+  );
   return [...ordinary, ...ofBugs];
 }
 
@@ -85,7 +68,9 @@ function scored(candidate: Candidate, all: readonly Candidate[], {releases, stor
   const {kind, id} = candidate;
   // Many bugs give the same error to clients, which must not make its ordinary cause less likely.
   const rivalCount = (clue: Clue): number =>
-    clue.isNarrowed ? 1 : ownersOf(clue, all).filter((one) => kind === 'bug' || one.kind === kind).length;
+    clue.isNarrowed || clue.isCorroborated
+      ? 1
+      : ownersOf(clue, all).filter((one) => kind === 'bug' || one.kind === kind).length;
   const clues = candidate.clues
     .map((clue) => ({...clue, weight: clue.weight / rivalCount(clue)}))
     .sort((a, b) => b.weight - a.weight);
@@ -98,8 +83,9 @@ function scored(candidate: Candidate, all: readonly Candidate[], {releases, stor
   const further = clues.reduce((sum, {weight}) => sum + weight, -best.weight) * FACTORS.further;
   const score = (best.weight + Math.min(best.weight, further)) * factor;
   const own = clues.filter((clue) => !clue.isCommon && rivalCount(clue) === 1);
-  const canLead = (weighed ?? 1) >= 1 && own.some(({weight}) => weight >= WEIGHTS.other);
-  return score === 0 ? [] : [{kind, id, clues, best, own, canLead, score}];
+  const isStrong =
+    (weighed ?? 1) >= 1 && own.some(({weight, isCorroborated}) => weight >= WEIGHTS.other || isCorroborated);
+  return score === 0 ? [] : [{kind, id, clues, best, own, leading: isStrong ? own : [], score}];
 }
 
 const isSameLine = (a: Clue, b: Clue): boolean =>
@@ -121,13 +107,38 @@ function isRuledOut(one: Scored, all: readonly Scored[]): boolean {
 /** Slow requests are logged when they end, so a cause can appear a little after what it has caused. */
 const LATE_SECONDS_MAX = 60;
 
-const canFollow = (effect: Candidate, cause: Candidate): boolean =>
-  TROUBLES.get(cause.id)?.leadsTo?.some((id) => id === effect.id || id === TROUBLES.get(effect.id)?.refines) === true;
+/** What the others and the clients say while a member is down, whatever has ended it. */
+const AFTER_EXIT = [
+  'no-quorum',
+  'no-answer',
+  'slow-disk',
+  'leader-change',
+  'full-buffer',
+  'change-rejected',
+  'dead-member',
+  'expired-lease',
+  'stopped-from-outside',
+];
+
+const isAmong = ({id}: Candidate, ids: readonly string[] = []): boolean =>
+  ids.some((one) => one === id || one === TROUBLES.get(id)?.refines);
+
+const canFollow = (effect: Candidate, {id}: Candidate): boolean =>
+  isAmong(effect, (TROUBLES.get(id) ?? BUG_TRAITS[id])?.leadsTo);
+
+/** The ordinary cause then only describes what the bug has done. */
+const explainsLine = (bug: Scored, {kind, best}: Scored): boolean =>
+  kind === 'ordinary' && !best.isState && bug.leading.some((clue) => clue.isCorroborated && isSameLine(clue, best));
 
 function leadsTo(cause: Scored, effect: Scored): boolean {
-  if (!cause.canLead || effect.kind === 'bug' || !canFollow(effect, cause)) return false;
+  if (explainsLine(cause, effect)) return true;
+  const isLastingExit = ({sample, weight}: Clue): boolean => isExit(sample) && weight >= WEIGHTS.decisive;
+  const hasEndedMember =
+    isAmong(effect, AFTER_EXIT) && !isAmong(cause, AFTER_EXIT) && cause.leading.some(isLastingExit);
+  if (!hasEndedMember && !canFollow(effect, cause)) return false;
   const to = effect.best.sample;
-  return cause.own.some(({sample: from}) => {
+  return cause.leading.some(({sample: from, isState}) => {
+    if (isState) return true;
     const seconds = secondsBetween(to.time, from.time);
     return seconds === undefined ? from.source !== to.source || from.number <= to.number : seconds <= LATE_SECONDS_MAX;
   });
@@ -151,11 +162,11 @@ function bugsAlike({kind, best}: Scored, all: readonly Scored[]): string[] {
   return all.filter((one) => one.kind === 'bug' && isSameLine(one.best, best)).map(({id}) => id);
 }
 
-export function fittingCauses(evidence: Evidence, signatures: Signatures): FittingCause[] {
-  const seen = candidatesOf(evidence, signatures).filter(({clues}) => clues.length > 0);
+export function fittingCauses(situation: Situation, signatures: Signatures): FittingCause[] {
+  const seen = candidatesOf(situation, signatures).filter(({clues}) => clues.length > 0);
   const candidates = seen.filter((one) => !isUndecided(one));
-  const undecided = seen.filter(isUndecided).flatMap((one) => scored(one, [one], evidence));
-  const all = candidates.flatMap((one) => scored(one, candidates, evidence));
+  const undecided = seen.filter(isUndecided).flatMap((one) => scored(one, [one], situation));
+  const all = candidates.flatMap((one) => scored(one, candidates, situation));
   const ranked = all.filter((one) => !isRuledOut(one, all) && !isRefined(one, all));
   const links = ranked.flatMap((cause) =>
     ranked.filter((one) => leadsTo(cause, one)).map((effect) => ({cause, effect})),
@@ -172,12 +183,13 @@ export function fittingCauses(evidence: Evidence, signatures: Signatures): Fitti
     CAUSES_MAX,
   );
   return shown.map((one, i) => {
-    const {kind, id, clues, own} = one;
+    const {kind, id, clues, own, best} = one;
     const isTelling = (clue: Clue): boolean =>
       isExit(clue.sample) &&
+      !clue.isState &&
       clue.weight >= WEIGHTS.decisive &&
       (clue.isNarrowed || ownersOf(clue, candidates).length === 1);
-    const isLikely = i === 0 && own.some(isTelling) && (kind === 'ordinary' || evidence.releases.length > 0);
+    const isLikely = i === 0 && own.some(isTelling) && (kind === 'ordinary' || situation.releases.length > 0);
     const lines = clues
       .filter((clue, at) => clues.findIndex((other) => isSameLine(clue, other)) === at)
       .sort((a, b) => Number(isExit(b.sample)) - Number(isExit(a.sample)))
@@ -186,6 +198,12 @@ export function fittingCauses(evidence: Evidence, signatures: Signatures): Fitti
     const cause = shown.slice(0, i).find((earlier) => leadsTo(earlier, one));
     const alike = bugsAlike(one, all);
     const certainty = isLikely ? 'likely' : 'possible';
-    return {kind, id, certainty, lines, ...(cause && {follows: cause.id}), ...(alike.length > 0 && {alike})};
+    const release = releaseAt(situation, best.sample) ?? '';
+    const advice = TROUBLES.get(id)?.advise?.({
+      text: best.sample.text,
+      release: isPlayable(modelOf(release)) ? release : undefined,
+      situation,
+    });
+    return {kind, id, certainty, lines, ...advice, ...(cause && {follows: cause.id}), ...(alike.length > 0 && {alike})};
   });
 }

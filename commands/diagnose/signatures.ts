@@ -3,7 +3,8 @@ import {fileURLToPath} from 'node:url';
 import {readText} from '../../base/host/files.ts';
 import {ROOT} from '../../base/host/package-root.ts';
 import {READY} from '../../deployment/examination/logs/events.ts';
-import type {Reported} from './trouble.ts';
+import type {Condition} from './situation.ts';
+import type {Reported, Trouble} from './trouble.ts';
 import {TROUBLES} from './troubles.ts';
 
 export const SIGNATURES_FILE = fileURLToPath(new URL('scenarios/log-signatures.json', ROOT));
@@ -30,15 +31,40 @@ export const readSignatures = (): Signatures => JSON.parse(readText(SIGNATURES_F
 
 export const NO_SIGNATURE: Signature = {fatal: [], other: [], received: []};
 
-/** By id: the lines of bugs at which no member exits and no client gets an error, from their reports. */
-export const REPORTED_OF_BUGS: Readonly<Record<string, Reported>> = {
-  20494: {decisive: [['missing confstate information', 'failed to update storage version']]},
+interface BugTraits extends Pick<Trouble, 'reported' | 'shownBy' | 'leadsTo'> {
+  /** The state of the cluster that is its occasion. */
+  readonly arisesIn?: Condition;
+}
+
+const IN_UPGRADE: BugTraits = {arisesIn: 'mixed-minors'};
+// etcd: etcdserver/version/downgrade.go, membership/cluster.go.
+const IN_DOWNGRADE: BugTraits = {
+  arisesIn: 'downgrade',
+  reported: {context: ['cluster is downgrading to target version', 'the server is ready to downgrade']},
+};
+
+/** By id: what the reports of bugs say, beyond the exits and errors of their cases. */
+export const BUG_TRAITS: Readonly<Record<string, BugTraits>> = {
+  12988: {arisesIn: 'skipped-minor'},
+  13766: {shownBy: ['diverged', 'corrupt-alarm'], leadsTo: ['members-differ']},
+  14009: {reported: {context: ['forcing restart member', 'forcing restart of member']}, leadsTo: ['members-differ']},
+  14355: {leadsTo: ['members-differ'], arisesIn: 'diverged'},
+  20494: {reported: {decisive: [['missing confstate information', 'failed to update storage version']]}},
+  20809: {reported: {context: ['--enable-v2=true', '"--enable-v2",']}},
+  22376: {leadsTo: ['members-differ']},
+  'auth-status-in-3.4': IN_UPGRADE,
+  'downgrade-too-early': IN_DOWNGRADE,
+  'join-during-downgrade': IN_DOWNGRADE,
+  'learner-in-3.3': IN_UPGRADE,
+  'lease-checkpoint-in-3.3': IN_UPGRADE,
+  'tokens-of-two-releases': IN_UPGRADE,
+  'v2-entries-in-3.7': {arisesIn: 'skipped-minor'},
 };
 
 export const phrasesOf = ({fatal, other, received}: Signature): string[] => [...fatal, ...other, ...received];
 
-const reportedPhrases = ({decisive, other, weak, stuck, until, exceptLog}: Reported = {}): string[] =>
-  [decisive, other, weak, stuck, until, exceptLog].flatMap((list = []) =>
+const reportedPhrases = ({decisive, other, weak, stuck, until, exceptLog, context}: Reported = {}): string[] =>
+  [decisive, other, weak, stuck, until, exceptLog, context].flatMap((list = []) =>
     list.map((one) => (typeof one === 'string' ? one : one[0])),
   );
 
@@ -46,7 +72,6 @@ export const allPhrases = ({troubles, bugs}: Signatures): string[] => [
   ...new Set([
     READY,
     ...[...Object.values(troubles), ...Object.values(bugs)].flatMap(phrasesOf),
-    ...[...TROUBLES.values()].flatMap(({reported}) => reportedPhrases(reported)),
-    ...Object.values(REPORTED_OF_BUGS).flatMap(reportedPhrases),
+    ...[...TROUBLES.values(), ...Object.values(BUG_TRAITS)].flatMap(({reported}) => reportedPhrases(reported)),
   ]),
 ];

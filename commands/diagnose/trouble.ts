@@ -5,6 +5,7 @@ import type {Client} from '../../library/api/client.ts';
 import type {Flags} from '../../library/api/member.ts';
 import type {Cluster} from '../../library/run/cluster.ts';
 import type {Member} from '../../library/run/member.ts';
+import type {Condition, Situation} from './situation.ts';
 
 /** What is wrong with the certificate of a member. */
 export type BadCertificate = 'other-ca' | 'other-name' | 'no-name' | 'expired' | 'server-only' | 'other-key';
@@ -69,7 +70,18 @@ export interface Reported {
   readonly except?: readonly Words[];
   /** A log with the first phrase is no evidence for the cause, unless it also has one of the others. */
   readonly exceptLog?: readonly [phrase: string, ...unless: string[]];
+  /** They are no evidence by themselves, but show the occasion for the cause. */
+  readonly context?: readonly string[];
 }
+
+/** The best line of a cause, with the release that has written it, if the tables describe that. */
+export interface Occurrence {
+  readonly text: string;
+  readonly release: string | undefined;
+  readonly situation: Situation;
+}
+
+export type Advice = Partial<Pick<Trouble, 'check' | 'remedy'>>;
 
 export interface Trouble {
   readonly title: string;
@@ -87,7 +99,11 @@ export interface Trouble {
   readonly needsOlder?: true;
   readonly provocations?: readonly Provocation[];
   readonly reported?: Reported;
-  /** Ids of the causes that can follow from it. It is ranked above them, unless it appears later. */
+  /** States of the cluster that are evidence for it. */
+  readonly shownBy?: readonly Condition[];
+  /** What to say in place of `check` and `remedy`, where the input allows more precise words. */
+  readonly advise?: (occurrence: Occurrence) => Advice;
+  /** Ids of the causes and bugs that can follow from it, besides those of any exit. It is ranked above them, unless it appears later. */
   readonly leadsTo?: readonly string[];
   /** A factor for its phrases, in place of that of a symptom. Below 1, it explains no other cause. */
   readonly weigh?: (stories: readonly MemberStory[]) => number;

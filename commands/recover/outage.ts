@@ -5,12 +5,12 @@ import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
-import {examine} from '../../deployment/examination/examine.ts';
+import {type Examination, examine} from '../../deployment/examination/examine.ts';
 import type {Input, Skipped} from '../../deployment/examination/inputs/inputs.ts';
 import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
+import type {LogFacts} from '../../deployment/examination/log-facts.ts';
 import {canBeChosen, type Decision, withChoice} from '../../deployment/examination/sides/rules.ts';
 import type {Side} from '../../deployment/examination/sides/sides.ts';
-import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
 import {type ListedMember, type Machine, machinesOf} from '../../deployment/examination/stored/members.ts';
 import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
@@ -23,17 +23,21 @@ import {likelyRelease, type Program, type ProgramGiven, programOf} from './relea
 
 export interface OutageGiven extends ProgramGiven {
   readonly skipped: readonly Skipped[];
+  readonly logFacts?: LogFacts | undefined;
   /** The value of --recovery, which can name a side. */
   readonly wanted?: string | undefined;
   /** The names of the members whose machines are gone. */
   readonly without?: readonly string[] | undefined;
 }
 
-export interface Outage extends Pick<OutageGiven, 'inputs' | 'skipped' | 'configs'>, Program, HistoryState {
+export interface Outage
+  extends Pick<OutageGiven, 'inputs' | 'skipped' | 'configs'>,
+    Pick<Examination, 'facts' | 'states'>,
+    Program,
+    HistoryState {
   /** The inputs of the histories that are not continued. */
   readonly foreign: readonly Input[];
   readonly stored: StoredCluster;
-  readonly states: readonly ClusterState[];
   /** With the user's choice. */
   readonly decision: Decision;
   /** The side that is kept. While the choice is open, the first one stands for the cluster's members and release. */
@@ -88,8 +92,13 @@ export const readablePartsOf = (inputs: readonly Input[]): Outage['readable'] =>
 
 /** Undefined: no input can be read. Throws InputError. */
 export function outageOf(given: OutageGiven): Outage | undefined {
-  const {inputs, skipped, configs, without = []} = given;
-  const {stored, states} = examine({inputs, configs, releaseOf: (version) => likelyRelease(given, version)});
+  const {inputs, skipped, configs, logFacts: logs, without = []} = given;
+  const {stored, facts, states} = examine({
+    inputs,
+    configs,
+    logs,
+    releaseOf: (version) => likelyRelease(given, version),
+  });
   if (stored === undefined) return undefined;
   const decision = withChoice(stored.decision, sideNamed(stored, given.wanted));
   const side = decision.kept ?? must(decision.counted[0], 'an open choice has sides');
@@ -110,6 +119,7 @@ export function outageOf(given: OutageGiven): Outage | undefined {
     skipped,
     configs,
     stored,
+    facts,
     states,
     decision,
     side,

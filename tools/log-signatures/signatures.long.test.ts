@@ -4,6 +4,7 @@ import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.
 import {provoke} from '../../commands/diagnose/provoke.ts';
 import {fittingCauses} from '../../commands/diagnose/rank.ts';
 import {allPhrases, readSignatures} from '../../commands/diagnose/signatures.ts';
+import {situationOf} from '../../commands/diagnose/situation.ts';
 import {HEALTHY_RUNS, TROUBLES} from '../../commands/diagnose/troubles.ts';
 import {evidenceIn} from '../../deployment/examination/logs/evidence.ts';
 import {runOfBug} from './runs.ts';
@@ -17,7 +18,7 @@ const signatures = readSignatures();
 async function causesOf(texts, isMessage = false) {
   const sources = [...texts].map((text) => ({name: 'log', open: () => [Buffer.from(text)]}));
   const evidence = await evidenceIn(sources, allPhrases(signatures));
-  return fittingCauses({...evidence, ...(isMessage && {isMessage})}, signatures).map(({id}) => id);
+  return fittingCauses(situationOf({...evidence, ...(isMessage && {isMessage})}), signatures).map(({id}) => id);
 }
 
 const withBinaries = test.skipIf(BINARIES.size < 2);

@@ -1,4 +1,6 @@
 // commands/diagnose/troubles/connections.ts: what the error of a connection says about its cause. No run provokes these.
+
+import {adviceOnApi} from '../advice.ts';
 import type {Troubles} from '../trouble.ts';
 
 /** Go, Python and APISIX name the target in these ways. Without it, the connection can be any other. */
@@ -61,7 +63,7 @@ export const CONNECTION_TROUBLES = {
       ],
       until: ['elected leader', 'became leader', 'changed leader from', 'became active'],
     },
-    leadsTo: ['join-unanswered'],
+    leadsTo: ['no-quorum', 'full-buffer', 'change-rejected', 'open-learner', 'join-unanswered'],
   },
   'bad-endpoint': {
     title: "A client's endpoint is no usable URL",
@@ -78,9 +80,13 @@ export const CONNECTION_TROUBLES = {
       'The path tells which. /v2 is off by default from 3.4 on, and gone in 3.6. /v3 can be off if etcd starts with --config-file.',
     remedy:
       'For /v2, move the client to v3, in Patroni with `etcd3:` in place of `etcd:`; keys are not shared between the two. For /v3, add `enable-grpc-gateway: true` to the file, and restart etcd.',
+    advise: adviceOnApi,
     // patroni/patroni#2249, #1939, apache/apisix#3999, #2912, #2919.
     reported: {
-      decisive: [['404 page not found', 'list of machines', 'etcdexception'], 'grpc gateway is not enabled'],
+      decisive: [
+        ['404 page not found', 'list of machines', 'etcdexception', '/v3alpha', '/v3beta', '/v3/kv', '/v2/keys'],
+        'grpc gateway is not enabled',
+      ],
       other: ['failed to read etcd dir', 'failed to watch data, response code: 404'],
     },
     leadsTo: ['no-answer'],

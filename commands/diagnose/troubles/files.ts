@@ -129,7 +129,7 @@ export const FILE_TROUBLES = {
         'bolt.(*tx).check',
       ],
     },
-    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
+    leadsTo: ['members-differ', 'no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       damaged(changed(DATABASE, (bytes) => bytes.fill(0, 0, 2 * PAGE_SIZE))),
       damaged(changed(DATABASE, (bytes) => bytes.subarray(0, PAGE_SIZE))),
@@ -167,10 +167,27 @@ export const FILE_TROUBLES = {
     check:
       '`etcdctl endpoint hashkv --cluster` shows which one. `etcdsim known-bugs --release X.Y.Z` lists the bugs that can cause it.',
     remedy: copyFirst(
-      '`recover` also says which members agree with the log; the majority can be wrong. Remove a member that does not, and add it again on an empty directory. Then run `etcdctl alarm disarm`.',
+      'Follow the steps of `recover`: it decides which members to replace, and saves the keys that only they have. Then run `etcdctl alarm disarm`.',
     ),
     reported: {decisive: [ERR_CORRUPT.message, 'alarm:corrupt']},
-    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
+    shownBy: ['diverged', 'corrupt-alarm'],
+    advise: ({text, situation}) => {
+      const state = situation.conditions.get('diverged')?.state;
+      if (state === undefined || !text.includes('future revision')) return {};
+      return {
+        check: `${state.what}. Such a member has diverged, and its database grows until it is replaced; a compaction does not help. \`etcdctl endpoint status --cluster -w json\` shows its lower revision. If all have the same, a client compacts at wrong revisions.`,
+      };
+    },
+    leadsTo: [
+      'quota',
+      'future-revision',
+      'compacted-revision',
+      'expired-lease',
+      'no-quorum',
+      'slow-disk',
+      'no-answer',
+      'stopped-from-outside',
+    ],
     provocations: [{'experimental-initial-corrupt-check': true}, {'experimental-corrupt-check-time': '2s'}].map(
       (flags): Provocation => ({
         members: 3,
@@ -194,6 +211,7 @@ export const FILE_TROUBLES = {
     remedy: 'Free some space or enlarge the volume, and start the member. Never delete files in member/ by hand.',
     reported: {decisive: ['no space left on device', 'disk quota exceeded']},
     leadsTo: [
+      '2819',
       'damaged-wal',
       'damaged-database',
       'missing-database',
@@ -219,7 +237,15 @@ export const FILE_TROUBLES = {
     check: '`dmesg` shows them. Network volumes fail like this when they are detached.',
     remedy: `${REPLACE} Before that, repair the disk or take another.`,
     reported: {decisive: [['input/output error', 'member/', 'failed to', 'cannot'], 'structure needs cleaning']},
-    leadsTo: ['damaged-wal', 'damaged-database', 'missing-database', 'no-quorum', 'slow-disk'],
+    leadsTo: [
+      'damaged-snapshot',
+      'members-differ',
+      'damaged-wal',
+      'damaged-database',
+      'missing-database',
+      'no-quorum',
+      'slow-disk',
+    ],
     provocations: [failing('fsync-error')],
   },
 } satisfies Troubles;

@@ -2,7 +2,7 @@
 import {copyFirst} from '../../../base/copy-first.ts';
 import {START_PHRASES} from '../../../deployment/examination/logs/events.ts';
 import {killedStartCount, type Process} from '../../../deployment/examination/logs/story.ts';
-import type {Troubles} from '../trouble.ts';
+import type {Advice, Occurrence, Troubles} from '../trouble.ts';
 
 /** Fewer stops soon after a start are an operator at work. */
 const LOOP_MIN = 3;
@@ -10,6 +10,23 @@ const LOOP_MIN = 3;
 const OPENING = ['failed to open database', 'cannot open database at', 'open wal error', 'create wal error'];
 
 const isStopped = (process: Process | undefined): boolean => process?.end?.how === 'signal';
+
+const PROBES = ['failed liveness probe', 'failed startup probe'];
+const SUPERVISORS = ['pod sandbox changed', 'start operation timed out'];
+const UNIT_TIMEOUT = "failed with result 'timeout'";
+const STATIC_POD = '/etc/kubernetes/pki/etcd';
+
+/** The log of a pod has only one process, so there a single early stop can be part of a loop. */
+function adviceOnStop({situation: {stories, phrases}}: Occurrence): Advice {
+  const loops = stories.some(({stoppedSoonCount}) => stoppedSoonCount >= (phrases.has(STATIC_POD) ? 1 : LOOP_MIN));
+  if (loops || [...PROBES, ...SUPERVISORS, UNIT_TIMEOUT].some((one) => phrases.has(one))) return {};
+  return {
+    check:
+      'If you have stopped it yourself, this is not the cause of your trouble. Otherwise `kubectl describe pod` or the journal name the sender.',
+    remedy:
+      'After your own stop, add the logs of the other members, or give copies of the data directories to `etcdsim recover`, which also finds what leaves no line. Otherwise diagnose the journal, or the logs of several starts.',
+  };
+}
 
 export const MACHINE_TROUBLES = {
   'stopped-from-outside': {
@@ -20,21 +37,18 @@ export const MACHINE_TROUBLES = {
       'Give both the same cgroup driver: for containerd, set SystemdCgroup = true and restart it. If a probe fails, correct its URL and certificate, or give it more time. With Type=notify, systemd waits for a quorum, so start the members together. The data needs no repair.',
     // etcd: pkg/osutil. kubernetes/kubernetes#117293.
     reported: {
-      other: [
-        'received signal; shutting down',
-        'signal, shutting down',
-        'pod sandbox changed',
-        'start operation timed out',
-        ["failed with result 'timeout'", 'etcd'],
-      ],
-      weak: ['failed liveness probe', 'failed startup probe'],
+      other: ['received signal; shutting down', 'signal, shutting down', ...SUPERVISORS, [UNIT_TIMEOUT, 'etcd']],
+      weak: PROBES,
+      context: [STATIC_POD],
     },
+    advise: adviceOnStop,
     weigh: (stories) => {
       const loops = stories.some(({stoppedSoonCount}) => stoppedSoonCount >= LOOP_MIN);
       const stopped = stories.filter(({processes}) => processes.some(isStopped));
       // An ordinary restart.
       const isOver = stopped.length > 0 && !stopped.some(({processes}) => isStopped(processes.at(-1)));
-      return loops ? 2.5 : isOver ? 0 : 1.2;
+      // A single stop is often the operator's answer to the trouble, so any other cause comes first.
+      return loops ? 2.5 : isOver ? 0 : 0.9;
     },
   },
   'killed-while-starting': {
@@ -65,7 +79,7 @@ export const MACHINE_TROUBLES = {
       ],
       other: ['killed as a result of limit of', ['code=killed, status=9', 'etcd', 'k3s', 'rke2']],
     },
-    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'killed-while-starting'],
+    leadsTo: ['leader-change', 'no-quorum', 'slow-disk', 'no-answer', 'killed-while-starting'],
   },
   'file-limit': {
     title: 'etcd has reached its limit of open files',
@@ -121,6 +135,7 @@ export const MACHINE_TROUBLES = {
     remedy: 'Create what is missing, let the user of the unit access it, and run `systemctl daemon-reload`.',
     // systemd.exec(5). etcd-io/etcd#3331.
     reported: {decisive: ['status=200/chdir', 'status=203/exec', 'status=217/user']},
+    leadsTo: ['no-quorum', 'no-answer'],
   },
   'wrong-processor': {
     title: 'The binary or the image does not fit the processor',
@@ -129,6 +144,7 @@ export const MACHINE_TROUBLES = {
     remedy: 'Use the build for this processor. For that refusal, set ETCD_UNSUPPORTED_ARCH as the message says.',
     // etcd: etcdmain/etcd.go.
     reported: {decisive: ['exec format error', ['unsupported architecture', 'without', 'refusing']]},
+    leadsTo: ['no-quorum', 'no-answer'],
   },
   'changed-address': {
     title: 'The address or the name of this machine differs from the one in the member list',

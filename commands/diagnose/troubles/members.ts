@@ -1,4 +1,5 @@
 // commands/diagnose/troubles/members.ts: members that do not fit their cluster, and changes that a cluster rejects.
+
 import {copyFirst} from '../../../base/copy-first.ts';
 import type {Member} from '../../../library/run/member.ts';
 import {ERR_TOO_MANY_LEARNERS} from '../../../server-core/rpctypes/errors.ts';
@@ -56,7 +57,15 @@ export const MEMBER_TROUBLES = {
       decisive: ['the member has been permanently removed from the cluster'],
       other: ['remote member id is different from the local member id', 'this node has been removed from the cluster'],
     },
-    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
+    leadsTo: [
+      'unknown-member',
+      'lost-member-id',
+      'no-voter-left',
+      'no-quorum',
+      'slow-disk',
+      'no-answer',
+      'stopped-from-outside',
+    ],
     provocations: [
       {
         members: 3,
@@ -102,7 +111,7 @@ export const MEMBER_TROUBLES = {
     remedy: REPLACE,
     // etcd: rafthttp/http.go. etcd-io/etcd#9613.
     reported: {other: ['ignored streaming request; id mismatch', 'streaming request ignored (id mismatch']},
-    leadsTo: ['no-quorum', 'no-answer'],
+    leadsTo: ['unknown-member', 'no-quorum', 'no-answer'],
   },
   'join-mismatch': {
     title: 'The --initial-cluster of a joining member differs from the member list of the cluster',
@@ -200,6 +209,15 @@ export const MEMBER_TROUBLES = {
         },
       },
     ],
+  },
+  'skipped-minor': {
+    title: 'An upgrade has skipped a minor release',
+    check:
+      'A member may be at most one minor ahead of the cluster. Compare `etcd --version` with the cluster version, which /version on a running member shows.',
+    remedy:
+      'Leave the data as it is. Start the member with the minor that follows the cluster version, and upgrade all members to that one first. `etcdsim upgrade --from OLD --to NEW --steps` has the whole way.',
+    shownBy: ['skipped-minor'],
+    leadsTo: ['v2-entries-in-3.7', '12988', '12913', 'older-binary', 'v2-data', 'no-quorum', 'no-answer'],
   },
   'older-binary': {
     title: 'The binary is older than the version of the cluster',

@@ -23,7 +23,8 @@ export const OPERATION_TROUBLES = {
       'Run `etcdctl compact` with the present revision, `etcdctl defrag` on one member after the other, and `etcdctl alarm disarm`. If no member stays up, as with k3s, run `etcdutl defrag --data-dir DIR` on each stopped member, start all with a larger --quota-backend-bytes (k3s: --etcd-arg; with --config-file, only in that file), and disarm the alarm. Then set --auto-compaction-retention.',
     ),
     reported: {decisive: [ERR_NO_SPACE.message, 'alarm:nospace']},
-    leadsTo: ['no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
+    shownBy: ['nospace-alarm'],
+    leadsTo: ['13435', 'no-quorum', 'slow-disk', 'no-answer', 'stopped-from-outside'],
     provocations: [
       {
         flags: {'quota-backend-bytes': 100_000},
@@ -53,6 +54,7 @@ export const OPERATION_TROUBLES = {
       ],
     },
     leadsTo: [
+      'full-buffer',
       'expired-lease',
       'no-quorum',
       'no-answer',

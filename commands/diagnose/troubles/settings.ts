@@ -1,4 +1,6 @@
 // commands/diagnose/troubles/settings.ts: mistakes in the flags of one member.
+
+import {adviceOnFlag} from '../advice.ts';
 import type {Mistake, Provocation, Troubles} from '../trouble.ts';
 
 const restartedWith = (mistake: Mistake): Provocation => ({run: ({restart, first}) => restart(first, mistake)});
@@ -22,6 +24,7 @@ export const SETTING_TROUBLES = {
     check: 'The message names the flag. After an upgrade, it is usually one that was removed or renamed.',
     remedy:
       'Omit the flag, or use its successor. `etcdsim upgrade --config FILE --to X.Y` lists what a release rejects, with the replacements.',
+    advise: adviceOnFlag,
     provocations: [restartedWith({flags: {'no-such-flag': '1'}})],
   },
   'stray-argument': {

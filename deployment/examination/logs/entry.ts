@@ -13,6 +13,22 @@ export interface Entry {
 /** `fatal`, `panic`: the process exits with it. `running`: a logger says that it goes on. `unknown`: the line does not say. */
 export type Level = 'fatal' | 'panic' | 'running' | 'unknown';
 
+export interface SeenLine {
+  readonly source: string;
+  readonly number: number;
+  readonly text: string;
+}
+
+/** An entry with a phrase. */
+export interface Sample extends SeenLine {
+  readonly level: Level;
+  readonly time: string | undefined;
+  /** If the line names it. */
+  readonly member?: string | undefined;
+  /** No earlier release writes an entry in this form. */
+  readonly firstRelease?: string | undefined;
+}
+
 export const ENTRY_LINES_MAX = 60;
 /** No terminal is narrower. */
 const WIDTH_MIN = 24;

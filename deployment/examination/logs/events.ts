@@ -2,6 +2,7 @@
 import {type Entry, fieldOf, type Level, levelOf, timeOf, wordsOf} from './entry.ts';
 import {squeezed} from './squeezed.ts';
 import {type Ending, type Stall, type StoryWriter, WRAPPER_STEP} from './story.ts';
+import {hasPatch, releaseIn, VERSION_PHRASES} from './versions.ts';
 
 export const READY = 'ready to serve client requests';
 
@@ -36,9 +37,6 @@ const STALLS: Readonly<Record<string, Stall['kind']>> = {
   'took too long (': 'apply',
 };
 
-const BEFORE_RELEASE = ['etcd version: ', 'etcd-version', 'local-server-version', 'starting server... [version: '];
-const RELEASE = /(?:etcd[ -]?version|local-server-version|\[version)[": ]*(\d\.\d{1,2}\.\d{1,3})\b/i;
-
 /** An entry with one of these may be an exit; its level decides. */
 const NEAR_EXIT = [
   'flag provided but not defined',
@@ -52,7 +50,7 @@ const NEAR_EXIT = [
 ];
 
 /** Only entries with one of these are examined. */
-export const EVENT_PHRASES = [READY, ...[STARTS, ENDS, STALLS].flatMap(Object.keys), ...BEFORE_RELEASE, ...NEAR_EXIT];
+export const EVENT_PHRASES = [READY, ...[STARTS, ENDS, STALLS].flatMap(Object.keys), ...VERSION_PHRASES, ...NEAR_EXIT];
 
 /** Of levels, which are too short for a phrase: a rare part of each, and what must stand before it. */
 const SHORT_MARKS: readonly (readonly [rare: string, before: string])[] = [
@@ -85,8 +83,6 @@ const secondsOf = (took: string): number =>
     0,
   );
 
-export const releaseIn = ({text}: Entry): string | undefined => RELEASE.exec(text)?.[1];
-
 export interface Event {
   readonly entry: Entry;
   readonly level: Level;
@@ -104,11 +100,12 @@ const IN_JOURNAL = / etcd\w*\[\d+\]: /;
 export function tell(writer: () => StoryWriter, {entry, level, phrases, took, before}: Event, number: number): void {
   const {text} = entry;
   const at = {number, time: timeOf(text)};
+  const release = releaseIn(entry) ?? '';
   if (level === 'fatal' || level === 'panic') return writer().ended({...at, how: level, text: wordsOf(text)});
   for (const phrase of phrases) {
     const [step, how, kind] = [STARTS[phrase], ENDS[phrase], STALLS[phrase]];
     if (phrase === READY) writer().served();
-    else if (step !== undefined) writer().started(at, step, releaseIn(entry));
+    else if (step !== undefined) writer().started(at, step, hasPatch(release) ? release : undefined);
     else if (kind !== undefined && took !== undefined) writer().stalled({...at, kind, took, seconds: secondsOf(took)});
     else if (how === 'signal') {
       const signal = fieldOf(text, 'signal') ?? /received (\w+) signal/.exec(text)?.[1] ?? '';

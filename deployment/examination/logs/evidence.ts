@@ -1,25 +1,25 @@
-// deployment/examination/logs/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story of each member.
+// deployment/examination/logs/evidence.ts: what logs contain: the phrases of signatures, the releases, and the story and state of each member.
 // Only the few entries with such a phrase are examined, so it does not matter what else is around them.
-import {beginsEntry, ENTRY_LINES_MAX, entryAt, firstReleaseOf, type Level, levelOf, memberOf, timeOf} from './entry.ts';
-import {EVENT_PHRASES, type Event, eachLevelMark, isStall, releaseIn, tell, tookAfter} from './events.ts';
+import {
+  beginsEntry,
+  ENTRY_LINES_MAX,
+  type Entry,
+  entryAt,
+  firstReleaseOf,
+  type Level,
+  levelOf,
+  memberOf,
+  type Sample,
+  type SeenLine,
+  timeOf,
+} from './entry.ts';
+import {EVENT_PHRASES, type Event, eachLevelMark, isStall, tell, tookAfter} from './events.ts';
 import {bytesOfLog, type LogSource} from './log-source.ts';
+import {LoggedMember, STATE_PHRASES} from './logged-member.ts';
 import {PhraseSearch} from './phrase-search.ts';
 import {SqueezedLines, squeezed} from './squeezed.ts';
 import {type MemberStory, StoryWriter} from './story.ts';
-
-export interface SeenLine {
-  readonly source: string;
-  readonly number: number;
-  readonly text: string;
-}
-
-/** An entry with a phrase. */
-export interface Sample extends SeenLine {
-  readonly level: Level;
-  readonly time: string | undefined;
-  /** No earlier release writes an entry in this form. */
-  readonly firstRelease?: string | undefined;
-}
+import {HEAD_LINE_COUNT, hasPatch, releaseIn} from './versions.ts';
 
 export interface Sighting {
   /** The first entries that have the phrase, and the first exits. */
@@ -35,6 +35,7 @@ export interface Evidence {
   readonly releases: readonly string[];
   readonly lineCount: number;
   readonly stories: readonly MemberStory[];
+  readonly members: readonly LoggedMember[];
   /** The user has singled this text out. */
   readonly isMessage?: true;
 }
@@ -91,11 +92,10 @@ async function* piecesOf(source: LogSource): AsyncGenerator<SqueezedLines> {
 
 type Hit = readonly [phrase: string, start: number, end: number];
 
-/** By the index of each of their lines. */
-function eventsIn(lines: SqueezedLines, hits: readonly Hit[]): Map<number, Event> {
+/** By the index of each of their lines. `headCount`: so many of the lines belong to the head of the log. */
+function eventsIn(lines: SqueezedLines, hits: readonly Hit[], headCount: number): Map<number, Event> {
   const events = new Map<number, Event>();
-  const eventAt = (offset: number): Event => {
-    const index = lines.indexAt(offset);
+  const eventOf = (index: number): Event => {
     const known = events.get(index);
     if (known !== undefined) return known;
     const entry = entryAt(lines, index);
@@ -104,36 +104,42 @@ function eventsIn(lines: SqueezedLines, hits: readonly Hit[]): Map<number, Event
     for (let i = entry.first; i <= entry.last; i++) if (!events.has(i)) events.set(i, event);
     return event;
   };
-  eachLevelMark(lines.bytes, eventAt);
+  eachLevelMark(lines.bytes, (at) => eventOf(lines.indexAt(at)));
   for (const [phrase, start, end] of hits) {
     const took = isStall(phrase) ? tookAfter(lines.bytes, end) : undefined;
     if (isStall(phrase) && took === undefined) continue;
-    const event = eventAt(start);
+    const event = eventOf(lines.indexAt(start));
     event.phrases.push(phrase);
     event.took ??= took;
   }
+  for (let index = 0; index < Math.min(headCount, lines.count); index++)
+    if (releaseIn(entryAt(lines, index)) !== undefined) eventOf(index);
   return events;
+}
+
+/** The item of the member that the entry names. */
+function ofMember<T>(items: Map<string | undefined, T>, {text}: Entry, create: (member: string | undefined) => T): T {
+  const named = memberOf(text);
+  const member = items.size < MEMBERS_MAX || items.has(named) ? named : undefined;
+  const item = items.get(member) ?? create(member);
+  items.set(member, item);
+  return item;
 }
 
 /** Throws InputError. */
 export async function evidenceIn(sources: readonly LogSource[], wanted: readonly string[]): Promise<Evidence> {
-  const [ofCauses, ofEvents] = [new Set(wanted), new Set(EVENT_PHRASES)];
+  const [ofCauses, ofEvents] = [new Set(wanted), new Set([...EVENT_PHRASES, ...STATE_PHRASES])];
   const search = new PhraseSearch([...new Set([...ofCauses, ...ofEvents])]);
   const phrases = new Map<string, Sighting>();
   const releases = new Set<string>();
   const stories: MemberStory[] = [];
+  const members: LoggedMember[] = [];
   let lineCount = 0;
   for (const source of sources) {
     const {name} = source;
     const linesBefore = lineCount;
     const writers = new Map<string | undefined, StoryWriter>();
-    const writerOf = (text: string): StoryWriter => {
-      const named = memberOf(text);
-      const member = writers.size < MEMBERS_MAX || writers.has(named) ? named : undefined;
-      const writer = writers.get(member) ?? new StoryWriter(name, member);
-      writers.set(member, writer);
-      return writer;
-    };
+    const logged = new Map<string | undefined, LoggedMember>();
     for await (const lines of piecesOf(source)) {
       const firstNumber = lineCount - linesBefore + 1;
       const hits: Hit[] = [];
@@ -141,11 +147,29 @@ export async function evidenceIn(sources: readonly LogSource[], wanted: readonly
       const events = eventsIn(
         lines,
         hits.filter(([phrase]) => ofEvents.has(phrase)),
+        HEAD_LINE_COUNT - firstNumber + 1,
       );
+      const sampleOf = ({first, text}: Entry, phrase: string): Sample => ({
+        source: name,
+        number: firstNumber + first,
+        time: timeOf(text),
+        member: memberOf(text),
+        text: textAround(text, phrase),
+        level: levelOf(text),
+        firstRelease: firstReleaseOf(text),
+      });
       for (const event of [...new Set(events.values())].sort((a, b) => a.entry.first - b.entry.first)) {
-        const release = releaseIn(event.entry);
-        if (release !== undefined && releases.size < RELEASES_MAX) releases.add(release);
-        tell(() => writerOf(event.entry.text), event, firstNumber + event.entry.first);
+        const {entry} = event;
+        const release = releaseIn(entry) ?? '';
+        if (hasPatch(release) && releases.size < RELEASES_MAX) releases.add(release);
+        tell(
+          () => ofMember(writers, entry, (member) => new StoryWriter(name, member)),
+          event,
+          firstNumber + entry.first,
+        );
+        ofMember(logged, entry, (member) => new LoggedMember(member ?? name)).note(event, (phrase) =>
+          sampleOf(entry, phrase),
+        );
       }
       for (const [phrase, start] of hits) {
         if (!ofCauses.has(phrase)) continue;
@@ -155,20 +179,14 @@ export async function evidenceIn(sources: readonly LogSource[], wanted: readonly
         seen.lastLines.set(name, firstNumber + index);
         const event = events.get(index);
         if (seen.samples.length >= SAMPLES_MAX * (event !== undefined && isExit(event) ? 2 : 1)) continue;
-        const {first, text} = event?.entry ?? entryAt(lines, index);
-        const place = {source: name, number: firstNumber + first, time: timeOf(text)};
-        seen.samples.push({
-          ...place,
-          text: textAround(text, phrase),
-          level: levelOf(text),
-          firstRelease: firstReleaseOf(text),
-        });
+        seen.samples.push(sampleOf(event?.entry ?? entryAt(lines, index), phrase));
       }
       lineCount += lines.count;
     }
+    members.push(...logged.values());
     stories.push(...[...writers.values()].map((writer) => writer.finish()));
   }
-  return {phrases, releases: [...releases], lineCount, stories};
+  return {phrases, releases: [...releases], lineCount, stories, members};
 }
 
 /** People also quote only a part of a message. */
