@@ -78,6 +78,16 @@ async function force({cluster, clients}: Diverging, machine: RealMachine): Promi
   cluster.configure(machine);
 }
 
+/** The steps can need the peer URL of a forced member that still runs. */
+export async function reconnect(trial: Diverging): Promise<void> {
+  const {cluster, clients, divergence} = trial;
+  const machine = oddMembers(trial).find(({running}) => running !== undefined);
+  if (divergence.way !== 'a member forced into its own cluster' || machine === undefined) return;
+  await cluster.stop(machine);
+  cluster.start(machine);
+  await clients.contentsOf(machine);
+}
+
 async function foundAlone({cluster, clients}: Diverging, machine: RealMachine): Promise<void> {
   await cluster.stop(machine);
   wipe(machine);

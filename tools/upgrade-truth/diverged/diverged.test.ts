@@ -34,6 +34,7 @@ const WRITES = [
 /** Only m3 has an update and a deletion. The majority has a later update of its own, and is kept. */
 const BY_MAJORITY: Observed = {
   confirmed: [...WRITES, write('m1', 'a', A1, A3)],
+  copiedCount: 5,
   majority: contents({a: A3, b: B1}),
   after: [contents({a: A3, b: B1})],
   rule: 'majority',

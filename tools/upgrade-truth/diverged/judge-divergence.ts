@@ -20,6 +20,8 @@ const COUNTS = {
 
 export interface Observed {
   readonly confirmed: readonly ConfirmedWrite[];
+  /** Of those that came before the first copies. A later write of the kept side changes the fate of its key. */
+  readonly copiedCount: number;
   /** What a majority has returned before the steps, if its members agreed and their directories were given. */
   readonly majority: Contents | undefined;
   /** What each member returns after the steps. */
@@ -62,7 +64,7 @@ function hasItsFate({key, value, fate}: SavedKey, contents: Contents): boolean {
 }
 
 export function judgeDivergence(score: Score, observed: Observed): void {
-  const {confirmed, majority, after, rule, exitCode, saved, mode} = observed;
+  const {confirmed, copiedCount, majority, after, rule, exitCode, saved, mode} = observed;
   const [contents = new Map()] = after;
   score.judge('agreement', after.some((one) => !isDeepStrictEqual(one, contents)) && 'they return different keys');
   const standing = standingAmong(confirmed);
@@ -70,7 +72,8 @@ export function judgeDivergence(score: Score, observed: Observed): void {
   const unsaved = dropped.filter(({key, value}) => !saved.some((one) => one.key === key && one.value === value));
   score.judge('saved', unsaved.length > 0 && described(unsaved));
   if (mode !== undefined) score.judge('privacy', mode !== 0o600 && `the file has the mode ${mode.toString(8)}`);
-  const misnamed = saved.find((one) => !hasItsFate(one, contents));
+  const laterKeys = confirmed.slice(copiedCount).map(({key}) => key);
+  const misnamed = saved.find((one) => !laterKeys.includes(one.key) && !hasItsFate(one, contents));
   score.judge('counts', misnamed === undefined ? miscount(observed) : `${misnamed.key} is not ${misnamed.fate}`);
   const breachOfFirstRule =
     (dropped.length > 0 && `it drops ${described(dropped)}`) || (rule !== 'every-write' && `the rule is ${rule}`);

@@ -19,7 +19,7 @@ import {Writer} from '../outages/writer.ts';
 import type {TrialOptions} from '../trial.ts';
 import {RealFailure} from '../waiting.ts';
 import {ConditionalClients, type Contents, fromBase64} from './conditional-clients.ts';
-import {type Diverging, diverge, membersWithQuorum, sideOf} from './diverge.ts';
+import {type Diverging, diverge, membersWithQuorum, reconnect, sideOf} from './diverge.ts';
 import type {Divergence} from './draw-divergence.ts';
 import {judgeDivergence, type Observed, type SavedKey} from './judge-divergence.ts';
 
@@ -100,7 +100,11 @@ async function followSteps({cluster, clients}: Trial, operator: Operator): Promi
   return Promise.all(cluster.members.map((one) => clients.contentsOf(one)));
 }
 
-async function judgeRecovery(trial: Trial, operator: Operator, majority: Contents | undefined): Promise<void> {
+async function judgeRecovery(
+  trial: Trial,
+  operator: Operator,
+  before: Pick<Observed, 'majority' | 'copiedCount'>,
+): Promise<void> {
   const {cluster, clients, score} = trial;
   const {confirmed} = clients;
   const {root} = cluster.site;
@@ -119,7 +123,15 @@ async function judgeRecovery(trial: Trial, operator: Operator, majority: Content
   score.note('a majority that decides', rule === 'majority');
   if (typeof after === 'string') return;
   const counts = sides.find(({isKept}) => isKept);
-  judgeDivergence(score, {confirmed, majority, after, rule, exitCode, counts, ...savedIn(path && resolve(root, path))});
+  judgeDivergence(score, {
+    confirmed,
+    ...before,
+    after,
+    rule,
+    exitCode,
+    counts,
+    ...savedIn(path && resolve(root, path)),
+  });
 }
 
 function noteDivergence({divergence, score}: Trial): void {
@@ -155,8 +167,11 @@ async function measure(trial: Trial, asksBinary: boolean): Promise<void> {
   await askUpgradeOfCopies(trial);
   const operator = new Operator(cluster, divergence, new Writer(), score, asksBinary);
   await operator.ask();
+  const copiedCount = trial.clients.confirmed.length;
   if (writesOn) await goOnWriting(trial, LATER_WRITE_COUNT);
-  await judgeRecovery(trial, operator, writesOn ? await contentsOfMajority() : majority);
+  const before = {copiedCount, majority: writesOn ? await contentsOfMajority() : majority};
+  await reconnect(trial);
+  await judgeRecovery(trial, operator, before);
 }
 
 export function tryDivergence(divergence: Divergence, options: TrialOptions): Promise<Score> {
