@@ -64,6 +64,20 @@ test.each([
   ['a deletion in a later backup', ['ab put k', 'a delete k'], [], {}, {k: 'brought-back'}],
   ['a compacted deletion', ['ab put k', 'a delete k', 'a compact'], [], {k: 'lost'}, {k: 'perhaps-brought-back'}],
   [
+    'a compacted deletion, and a later update that has not seen it',
+    ['a put n'],
+    ['a put k', 'a delete k', 'a compact', 'b put k'],
+    {k: 'lost'},
+    {k: 'brought-back', n: 'lost'},
+  ],
+  [
+    'the same with a deletion before the log',
+    ['ab put k', 'a delete k', 'a compact'],
+    ['b put k'],
+    {k: 'lost'},
+    {k: 'perhaps-brought-back'},
+  ],
+  [
     'an update on each side',
     ['a put n'],
     ['a put k', 'a put k', 'b delete k'],

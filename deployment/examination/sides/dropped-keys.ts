@@ -47,11 +47,23 @@ function isOverwrittenInLog({kept, other, log, key, writes}: Evidence): boolean 
   return log.isShared && writes[at]?.isOnEveryMember === true && isFollowed;
 }
 
+/**
+ * The position of the last logged put, up to the kept one, that would have given the key to a member without it; -1 if there is none.
+ * A conditional update fails on such a member, so it does not replace a deletion there.
+ */
+function creationOf(own: Version, writes: readonly LoggedWrite[]): number {
+  const at = writes.findIndex(({checksum}) => checksum === own.checksum);
+  if (own.version === 1) return at;
+  return writes
+    .slice(0, at + 1)
+    .findLastIndex(({checksum, isOnEveryMember}) => isOnEveryMember && checksum !== undefined);
+}
+
 /** The other side has no trace of the key. It has never had it, or a compaction has removed its tombstone. */
 function fateWithoutTrace(own: Version, {other, log, sharedRevision, writes}: Evidence): KeyFate | undefined {
   const {compactedRevision} = other;
   if (compactedRevision === 0) return undefined;
-  const written = log.isShared ? writes.findIndex(({checksum}) => checksum === own.checksum) : -1;
+  const written = log.isShared ? creationOf(own, writes) : -1;
   if (writes.slice(written + 1).some(({checksum}) => checksum === undefined)) return 'brought-back';
   const isNewerThanCompaction = sharedRevision >= compactedRevision && own.createRevision > compactedRevision;
   return written >= 0 || log.isWhole || isNewerThanCompaction ? undefined : 'perhaps-brought-back';
