@@ -133,15 +133,19 @@ export function findImageTools(environment: Environment = process.env): {umoci: 
   return umoci === undefined || skopeo === undefined ? undefined : {umoci, skopeo};
 }
 
-/** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems, and docker-compose. */
+/** The folder with actionlint, check-jsonschema and kubernetes-validate, which check the files for CI systems, docker-compose and ShellCheck. */
 export function findWorkflowChecks(environment: Environment = process.env): string | undefined {
   const folder = join(
     environment['ETCDSIM_WORKFLOW_CHECKS'] ?? join(homedir(), '.cache/etcdsim-workflow-checks'),
     'bin',
   );
   const remedy = 'run .ci/install-workflow-checks, which needs micromamba';
-  // That script installs this one last.
-  const need = {what: 'the checks of workflows', paths: [join(folder, 'kubernetes-validate')], remedy};
+  // That script installs kubernetes-validate last.
+  const need = {
+    what: 'the checks of workflows',
+    paths: ['shellcheck', 'kubernetes-validate'].map((name) => join(folder, name)),
+    remedy,
+  };
   return found(need, environment) && folder;
 }
 

@@ -1,6 +1,8 @@
 // cli/output/steps-output.ts: writes the script of `upgrade` or `recover`, and shortens their answer to one screen of a terminal.
+
 import {basename, join} from 'node:path';
 import {writePrivateFile} from '../../base/host/private-file.ts';
+import {InputError} from '../../base/input-error.ts';
 import type {Runbook} from '../../deployment/plan/runbook.ts';
 import {scriptOf} from '../../deployment/plan/script.ts';
 import {paragraphLines, shortList, usageLines} from '../../deployment/plan/step-list.ts';
@@ -17,9 +19,21 @@ export interface WrittenScript {
   readonly usage: readonly string[];
 }
 
-export function writeScript(runbook: Runbook, folder: string): WrittenScript {
+/** A full disk must not cost the answer, whose commands can still be pasted. */
+function written(path: string, lines: readonly string[], mode: 0o600 | 0o700): string | undefined {
+  try {
+    return writePrivateFile(path, lines, mode);
+  } catch (error) {
+    if (!(error instanceof InputError)) throw error;
+    console.error(`${error.message}. For another folder, add --out.`);
+    return undefined;
+  }
+}
+
+export function writeScript(runbook: Runbook, folder: string): WrittenScript | undefined {
   const {name, lines} = scriptOf(runbook);
-  const path = writePrivateFile(join(folder, name), lines, 0o700);
+  const path = written(join(folder, name), lines, 0o700);
+  if (path === undefined) return undefined;
   const copy = `Copy ${path} to each member's machine. Run it as root, always in the same folder:`;
   return {
     path,
@@ -38,7 +52,8 @@ export function screenLines(
   whole: readonly string[],
   usedCount = 0,
 ): string[] {
-  const saved = writePrivateFile(path.replace(/\.sh$/, '.txt'), whole, 0o600);
+  const saved = written(path.replace(/\.sh$/, '.txt'), whole, 0o600);
+  if (saved === undefined) return [...whole];
   const end = ['', ...usage, ...paragraphLines(`The whole answer, with all commands, is in ${saved}.`)];
   const room = SCREEN_LINES - usedCount - end.length - 1;
   const shown = cut(reasons, Math.max(REASON_LINES_MIN, room - list.length));

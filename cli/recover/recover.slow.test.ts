@@ -1,5 +1,5 @@
 // `recover` as a command: what it takes, its exit codes, and that it leaves its inputs alone.
-import {mkdirSync, readdirSync, readFileSync} from 'node:fs';
+import {mkdirSync, readdirSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {gzipSync} from 'node:zlib';
 import {zipSync} from 'fflate';
@@ -21,11 +21,14 @@ beforeAll(async () => {
 });
 
 async function recover(folder, names, given = {}) {
-  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  const log = vi
+    .spyOn(console, 'log')
+    .mockClear()
+    .mockImplementation(() => {});
   onTestFinished(() => log.mockRestore());
   const code = await recoverCommand(
     names.map((name) => join(folder, name)),
-    {config: [], without: [], ...given},
+    {config: [], without: [], out: save({}), ...given},
   );
   return {code, text: log.mock.calls.join('\n').replaceAll(`${folder}/`, '')};
 }
@@ -57,6 +60,24 @@ test('an archive can have directories and backups, and the exit code is that of 
     json: true,
   });
   expect([code, JSON.parse(text).verdict]).toEqual([1, 'loses']);
+});
+
+test('the script is named in the JSON, and a changed one is not overwritten', async () => {
+  const [folder, out] = [save({m1: had.m1}), save({})];
+  const scriptOf = async () => JSON.parse((await recover(folder, ['m1'], {out, json: true})).text).script;
+  const first = await scriptOf();
+  expect([first, await scriptOf()]).toEqual([expect.stringMatching(/etcdsim-recover-\w{6}\.sh$/), first]);
+  writeFileSync(first, 'edited');
+  expect([await scriptOf(), readFileSync(first, 'utf8')]).toEqual([first.replace(/\.sh$/, '-2.sh'), 'edited']);
+});
+
+test('a terminal gets the list of steps in place of their commands', async () => {
+  const {isTTY} = process.stdout;
+  onTestFinished(() => Object.assign(process.stdout, {isTTY}));
+  process.stdout.isTTY = true;
+  const {text} = await recover(save({m1: had.m1}), ['m1']);
+  expect(text).toMatch(/^NOTHING TO REPAIR.*2\. Start m1.*\.sh show 1 m1.*The whole answer/s);
+  expect(text.split('\n').length).toBeLessThanOrEqual(60);
 });
 
 test('with only a damaged backup, there is no recovery', async () => {

@@ -98,7 +98,7 @@ function renamedOptions() {
     '--history',
   );
   const [steps, oldPlan] = withOldName(
-    new Option('--steps', 'also print the steps: commands, health checks, and the rollback from each step'),
+    new Option('--steps', 'also write the steps as a script, with health checks and the rollback'),
     '--plan',
   );
   const [rehearse, oldCheck] = withOldName(

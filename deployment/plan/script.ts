@@ -19,6 +19,8 @@ interface Placed {
   readonly functionName: string;
   readonly step: Step;
   readonly members: Group['members'];
+  /** The steps before it in its group. A number is mistyped more easily than a block is left out. */
+  readonly required: readonly string[];
   readonly before: readonly string[];
   readonly after: string[];
 }
@@ -33,13 +35,14 @@ function placedSteps({introduction, parts}: Runbook): Placed[] {
         paragraphs.push(group);
         continue;
       }
-      for (const step of group.steps) {
+      for (const [at, step] of group.steps.entries()) {
         const {number} = step;
         const count = withNumber(number).length;
         const functionName = `step_${number.replace('.', '_')}${count === 0 ? '' : `_variant_${count + 1}`}`;
         const headline = `Step ${number}: ${step.title ?? title}.`;
         const before = [headline, ...(number === '1' ? introduction : []), ...paragraphs.splice(0)];
-        placed.push({functionName, step, members: group.members, before, after: []});
+        const required = group.steps.slice(0, at).map((one) => one.number);
+        placed.push({functionName, step, members: group.members, required, before, after: []});
       }
     }
     for (const {after} of withNumber(placed.at(-1)?.step.number)) after.push(...paragraphs);
@@ -85,9 +88,10 @@ function stepChoice(placed: readonly Placed[]): string[] {
   const cases = [...groupBy(placed, ({step}) => step.number)].flatMap(([number, variants]) => {
     const names = variants.flatMap(({members = []}) => members);
     const refusal = `${number}/*) stop ${word(`step ${number} is only for ${listed(names)}.`)} ;;`;
-    const chosen = variants.map(({functionName, step, members}) => {
+    const chosen = variants.map(({functionName, step, members, required}) => {
+      const order = required.length === 0 ? {} : {todo: `"$todo ${required.join(' ')}"`};
       const patterns = (members?.map(word) ?? ['*']).map((name) => `${number}/${name}`);
-      return `${patterns.join(' | ')}) ${assigned({chosen: functionName, ...step.variables}).join(' ')} ;;`;
+      return `${patterns.join(' | ')}) ${assigned({chosen: functionName, ...order, ...step.variables}).join(' ')} ;;`;
     });
     return names.length === 0 ? chosen : [...chosen, refusal];
   });

@@ -94,7 +94,8 @@ export const examinedFunctions = (release: string, stopsAll: boolean): Functions
   is_not_newer: `
   local file size=0; file=$(newest_wal)
   { [ ! "$file" ] || { size=$(seen_size "$file" "\${seen[@]}") && has_no_write "$file" "$size"; }; } &&
-    { [ "$size" != 0 ] || has_seen_db; } || stop "$name has data that was not examined, and it may be newer." \\
+    { [ "$size" != 0 ] || has_seen_db; } && return
+  stop "$name has data that was not examined, and it may be newer." \\
     "Ask again with a new copy of $dir." \\
     '${stopsAll ? AGAIN_WITH_ALL : AGAIN_WITH_ONE}'`,
   // The files of a member that runs change, and it shows by running that they are sound.

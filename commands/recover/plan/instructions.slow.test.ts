@@ -245,14 +245,14 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
   });
 
   test.each([
-    ['EnvironmentFiles=$PWD/my forced (ignore_errors=yes)', 'STOP: m1 has force-new-cluster'],
-    ['EnvironmentFiles=$PWD/*ced (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
-    ['EnvironmentFiles=$PWD/indirect (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
-    ['EnvironmentFiles=$PWD/absent (ignore_errors=no)', 'absent cannot be read'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/my forced (ignore_errors=yes)', 'STOP: m1 has force-new-cluster'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/*ced (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/indirect (ignore_errors=no)', 'STOP: m1 has force-new-cluster'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/absent (ignore_errors=no)', 'absent cannot be read'],
     ['ExecStart={ path=/bin/true ; argv[]=/bin/true --config-file $PWD/absent ; }', 'absent cannot be read'],
-    ['', 'STOP: its configuration cannot be read'],
-    ['EnvironmentFiles=$PWD/absent (ignore_errors=yes)', 'it starts'],
-    ['EnvironmentFiles=$PWD/comment (ignore_errors=yes)', 'it starts'],
+    ['Environment=', 'STOP: its configuration cannot be read'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/absent (ignore_errors=yes)', 'it starts'],
+    ['ExecStart=\nEnvironmentFiles=$PWD/comment (ignore_errors=yes)', 'it starts'],
   ])('if systemd shows %j: %s', (shown, message) => {
     const files = {
       'my forced': 'ETCD_FORCE_NEW_CLUSTER=true\n',

@@ -9,9 +9,12 @@ import type {Manager} from '../../../deployment/plan/site.ts';
 function commandOf(manager: Manager): string | undefined {
   switch (manager.kind) {
     case 'systemd':
-      // Only systemd knows what specifiers and drop-ins make of a unit. It shows what it has loaded.
+      // Only systemd knows what specifiers and drop-ins make of a unit. It shows what it has loaded, and also succeeds
+      // for a unit that does not exist.
       return `
-  systemctl daemon-reload && systemctl show -p ExecStart -p Environment -p EnvironmentFiles "$unit" | grep .`;
+  local shown; systemctl daemon-reload &&
+    shown=$(systemctl show -p ExecStart -p Environment -p EnvironmentFiles "$unit") &&
+    [[ $shown = *ExecStart=* ]] && echo "$shown"`;
     case 'static-pod':
       return `cat ${word(manager.manifest)} 2>/dev/null || cat ${word(linesOf(manager).changedAt ?? '')}`;
     case 'compose':

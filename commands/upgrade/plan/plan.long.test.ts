@@ -136,7 +136,7 @@ describe.runIf(HAS_BINARIES).concurrent('one static pod', () => {
     onTestFinished(close);
     const [machine] = machines;
     await operator.call(machine, 'etcdctl snapshot save backup.db && etcdctl member list >backup.members');
-    for (const step of ['2.1', '2.2']) await operator.run(machine, step);
+    for (const step of ['2.1', '2.2', '2.3']) await operator.run(machine, step);
     await expect(operator.run(machine, '2.4', {before: 'put_in_place() { exit 130; }'})).rejects.toThrow();
     expect(existsSync(join(machine.home, 'data/member'))).toBe(false);
     await expect(operator.run(machine, '2.5 failed=leave')).rejects.toThrow('does not have the backup yet');
@@ -216,7 +216,7 @@ describe.runIf(HAS_BINARIES).concurrent('three static pods on their way to 3.6',
   test.sequential('a client that fails later stops no member, and shows no alarm as absent', async () => {
     const before = 'etcdctl() { return 1; }; has_no_alarm || echo unknown';
     await expect(operator.run(machines[0], '3.2', {before})).rejects.toThrow(/unknown.*STOP: etcdctl cannot talk/s);
-    await expect(operator.run(machines[0], '3.3')).rejects.toThrow('STOP: step 3.2 has not ended');
+    await expect(operator.run(machines[0], '3.3')).rejects.toThrow('STOP: the next step on cp1 is 3.2');
     expect(isUntouched(machines[0])).toBe(true);
   });
 

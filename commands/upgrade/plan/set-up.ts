@@ -71,7 +71,7 @@ function variablesOf(site: Site, {tool, hasNewMachines}: Needs): Variables {
 /** What the inputs show about each member, and not about all. */
 function membersOf(site: Site): Runbook['members'] {
   const {members, configs} = site;
-  return [...new Set([...members, ...configs].flatMap((one) => one.name ?? []))].map((name) => {
+  return [...new Set([...members, ...configs].flatMap((one) => one.name ?? []))].sort().map((name) => {
     const config = configs.find((one) => one.name === name);
     const variables = {
       client: wordOr(members.find((one) => one.name === name)?.clientUrl, 'CLIENT-URL'),

@@ -11,7 +11,7 @@ case $- in *p*) ;; *) exec "\${BASH:-bash}" -p "$0" "$@" ;; esac
 export LC_ALL=C
 for variable in $(compgen -e); do
   case $variable in
-    ETCDCTL_USER | ETCDCTL_PASSWORD | ETCDCTL_*_TIMEOUT | *_proxy) ;;
+    ETCDCTL_USER | ETCDCTL_PASSWORD | ETCDCTL_*_TIMEOUT | ETCDCTL_INSECURE_* | *_proxy) ;;
     [a-z]* | ETCDCTL_* | ETCDUTL_* | BASH_ENV | BASH_COMPAT | CDPATH | EXECIGNORE | FUNCNEST | TMOUT) unset "$variable" ;;
     POSIXLY_CORRECT | GREP_OPTIONS | VERSION_CONTROL | SIMPLE_BACKUP_SUFFIX) unset "$variable" ;;
   esac
