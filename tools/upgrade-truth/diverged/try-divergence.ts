@@ -61,8 +61,8 @@ async function askUpgrade({cluster, score}: Trial, option: string, values: reado
   const question = ['--from', created, '--to', ...route, ...values.flatMap((value) => [option, value])];
   const {safety, error, states} = await ask(question, cluster.site.watchdog);
   if (error !== undefined) return score.judge('answer', `upgrade ${option}: ${error}`);
-  const isStopped = safety !== 'no-problem-found' && states.some(({preventsVerdict}) => preventsVerdict);
-  score.judge('upgrade', !isStopped && `with ${option}, it says ${safety}, and names ${states.length} states`);
+  const hasNoticed = safety !== 'no-problem-found' && states.some(({severity}) => severity !== 'note');
+  score.judge('upgrade', !hasNoticed && `with ${option}, it says ${safety}, and names ${states.length} states`);
 }
 
 async function askUpgradeOfCopies(trial: Trial): Promise<void> {
