@@ -6,6 +6,7 @@ import {stepsIn} from '../../commands/upgrade/plan/plan-of.ts';
 import {withConfigs} from '../../commands/upgrade/with-configs.ts';
 import {needsRuns, untriedAnswer, withStates} from '../../commands/upgrade/with-states.ts';
 import {readConfigs} from '../../deployment/config/read-config.ts';
+import {problemsOfTalos} from '../../deployment/config/restart-problems.ts';
 import {readScripted} from '../../deployment/examination/testing/scripted-members.ts';
 import {questionOf} from './upgrade-question.ts';
 import {withExactReleases} from './upgrade-releases.ts';
@@ -89,7 +90,8 @@ test('the first line names a stop that etcd needs, and the flags that Talos adds
   );
   const configs = configsOf('talos', 'cluster: {etcd: {}}\n');
   expect((await ask({from: '3.6.18', to: '3.7.5'}, {configs})).headline).toMatch(/^NOT SAFE IF your Talos passes/);
-  expect((await ask({from: '3.6.18', to: '3.5.33'}, {configs})).headline).toMatch(/^NOT SAFE IF/);
+  expect(problemsOfTalos(configs, ['3.6.18', '3.5.33'])[0].condition).toContain('--feature-gates');
+  expect(problemsOfTalos(configs, ['3.5.33', '3.6.18'])).toEqual([]);
 });
 
 test.each([

@@ -1,6 +1,7 @@
 // commands/upgrade/half-way.ts: a change of the release has begun. The target that the user names says whether to go on or back.
 
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
+import {readingOf} from '../../deployment/config/rules.ts';
 import {minorIn} from '../../deployment/examination/member-releases.ts';
 import type {ClusterState, ReleaseChange} from '../../deployment/examination/states/state.ts';
 import type {HalfWay} from '../../deployment/plan/site.ts';
@@ -43,10 +44,14 @@ export function wayTo(target: string, named: string | undefined, states: readonl
 /** The configurations that the change has not reached. The others can have flags that its first release rejects. */
 export function configsBefore(chosen: Way | undefined, configs: readonly MemberConfig[]): readonly MemberConfig[] {
   if (chosen === undefined) return configs;
-  const {way, members, to} = chosen;
-  return configs.filter(({name, release}) =>
-    release === undefined ? name === undefined || members.includes(name) === (way === 'on') : !fits(release, to),
-  );
+  const {way, members, from, to} = chosen;
+  return configs.filter(({name, release, settings}) => {
+    const startsOn = (one: string): boolean =>
+      readingOf(settings, one).remarks.every(({effect}) => effect !== 'rejected');
+    if (startsOn(from) !== startsOn(to)) return startsOn(from);
+    if (release !== undefined) return !fits(release, to);
+    return name === undefined || members.includes(name) === (way === 'on');
+  });
 }
 
 function adviceBack({from, to, members, hasDowngradeJob}: Way): string {

@@ -156,7 +156,7 @@ function differences(configs: readonly MemberConfig[], release: string): string[
 }
 
 export function configurationSection(answer: UpgradeAnswer): AnswerSection {
-  const {configs = [], configChanges = [], upgrade} = answer;
+  const {configs = [], configChanges = [], upgrade, runCount} = answer;
   const route = otherRouteText(answer);
   const now = upgrade.now ?? upgrade.route[0]?.release ?? '';
   const changes = changeItems(configChanges, configs);
@@ -165,10 +165,10 @@ export function configurationSection(answer: UpgradeAnswer): AnswerSection {
   );
   const items = [
     ...configs.flatMap((config) => readItems(config, now)),
-    ...differences(configs, now),
+    ...(runCount === 0 ? [] : differences(configs, now)),
     ...(changes.length === 0 || route === undefined ? [] : [`These changes are for the recommended route, ${route}:`]),
     ...changes,
-    ...(isChanged ? ['The upgrade was simulated with these changes.'] : []),
+    ...(isChanged && runCount > 0 ? ['The upgrade was simulated with these changes.'] : []),
   ];
   return {name: 'configuration', title: 'Your configuration', blocks: bullets([...new Set(items)].map(printable))};
 }

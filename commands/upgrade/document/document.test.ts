@@ -4,6 +4,7 @@ import {expect, test} from 'vitest';
 import {fileOf} from '../../../deployment/config/form-of.ts';
 import {configsOf} from '../../../deployment/config/read-config.ts';
 import {alternatives} from '../../../deployment/steps/route.ts';
+import {PROPERTIES} from '../../../deployment/steps/setting.ts';
 import {stepsOf} from '../../../deployment/steps/steps.ts';
 import {upgradeLines} from '../answer-text.ts';
 import {completeAnswer} from '../complete-answer.ts';
@@ -167,6 +168,25 @@ test('the table of a downgrade says that its rows used the job', async () => {
   const textFor = async (releases) => textOf(await answerOf(releases, {problems, safety: 'not-safe'}));
   expect(await textFor(['3.6.14', '3.5.33'])).toMatch(/fails\n+Each of these downgrades used a downgrade job/);
   expect(await textFor(['3.5.33', '3.6.14'])).not.toContain('Each of these');
+});
+
+test('the table of a problem does not count the rejected flags, which its runs did not have', async () => {
+  const wayWith = (trouble, conditions) => ({
+    failure: {stage: 1},
+    setting: {},
+    conditions,
+    deciding: {...PROPERTIES, trouble},
+  });
+  const problems = [
+    problemWith('Remove --a', {
+      flags: {release: '3.5.33', removed: ['--a'], replaced: []},
+      cause: {ids: [], ways: [wayWith(PROPERTIES.trouble, [])]},
+    }),
+    problemWith('Wait', {condition: 'a member joins', cause: {ids: [], ways: [wayWith(['join'], ['trouble'])]}}),
+  ];
+  expect(textOf(await answerOf(['3.6.14', '3.5.33'], {problems, safety: 'not-safe'}))).toMatch(
+    /nothing else happens +ok/,
+  );
 });
 
 test('several flags are listed once, and not in the headline', async () => {

@@ -116,9 +116,9 @@ function stateHeadline(
   state: ClusterState,
 ): Pick<Verdict, 'headline' | 'condition' | 'summary'> {
   const {condition} = state;
-  const start = halfWay !== undefined && safety === 'undecided' ? 'HALF-WAY' : WORDS[safety];
+  const start = halfWay === undefined ? WORDS[safety] : 'HALF-WAY';
   const hasMore = halfWay !== undefined && safety !== 'undecided';
-  const summary = `${stateText(state)}${hasMore ? ' That alone is not enough:' : ''}`;
+  const summary = `${stateText(state)}${hasMore ? ' That is not safe without what follows.' : ''}`;
   return {headline: `${start}${condition === undefined ? '' : ` IF ${condition}`}. ${summary}`, condition, summary};
 }
 

@@ -20,7 +20,7 @@ const REJECTIONS: readonly (readonly [RegExp, string])[] = [
 /** A member that is down or has no leader fails like this, also if all options are right. */
 export function isOutage(error: unknown): error is Error {
   if (error instanceof CallRejected)
-    return /no leader|timed out|too many requests|deadline exceeded/.test(error.message);
+    return /no leader|not capable|timed out|too many requests|deadline exceeded/.test(error.message);
   return error instanceof EndpointFailed && /^E(?:CONN|NOTFOUND|AI_|\w+UNREACH)|_TIMEOUT$/.test(error.code);
 }
 
