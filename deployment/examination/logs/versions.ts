@@ -22,8 +22,10 @@ const CLUSTER_VERSION =
   /(?:(?<![\w-]|(?:minimal|minimum|maximum) )(?:determined-|new-)?cluster[ _-]?version(?: from [\d.]+)?(?: to| is)?|"etcdcluster"|updated cluster version.*"to")["':=*( ]*v?([23]\.\d{1,2})\b/i;
 
 /** Perhaps only a minor. etcd's own warnings name other releases informally, so that spelling counts only outside a logger's line. */
-export const releaseIn = ({text}: Entry): string | undefined =>
-  (RELEASE.exec(text) ?? (levelOf(text) === 'unknown' ? INFORMAL_RELEASE.exec(text) : null))?.[1];
+export function releaseIn({text}: Entry): string | undefined {
+  const informal = INFORMAL_RELEASE.exec(text)?.[1];
+  return RELEASE.exec(text)?.[1] ?? (informal !== undefined && levelOf(text) === 'unknown' ? informal : undefined);
+}
 
 export const clusterVersionIn = ({text}: Entry): string | undefined => CLUSTER_VERSION.exec(text)?.[1];
 
