@@ -1,3 +1,5 @@
+// commands/diagnose/rank.ts: the causes that fit the evidence, the most likely one first. A phrase counts for less if several
+// causes have it, unless the rest of the input points to one of them, and a cause comes before what follows from it.
 import {type SeenLine, secondsBetween} from '../../deployment/examination/logs/entry.ts';
 import {type Evidence, isExit} from '../../deployment/examination/logs/evidence.ts';
 import {isPlayable, modelOf} from '../../server-core/release/released.ts';
