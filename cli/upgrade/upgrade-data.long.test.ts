@@ -207,8 +207,8 @@ test('a backup of 3.5 that was restored on 3.4 meets the known bug of 3.5.2, and
     const [member] = cluster.members;
     for (let term = 0; term < 8; term++) await member.restart();
     await cluster.eventually(() => client.put('a', '1'));
-    await cluster.restore(await member.snapshot(), {release: '3.4.23'});
-    await cluster.eventually(() => cluster.client().put('a', '2'));
+    const restored = await cluster.restore(await member.snapshot(), {members: ['m1'], release: '3.4.23'});
+    await restored.put('a', '2');
     await save(cluster.members[0], 'stale-term');
   });
   const {safety, problems} = await ask('3.4.23', '3.5.2', ['stale-term']);

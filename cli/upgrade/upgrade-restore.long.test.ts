@@ -42,7 +42,7 @@ test('a copy of a database with an alarm needs two more steps, and the plan has 
 test('a rejected flag and a quota below the size of the database are problems', async () => {
   const flags = '--flags=--enable-v2=true --quota-backend-bytes=8192';
   const {stdout} = await restore(savedBy('3.5.16'), '3.6.14', flags);
-  expect(stdout).toMatch(/^NOT SAFE\. Raise --quota-backend-bytes/);
+  expect(stdout).toMatch(/^NOT SAFE\. The database exceeds the quota\. Raise --quota-backend-bytes/);
   expect(stdout).toContain('flag provided but not defined: -enable-v2');
 });
 

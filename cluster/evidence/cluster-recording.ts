@@ -11,11 +11,14 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {type DatabaseRoom, ROOM_BYTES_MAX, ROOM_STEP_BYTES} from '../../history/space-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {AnyServer} from '../../server-core/api/etcd-program.ts';
+import type {Backend} from '../../server-core/backend/backend.ts';
 import {readBackendMembers} from '../../server-core/membership/backend-members.ts';
 import type {Cluster} from '../../server-core/membership/cluster.ts';
 import type {Member as ListedMember} from '../../server-core/membership/member.ts';
 import type {MembersAndRemoved} from '../../server-core/membership/v2-members.ts';
 import {peekV2Members} from '../../server-core/membership/v2-members.ts';
+import type {HashKv} from '../../server-core/mvcc/hash.ts';
+import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import {ERR_NOT_ENOUGH_STARTED} from '../../server-core/rpctypes/errors.ts';
 import {EtcdServer} from '../../server-core/server/server.ts';
 
@@ -241,7 +244,7 @@ function snapshotOf(
   release: string,
 ): Omit<MemberSnapshot, 'atUs' | 'member' | 'epoch' | 'isCaughtUp'> {
   const {cluster, applier, raft} = server;
-  const hashed = applier.store.hashKv(0);
+  const hashed = hashOf(server);
   const {config} = raft.node;
   const {enabled, targetVersion} = cluster.downgrade;
   return {
@@ -308,3 +311,16 @@ const listOf = (members: readonly ListedMember[], removed: readonly MemberId[]):
     .map(({id, name, peerUrls, clientUrls, isLearner}) => ({id, name, peerUrls, clientUrls, isLearner})),
   removed: [...removed].sort(),
 });
+
+/** Only a user's own data is so large. Smaller databases are hashed at each look, which also finds a change without a revision. */
+const LARGE_BYTES = 30_000_000;
+const lastHashes = new WeakMap<Backend, HashKv>();
+
+/** A start and a received snapshot open another backend, so their data is always hashed. */
+function hashOf({applier: {store, backend}}: EtcdServer): HashKv | RpcError {
+  const last = lastHashes.get(backend);
+  if (last?.revision === store.currentRevision && last.compactRevision === store.compactRevision) return last;
+  const hashed = store.hashKv(0);
+  if ('hash' in hashed && backend.sizeBytes > LARGE_BYTES && !store.hasCompaction) lastHashes.set(backend, hashed);
+  return hashed;
+}

@@ -20,14 +20,14 @@ export function factsOfInputs(inputs: readonly Input[]): ClusterFacts | undefine
   const merged = mergeFacts(
     ...states.map((one): ClusterFacts => ({sources: ['data-dir'], ...factsOf(one), cannotShow: []})),
   );
+  // An older copy can have a job or an alarm that has ended since.
+  const current = states.filter(({log}) => log?.lastIndex === state.log?.lastIndex);
   const hasDirectory = ({id}: MemberFacts): boolean => readable.some(({log}) => log?.memberId === id);
   const members = (merged.members ?? []).map((one) => ({
     ...(hasDirectory(one) ? one : markedIfUnstarted(one)),
-    ...minorInWal(state, one),
+    ...minorInWal(current, one),
   }));
   const logs = states.flatMap(({log}) => log ?? []);
-  // An older copy can have a job or an alarm that has ended since.
-  const current = states.filter(({log}) => log?.lastIndex === state.log?.lastIndex);
   const alarms = current.flatMap((one) => factsOf(one).alarms ?? []);
   const isComplete = members.every(hasDirectory);
   const extra = new Map(states.flatMap(({extraMembers}) => extraMembers).map((member) => [member.id, member]));
@@ -74,8 +74,11 @@ const markedIfUnstarted = (member: MemberFacts): MemberFacts =>
   member.name === '' && member.clientUrls.length === 0 ? {...member, isUnstarted: true} : member;
 
 /** A member announces each start in the log: up to 3.5 with the v2 API, and from 3.6 on without it. */
-function minorInWal({clusterVersion, log}: StoredState, {id}: MemberFacts): Pick<MemberFacts, 'minorInWal'> {
-  const api = clusterVersion === '3.5.0' ? log?.publishedWith.get(id) : undefined;
+function minorInWal(states: readonly StoredState[], {id}: MemberFacts): Pick<MemberFacts, 'minorInWal'> {
+  const api = states
+    .filter(({clusterVersion}) => clusterVersion === '3.5.0')
+    .map(({log}) => log?.publishedWith.get(id))
+    .find(Boolean);
   return api === undefined ? {} : {minorInWal: api === 'v2' ? '3.5' : '3.6'};
 }
 

@@ -173,7 +173,7 @@ test('the table of a downgrade says that its rows used the job', async () => {
 test('the table of a problem does not count the rejected flags, which its runs did not have', async () => {
   const wayWith = (trouble, conditions) => ({
     failure: {stage: 1},
-    setting: {},
+    setting: {trouble: trouble[0]},
     conditions,
     deciding: {...PROPERTIES, trouble},
   });
