@@ -69,7 +69,8 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
     });
     expect(stdout, stderr).toContain('  3.4.23 -> 3.5.16, as requested: ok\nReal servers agree with the simulation.');
     expect(stdout).toMatch(/not tested: your peer certificates .*--auth-token.*--wal-dir/);
-    expect([status, learner.seen.count, readdirSync(at('tmp'))]).toEqual([0, 0, []]);
+    expect(stdout).toMatch(/^NOT SAFE\. \w+ is a learner/);
+    expect([status, learner.seen.count, readdirSync(at('tmp'))]).toEqual([1, 0, []]);
     expect(originals()).toEqual(before);
   });
 
@@ -79,7 +80,7 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
   ])('--cost measures both releases on %s', async (_, given) => {
     const before = originals();
     const {status, stdout, stderr} = await upgradeProcess([...given(), '--cost', '1000', '--json']);
-    expect(status, stderr).toBe(0);
+    expect(status, stderr).toBe(1);
     const side = (release) => ({
       release,
       peakBytes: [expect.toSatisfy((bytes) => bytes > 10e6)],

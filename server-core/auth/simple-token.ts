@@ -1,3 +1,8 @@
+// server-core/auth/simple-token.ts: tokens that members store: 16 letters, a dot, the index of the entry that created
+// it (or one less).
+// etcd: auth/simple_token.go. All members that apply the entry have the token, in memory only. A token expires if it
+// was not used for its TTL. The real keeper checks once a second; here the same ticks are computed when a token is
+// used, so no fiber runs: a token is invalid once a tick after its expiry has passed.
 import type {ByteString} from '../../base/byte-string.ts';
 import {NIL_POINTER, panic, panicUnless} from '../../base/env/program-panic.ts';
 import type {AuthBehaviours} from './behaviours.ts';

@@ -1,11 +1,4 @@
 // commands/upgrade/tls/examination.ts: what goes into the examination of certificates, and what it says in an answer.
-import type {X509Certificate} from 'node:crypto';
-
-/** What an endpoint has shown in its handshake. */
-export interface ShownCertificate {
-  readonly url: URL;
-  readonly certificate: X509Certificate;
-}
 
 export interface TlsExamination {
   /** Files and URLs whose certificates were read. */

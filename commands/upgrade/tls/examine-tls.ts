@@ -6,6 +6,7 @@ import {hostOf} from '../../../cluster/real/endpoint.ts';
 import type {MemberConfig} from '../../../deployment/config/member-config.ts';
 import type {RestartProblem} from '../../../deployment/config/restart-problems.ts';
 import {countingSettings, isOn} from '../../../deployment/config/rules.ts';
+import type {ShownCertificate} from '../../../deployment/examination/live/read-cluster.ts';
 import {stagesFrom} from '../../../deployment/steps/route.ts';
 import {certificatesIn} from '../../../deployment/tls/certificate-files.ts';
 import {listed} from '../../../reports/format.ts';
@@ -13,7 +14,6 @@ import type {UpgradeAnswer} from '../answer.ts';
 import {ONLY_BINARIES_FAIL} from '../on-binaries/binary-run.ts';
 import type {CertificateUse} from './certificate-faults.ts';
 import {certificateFaults, day} from './certificate-faults.ts';
-import type {ShownCertificate} from './examination.ts';
 
 interface NamedUse extends CertificateUse {
   readonly name: string;

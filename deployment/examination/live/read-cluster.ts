@@ -1,5 +1,7 @@
 // deployment/examination/live/read-cluster.ts: the facts of a running cluster. It contacts only the given endpoints, never those of the member list,
 // and changes no data.
+
+import type {X509Certificate} from 'node:crypto';
 import {closeSync, openSync, writeFileSync} from 'node:fs';
 import {setTimeout as sleep} from 'node:timers/promises';
 import {fromUtf8Text, toBytes} from '../../../base/byte-string.ts';
@@ -14,7 +16,6 @@ import {
   EndpointFailed,
   requestJson,
 } from '../../../cluster/real/endpoint.ts';
-import type {ShownCertificate} from '../../../commands/upgrade/tls/examination.ts';
 import type {MembersResponse} from '../../../server-core/etcdserverpb/cluster-messages.ts';
 import type {
   AlarmResponse,
@@ -30,6 +31,12 @@ import type {MemberList} from './compare-lists.ts';
 import {differencesOfLists} from './compare-lists.ts';
 import {endpointError, isOutage, outageText} from './endpoint-error.ts';
 import {type AskedMember, ifAnswered, type Look, lookAt, type Observed} from './look.ts';
+
+/** What an endpoint has shown in its handshake. */
+export interface ShownCertificate {
+  readonly url: URL;
+  readonly certificate: X509Certificate;
+}
 
 export interface Login {
   readonly name: string;

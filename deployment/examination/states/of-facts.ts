@@ -28,7 +28,7 @@ export const alarmStates = ({alarms = [], members = []}: ClusterFacts): ClusterS
 function statesOfMember(one: MemberFacts): ClusterState[] {
   const member = nameOf(one);
   if (one.isLearner) {
-    const advice = 'Promote it first, with `etcdctl member promote`. The answer is for the cluster without it';
+    const advice = 'Let it catch up, and promote it first. The answer is for the cluster without it';
     return [stateOf('unusual', {kind: 'learner', member}, `${member} is a learner`, advice)];
   }
   if (one.isUnstarted !== true) return [];
