@@ -145,14 +145,19 @@ function silentAmong(asked: readonly (Session | Seen)[], members: readonly Membe
 
 async function factsAt(seen: readonly Seen[], session: Seen): Promise<ClusterFacts> {
   const {endpoint: voter, hasAuth, clusterId} = session;
+  const lists = await all(seen.filter(({status}) => !status.isLearner).map(({endpoint}) => listAt(endpoint)));
+  const wrongLists = differencesOfLists(lists);
+  const peerUrls = lists.map(({members}) => members.flatMap((member) => member.peerUrls));
+  // A wiped member that has founded a cluster is still in the list of the others. That is no mistake in the URLs.
+  const isSplit =
+    wrongLists.length > 0 && peerUrls.some((whole) => peerUrls.flat().every((url) => whole.includes(url)));
   const other = seen.find((one) => one.clusterId !== clusterId);
-  if (other !== undefined)
+  if (other !== undefined && !isSplit)
     throw new InputError(
       `--endpoints: ${voter.url.origin} belongs to cluster ${clusterId}, but ${other.endpoint.url.origin} to cluster ${other.clusterId}; give members of one cluster`,
     );
-  const lists = await all(seen.filter(({status}) => !status.isLearner).map(({endpoint}) => listAt(endpoint)));
+  if (other !== undefined) lists.sort((a, b) => b.members.length - a.members.length);
   const members = mergeFacts(...lists.map(({members}) => ({sources: [], cannotShow: [], members}))).members ?? [];
-  const wrongLists = differencesOfLists(lists);
   const alarms = serves(session) ? await alarmsAt(voter) : undefined;
   const clusterVersion = await clusterVersionAt(voter);
   // From 3.6 on.
