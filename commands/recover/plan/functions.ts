@@ -83,8 +83,19 @@ const OF_FILES: Functions = {
   put_database: `# DATA-DIR SIZE, without the checksum that a backup has at its end.
   (umask 077 && head -c "$2" ${GIVEN} >"$1/member/snap/db")`,
   escaped: `tr -d ' \\n' | sed 's/../\\\\x&/g'`,
+  // In protobuf, with `n` for a number: walpb.Record, and raftpb.HardState.
+  last_commit: `# Prints the commit index of the last hard state in its input, or 0.
+  local byte bytes index=0 bits=0 state n='( [89a-f].)* [0-7].'; state=" 08 03 10$n 1a$n 08$n 10$n 18"
+  bytes=$(od -An -tx1 | tr -d '\\n' | LC_ALL=C sed -En "s/.*$state($n).*/\\5/p")
+  for byte in $bytes; do
+    index=$((index + ((16#$byte & 127) << bits))); bits=$((bits + 7))
+  done
+  echo "$index"`,
+  // A member that has run since the copy can have committed more, and its database would be ahead of a WAL that is cut.
   commit_wal: `# SEGMENT OFFSET RECORD. In the copy, it marks the last entries as committed.
-  local copy=$part/data/member/wal/$1
+  local wanted copy=$part/data/member/wal/$1
+  wanted=$(printf %b "$(printf %s "$3" | escaped)" | last_commit)
+  [ "$(tail -c "+$(($2 + 1))" "$copy" | head -c 1000000 | last_commit)" -lt "$wanted" ] || return 0
   head -c "$2" "\${wal:-$dir/member/wal}/$1" >"$copy" && printf %b "$(printf %s "$3" | escaped)" >>"$copy"`,
   save: 'slowly etcdctl snapshot save "$saved"',
   // The shell can have the variables of the real member, such as ETCD_WAL_DIR.
