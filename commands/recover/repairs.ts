@@ -34,7 +34,11 @@ export function repairsOf(input: Input, reference: Reference, lastIndex: number,
     .map((base) => {
       const isNewer = (path: string): boolean => Number.parseInt(SNAP_FILE.exec(path)?.[1] ?? '0', 16) > base.index;
       const aside = [...files.keys()].filter((path) => isNewer(path) || (path === DATABASE && base.input !== input));
-      return {aside: aside.map(nameOf), database: base.input === input ? undefined : base.input?.path};
+      return {
+        aside: aside.map(nameOf),
+        index: base.index,
+        database: base.input === input ? undefined : base.input?.path,
+      };
     })
     .filter(({aside, database}) => aside.length > 0 || database !== undefined);
 }

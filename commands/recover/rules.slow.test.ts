@@ -4,6 +4,7 @@ import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import fc from 'fast-check';
 import {beforeAll, expect, test} from 'vitest';
+import {examine} from '../../deployment/examination/examine.ts';
 import {digestOf, hasValue} from '../../deployment/examination/stored/contents.ts';
 import {expectedOf} from './recoveries.ts';
 import {Reference} from './reference.ts';
@@ -214,6 +215,9 @@ test('an archive or database that was not read forbids the proof', async () => {
 test('a WAL that has lost entries does not overrule the database that has them', async () => {
   const answer = await answerFor({m1: torn[1][2].dirs[0]});
   expect([answer.verdict, answer.chosen, answer.isHealthy]).toEqual(['loses', 'start', false]);
+  const saved = {m1: torn[1][2].dirs[0]};
+  const {inputs} = (await outageIn(save(saved), saved)).read;
+  expect(examine({inputs}).states).toMatchObject([{kind: 'diverged'}]);
   expect(answer.divergence.sides).toMatchObject([
     {title: 'm1', lostCount: 7},
     {title: 'a replay of the whole WAL', lostCount: 9},

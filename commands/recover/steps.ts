@@ -5,6 +5,8 @@
 export interface Repair {
   /** Files in member/snap that are set aside. */
   readonly aside: readonly string[];
+  /** The last entry that the database has. A member that runs can write a newer .snap file after its copy was taken. */
+  readonly index: number;
   /** The path of the input whose database the member gets. */
   readonly database?: string | undefined;
 }

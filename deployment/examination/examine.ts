@@ -36,7 +36,7 @@ export interface ExaminationGiven extends ReleaseInputs {
 export interface Examination {
   /** Undefined: only configurations were given, or nothing. */
   readonly facts: ClusterFacts | undefined;
-  /** Undefined: no input can be read. The keys of a single input are not read until this is. */
+  /** Undefined: no input can be read. Keys that nothing can be compared with are not read until this is. */
   readonly stored: StoredCluster | undefined;
   /** The most serious first. */
   readonly states: readonly ClusterState[];
@@ -87,7 +87,9 @@ function uncomparedOf(facts: ClusterFacts, compared: StoredCluster | undefined, 
 /** Throws InputError. */
 export function examine(given: ExaminationGiven): Examination {
   const {inputs = [], live, logs, releaseOf = usualRelease} = given;
-  let stored = inputs.length > 1 ? storedClusterOf(inputs, releaseOf) : undefined;
+  // A single database can still differ from what its own WAL leads to.
+  const canDiffer = inputs.length > 1 || inputs.some(({log}) => log?.firstIndex === 1 && !log.isRestored);
+  let stored = canDiffer ? storedClusterOf(inputs, releaseOf) : undefined;
   const history = (stored?.decision.kept ?? stored?.decision.counted[0])?.state.history ?? inputs;
   const ofFiles = given.storedFacts ?? factsOfInputs(history);
   const facts = withLiveFacts(ofFiles, live?.facts) ?? (logs && factsOfLogs(logs));

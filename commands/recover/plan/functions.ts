@@ -77,9 +77,13 @@ const OF_FILES: Functions = {
   is_given: `
   [ "$(sha256sum <${GIVEN})" = "$1  -" ] || stop '${GIVEN} is not the file that was examined.' \\
     'Do the line with #. If its member has changed that file since, ask again.'`,
-  set_snaps_aside: `# DATA-DIR FOLDER FILE...
+  set_snaps_aside: `# DATA-DIR FOLDER INDEX [db]. It moves the snapshots after that entry.
   local file; private_folder "$1/member/snap" && private_folder "$2" || return
-  for file in "\${@:3}"; do move_file "$1/member/snap/$file" "$2/$file" || return; done`,
+  for file in "$1"/member/snap/*; do
+    [[ $file =~ ([0-9a-f]{16})[.]snap([.]db)?$ ]] && ((16#\${BASH_REMATCH[1]} > $3)) ||
+      [ "\${file##*/}" = "$4" ] || continue
+    move_file "$file" "$2/\${file##*/}" || return
+  done`,
   put_database: `# DATA-DIR SIZE, without the checksum that a backup has at its end.
   (umask 077 && head -c "$2" ${GIVEN} >"$1/member/snap/db")`,
   escaped: `tr -d ' \\n' | sed 's/../\\\\x&/g'`,

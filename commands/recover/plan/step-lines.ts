@@ -197,12 +197,12 @@ export class StepLines {
     };
   }
 
-  private repairCommands({aside, database}: Repair, dir: string, target: string): Command[] {
+  private repairCommands({aside, database, index}: Repair, dir: string, target: string): Command[] {
     // A member that has tried to start can have made a database since the copy.
-    const names = database === undefined ? aside : [...new Set([...aside, 'db'])];
+    const names = database !== undefined || aside.includes('db') ? ['db'] : [];
     const size = database && givenDatabase(this.plan.outage, database, false).length;
     return [
-      [`set_snaps_aside "${dir}" "${target}"`, ...names.map(word)],
+      [`set_snaps_aside "${dir}" "${target}" ${index}`, ...names],
       ...(size === undefined ? [] : [`put_database "${dir}" ${size}`]),
     ];
   }

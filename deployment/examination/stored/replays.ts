@@ -15,7 +15,7 @@ export interface Base {
   readonly index: number;
 }
 
-export const basesOf = ({history, log}: HistoryState): Base[] => [
+const basesOf = ({history, log}: HistoryState): Base[] => [
   ...history.flatMap((input) => (input.survey.db ? [{input, index: input.survey.db.content.consistentIndex}] : [])),
   ...(log.beginsEmpty ? [{index: 0}] : []),
 ];

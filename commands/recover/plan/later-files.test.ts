@@ -1,11 +1,12 @@
-// The step that marks the end of a WAL as committed, on a member that has run since its copy was examined.
+// The steps that change the files of a member that has run since its copy was examined.
 import {execFileSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import {NO_MEMBER} from '../../../base/ids.ts';
-import {functionLines} from '../../../deployment/plan/shell/functions.ts';
+import {BASIC_FUNCTIONS, functionLines} from '../../../deployment/plan/shell/functions.ts';
 import {commitRecordOf} from '../repairs.ts';
 import {save} from '../testing/outages.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';
+import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 
 const wal = {segments: [{file: '0.wal', usedBytes: 8}], hardState: {vote: NO_MEMBER}, crc: 7};
 const stateWith = (commit) => commitRecordOf({survey: {wal}, log: {isUsable: true, term: 2, lastTerm: 2}}, commit).hex;
@@ -26,3 +27,15 @@ test.runIf(process.platform === 'linux').each([
     segment(kept),
   );
 });
+
+test.runIf(process.platform === 'linux')(
+  'a replay sets aside each newer snapshot, also one that the copy lacks',
+  () => {
+    const snap = (index) => `${'2'.padStart(16, '0')}-${index.toString(16).padStart(16, '0')}.snap`;
+    const files = new Map(['db', snap(26), snap(27)].map((name) => [`member/snap/${name}`, Buffer.from('x')]));
+    const command = 'set_snaps_aside own old 26 db && ls own/member/snap';
+    const functions = {...BASIC_FUNCTIONS, ...restoreFunctions('3.5.16'), ...RECOVERY_FUNCTIONS};
+    const script = [...functionLines(functions, command), command].join('\n');
+    expect(execFileSync('bash', ['-c', script], {cwd: save({own: files}), encoding: 'utf8'})).toBe(`${snap(26)}\n`);
+  },
+);
