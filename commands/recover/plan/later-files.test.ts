@@ -3,10 +3,10 @@ import {execFileSync} from 'node:child_process';
 import {expect, test} from 'vitest';
 import {NO_MEMBER} from '../../../base/ids.ts';
 import {BASIC_FUNCTIONS, functionLines} from '../../../deployment/plan/shell/functions.ts';
+import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 import {commitRecordOf} from '../repairs.ts';
 import {save} from '../testing/outages.ts';
 import {RECOVERY_FUNCTIONS} from './functions.ts';
-import {restoreFunctions} from '../../../deployment/plan/shell/restore.ts';
 
 const wal = {segments: [{file: '0.wal', usedBytes: 8}], hardState: {vote: NO_MEMBER}, crc: 7};
 const stateWith = (commit) => commitRecordOf({survey: {wal}, log: {isUsable: true, term: 2, lastTerm: 2}}, commit).hex;

@@ -1,14 +1,31 @@
 // deployment/examination/states/of-files.ts: the states that only data directories show.
+
+import {copyFirst} from '../../../base/copy-first.ts';
 import {grouped, listed} from '../../../reports/format.ts';
 import {type ClusterFacts, nameOf} from '../../data/cluster-facts.ts';
 import type {Input} from '../inputs/inputs.ts';
+import type {Side} from '../sides/sides.ts';
 import type {StoredCluster} from '../stored-cluster.ts';
 import {storageStates} from './of-releases.ts';
 import {type ClusterState, divergedState, stateOf} from './state.ts';
 
+/** With authentication, a member rejects each entry that was proposed at a lower revision of the users (etcd #11651). */
+function authRevisionStates({bases, directories, replays, contents}: Side): ClusterState[] {
+  const revisions = bases.flatMap((base) =>
+    base.input !== undefined && directories.includes(base.input)
+      ? {path: base.input.path, revision: replays.contentsAt(base, replays.lastIndex)?.authRevision}
+      : [],
+  );
+  if (new Set(revisions.map(({revision}) => revision)).size < 2) return [];
+  const texts = revisions.map(({path, revision}) => `${revision} in ${path}`);
+  const what = `The revision of the users differs, so with authentication a member can reject writes that others apply: ${listed(texts)}`;
+  const advice = copyFirst('Replace the member whose revision differs');
+  return [stateOf(contents.hasAuth ? 'unusual' : 'note', {kind: 'auth-revision'}, what, advice)];
+}
+
 export function sideStates({sides, decision}: StoredCluster): ClusterState[] {
   const differing = sides.filter((side) => side.isDamaged || decision.counted.includes(side));
-  if (differing.length < 2) return [];
+  if (differing.length < 2) return differing.flatMap(authRevisionStates);
   const texts = differing.map(
     ({title, contents}) =>
       `revision ${grouped(contents.revision)} with ${grouped(contents.keys.size)} keys in ${title}`,

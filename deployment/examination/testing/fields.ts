@@ -54,7 +54,5 @@ export const STORED_FIELDS: Readonly<Record<string, Field<Stored> & {readonly is
   'cluster/clusterVersion': {shows: 'storage-version', value: toBytes('3.7.0')},
   'cluster/downgrade': {shows: 'half-way', value: toBytes('{"target-version":"3.5.0","enabled":true}')},
   'auth/authEnabled': {shows: 'diverged', value: Uint8Array.of(1)},
-  'auth/authRevision': {
-    ignored: 'up to 3.4, a restart can raise it on one healthy member, and later releases keep that',
-  },
+  'auth/authRevision': {shows: 'auth-revision', value: storedNumber(99)},
 };
