@@ -80,7 +80,8 @@ describe.skipIf(old === '' || next === '')('a member of 3.4.23 with users, TLS a
   ])('--cost measures both releases on %s', async (_, given) => {
     const before = originals();
     const {status, stdout, stderr} = await upgradeProcess([...given(), '--cost', '1000', '--json']);
-    expect(status, stderr).toBe(1);
+    // The directory has a learner.
+    expect(status, stderr).toBe(given().some((word) => word.startsWith('--data-dir')) ? 1 : 0);
     const side = (release) => ({
       release,
       peakBytes: [expect.toSatisfy((bytes) => bytes > 10e6)],
