@@ -18,6 +18,7 @@ import type {LiveCluster} from '../../deployment/examination/live/read-cluster.t
 import {DamagedDir, damagedLines, isBroken} from '../../deployment/files/damaged-dir.ts';
 import {stagesRun} from '../../deployment/steps/walk.ts';
 import {conclude} from '../../history/conclusion.ts';
+import {withFormerRestartProblems} from '../compat/restart-problems.ts';
 import {orUndecided} from '../data-dir/unsimulated-data.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN, EXIT_VIOLATION, tellExitCode} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
@@ -133,7 +134,7 @@ async function answered(typed: UpgradeGiven, live?: LiveCluster): Promise<number
   const script = plan || page !== undefined ? writeUpgradeScript(answer, page, inputs) : undefined;
   if (json)
     printJson(
-      {...answer, steps: stepsIn(answer)},
+      {...withFormerRestartProblems(answer), steps: stepsIn(answer)},
       {seeds, ...(real === undefined ? {} : {real}), ...(plan ? {plan: planOf(answer)} : {}), script: script?.path},
     );
   else {
