@@ -53,7 +53,7 @@ function blockOf({lines}, name) {
 const STAND_INS = `
   ports=closed; port_state() { echo "$ports"; }
   sleep() { SECONDS=$((SECONDS + 300)); }
-  shown=ExecStart=; systemctl() { echo "systemctl $1" >>calls; [ "$1" != show ] || echo "$shown"; }
+  properties=ExecStart=; systemctl() { echo "systemctl $1" >>calls; [ "$1" != show ] || echo "$properties"; }
   journalctl() { echo '{"level":"fatal","msg":"permission denied"}'; }
   etcdctl() { false; }
   etcdutl() { echo 'etcdutl version: 3.5.16'; [ "$2" != restore ] || mkdir -p "$part/data/member/restored"; }`;
@@ -237,7 +237,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
     ['m1', 'Start m1', '--force-new-cluster', 'has force-new-cluster'],
     ['m3', 'Add m3', '--initial-cluster m3=http://m3:2380 --initial-cluster-state=new', 'would found a cluster'],
   ])('%s does not start if a line with # was overlooked', (name, title, flags, message) => {
-    const unit = 'shown="ExecStart={ path=$PWD/start.sh ; argv[]=$PWD/start.sh }"';
+    const unit = 'properties="ExecStart={ path=$PWD/start.sh ; argv[]=$PWD/start.sh }"';
     const files = {...(name === 'm1' ? {data: three.m1} : wiped), 'start.sh': `etcd ${flags}\n`};
     const earlier = name === 'm1' ? [] : ['etcdctl() { true; }', numberOf('Stop m3')];
     const {output, calls} = paste(answer, files, [[unit, 1, ...earlier, numberOf(title)]], name);
@@ -260,7 +260,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
       indirect: 'ETCD_CONFIG_FILE="etcd.yaml"\n',
       'etcd.yaml': 'force-new-cluster: true\n',
     };
-    const {output} = paste(answer, files, [[`shown="${shown}"; is_not_forced && echo it starts`]], 'm1');
+    const {output} = paste(answer, files, [[`properties="${shown}"; is_not_forced && echo it starts`]], 'm1');
     expect([output, output.includes('it starts')]).toEqual([expect.stringContaining(message), message === 'it starts']);
   });
 
@@ -287,7 +287,7 @@ describe.runIf(process.platform === 'linux')('a member that is replaced', () => 
     const joining = numberOf('Add m3');
     const [, old] = /is_removed (\w+)/.exec(blockOf(answer.steps[joining], 'm3'));
     // Each start leaves files, and the member never answers.
-    const tools = `systemctl() { echo "$shown"; [ "$1" != start ] || mkdir -p data/member; }
+    const tools = `systemctl() { echo "$properties"; [ "$1" != start ] || mkdir -p data/member; }
       etcdctl() { [ "$ETCDCTL_ENDPOINTS" != "$client" ] && { [ "$1" != member ] || { [ "$listed" ] && echo "$listed"; }; }; }`;
     const [waiting, started] = ['unstarted', 'started'].map((state) => `1234, ${state}, m3, http://m3:2380`);
     const lists = [`${old}, started, m3, http://m3:2380`, waiting, waiting, '', started];

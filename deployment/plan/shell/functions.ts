@@ -1,3 +1,14 @@
+// deployment/plan/shell/functions.ts: the functions of bash that printed steps are made of, and how a plan defines them.
+//
+// All functions in this folder keep these rules:
+// - A function that cannot find out what it is asked fails. A question with several answers prints its answer, so
+//   that a failure matches none of them.
+// - A function can be called again, also after an interruption.
+// - A function that ends a step says why, and what to do, with `stop`.
+//
+// They read these variables, which describe the member on this machine: `name`, `client` and `peer` (its URLs), `dir`,
+// `wal` (empty without --wal-dir), `owner` (empty if no file shows it), and `work` (a folder in `dir` for what the steps
+// leave). `all` has the client URLs of all members, with commas.
 import {SHELL_WIDTH} from '../lines.ts';
 
 /** By name. A body of several lines begins with a line break, or with a comment. */
