@@ -71,8 +71,8 @@ const OF_CLUSTER: Functions = {
 };
 
 const OF_LEADER: Functions = {
-  name_leader: `
-  local id line; id=$(field Leader) && line=$(listed_as "$(printf %x "$id")")
+  name_leader: `# The member on this machine may have been removed.
+  local id line; id=$(on_url "$all" field Leader) && line=$(on_url "$all" listed_as "$(printf %x "$id")")
   awk -F', ' '{print "The leader is " ($3 ? $3 : $4 ? $4 : "not known") "."}' <<<"$line"`,
   is_in_order: `# RELEASE. may_restart notices a member that does not answer.
   local state id leader url found waiting=''; state=$(own_state) || return
