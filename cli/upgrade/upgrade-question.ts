@@ -109,7 +109,7 @@ export async function questionOf(
   // A run begins its own downgrade job, which these files have already. The surveys have whole WALs, which no run needs.
   const data = read === undefined || way?.hasDowngradeJob === true ? undefined : {...read, inputs: undefined};
   const ends = way === undefined ? {from: present, to} : {from: way.from, to: way.to};
-  const {upgrade, allowed} = upgradeOf({...given, ...ends}, configsBefore(way, configs), {...context, data, facts});
+  const {upgrade, allowed} = upgradeOf({...given, ...ends}, configs, {...context, data, facts, way});
   const stops = stagesFrom(upgrade.route, upgrade.now).map(({release}) => release);
   const addedStops = stops.slice(1, -1).filter((release) => !next.includes(release));
   return {upgrade, allowed, data, states, way, addedStops, notes: [...(data?.notes ?? []), ...uncompared]};
@@ -123,7 +123,7 @@ const pastGiven = ({was}: QuestionGiven) => releases(was === 'none' ? undefined 
 function upgradeOf(
   given: QuestionGiven & {readonly from: string; readonly to: string},
   configs: readonly MemberConfig[],
-  {data, facts, binaries = []}: Context & Pick<Question, 'data'> & Pick<Examination, 'facts'>,
+  {data, facts, way, binaries = []}: Context & Pick<Question, 'data' | 'way'> & Pick<Examination, 'facts'>,
 ): Pick<Question, 'upgrade' | 'allowed'> {
   const {from: now, to} = given;
   const stops = [
@@ -137,7 +137,7 @@ function upgradeOf(
   const ahead = path.slice(path.indexOf(now));
   // The database of a snapshot is past these releases, so only the generated clusters go through them.
   const named = data === undefined ? [] : path.slice(0, -ahead.length);
-  const flags = flagsGiven(given, configs, ahead);
+  const flags = flagsGiven(given, configsBefore(way, configs), ahead);
   const size = clusterSize({facts, chosen: sizesGiven(given), configs, flags: flags.flags});
   const upgrade = {
     route: path.slice(named.length).map((release) => ({release})),

@@ -78,6 +78,7 @@ function needsOf(sections: readonly Section[], site: Site): Needs {
       (site.halfWay !== undefined && !sections.some(hasJob)) ||
       sections.some((section) => toolFor(section, tool) !== tool),
     etcdutl: site.halfWay?.way === 'back' ? undefined : (checker ?? (isSince(tool, '3.5.0') ? tool : undefined)),
+    checksV2Store: checker !== undefined,
     movesLeader: sections.some(replacesMachines),
     // A machine that is replaced never runs them.
     images: sections.some(replacesMachines) ? [] : imageChanges(sections, site).names,

@@ -19,6 +19,9 @@ const OF_MEMBER: Functions = {
   id=$(field MemberID) && found=$(wal_owner) || return
   is_running && [[ ! $found || $found = "$(printf %x "$id")" ]] ||
     stop "$client serves, but not from $dir." 'Check the name of the member, client= and dir=.'`,
+  can_check_v2_store: `# RELEASE
+  [[ $(etcdutl check --help 2>&1) = *v2store* ]] ||
+    stop 'this etcdutl cannot check the v2 store.' "Put that of $1 on the PATH."`,
   runs_release: `# RELEASE
   local found; found=$(field Version) || return
   [ "$found" = "\\"$1\\"" ] || stop "the member runs $found, not $1." 'Repeat the previous step, and its change.'`,

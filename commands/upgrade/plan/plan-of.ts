@@ -80,7 +80,9 @@ function whyNone(answer: UpgradeAnswer): string {
     return printable(
       `No plan: it is not known what ${listed(keys)} would make of its steps. See above for how to go on.`,
     );
-  const {problems} = answer;
+  const {problems, states = []} = answer;
+  if (states.some(({kind}) => kind === 'half-way'))
+    return 'No plan for the way on: roll back first, as the answer says.';
   const by = problems.find(({workaround}) => workaround?.by !== undefined)?.workaround?.by;
   const isSolved = by !== undefined && problems.every(({workaround}) => workaround !== undefined);
   return isSolved ? `For the plan, add --by ${by}.` : 'No plan: on every route that was tried, a problem remains.';

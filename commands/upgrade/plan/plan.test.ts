@@ -107,6 +107,7 @@ test('the tools are those that the releases have', () => {
 
 test('the v2 store is checked after the step that empties it', () => {
   const text = plan([{release: '3.5.33', emptiesV2: true}, '3.6.14']);
+  expect(text).toMatch(/begin 1\b.*can_check_v2_store 3\.5\.\d+.*begin 2/s);
   expect(text.indexOf('check v2store')).toBeGreaterThan(text.lastIndexOf('delete_v2_keys'));
 });
 

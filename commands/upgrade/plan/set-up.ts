@@ -30,6 +30,7 @@ export interface Needs {
   readonly changesTool: boolean;
   /** The release of etcdutl, if any step needs one. */
   readonly etcdutl: string | undefined;
+  readonly checksV2Store: boolean;
   readonly hasNewMachines: boolean;
   readonly movesLeader: boolean;
   /** As far as the files show them. */
@@ -109,7 +110,8 @@ export function withSetUp(site: Site, needs: Needs, paragraphs: readonly string[
 }
 
 /** It also passes while members are down, because a rollback needs it too. */
-export function firstStep(site: Site, {tool, changesTool, etcdutl, usesHttp, movesLeader, images}: Needs): Draft {
+export function firstStep(site: Site, needs: Needs): Draft {
+  const {tool, changesTool, etcdutl, checksV2Store, usesHttp, movesLeader, images} = needs;
   const {manager, members, configs, tls, halfWay} = site;
   const {inspect} = linesOf(manager);
   const names = [...members, ...configs].map(({name}) => name);
@@ -135,6 +137,7 @@ export function firstStep(site: Site, {tool, changesTool, etcdutl, usesHttp, mov
     `has_tools ${tools.join(' ')} ${SHELL_TOOLS}`,
     changesTool ? 'etcdctl version' : releaseOfTool('etcdctl', tool),
     ...(etcdutl === undefined || halfWay !== undefined ? [] : [releaseOfTool('etcdutl', etcdutl)]),
+    ...(checksV2Store && halfWay === undefined ? [`can_check_v2_store ${etcdutl}`] : []),
     ...(movesLeader ? ['can_move_leader'] : []),
     ...certificates,
     'knows_member',
