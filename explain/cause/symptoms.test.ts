@@ -10,7 +10,8 @@ test('exactly the bugs that can be switched off have an entry', () => {
 });
 
 test('each symptom begins with a rule and its check', () => {
-  const rules = Object.entries(RULES).map(([name, {check}]) => `${check}: ${name}`);
+  // The check of durability reports a wrong final state with the rules for reads.
+  const rules = Object.entries(RULES).flatMap(([name, {check}]) => [`${check}: ${name}`, `durability: ${name}`]);
   const all = Object.values(knownSymptoms()).flat();
   expect(all.filter((symptom) => !rules.includes(symptom.split(': ', 2).join(': ')))).toEqual([]);
 });
