@@ -128,7 +128,7 @@ export function diagnosisLines({releases, lineCount, causes, stories}: Diagnosis
     ...read,
     '',
     'Nothing known fits. Lines that healthy clusters print too, such as lost connections and elections, are no evidence.',
-    'Add the logs of the other members, from before the trouble began.',
+    'Give the logs of all members, from before the trouble began. If their data may differ, ask `etcdsim recover`.',
     ...wrapped(`Many bugs leave no line at all; \`${bugs}\` lists them.`),
   ];
 }

@@ -124,7 +124,6 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
     skipped,
     configs,
     seenReleases,
-    lastLogged: logged[0],
     logFacts: evidence && logFactsOf(evidence.members),
     without,
     wanted: given.use,

@@ -92,11 +92,24 @@ test.concurrent.for(RELEASES)(
     ].map(([name, fate, keptRevision, value, lease]) =>
       JSON.stringify({name, fate, keptRevision, lease, key: btoa(name), value: value && btoa(value)}),
     );
+    saved.push(
+      JSON.stringify({
+        name: '-older',
+        fate: 'taken-back',
+        keptRevision: 0,
+        mayBeOlder: true,
+        key: btoa('-older'),
+        value: '',
+      }),
+    );
     writeFileSync(join(folder, SAVED_KEYS_FILE), saved.join('\n'));
     const functions = {...COMMON_FUNCTIONS, ...functionsFor(UNKNOWN_SITE.manager, 1, false, release)};
-    expect(await asRoot([...functionLines(functions, 'put_saved_keys'), 'put_saved_keys'].join('\n'))).toBe(
-      'Left as it is, because it has changed since: -changed\n',
-    );
+    const said = await asRoot([...functionLines(functions, 'put_saved_keys'), 'put_saved_keys'].join('\n'));
+    expect(said.match(/^Skipped.*/gm)).toEqual([
+      'Skipped, because it was written since: -changed',
+      'Skipped, because it has a lease: -leased',
+      'Skipped, because its value may be older: -older',
+    ]);
     const {kvs} = JSON.parse(await asRoot('etcdctl get -w json --prefix -- -'));
     expect(kvs.map(({key, value = ''}) => [atob(key), atob(value)])).toEqual([
       ['-\0\xff\n"', '-\0\xfe\n'],

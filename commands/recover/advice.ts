@@ -1,6 +1,7 @@
 // commands/recover/advice.ts: what the operator should know besides the loss: what is missing, what was deleted, and why nothing works.
 import {describeBytes} from '../../base/byte-string.ts';
 import {databaseOf, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import type {ClusterState} from '../../deployment/examination/states/state.ts';
 import {acknowledgedIn} from '../../deployment/examination/stored/acknowledged.ts';
 import {lacksInput} from '../../deployment/examination/stored/members.ts';
 import {word} from '../../deployment/plan/lines.ts';
@@ -38,6 +39,20 @@ export function behindAdvice({history, old, log, listed: members, machines, ackn
     `${names} ${isMany(behind) ? 'are' : 'is'} behind. If a disk was put back from a snapshot, later writes may be lost.`,
   ];
 }
+
+/** Other parts of the answer tell these states, or the recovery ends them. */
+const TOLD: readonly ClusterState['kind'][] = [
+  'diverged',
+  'alarm',
+  'learner',
+  'unstarted',
+  'removed',
+  'unfinished-compaction',
+  'stale-term',
+];
+
+export const statesLeft = ({states, wrongBinary}: Outage): ClusterState[] =>
+  states.filter(({kind}) => !TOLD.includes(kind) && (kind !== 'wrong-release' || wrongBinary === undefined));
 
 export function binaryAdvice({wrongBinary, release}: Outage): string[] {
   if (wrongBinary === undefined) return [];

@@ -502,7 +502,7 @@ describe('a single member', () => {
   });
 
   test.each([
-    ['its log', {lastLogged: '3.5.16'}],
+    ['its log', {logFacts: {releases: [{member: 'm1', release: '3.5.16'}], diverged: [], alarms: []}}],
     ['--release', {release: '3.5.16'}],
   ])('gets its binary back first if %s shows an older one', async (_, more) => {
     const answer = await answerFor({m1: single.healthy}, undefined, more);

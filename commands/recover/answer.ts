@@ -14,6 +14,7 @@ import {
   deletionAdvice,
   deletionsOf,
   missingAdvice,
+  statesLeft,
   unreplayedAdvice,
   whyNone,
 } from './advice.ts';
@@ -69,7 +70,7 @@ const isHealthy = ({wrongBinary, states, machines, decision}: Outage, {steps, sh
   decision.rule === 'every-write' &&
   steps.every(({kind}) => kind === 'start' || kind === 'check') &&
   (shown.loss ?? shown.possibleLoss ?? wrongBinary) === undefined &&
-  !states.some(({kind}) => kind === 'forced') &&
+  !states.some(({kind}) => kind === 'forced' || kind === 'wrong-release') &&
   !machines.some(hasUnusedWal);
 
 type ChosenParts = Pick<RecoveryAnswer, 'isHealthy' | 'advice'> & Instructions;
@@ -83,7 +84,7 @@ function partsFor(outage: Outage, reference: Reference, chosen: Recovery, best: 
     advice: [
       ...(best !== chosen && isHealthy(outage, best) ? [NOT_NEEDED] : []),
       ...binaryAdvice(outage),
-      ...outage.states.filter(({kind}) => kind === 'forced').map(stateText),
+      ...statesLeft(outage).map(stateText),
       ...deletions.map((one) => deletionAdvice(one, endsHistory)),
       ...(best === chosen ? unreplayedAdvice(outage, chosen) : []),
       ...behindAdvice(outage),

@@ -1,5 +1,5 @@
 // The three rules for members whose data differs, and the keys that are saved.
-import {beforeAll, expect, test} from 'vitest';
+import {beforeAll, describe, expect, test} from 'vitest';
 import {answerLines} from '../../reports/recover/text.ts';
 import {droppedLines} from './dropped-values.ts';
 import {answerFor, filesOf, happen, outageIn, save} from './testing/outages.ts';
@@ -77,4 +77,47 @@ test('without a majority, there are no steps until a side is chosen', async () =
     ['deleted on m1', 'brought-back', undefined],
     ['updated on m1', 'taken-back', 'secret of m1'],
   ]);
+});
+
+describe('members that were restored by themselves', () => {
+  const saved = {};
+  beforeAll(() =>
+    happen({release: '3.6.18'}, async ({cluster, client}) => {
+      const [m1, m2, m3] = cluster.members;
+      await client.put('k', 'v1');
+      await cluster.sleep('1s');
+      const backup = await m1.snapshot();
+      for (const mod of [2, 3]) await client.txn({if: [{key: 'k', mod}], then: [{put: {key: 'k', value: `v${mod}`}}]});
+      await client.compact({revision: 4, physical: true});
+      await cluster.sleep('1s');
+      saved.intoCluster = {m1: filesOf(m1), m2: filesOf(m2)};
+      await m3.stop();
+      await m3.wipe();
+      const initialCluster = cluster.members.map(({name, peerUrl}) => ({name, peerUrl}));
+      const spec = {release: '3.6.18', initialCluster, bumpRevision: 0, markCompacted: false, token: 'etcd-cluster'};
+      await cluster.driver.perform({do: 'restore', member: 'm3', snapshot: backup.id, spec});
+      saved.intoCluster.m3 = filesOf(m3);
+      for (const member of [m1, m2]) {
+        await cluster.restore(backup, {members: [member.name]});
+        for (let count = 0; count < (member === m1 ? 2 : 1); count++)
+          await cluster.eventually(() => member.client.put('k', member.name));
+        await cluster.sleep('1s');
+        saved[member.name] = filesOf(member);
+      }
+    }),
+  );
+
+  test('an old value of the backup is no loss, if the WAL of the cluster shows that it was replaced', async () => {
+    const {outage} = await outageIn(save(saved.intoCluster), saved.intoCluster);
+    expect([outage.decision.rule, outage.side.title, outage.foreign.length]).toEqual(['every-write', 'm1 and m2', 1]);
+  });
+
+  test('with their configurations, they are sides, and a value with a lower version is marked', async () => {
+    const given = {m1: saved.m1, m2: saved.m2};
+    for (const name of ['m1', 'm2'])
+      given[`${name}.sh`] = `etcd --name ${name} --data-dir /data --initial-advertise-peer-urls http://${name}:2380\n`;
+    const {outage} = await outageIn(save(given), given, {wanted: 'keep-m1'});
+    expect([outage.stored.decision.rule, outage.machines.length]).toEqual(['open', 2]);
+    expect([...droppedLines(outage)].map(JSON.parse)).toMatchObject([{value: btoa('m2'), mayBeOlder: true}]);
+  });
 });

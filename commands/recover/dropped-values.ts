@@ -15,6 +15,8 @@ import type {Outage} from './outage.ts';
 interface Value {
   readonly value: ByteString;
   readonly lease: string;
+  /** Absent: only the WAL has the value. */
+  readonly version?: number;
 }
 
 const base64Of = (bytes: ByteString): string => Buffer.from(bytes, 'latin1').toString('base64');
@@ -45,11 +47,14 @@ export function* droppedLines(outage: Outage): Generator<string> {
     for (const [key, fate] of keys) {
       const hasValue = fate === 'lost' || fate === 'taken-back';
       const pair = hasValue ? must(values.get(key), 'a side has the value that is dropped') : undefined;
+      const own = currentOf(keptVersions, key);
       yield JSON.stringify({
         name: describeBytes(key),
         fate,
         from: other.title,
-        keptRevision: currentOf(keptVersions, key)?.revision ?? 0,
+        keptRevision: own?.revision ?? 0,
+        // After a compaction, nothing may prove that the kept side has had this value, although it has.
+        mayBeOlder: (pair?.version ?? Infinity) < (own?.version ?? 0) || undefined,
         lease: pair === undefined || pair.lease === NO_LEASE ? undefined : shortId(pair.lease),
         key: base64Of(key),
         value: pair && base64Of(pair.value),

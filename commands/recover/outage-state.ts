@@ -2,7 +2,6 @@
 import {printable} from '../../base/printable.ts';
 import {factsOfInputs} from '../../deployment/data/stored-facts.ts';
 import {committedIn, type Input} from '../../deployment/examination/inputs/inputs.ts';
-import {type ClusterState, stateText} from '../../deployment/examination/states/state.ts';
 import {isIntact} from '../../deployment/examination/stored/acknowledged.ts';
 import {
   hasMoved,
@@ -61,19 +60,7 @@ export function inputStateOf(input: Input, outage: Outage | Pick<Outage, 'readab
   };
 }
 
-/** Other parts of the answer tell these states, or the recovery ends them. */
-const TOLD: readonly ClusterState['kind'][] = [
-  'diverged',
-  'alarm',
-  'forced',
-  'learner',
-  'unstarted',
-  'removed',
-  'unfinished-compaction',
-  'stale-term',
-];
-
-function notesOf({states, machines, leftOut, listed: members}: Outage): string[] {
+function notesOf({machines, leftOut, listed: members}: Outage): string[] {
   const namesOf = (some: readonly {readonly name: string}[]): string => listed(some.map(({name}) => name));
   const missing = machines.filter(lacksInput);
   const learners = members.filter(
@@ -92,7 +79,6 @@ function notesOf({states, machines, leftOut, listed: members}: Outage): string[]
     ...(assumed.length > 0
       ? [`No input has the client URL of ${namesOf(assumed)}; correct it in the steps, or add --config.`]
       : []),
-    ...states.filter(({kind}) => !TOLD.includes(kind)).map(stateText),
   ].map(printable);
 }
 

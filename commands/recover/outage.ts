@@ -8,7 +8,6 @@ import {flagsOfConfigs} from '../../deployment/config/on-route.ts';
 import {type Examination, examine} from '../../deployment/examination/examine.ts';
 import type {Input, Skipped} from '../../deployment/examination/inputs/inputs.ts';
 import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.ts';
-import type {LogFacts} from '../../deployment/examination/log-facts.ts';
 import {canBeChosen, type Decision, withChoice} from '../../deployment/examination/sides/rules.ts';
 import type {Side} from '../../deployment/examination/sides/sides.ts';
 import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
@@ -23,7 +22,6 @@ import {likelyRelease, type Program, type ProgramGiven, programOf} from './relea
 
 export interface OutageGiven extends ProgramGiven {
   readonly skipped: readonly Skipped[];
-  readonly logFacts?: LogFacts | undefined;
   /** The value of --recovery, which can name a side. */
   readonly wanted?: string | undefined;
   /** The names of the members whose machines are gone. */

@@ -2,6 +2,7 @@
 import {InputError} from '../../base/input-error.ts';
 import type {MemberConfig} from '../../deployment/config/member-config.ts';
 import {filesForStart, type Input} from '../../deployment/examination/inputs/inputs.ts';
+import type {LogFacts} from '../../deployment/examination/log-facts.ts';
 import {minorIn} from '../../deployment/examination/member-releases.ts';
 import {type DamagedStart, startOn} from '../../deployment/files/damaged-dir.ts';
 import {DEFAULT_RELEASES} from '../../deployment/files/import-data.ts';
@@ -17,8 +18,7 @@ export interface ProgramGiven {
   readonly release?: string | undefined;
   /** What logs and images show, the most trusted first. */
   readonly seenReleases: readonly string[];
-  /** Of the last start in the logs. */
-  readonly lastLogged?: string | undefined;
+  readonly logFacts?: LogFacts | undefined;
   readonly build?: Build | undefined;
 }
 
@@ -62,7 +62,7 @@ function wrongBinaryOf(tried: Pick<Program, 'release' | 'starts'>, fitting: Prog
 
 /** `version`: the cluster version of the data. Throws InputError. */
 export function programOf(given: ProgramGiven, version: string): Program {
-  const {inputs, configs, release: named, build, seenReleases, lastLogged} = given;
+  const {inputs, configs, release: named, build, seenReleases, logFacts} = given;
   const minor = minorIn(version);
   const programFor = (release: string, own?: Build): Program => ({
     release,
@@ -85,10 +85,11 @@ export function programOf(given: ProgramGiven, version: string): Program {
   }
   if (fitting === undefined)
     throw new InputError(`the cluster version of the data is ${version || 'unknown'}; give the release with --release`);
-  const others = [...new Set([lastLogged, ...configs.map(({release}) => release)])].flatMap((release) =>
-    release !== undefined && minorOf(release) !== minorOf(fitting) && isReleased(release) && isSince(release, '3.0.0')
-      ? [release]
-      : [],
+  const others = [...new Set([...(logFacts?.releases ?? []), ...configs].map(({release}) => release))].flatMap(
+    (release) =>
+      release !== undefined && minorOf(release) !== minorOf(fitting) && isReleased(release) && isSince(release, '3.0.0')
+        ? [release]
+        : [],
   );
   const [other] = others.flatMap((release) => instead({release, starts: startsOf(inputs, release, undefined)}) ?? []);
   return other ?? programFor(fitting);

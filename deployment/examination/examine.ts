@@ -86,10 +86,10 @@ function uncomparedOf(facts: ClusterFacts, compared: StoredCluster | undefined, 
 
 /** Throws InputError. */
 export function examine(given: ExaminationGiven): Examination {
-  const {inputs = [], live, logs, releaseOf = usualRelease} = given;
+  const {inputs = [], configs = [], live, logs, releaseOf = usualRelease} = given;
   // A single database can still differ from what its own WAL leads to.
   const canDiffer = inputs.length > 1 || inputs.some(({log}) => log?.firstIndex === 1 && !log.isRestored);
-  let stored = canDiffer ? storedClusterOf(inputs, releaseOf) : undefined;
+  let stored = canDiffer ? storedClusterOf(inputs, configs, releaseOf) : undefined;
   const history = (stored?.decision.kept ?? stored?.decision.counted[0])?.state.history ?? inputs;
   const ofFiles = given.storedFacts ?? factsOfInputs(history);
   const facts = withLiveFacts(ofFiles, live?.facts) ?? (logs && factsOfLogs(logs));
@@ -109,7 +109,7 @@ export function examine(given: ExaminationGiven): Examination {
   return {
     facts,
     get stored() {
-      stored ??= storedClusterOf(inputs, releaseOf);
+      stored ??= storedClusterOf(inputs, configs, releaseOf);
       return stored;
     },
     states: SEVERITIES.flatMap((severity) => states.filter((state) => state.severity === severity)),

@@ -28,7 +28,7 @@ export const SAVED_KEYS_FILE = 'dropped-keys.jsonl';
 export const PUT_BACK_FUNCTIONS: Functions = {
   unless_changed: `# KEY REVISION REQUEST NAME
   local said; said=$(printf 'mod(%s) = "%s"\\n\\n%s\\n\\n\\n' "$1" "$2" "$3" | etcdctl txn) || return
-  [[ $said = SUCCESS* ]] || echo "Left as it is, because it has changed since: $4"`,
+  if [[ $said = SUCCESS* ]]; then echo "Put back: $4"; else echo "Skipped, because it was written since: $4"; fi`,
   put_deleted_keys: `# REVISION RANGE...
   local keys key value; keys=$(slowly etcdctl get --keys-only -w fields --rev "$@") || return
   while IFS= read -r key; do
@@ -45,7 +45,11 @@ export const PUT_BACK_FUNCTIONS: Functions = {
   put_saved_keys: `
   local line key kept request; [ -r ${SAVED_KEYS_FILE} ] || stop "$PWD/${SAVED_KEYS_FILE} is missing." || return
   while read -r line || [ "$line" ]; do
-    [[ $line && $line != *'"lease":'* ]] || continue
+    case $line in
+      '') continue ;;
+      *'"lease":'*) echo "Skipped, because it has a lease: $(saved_field name)"; continue ;;
+      *'"mayBeOlder":'*) echo "Skipped, because its value may be older: $(saved_field name)"; continue ;;
+    esac
     key=$(saved_bytes key) && kept=$(saved_field keptRevision) || return
     case $(saved_field fate) in
       lost | taken-back) request="put -- \\"$key\\" \\"$(saved_bytes value)\\"" || return ;;
@@ -75,7 +79,7 @@ export function savedKeysPart(number: number): Part {
   return {
     title: 'Only to put the saved keys back',
     contents: [
-      "First let the application's owner remove the lines that are not wanted. This writes or deletes each other key, unless it has changed since, has a lease, or was only perhaps deleted.",
+      "First let the application's owner remove the lines that are not wanted. This writes or deletes each other key, unless it has changed since, has a lease, may be older than the kept value, or was only perhaps deleted. Of several lines for one key, the first counts.",
       {where, steps: [{number: `${number}`, byHand: [copy], commands: ['put_saved_keys']}]},
     ],
   };

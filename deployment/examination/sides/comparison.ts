@@ -94,7 +94,9 @@ export class Comparison {
     // A later request that both sides execute makes them equal again.
     const atEnd = lastSeenBy(other) === replays.lastIndex ? keys : this.keysAt(kept, other, replays.lastIndex);
     for (const key of keys.keys()) if (!atEnd.has(key)) keys.delete(key);
-    if (!isShared && !hasOwnRequests) return this.withoutOverwritten(keys, kept, other);
+    for (const key of isShared ? [] : this.replacedInKeptLog([...keys.keys()], kept, other, hasOwnRequests))
+      keys.delete(key);
+    if (!isShared && !hasOwnRequests) return {keys, others: []};
     for (const [key, value] of isShared ? [] : unappliedOf(other)) {
       const own = currentOf(this.versionsOf(kept), key)?.checksum;
       if (own === (value === undefined ? undefined : checksumOf(value))) continue;
@@ -109,19 +111,29 @@ export class Comparison {
   }
 
   /**
-   * The kept log has every request of the other history, as after a forced start that no client has used. So a difference that
-   * this log explains is a later write. Any other was there before the histories parted.
+   * The keys that another history has only inherited, from a backup or before a forced start, and that the kept log has written since.
+   * Without requests of its own, that history is the beginning of the kept log. Otherwise, that log must show the inherited value.
    */
-  private withoutOverwritten(keys: Map<ByteString, KeyFate>, kept: Side, other: Side): Dropped {
+  private replacedInKeptLog(
+    keys: readonly ByteString[],
+    kept: Side,
+    other: Side,
+    hasOwnRequests: boolean,
+  ): ByteString[] {
     const [own, theirs] = [this.versionsOf(kept), this.versionsOf(other)];
-    const leaseOfKey = new Map([...keys.keys()].map((key) => [key, currentOf(theirs, key)?.lease ?? '']));
-    const later = kept.state.log.requests(
-      other.state.log.lastChange(0, other.state.log.lastIndex),
-      kept.replays.lastIndex,
-    );
-    for (const [key, writes] of loggedWrites(later, leaseOfKey))
-      if (writes.some(({checksum}) => checksum === currentOf(own, key)?.checksum)) keys.delete(key);
-    return {keys, others: []};
+    const {log} = other.state;
+    const leaseOfKey = new Map(keys.map((key) => [key, currentOf(theirs, key)?.lease ?? '']));
+    const from = hasOwnRequests ? 0 : log.lastChange(0, log.lastIndex);
+    const keptWrites = loggedWrites(kept.state.log.requests(from, kept.replays.lastIndex), leaseOfKey);
+    const otherWrites = loggedWrites(log.requests(0, log.lastIndex), leaseOfKey);
+    return keys.filter((key) => {
+      const checksums = must(keptWrites.get(key), 'each key has its writes').map(({checksum}) => checksum);
+      const [ownChecksum, inherited] = [currentOf(own, key)?.checksum, currentOf(theirs, key)?.checksum];
+      if (!hasOwnRequests) return checksums.includes(ownChecksum);
+      const isInherited = log.reachFrom(0) >= log.lastIndex && otherWrites.get(key)?.length === 0;
+      const at = inherited === undefined ? -1 : checksums.lastIndexOf(inherited);
+      return isInherited && at >= 0 && checksums.includes(ownChecksum, at + 1);
+    });
   }
 
   private keysAt(kept: Side, other: Side, index: number): Map<ByteString, KeyFate> {

@@ -34,7 +34,10 @@ function areLogsRelated(a: MemberLog, b: MemberLog): boolean | undefined {
       if (!isStale(a, own, b) && !isStale(b, other, a)) return false;
     }
   }
-  return isShown;
+  // A restore with the old names and URLs gives the old ids, but puts its data at the beginning of a new log.
+  const beginsEmpty = ({firstIndex, isRestored}: MemberLog): boolean => firstIndex === 1 && !isRestored;
+  const beginApart = (a.isRestored && beginsEmpty(b)) || (b.isRestored && beginsEmpty(a));
+  return isShown ?? (beginApart ? false : undefined);
 }
 
 /** For each record of the first database, from the oldest: is it equal in the second? Undefined: the second lacks that revision. */

@@ -167,7 +167,10 @@ export function machinesOf(
     const isForeign = foreign.includes(input);
     const owner = isForeign || !placed.some(({id}) => id === input.log?.memberId) ? ownerOf(input) : undefined;
     if (owner === undefined) continue;
-    const at = machines.findIndex((machine) => isSameMember(machine, owner));
+    // Restores without options give every machine the same peer URL.
+    const isOtherMachine = ({name}: Machine): boolean =>
+      name !== owner.name && [name, owner.name].every((one) => configs.some((config) => config.name === one));
+    const at = machines.findIndex((machine) => isSameMember(machine, owner) && !isOtherMachine(machine));
     const {name, peerUrls, clientUrls} = owner;
     const machine = machines[at] ?? {name, peerUrls, clientUrls};
     if (machine.input === undefined && machine.foreign === undefined)
