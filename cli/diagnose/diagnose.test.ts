@@ -297,3 +297,10 @@ test('the search finds each occurrence of each phrase once', () => {
   });
   fc.assert(property, {numRuns: 50});
 });
+
+test('an exit that the next start has got past comes after the exit of that start', async () => {
+  const start = json('info', 'starting an etcd server', {'etcd-version': '3.6.18'});
+  const error = 'detected disallowed custom content in v2store for stage --v2-deprecation=write-only';
+  const log = ['flag provided but not defined: -enable-v2', start, json('fatal', 'discovery failed', {error})];
+  expect(await idsFor([saved(log.join('\n'))])).toEqual(['v2-data', 'unknown-flag']);
+});

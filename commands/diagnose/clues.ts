@@ -3,6 +3,7 @@
 import type {Sample} from '../../deployment/examination/logs/entry.ts';
 import {READY} from '../../deployment/examination/logs/events.ts';
 import {type Evidence, isExit, type Sighting} from '../../deployment/examination/logs/evidence.ts';
+import type {MemberStory} from '../../deployment/examination/logs/story.ts';
 import type {Signature} from './signatures.ts';
 import type {Condition, Situation} from './situation.ts';
 import type {Reported, ReportedPhrase, Words} from './trouble.ts';
@@ -29,7 +30,7 @@ export const WEIGHTS = {
   weak: 0.4,
   /** The errors that clients get from a bug mostly have ordinary reasons. */
   bugWithoutExit: 0.3,
-  /** A factor: the member has become ready for clients since. */
+  /** A factor: the member has become ready for clients since, or now exits with other words. */
   over: 0.5,
 };
 
@@ -53,8 +54,20 @@ function isStuck(samples: readonly Sample[], pattern: RegExp): boolean {
   return values.some((value) => values.filter((other) => other === value).length >= STUCK_COUNT_MIN);
 }
 
+/** In each log with the phrase, every member has started again since, and has then exited without it. */
+function isBeforeLastExit({lastLines}: Sighting, stories: Evidence['stories']): boolean {
+  const exitsAfter = (line: number, {processes}: MemberStory): boolean => {
+    const {start, end} = processes.at(-1) ?? {};
+    return (start?.number ?? 0) > line && (end?.how === 'fatal' || end?.how === 'panic');
+  };
+  return [...lastLines].every(([source, line]) => {
+    const own = stories.filter((story) => story.source === source);
+    return own.length > 0 && own.every((story) => exitsAfter(line, story));
+  });
+}
+
 export function cluesOf(
-  {phrases, isMessage}: Evidence,
+  {phrases, isMessage, stories}: Evidence,
   {fatal, other, received}: Signature,
   {decisive = [], other: usual = [], weak = [], stuck = [], until = [], except = [], exceptLog}: Reported,
   isBug: boolean,
@@ -80,7 +93,8 @@ export function cluesOf(
     if (sample === undefined) return;
     const isCommon = !isNarrowed && COMMON_WORDS.test(phrase);
     const own = isCommon ? Math.min(weigh(sample), WEIGHTS.other) : weigh(sample);
-    const weight = own * (isFollowedBy(seen, [READY]) ? WEIGHTS.over : 1);
+    const isOver = isFollowedBy(seen, [READY]) || (own >= WEIGHTS.decisive && isBeforeLastExit(seen, stories));
+    const weight = own * (isOver ? WEIGHTS.over : 1);
     // Only the samples are known to have the other words.
     const count = fitting.length === seen.samples.length ? seen.count : fitting.length;
     if (weight >= (clues.get(phrase)?.weight ?? 0))
