@@ -70,6 +70,7 @@ test('without a majority, there are no steps until a side is chosen', async () =
   const given = {m1: had.late.m1, 'copy of m1': had.late.m1, m3: had.late.m3};
   const open = await answerFor(given);
   expect([open.chosen, open.overview, answerLines(open)[0]]).toEqual([undefined, [], 'CHOOSE A SIDE.']);
+  expect(answerLines(open).join()).not.toMatch(/newest|not used/);
   await expect(answerFor(given, 'replace')).rejects.toThrow('use keep-m1 or keep-m3');
   const chosen = await answerFor(given, 'keep-m3');
   expect([chosen.verdict, chosen.inputs.map(({agrees}) => agrees)]).toEqual(['loses', [false, false, true]]);

@@ -55,8 +55,8 @@ export function inputCaption(input: InputState, state: OutageState): string {
 export const recoveryCaption = (recovery: TriedRecovery): string =>
   recovery.result === 'fails' ? 'do not use it; the reason is below' : outcomeText(recovery);
 
-export function agreementText({use, database, agrees}: InputState): string | undefined {
-  if (use !== 'used' || database === undefined) return undefined;
+export function agreementText({use, database, agrees, hasDiverged}: InputState): string | undefined {
+  if (use !== 'used' || database === undefined || hasDiverged === true) return undefined;
   if (agrees === undefined) return 'Nothing can be compared with its database.';
   return `Its database ${agrees ? 'agrees' : 'does not agree'} with the log and the other inputs.`;
 }

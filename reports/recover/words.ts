@@ -80,7 +80,10 @@ export const newestText = ({agrees, database, hasDiverged}: InputState): string 
   agrees === false || hasDiverged === true || database === undefined ? 'has the newest log' : 'has the newest data';
 
 export function dataText(input: InputState): string {
-  const {use, database, readableKeyCount, log, committedIndex, isNewest} = input;
+  const {use, database, readableKeyCount, log, committedIndex, isNewest, hasDiverged} = input;
+  // Among sides, neither of these would say whose data is right.
+  const standing =
+    use === 'other-history' ? ['another cluster or history, not used'] : isNewest ? [newestText(input)] : [];
   const parts = [
     ...(log === undefined ? [] : [`committed up to entry ${grouped(committedIndex)}`]),
     ...(log !== undefined && log.lastIndex !== committedIndex
@@ -92,8 +95,7 @@ export function dataText(input: InputState): string {
     ...(readableKeyCount === undefined
       ? []
       : [`${counted(readableKeyCount, 'key')} can still be read in its database`]),
-    ...(isNewest ? [newestText(input)] : []),
-    ...(use === 'other-history' ? ['another cluster or history, not used'] : []),
+    ...(hasDiverged === true ? ['the members differ'] : standing),
   ];
   return parts.join('; ');
 }

@@ -122,6 +122,8 @@ export function sidesOf(
   };
   return states
     .flatMap((state) => sidesOfHistory(state, releaseOf(state), present))
-    .sort((a, b) => b.directories.length - a.directories.length)
+    .sort(
+      (a, b) => b.directories.length - a.directories.length || a.title.localeCompare(b.title, 'en', {numeric: true}),
+    )
     .map((side) => ({...side, names: side.names.map(unique)}));
 }

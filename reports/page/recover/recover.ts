@@ -138,7 +138,7 @@ function inputItem(input: InputState): HTMLElement {
     h(
       'ul',
       {},
-      data !== '' && h('li', {class: use === 'other-history' && 'open'}, data),
+      data !== '' && h('li', {class: (use === 'other-history' || input.hasDiverged === true) && 'open'}, data),
       ...problems.map((problem) => h('li', {class: 'open'}, problem)),
       agreement !== undefined && h('li', {class: agrees === false && 'bad'}, agreement),
     ),
