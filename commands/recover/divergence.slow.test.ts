@@ -113,6 +113,12 @@ describe('members that were restored by themselves', () => {
     expect([outage.decision.rule, outage.side.title, outage.foreign.length]).toEqual(['every-write', 'm1 and m2', 1]);
   });
 
+  test('the members of the side that is dropped join, also one whose directory is not given', async () => {
+    const given = {m1: saved.m1, m2: saved.intoCluster.m2};
+    const {outage} = await outageIn(save(given), given, {wanted: 'keep-m1'});
+    expect(outage.machines.map(({name}) => name)).toEqual(['m1', 'm2', 'm3']);
+  });
+
   test('with their configurations, they are sides, and a value with a lower version is marked', async () => {
     const given = {m1: saved.m1, m2: saved.m2};
     for (const name of ['m1', 'm2'])

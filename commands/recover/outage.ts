@@ -11,7 +11,12 @@ import {readablePartOf} from '../../deployment/examination/inputs/readable-keys.
 import {canBeChosen, type Decision, withChoice} from '../../deployment/examination/sides/rules.ts';
 import type {Side} from '../../deployment/examination/sides/sides.ts';
 import type {HistoryState} from '../../deployment/examination/stored/history-state.ts';
-import {type ListedMember, type Machine, machinesOf} from '../../deployment/examination/stored/members.ts';
+import {
+  isSameMember,
+  type ListedMember,
+  type Machine,
+  machinesOf,
+} from '../../deployment/examination/stored/members.ts';
 import {holderOf} from '../../deployment/examination/stored/old-copies.ts';
 import type {StoredCluster} from '../../deployment/examination/stored-cluster.ts';
 import type {Site} from '../../deployment/plan/site.ts';
@@ -73,6 +78,11 @@ function leftOutOf(machines: readonly Machine[], listed: readonly ListedMember[]
   return leftOut;
 }
 
+const votersOfOtherSides = ({counted}: Decision, kept: HistoryState): ListedMember[] =>
+  counted
+    .flatMap(({state, voteCount}) => (state === kept || voteCount === 0 ? [] : state.listed))
+    .filter(({isLearner, isUnstarted, isUrlAssumed}) => !isLearner && !isUnstarted && !isUrlAssumed);
+
 function siteOfMachines(
   machines: readonly Machine[],
   history: readonly Input[],
@@ -105,6 +115,9 @@ export function outageOf(given: OutageGiven): Outage | undefined {
   const foreign = stored.histories.flatMap((other) => (other === state ? [] : other.history));
   const isInPlace = (input: Input): boolean => holderOf(input, inputs) === undefined;
   const all = machinesOf(listed, history.filter(isInPlace), foreign.filter(isInPlace), configs, (one) => old.has(one));
+  // The kept side can be one member that was forced or founded alone. The voters of the other sides must join it too.
+  for (const {name, peerUrls, clientUrls} of votersOfOtherSides(decision, state))
+    if (!all.some((machine) => isSameMember(machine, {name, peerUrls}))) all.push({name, peerUrls, clientUrls});
   const leftOut = leftOutOf(all, listed, without);
   const machines = all.filter((one) => !leftOut.includes(one));
   const program = programOf(given, version);

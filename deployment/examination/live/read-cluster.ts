@@ -135,6 +135,8 @@ function silentAmong(asked: readonly (Session | Seen)[], members: readonly Membe
     if (failure === undefined) return [];
     const {origin, host} = endpoint.url;
     const candidates = 'id' in one ? members.filter(({id}) => id === one.id) : missing;
+    // A member that a forced one has dropped still tells its status, which shows its state.
+    if (candidates.length === 0 && 'id' in one) return [];
     if (candidates.length === 0) throw endpointError(endpoint, failure);
     const owner = candidates.find(
       ({clientUrls}) => candidates.length === 1 || clientUrls.some((url) => URL.parse(url)?.host === host),

@@ -60,6 +60,13 @@ function diverge(before, logged) {
 }
 
 test.each([
+  [
+    'a creation that fails on the side which has the key',
+    ['a put k', 'a put k'],
+    ['b put k', 'a put k'],
+    {k: 'taken-back'},
+    {k: 'taken-back'},
+  ],
   ['a later backup', ['ab put k', 'a put k', 'a put n'], [], {}, {k: 'taken-back', n: 'lost'}],
   ['a deletion in a later backup', ['ab put k', 'a delete k'], [], {}, {k: 'brought-back'}],
   ['a compacted deletion', ['ab put k', 'a delete k', 'a compact'], [], {k: 'lost'}, {k: 'perhaps-brought-back'}],
@@ -87,7 +94,7 @@ test.each([
   [
     'higher revisions, and a deletion and an update that only the WAL still shows',
     ['b put x', 'b put x', 'b put x', 'b put x', 'b delete x'],
-    ['a put k', 'a put n', 'a delete k', 'a put n', 'a compact'],
+    ['a overwrite k', 'a overwrite n', 'a delete k', 'a put n', 'a compact'],
     {},
     {k: 'brought-back', n: 'taken-back'},
   ],
@@ -117,6 +124,7 @@ test('the last write of a side to a key is counted, unless the kept side has it 
       for (const [key, ids] of b.executed) {
         if (counted.has(key) || currentOf(a, key)?.checksum === currentOf(b, key)?.checksum) continue;
         expect(a.executed.get(key)?.at(-1) ?? -1).toBeGreaterThan(ids.at(-1));
+        if (currentOf(b, key) !== undefined) expect(a.executed.get(key)).toContain(ids.at(-1));
       }
     },
   );

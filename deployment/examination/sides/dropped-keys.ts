@@ -43,8 +43,16 @@ const isFromBeforeTheyParted = ({revision}: Version, {kept, log, sharedRevision}
 function isOverwrittenInLog({kept, other, log, key, writes}: Evidence): boolean {
   const [own, theirs] = [currentOf(kept, key)?.checksum, currentOf(other, key)?.checksum];
   const at = writes.findLastIndex(({checksum}) => checksum === theirs);
-  const isFollowed = writes.slice(at + 1).some(({checksum}) => checksum === own);
-  return log.isShared && writes[at]?.isOnEveryMember === true && isFollowed;
+  const later = writes.slice(at + 1);
+  // A creation fails on a member that has the key, and only a whole log shows that none had.
+  const isFirstCreation = writes[at]?.dependsOn === 'absence' && at === 0 && log.isWhole;
+  // A member that has skipped the request would have no such version, and could create the key again.
+  const isSkipped =
+    theirs !== undefined &&
+    (later[0]?.dependsOn === 'absence' ||
+      (kept.compactedRevision === 0 && kept.ofKey.get(key)?.some(({checksum}) => checksum === theirs) !== true));
+  const isOnEveryMember = (writes[at]?.dependsOn === 'nothing' || isFirstCreation) && !isSkipped;
+  return log.isShared && isOnEveryMember && later.some(({checksum}) => checksum === own);
 }
 
 /**
@@ -56,7 +64,7 @@ function creationOf(own: Version, writes: readonly LoggedWrite[]): number {
   if (own.version === 1) return at;
   return writes
     .slice(0, at + 1)
-    .findLastIndex(({checksum, isOnEveryMember}) => isOnEveryMember && checksum !== undefined);
+    .findLastIndex(({checksum, dependsOn}) => dependsOn !== 'other' && checksum !== undefined);
 }
 
 /** The other side has no trace of the key. It has never had it, or a compaction has removed its tombstone. */

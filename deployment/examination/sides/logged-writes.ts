@@ -10,9 +10,11 @@ import {checksumOf} from './versions.ts';
 export interface LoggedWrite {
   /** Undefined: a deletion. */
   readonly checksum: number | undefined;
-  /** It does not depend on revisions, values or leases, which can differ between members. */
-  readonly isOnEveryMember: boolean;
+  /** `absence`: a member executes it only if it lacks the key. `other`: on revisions, values or leases, which can differ between members. */
+  readonly dependsOn: 'nothing' | 'absence' | 'other';
 }
+
+type Dependence = LoggedWrite['dependsOn'];
 
 /** That is how Kubernetes and locks create a key. Afterwards, every member has it. */
 const asksForAbsence = ({key, rangeEnd, result, target, operand}: Compare, op: RequestOp): boolean =>
@@ -31,23 +33,26 @@ export function loggedWrites(
   const keys = [...leaseOfKey.keys()];
   const writes = new Map(keys.map((key): [ByteString, LoggedWrite[]] => [key, []]));
   const keysOfLease = groupBy(keys, (key) => leaseOfKey.get(key));
-  const noteDeletions = (deleted: readonly ByteString[], isOnEveryMember: boolean): void => {
-    for (const key of deleted) writes.get(key)?.push({checksum: undefined, isOnEveryMember});
+  const noteDeletions = (deleted: readonly ByteString[], dependsOn: Dependence): void => {
+    for (const key of deleted) writes.get(key)?.push({checksum: undefined, dependsOn});
   };
-  const note = (op: RaftRequestBody | RequestOp, isUnconditional: boolean): void => {
+  const note = (op: RaftRequestBody | RequestOp, dependsOn: Dependence): void => {
     if (op.kind === 'txn') {
       const {compare, success, failure} = op.request;
-      for (const one of failure) note(one, false);
-      for (const one of success) note(one, isUnconditional && compare.every((test) => asksForAbsence(test, one)));
+      for (const one of failure) note(one, 'other');
+      for (const one of success) {
+        const isCreation = dependsOn === 'nothing' && compare.every((test) => asksForAbsence(test, one));
+        note(one, compare.length === 0 ? dependsOn : isCreation ? 'absence' : 'other');
+      }
     } else if (op.kind === 'put' && !op.request.ignoreValue) {
       const {key, value, lease, ignoreLease} = op.request;
-      const isOnEveryMember = isUnconditional && lease === NO_LEASE && !ignoreLease;
-      writes.get(key)?.push({checksum: checksumOf(value), isOnEveryMember});
+      const needsLease = lease !== NO_LEASE || ignoreLease;
+      writes.get(key)?.push({checksum: checksumOf(value), dependsOn: needsLease ? 'other' : dependsOn});
     } else if (op.kind === 'delete-range') {
       const {key, rangeEnd: end} = op.request;
-      noteDeletions(end === '' ? [key] : keys.filter((one) => isInRange({key, end}, one)), isUnconditional);
-    } else if (op.kind === 'lease-revoke') noteDeletions(keysOfLease.get(op.request.id) ?? [], false);
+      noteDeletions(end === '' ? [key] : keys.filter((one) => isInRange({key, end}, one)), dependsOn);
+    } else if (op.kind === 'lease-revoke') noteDeletions(keysOfLease.get(op.request.id) ?? [], 'other');
   };
-  if (keys.length > 0) for (const request of requests) note(request, true);
+  if (keys.length > 0) for (const request of requests) note(request, 'nothing');
   return writes;
 }
