@@ -176,6 +176,7 @@ test('a forced start is another history, which counts only if it has taken a req
   expect([summaryOf(await answerFor(unused)), answer.verdict]).toEqual(['loses-nothing replace', 'loses']);
   expect(answer.inputs.map(({use}) => use)).toEqual(['used', 'used', 'other-history']);
   expect(answer.divergence.rule).toBe('majority');
+  expect(answer.overview[1].title).toBe('Stop m3, which would make the others exit');
   expect([chosenIn(answer).loss.keyCount, recovery(answer, 'keep-m3').loss.keyCount]).toEqual([1, 32]);
   expect(JSON.stringify(answer.steps.find(({title}) => title.startsWith('Stop m3')))).toContain('may_stop');
   const other = await answerFor(used, 'keep-m3');

@@ -5,7 +5,7 @@ import type {Input} from '../../deployment/examination/inputs/inputs.ts';
 import {isSound, quorumOf} from '../../deployment/examination/stored/acknowledged.ts';
 import type {Contents} from '../../deployment/examination/stored/contents.ts';
 import {compareLogs, type MemberLog} from '../../deployment/examination/stored/member-log.ts';
-import {hasMoved, hasOwnLog, type Machine} from '../../deployment/examination/stored/members.ts';
+import {hasMoved, hasOwnLog, listedIn, type Machine, stateIn} from '../../deployment/examination/stored/members.ts';
 import {listed as inWords} from '../../reports/format.ts';
 import type {Method} from '../../reports/recover/recovery-answer.ts';
 import {hasTrailer} from '../../server-core/datadir/db-file.ts';
@@ -157,13 +157,20 @@ export class Candidates {
     // Members that already run can have elected a leader without the entries that no quorum has had.
     const sure = Math.min(keptIndex, Math.max(acknowledged.lastIndex, log.committedIndex));
     const {revision} = repairs.has(newest) ? this.reference.at(sure) : this.contentsOf(newest, sure);
+    // A forced member answers the others that they are removed, and they exit at their start.
+    const hasRemovedKept = ({foreign}: Machine): boolean =>
+      foreign?.log?.clusterId === logOf(newest).clusterId &&
+      listedIn(stateIn(foreign)).every(({id}) => id !== logOf(newest).memberId);
+    const stoppedFirst = joining.filter(hasRemovedKept);
+    const stoppedLater = joining.filter((one) => !stoppedFirst.includes(one));
     const steps: RecoveryStep[] = [
       ...when(!keepsServing, {kind: 'stop-and-copy'}),
+      ...when(keepsServing && stoppedFirst.length > 0, {kind: 'stop', members: namesOf(stoppedFirst)}),
       ...[...repairs].map(([{name: member}, repair]) => ({kind: 'repair', member, repair}) as const),
       {kind: 'start', members: namesOf(first)},
       ...updatesOf(kept),
       ...when(rest.length > 0, {kind: 'start', members: namesOf(rest)}),
-      ...when(keepsServing && joining.length > 0, {kind: 'stop', members: namesOf(joining)}),
+      ...when(keepsServing && stoppedLater.length > 0, {kind: 'stop', members: namesOf(stoppedLater)}),
       ...leaving.map(({name, id}) => ({kind: 'remove-member', name, id}) as const),
       ...this.completion({peers, voterCount: kept.length, joining, cleaning, revision}),
     ];

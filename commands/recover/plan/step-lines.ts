@@ -101,9 +101,11 @@ export class StepLines {
         const machines = named(step.members);
         // A member of another history can serve in a cluster of its own.
         const consentOf = ({foreign}: Machine): string[] => (foreign === undefined ? [] : ['may_stop']);
+        const waiting = this.running.length === 0 ? [] : [this.untilServing()];
+        const when = waiting.length === 0 ? 'which would make the others exit' : 'once the others serve';
         return [
-          stepOn(`Stop ${namesOf(machines)}, once the others serve`, machines, (machine) => ({
-            commands: [this.untilServing(), 'is_not_newer', ...consentOf(machine), 'stop_member', 'make_folders'],
+          stepOn(`Stop ${namesOf(machines)}, ${when}`, machines, (machine) => ({
+            commands: [...waiting, 'is_not_newer', ...consentOf(machine), 'stop_member', 'make_folders'],
           })),
         ];
       }
