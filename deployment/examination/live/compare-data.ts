@@ -1,7 +1,7 @@
 // deployment/examination/live/compare-data.ts: whether running members have the same data, while clients go on writing.
 import {groupBy} from '../../../base/group-by.ts';
 import {grouped, listed} from '../../../reports/format.ts';
-import {type ClusterState, divergedState} from '../states/state.ts';
+import {type ClusterState, divergedState, stateOf} from '../states/state.ts';
 import {appliedIn, type Look, lastStatus, type MemberLook, NAMED} from './look.ts';
 
 const titleOf = (members: Look): string => listed(members.map(({name}) => name));
@@ -66,6 +66,17 @@ function byNames(looks: readonly Look[]): ClusterState | undefined {
   return undefined;
 }
 
+/** A member whose revision was too low has rejected a compaction. Its revision can be equal again, and no hash can be compared. */
+function byCompactions(looks: readonly Look[]): ClusterState | undefined {
+  const revisionsIn = (look: Look): number[] => look.flatMap(({hash}) => hash?.compactRevision ?? []);
+  const revisions = revisionsIn(looks[0] ?? []);
+  const isLasting = looks.length > 1 && looks.every((look) => revisionsIn(look).join() === revisions.join());
+  if (!isLasting || new Set(revisions).size < 2) return undefined;
+  const what = `The members are compacted at different revisions (${listed(revisions.map(grouped))}), so their data may differ`;
+  const advice = 'Ask again with --data-dir in place of --endpoints, or after the next compaction';
+  return stateOf('unfit', {kind: 'other-compactions'}, what, advice);
+}
+
 /** Only what every look shows. `isAnyBehind`: a member can still get what it lacks. */
 export function dataStates(looks: readonly Look[], isAnyBehind: boolean): ClusterState[] {
   const ofKeys = looks.map((look) => byRevisions(look) ?? byHashes(look));
@@ -75,7 +86,7 @@ export function dataStates(looks: readonly Look[], isAnyBehind: boolean): Cluste
     found.length >= Math.min(2, looks.length) && looks.every((one, at) => ofKeys[at] ?? !hasOneHash(one));
   const state =
     (isLasting ? found.at(-1) : undefined) ??
-    (isAnyBehind ? undefined : (byNames(looks) ?? byAuthentication(looks[0] ?? [])));
+    (isAnyBehind ? undefined : (byNames(looks) ?? byAuthentication(looks[0] ?? []) ?? byCompactions(looks)));
   return state === undefined ? [] : [state];
 }
 

@@ -28,6 +28,7 @@ type StateFacts =
     }
   | ({readonly kind: 'half-way'} & ReleaseChange)
   | {readonly kind: 'no-leader' | 'several-leaders' | 'wrong-lists' | 'version-not-raised' | 'forced' | 'auth-revision'}
+  | {readonly kind: 'other-compactions'}
   | {readonly kind: 'no-answer' | 'not-connected' | 'behind' | 'member-error'; readonly member: string}
   | {readonly kind: 'learner' | 'unstarted' | 'removed'; readonly member: string}
   | {readonly kind: 'storage-version' | 'unfinished-compaction' | 'stale-term'; readonly member: string}
