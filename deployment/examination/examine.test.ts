@@ -40,7 +40,7 @@ test.each([
   ['the same, with writes missing', busy(500), {}, ['diverged'], 0],
   ['an election', electing(), {}, [], 0],
   ['another hash', ofFirst({HashKV: {hash: 8}}), {}, ['diverged'], 0],
-  ['a hash after another compaction', ofFirst({HashKV: {hash: 8, compactRevision: 9}}), {}, [], 1],
+  ['a hash after another compaction', ofFirst({HashKV: {hash: 8, compactRevision: 9}}), {}, ['other-compactions'], 1],
   ['a hash of another release', ofFirst({HashKV: {hash: 8}, Status: {version: '3.7.5'}}), {}, ['half-way'], 1],
   ['another user', ofFirst({UserList: {users: ['alice']}}), {}, ['diverged'], 0],
   ['another lease', ofFirst({LeaseLeases: {leases: [{id: toMemberId('5')}]}}), {}, ['diverged'], 0],
