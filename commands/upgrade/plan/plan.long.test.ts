@@ -9,6 +9,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  writeFileSync,
   writeSync,
 } from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -42,7 +43,11 @@ async function clusterFor(route, {size = 1, by = 'in-place', hasHttpUrl = false}
     rmSync(folder, {recursive: true});
   };
   await pods.enableAuth(BINARIES.get(first));
-  const tools = BINARIES.get(by === 'restoring' ? route[1].release : first);
+  const real = BINARIES.get(by === 'restoring' ? route[1].release : first);
+  // Step 1 asks for an etcdutl that can check the v2 store, and only a later patch of 3.5 has one.
+  const etcdutl = `#!/bin/sh\n[ "$*" = 'check --help' ] && echo v2store || exec '${real}/etcdutl' "$@"\n`;
+  if (first === '3.5.16') writeFileSync(join(folder, 'etcdutl'), etcdutl, {mode: 0o755});
+  const tools = `${folder}:${real}`;
   const operatorFor = (text, halfWay) => {
     const configs = configsOf([{path: 'etcd.yaml', form: 'static-pod', text}]);
     const {flags} = flagsOfConfigs(configs, [first]);
