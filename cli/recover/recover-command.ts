@@ -1,6 +1,6 @@
 // cli/recover/recover-command.ts: `etcdsim recover`: from what is left of a cluster to the recovery that loses least.
 
-import {dirname, join} from 'node:path';
+import {join} from 'node:path';
 import {writePrivateFile} from '../../base/host/private-file.ts';
 import {InputError} from '../../base/input-error.ts';
 import {answerOf, emptyAnswerOf} from '../../commands/recover/answer.ts';
@@ -137,9 +137,12 @@ export async function recoverCommand(paths: readonly string[], given: RecoverGiv
   if (printed !== undefined && given.json !== true) console.log(stateLines(printed).join('\n'));
   const {answer: tried, runbook}: Answered =
     outage === undefined ? {answer: {...emptyAnswerOf(read), ...state}} : await answered(outage, state, given);
-  const script = runbook && writeScript(runbook, folderForFiles(page, paths));
-  const folderOf = (): string => (script === undefined ? folderForFiles(page, paths) : dirname(script.path));
-  const answer = {...(outage === undefined ? tried : withSavedKeys(tried, outage, folderOf)), script: script?.path};
+  let folder: string | undefined;
+  const folderOf = (): string => (folder ??= folderForFiles(page, paths));
+  // If the keys cannot be saved, no script that drops them may be left behind.
+  const saved = outage === undefined ? tried : withSavedKeys(tried, outage, folderOf);
+  const script = runbook && writeScript(runbook, folderOf());
+  const answer = {...saved, script: script?.path};
   console.log(given.json === true ? JSON.stringify(answer, undefined, 2) : linesOf(answer, script, printed).join('\n'));
   if (page !== undefined) await writeRecoveryPage(page, answer, given.json === true, runbook && scriptOf(runbook));
   const count = answer.recoveries.filter(({result}) => result === 'works').length;
