@@ -10,6 +10,7 @@ import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
 import {nightBenches} from './night.ts';
+import {phaseBenches} from './phases.ts';
 import {raceBenches} from './race-detector.ts';
 import {recoveryBenches} from './recovery.ts';
 import {releaseCosts} from './release-costs.ts';
@@ -36,6 +37,7 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   race-detector    --binary PATH with -race, --against PATH without
   first-stage      the differential test and the costs; needs --binary PATH
   night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
+  phases           where the CPU time of a run of search goes, on the model or on --binary PATH
   recover          needs --binary PATH
   served-sizes     long sessions of serve
   kubeadm-route, large-databases, release-costs
@@ -59,6 +61,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),
     'first-stage': () => firstStageBenches(needed('binary')),
     night: () => nightBenches(needed('binary').split(','), quick),
+    phases: () => phaseBenches(values.binary, quick),
     recover: () => recoveryBenches(needed('binary')),
     'served-sizes': () => servedSizes(quick),
     'kubeadm-route': () => kubeadmRoute(needed('releases')),
