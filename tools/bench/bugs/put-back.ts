@@ -1,0 +1,43 @@
+// tools/bench/bugs/put-back.ts: puts known bugs back into later patches of the model, as Magma does for fuzzers (Hazimeh and others,
+// SIGMETRICS 2021). Only the members get them. Generators and checks see the plain release, so they cannot know of a bug.
+// This file must be loaded before the model, so it imports nothing of it that reads the ledger.
+import {registerHooks} from 'node:module';
+import {buildOf, fixesOf, minorOf, releaseOf} from '../../../server-core/release/release.ts';
+import {mutated, type Replacement} from '../../mutants/mutant.ts';
+
+/** For the `fixes` of a run: all patches of that minor have the bug as this one has it. */
+export const asIn = (id: string, patch: string): string => `${id}:as-in:${patch}`;
+
+/** The opposite. A plain fix would also change minors that never had the bug. */
+export const fixedUpTo = (id: string, patch: string): string => `${id}:up-to:${patch}`;
+
+/** The build that decides whether `build` has the change with these ids. */
+export function decidingRelease(ids: readonly string[], build: string): string {
+  if (!ids.some((id) => build.includes(`+${id}:`))) return build;
+  const fixed: string[] = [];
+  for (const [id = '', how, patch = ''] of fixesOf(build).map((fix) => fix.split(':'))) {
+    if (how === undefined || !ids.includes(id) || minorOf(patch) !== minorOf(build)) continue;
+    if (how === 'as-in') return patch;
+    if (releaseOf(build).patch <= releaseOf(patch).patch) fixed.push(id);
+  }
+  return buildOf(build, fixed);
+}
+
+const SIGNATURE = 'export function isOn(change: Change, release: string): boolean {';
+
+const HOOK: Replacement = {
+  name: 'put-back',
+  file: 'release/ledger/change.ts',
+  before: SIGNATURE,
+  after: `import {decidingRelease} from '${import.meta.url}'; ${SIGNATURE} release = decidingRelease(idsOf(change), release);`,
+};
+
+/** Changes the ledger while it is loaded, which also works for the checkout of an earlier version. */
+export function enablePuttingBack(): void {
+  registerHooks({
+    load(url, context, next) {
+      const loaded = next(url, context);
+      return url.endsWith(HOOK.file) ? {...loaded, source: mutated(HOOK, String(loaded.source))} : loaded;
+    },
+  });
+}
