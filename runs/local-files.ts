@@ -106,16 +106,17 @@ export function jobOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
   return {scenario, seed, plant, overrides, isOneOfMany, experiments: experimentsOf(spec, run, local)};
 }
 
-/** The search gets a path from the campaign's next older release, so that some of its runs begin there and upgrade. */
+/** The search gets a path from the campaign's older releases, so that some of its runs begin there and upgrade. */
 function releaseChoice({targets, overrides}: CampaignSpec, scenario: string, release: string): PlanOverride {
   const compare = (a: string, b: string): number => compareReleases(releaseOf(a), releaseOf(b));
   const drawsUpgrades = scenario === SEARCH && planFileIn(overrides) === undefined;
-  const older = (drawsUpgrades ? targets : [])
-    .flatMap((target) => (target.scenario === scenario ? (target.release ?? []) : []))
-    .filter((other) => compare(other, release) < 0 && minorsBetween(other, release) <= 1)
-    .sort(compare)
-    .at(-1);
-  return older === undefined ? {path: 'cluster.release', value: release} : {path: 'path', value: `${older},${release}`};
+  const own = (drawsUpgrades ? targets : []).flatMap((target) => (target.scenario === scenario ? (target.release ?? []) : [])).sort(compare);
+  const pathTo = (last: string, hopCount: number): string[] => {
+    const older = own.findLast((other) => compare(other, last) < 0 && minorsBetween(other, last) <= 1);
+    return older === undefined || hopCount === 0 ? [last] : [...pathTo(older, hopCount - 1), last];
+  };
+  const path = pathTo(release, 2);
+  return path.length === 1 ? {path: 'cluster.release', value: release} : {path: 'path', value: path.join()};
 }
 
 /** A failed run returns its record, and no page: its cause gets one. */

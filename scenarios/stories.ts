@@ -1,25 +1,27 @@
-// scenarios/stories.ts: scenarios that consist of stories: faults that need a certain cluster and traffic to have an effect. Drawn with others, as in
-// swarm, they almost never meet these. Seeds take the stories in turn, so a short campaign has all of them.
+// scenarios/stories.ts: scenarios that consist of stories: situations together with the cluster and the traffic that they need.
+// Seeds take the stories in turn, so a short campaign has all of them.
 import * as fc from 'fast-check';
 import {must} from '../base/assert.ts';
 import {DEFAULTS} from '../base/defaults.ts';
-import type {Fault} from '../cluster/faults/fault-schema.ts';
+import {Random} from '../base/random.ts';
 import {ELECTIONS_MIN} from './plan/feasibility.ts';
 import type {Plan} from './plan/plan-schema.ts';
 import type {DrawChoice, Scenario} from './scenario.ts';
 import {scenario} from './scenario.ts';
 import type {Named} from './search/draw.ts';
 import {planArbitrary, trafficArbitrary} from './search/draw.ts';
+import type {Mix} from './search/sample.ts';
+import {Script} from './search/space/script.ts';
+import {steadyFaults} from './search/steady-faults.ts';
 
 /** Of --members: faults of stories need followers. */
 const MEMBER_COUNT_MIN = 3;
 
 /** What a story fixes; the rest of the plan is drawn. Times are in microseconds. */
-export interface Story {
+export interface Story extends Mix {
   /** Its turns in one cycle of seeds. */
   readonly weight: number;
   readonly safetyUs: number;
-  readonly faults: fc.Arbitrary<Fault[]>;
   /** Absent: 3. */
   readonly memberCount?: number;
   /** Releases of which one is drawn, unless the user names one. Absent: the newest. */
@@ -30,7 +32,8 @@ export interface Story {
   /** The command line of the members. Absent: no flags. */
   readonly flags?: (release: string) => Plan['cluster']['flags'];
   readonly traffic: Partial<Plan['traffic']>;
-  readonly steps?: (release: string) => Plan['steps'];
+  /** For a story with an operator. */
+  readonly write?: (script: Script) => void;
   /** Absent: good links and disks. */
   readonly world?: Partial<Plan['world']> | 'drawn';
 }
@@ -52,7 +55,8 @@ export function storyScenario(named: Named, stories: readonly Story[]): Scenario
 }
 
 function plansOf(story: Story, name: string, choice: DrawChoice): fc.Arbitrary<Plan> {
-  const {memberCount = 3, releases, world, safetyUs, faults} = story;
+  const {memberCount = 3, releases, world, safetyUs} = story;
+  const faults = steadyFaults(story, safetyUs, story.cluster);
   const traffic = trafficArbitrary.map((drawn) => ({...drawn, watcherCount: 2, ...story.traffic}));
   const memberCounts = [choice.memberCount === undefined ? memberCount : MEMBER_COUNT_MIN];
   const parts = {scenario: name, memberCounts, safetyUs, faults, traffic};
@@ -63,11 +67,15 @@ function plansOf(story: Story, name: string, choice: DrawChoice): fc.Arbitrary<P
   return plans.map((plan) => {
     const {release} = plan.cluster;
     const cluster = {...plan.cluster, ...story.cluster, flags: story.flags?.(release) ?? {}};
+    const script = new Script({cluster, steps: []}, 'all', Random.fromSeed(choice.turn ?? 0));
+    story.write?.(script);
     return {
       ...plan,
       cluster,
       world: world === 'drawn' ? plan.world : {...DEFAULTS.world, ...world},
-      steps: story.steps?.(release) ?? [],
+      steps: script.steps,
+      ...(script.requests.length > 0 && {requests: script.requests}),
+      faults: [...plan.faults, ...script.faults],
       livenessUs: Math.max(plan.livenessUs, ELECTIONS_MIN * cluster.electionTicks * cluster.tickMs * 1_000),
     };
   });

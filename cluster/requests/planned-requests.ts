@@ -52,9 +52,9 @@ export class PlannedRequests {
       leader: () => port.leader(),
       candidates: () => members.names,
       awaitState: (state, proceed, _ofStep, {repeats}) => this.awaitState(state, proceed, repeats === true),
-      begin: ({calls}, targets) => {
+      begin: (group, targets) => {
         if (!isPaused())
-          for (const member of targets) this.due.trySend((requester) => requester.sendAll(calls, member));
+          for (const member of targets) this.due.trySend((requester) => this.send(requester, group, member));
       },
     });
   }
@@ -88,6 +88,15 @@ export class PlannedRequests {
   private *run(env: Env): Fiber<void> {
     const requester = new Requester(env, this.options);
     for (;;) env.spawn('group', must(yield* until(this.due.receive), 'it is never closed')(requester, env));
+  }
+
+  private *send(requester: Requester, {calls, roams}: RequestGroup, first: string): Fiber<void> {
+    if (roams === undefined) return yield* requester.sendAll(calls, first);
+    const {members, isHealed, isPaused} = this.options;
+    const {names} = members;
+    for (const [index, call] of calls.entries())
+      if (!isHealed() && !isPaused())
+        yield* requester.sendAll([call], names[(names.indexOf(first) + index) % names.length] ?? first);
   }
 
   private *cleanUp(requester: Requester, env: Env): Fiber<void> {

@@ -59,6 +59,8 @@ export const requestGroupSchema = z.strictObject({
   repeats: z.literal(true).optional(),
   /** Each member of the target gets all calls. */
   target: targetSchema,
+  /** Only the first call goes to the target, and each later one to the next member, as behind a load balancer. */
+  roams: z.literal(true).optional(),
   /** Each is sent when the one before it has ended. */
   calls: z.array(callSchema).max(LIMITS.planRequests.value),
 });

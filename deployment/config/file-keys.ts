@@ -1,6 +1,7 @@
 // deployment/config/file-keys.ts: the keys of etcd's configuration file in each release. Most have the name of their flag; here are the others.
 // etcd: the JSON tags of embed.Config, configJSON and securityConfig.
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
+import {IGNORED_FLAGS} from '../../server-core/release/flags.ts';
 import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import type {ValueType} from './member-config.ts';
 
@@ -32,10 +33,6 @@ const ROWS: readonly Row[] = [
 
 const ONLY_FLAGS =
   /^(config-file|version|(client|peer)-crl-file|raft-(read|write)-timeout|discovery-(?!srv|proxy|fallback).*)$/;
-
-/** Flags of 0.4 that later command lines accept and ignore. */
-export const IGNORED_FLAGS =
-  /^(cluster-.*|config|force|max-(result-buffer|retry-attempts)|peer-(election|heartbeat)-.*|retry-interval|snapshot|vv?)$/;
 
 /** The flag that a key stands for, whether or not a release reads the key. */
 export const flagOfKey = (key: string): string => ROWS.find((row) => row[0] === key)?.[1] ?? key;

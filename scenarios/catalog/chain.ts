@@ -2,10 +2,10 @@
 
 import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
+import {hashText} from '../../base/digest.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {JWT_FLAG} from '../../cluster/setup/token-key.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
@@ -19,9 +19,10 @@ import type {Plan} from '../plan/plan-schema.ts';
 import {releasesOf} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
 import {scenario} from '../scenario.ts';
-import {between} from '../search/draw.ts';
+import {constrained} from '../search/constraints.ts';
 import {forReleases} from '../search/draw-flags.ts';
 import {alarmEndsPermissions} from '../search/draw-workloads.ts';
+import {Script} from '../search/space/script.ts';
 
 /** Older members have no learners, and most have known bugs that every chain would meet. */
 const FIRST = '3.4.0';
@@ -31,16 +32,14 @@ const hasLastingTokens = (release: string): boolean => isSince(release, '3.4.28'
 export interface ChainDraw extends Pick<LifeDraw, 'path' | 'newName'> {
   /** All members, in a drawn order. */
   readonly order: readonly string[];
-  readonly random: Random;
-  /** A drawn way to take a member down. */
-  readonly how: () => 'stop' | 'kill';
 }
 
 export interface Chain extends Pick<Scenario, 'name' | 'summary' | 'promise'>, Pick<LifeParts, 'direction'> {
-  readonly steps: (draw: ChainDraw) => Step[];
-  readonly faults?: fc.Arbitrary<Fault[]>;
+  readonly write: (script: Script, draw: ChainDraw) => void;
   /** With the names of 3.6. */
-  readonly flags?: Flags;
+  readonly flags?: Flags | ((random: Random) => Flags);
+  readonly cluster?: Partial<Plan['cluster']>;
+  readonly traffic?: Partial<Plan['traffic']>;
   /** In place of the usual ones. */
   readonly workloads?: Plan['traffic']['workloads'];
 }
@@ -54,48 +53,57 @@ function withUsers(plan: Plan, prefersUsers: boolean): Plan {
   const isOfAlarm = ({kind}: Step): boolean => kind === 'raise-alarm' || kind === 'disarm-alarms';
   const hasConflict = alarmEndsPermissions(releases) && plan.steps.some(isOfAlarm);
   if (hasConflict && !prefersUsers) return plan;
-  const steps = hasConflict ? plan.steps.filter((step) => !isOfAlarm(step)) : plan.steps;
+  const steps = hasConflict
+    ? plan.steps.map(
+        (step): Step => (isOfAlarm(step) ? {kind: 'wait', us: 1, ...(step.label && {label: step.label})} : step),
+      )
+    : plan.steps;
   // A signed token is also valid on a member that has just started.
   const cluster = {...plan.cluster, flags: {...plan.cluster.flags, 'auth-token': JWT_FLAG}};
   return {...plan, cluster, steps, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
 }
 
 /** A short log, so that every absence needs a snapshot. With a long batch interval, a crash loses much of the database. */
-function dense(plan: Plan, {faults = fc.constant([]), flags = {}, workloads}: Chain): fc.Arbitrary<Plan> {
-  const drawn = fc.record({
+function dense(plan: Plan, chain: Chain, {path, newName, lot, rolling: {order}}: LifeDraw): Plan {
+  const {flags = {}, workloads} = chain;
+  // The lot of a life has only a hundred values.
+  const random = Random.fromSeed(hashText(JSON.stringify([lot, order, plan.traffic])));
+  const own = typeof flags === 'function' ? flags(random) : flags;
+  const all = {...own, 'backend-batch-interval': random.pick(['100ms', '1s', '1s']), 'compaction-batch-limit': '10'};
+  const lines = Object.entries(all).map(([name, value]) => ({[name]: value}));
+  const cluster = {
+    ...plan.cluster,
+    snapshotCount: random.between(8, 14),
+    snapshotCatchUpEntries: 2,
+    flags: forReleases([...new Set([...releasesOf(plan), ...path])], lines, {}),
+    ...chain.cluster,
+  };
+  const script = new Script({cluster, steps: plan.steps}, 'all', random);
+  chain.write(script, {path, newName, order});
+  script.step({kind: 'wait-healthy'});
+  const {steps, faults, requests} = script;
+  const traffic = {
+    ...plan.traffic,
+    clientCount: 3,
+    operationsPerSecond: 30,
+    valueSizeBytes: 8,
+    requestTimeoutUs: SECOND_US,
+    weights: {...DEFAULTS.traffic.weights, put: 50, get: 10, pastRange: 5},
+    watcherCount: 3,
+    leaseHolderCount: 0,
+    workloads: workloads ?? USUAL_WORKLOADS,
+    ...chain.traffic,
+  };
+  const changed = constrained({
+    ...plan,
+    cluster,
+    world: {...DEFAULTS.world},
+    traffic,
+    steps,
     faults,
-    snapshotCount: between(8, 14),
-    batchInterval: fc.constantFrom('100ms', '1s', '1s'),
-    prefersUsers: fc.boolean(),
+    ...(requests.length > 0 && {requests}),
   });
-  return fc.noBias(drawn).map(({faults, snapshotCount, batchInterval, prefersUsers}) => {
-    const all = {...flags, 'backend-batch-interval': batchInterval, 'compaction-batch-limit': '10'};
-    const lines = Object.entries(all).map(([name, value]) => ({[name]: value}));
-    const changed: Plan = {
-      ...plan,
-      cluster: {
-        ...plan.cluster,
-        snapshotCount,
-        snapshotCatchUpEntries: 2,
-        flags: forReleases(releasesOf(plan), lines, {}),
-      },
-      world: {...DEFAULTS.world},
-      traffic: {
-        ...plan.traffic,
-        clientCount: 3,
-        operationsPerSecond: 30,
-        valueSizeBytes: 8,
-        requestTimeoutUs: SECOND_US,
-        weights: {...DEFAULTS.traffic.weights, put: 50, get: 10, pastRange: 5},
-        watcherCount: 3,
-        leaseHolderCount: 0,
-        workloads: workloads ?? USUAL_WORKLOADS,
-      },
-      faults,
-      steps: [...plan.steps, {kind: 'wait-healthy'}],
-    };
-    return workloads === undefined ? withUsers(changed, prefersUsers) : changed;
-  });
+  return workloads === undefined ? withUsers(changed, random.below(2) === 0) : changed;
 }
 
 /** Each release with the next one. */
@@ -128,15 +136,12 @@ export function scenarioOf(chain: Chain): Scenario {
     checkPath: (_, path) => checkPath(name, path, direction),
     memberCounts: [3],
     isCalm: () => true,
-    steps: ({path, newName, rolling: {order}, lot}) => {
-      const random = Random.fromSeed(lot).stream(order.join());
-      return chain.steps({path, newName, order, random, how: () => random.pick(['stop', 'kill', 'kill'] as const)});
-    },
+    steps: () => [],
+    finish: (plan, draw) => dense(plan, chain, draw),
   });
   return scenario({
     ...life,
     hasPlainTraffic: true,
     isComplete: true,
-    plansFor: (choice) => life.plansFor(choice).chain((plan) => dense(plan, chain)),
   });
 }

@@ -6,7 +6,7 @@ export const search = presetScenario({
   summary: 'a random subset of all requests, faults and steps, aimed at members in the middle of rare work',
   promise: 'safety during all faults, and progress after them',
   memberCounts: [1, 1, 3, 3, 3],
-  steps: {percent: 15, upgradePercent: 15},
+  steps: {percent: 15, upgradePercent: 20},
 });
 
 export const randomRequests = presetScenario({
@@ -17,7 +17,7 @@ export const randomRequests = presetScenario({
   memberCounts: [1, 1, 3],
   topics: {writes: 0, schema: 80, members: 40, locks: 30, users: 30, maintenance: 50},
   faults: {'*': 0, kill: 100, 'power-off': 50, partition: 50, pause: 50},
-  episodes: {'*': 0, sessions: 100, 'many keys': 10},
+  situations: {'*': 0, 'busy clients': 100, 'many keys': 10},
 });
 
 export const functionFaults = presetScenario({
@@ -28,5 +28,12 @@ export const functionFaults = presetScenario({
   share: 4,
   memberCounts: [1, 3, 3],
   faults: {'*': 0, function: 100, stalls: 70},
-  episodes: {sessions: 100, interruption: 100, election: 0, 'late message': 0, outage: 0},
+  situations: {
+    'busy clients': 60,
+    compaction: 50,
+    defragmentation: 50,
+    'deposed leader': 0,
+    'late message': 0,
+    outage: 0,
+  },
 });

@@ -1,19 +1,14 @@
 // Stories about clusters that few operators have.
 
-import * as fc from 'fast-check';
 import {DEFAULTS} from '../../base/defaults.ts';
 import {SECOND_US} from '../../base/time-units.ts';
-import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {FIRST_AUDITED} from '../../cluster/steps/audit-settings.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {newestOf} from '../../server-core/release/released.ts';
-import {between, leader, NO_WEIGHTS} from '../search/draw.ts';
+import {leader, NO_WEIGHTS} from '../search/draw.ts';
 import {type Story, storyScenario} from '../stories.ts';
 import {flagsForV2} from './v2-clients.ts';
-
-const none = fc.constant<Fault[]>([]);
 
 /** Releases up to 3.4.3 repeat a request that a change of permissions has overtaken. */
 const oldUsers: Story = {
@@ -21,8 +16,7 @@ const oldUsers: Story = {
   safetyUs: SECOND_US,
   releases: ['3.4.3'],
   suits: (release) => isSince(release, FIRST_AUDITED),
-  faults: none,
-  steps: () => [{kind: 'wait-healthy'}, {kind: 'audit', part: 'users', rounds: 1}],
+  write: (script) => script.step({kind: 'wait-healthy'}, {kind: 'audit', part: 'users', rounds: 1}),
   cluster: {snapshotCount: 10_000},
   traffic: {...DEFAULTS.traffic, clientCount: 1, operationsPerSecond: 20, watcherCount: 0},
   world: {starvedOneIn: 0},
@@ -36,35 +30,16 @@ const manyLearners: Story = {
   safetyUs: 40 * SECOND_US,
   memberCount: 2,
   suits: (release) => isSince(release, '3.6.0'),
-  faults: fc.constant<Fault[]>([
-    {
-      kind: 'kill',
-      atUs: 0,
-      when: {step: 'spend-revisions'},
-      durationUs: 3 * SECOND_US,
-      target: {who: 'named', names: LEARNERS},
-    },
+  write: (script) => {
+    for (const member of LEARNERS)
+      script.step({kind: 'add', member, release: script.release, learner: true}, {kind: 'start', member});
+    script.step({kind: 'wait-healthy'});
+    script.add({kind: 'kill', atUs: 0, durationUs: 3 * SECOND_US, target: {who: 'named', names: LEARNERS}});
     // While it waits for its disk, the leader collects the responses of all of them.
-    {
-      kind: 'slow-disk',
-      atUs: 0,
-      when: {step: 'spend-revisions', afterUs: 2_900_000},
-      durationUs: 2 * SECOND_US,
-      target: leader,
-      factor: 300,
-    },
-  ]),
-  steps: (release) => [
-    ...LEARNERS.flatMap((member): Step[] => [
-      {kind: 'add', member, release, learner: true},
-      {kind: 'start', member},
-    ]),
-    {kind: 'wait-healthy'},
-    {kind: 'spend-revisions', count: 400},
-    {kind: 'wait', us: 6 * SECOND_US},
-    {kind: 'move-leader', to: 'follower'},
-    {kind: 'wait-healthy'},
-  ],
+    script.add({kind: 'slow-disk', atUs: 2_900_000, durationUs: 2 * SECOND_US, target: leader, factor: 300});
+    script.step({kind: 'spend-revisions', count: 400}, {kind: 'wait', us: 6 * SECOND_US});
+    script.step({kind: 'move-leader', to: 'follower'}, {kind: 'wait-healthy'});
+  },
   cluster: {tickMs: 500, snapshotCount: 300, snapshotCatchUpEntries: 5},
   flags: () => ({'max-learners': `${LEARNERS.length}`}),
   traffic: {
@@ -82,26 +57,17 @@ const spareMachine: Story = {
   safetyUs: 8 * SECOND_US,
   releases: ['2.3.8', '3.3.27', newestOf('3.5')],
   suits: (release) => hasFlagNamed(release, 'proxy'),
-  faults: none,
   cluster: {bootstrap: 'discovery-with-proxy', snapshotCount: 10_000},
   flags: flagsForV2,
   traffic: {operationsPerSecond: 20, valueSizeBytes: 8, watcherCount: 0, workloads: {v2Users: 3}},
 };
 
-/** The WAL has small segments, and a follower loses power soon after the next one got its name. */
+/** The WAL has small segments, and a member loses power soon after the next one got its name. */
 const renamedSegments: Story = {
   weight: 3,
   safetyUs: 8 * SECOND_US,
-  faults: fc.array(between(0, 500_000), {minLength: 5, maxLength: 5}).map((offsetsUs) =>
-    offsetsUs.map(
-      (offsetUs, round): Fault => ({
-        kind: 'power-off',
-        atUs: (2 + round) * SECOND_US + offsetUs,
-        durationUs: 100_000,
-        target: {who: 'followers', count: 1},
-      }),
-    ),
-  ),
+  faults: {'power-off': 100},
+  situations: {write: 100},
   cluster: {walSegmentBytes: 4_096, snapshotCount: 10_000},
   traffic: {operationsPerSecond: 40, valueSizeBytes: 2_000, watcherCount: 0, weights: {...NO_WEIGHTS, put: 3, get: 1}},
   world: {fsyncUsMin: 5_000},
@@ -115,16 +81,16 @@ const v2DataIn36: Story = {
   safetyUs: SECOND_US,
   releases: [newestOf('3.5')],
   suits: (release) => isSince(release, '3.5.26') && !isSince(release, '3.6.0'),
-  faults: none,
-  steps: (release) => [
-    {kind: 'wait', us: 5 * SECOND_US},
-    {kind: 'stop', member: 'm3'},
-    {kind: 'replace-binary', member: 'm3', release: newestOf('3.6')},
-    {kind: 'start', member: 'm3', ends: [{member: 'm3', text: V2_CONTENT}]},
-    {kind: 'replace-binary', member: 'm3', release},
-    {kind: 'start', member: 'm3'},
-    {kind: 'wait-healthy'},
-  ],
+  write: (script) =>
+    script.step(
+      {kind: 'wait', us: 5 * SECOND_US},
+      {kind: 'stop', member: 'm3'},
+      {kind: 'replace-binary', member: 'm3', release: newestOf('3.6')},
+      {kind: 'start', member: 'm3', ends: [{member: 'm3', text: V2_CONTENT}]},
+      {kind: 'replace-binary', member: 'm3', release: script.release},
+      {kind: 'start', member: 'm3'},
+      {kind: 'wait-healthy'},
+    ),
   cluster: {snapshotCount: 50},
   flags: () => ({'3.5:enable-v2': 'true', '3.5:v2-deprecation': 'not-yet'}),
   traffic: {operationsPerSecond: 20, valueSizeBytes: 8, watcherCount: 0, workloads: {v2Users: 3}},

@@ -1,11 +1,9 @@
 // Chains through the shapes of a cluster: one voter, with and without a learner, two, three and four voters, and clusters that were forced or restored.
 // In each shape members start again, also without a quorum, and each must then answer by itself.
-import * as fc from 'fast-check';
+import type {Random} from '../../base/random.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
 import {wait} from '../operations/chain-steps.ts';
-import type {Plan} from '../plan/plan-schema.ts';
 import type {Scenario} from '../scenario.ts';
-import {scenario} from '../scenario.ts';
 import type {Chain} from './chain.ts';
 import {scenarioOf} from './chain.ts';
 
@@ -18,6 +16,7 @@ const SERVES_US = 300_000;
 /** No snapshot cuts the log, so each start replays all changes of members. */
 const WHOLE_LOG = 10_000;
 
+const anyPreVote = (random: Random): Record<string, string> => ({'pre-vote': random.pick(['true', 'false'])});
 const WORKLOADS = {compactors: 1, leaseHolders: 1};
 
 const each: Step = {kind: 'wait-healthy', each: true};
@@ -61,11 +60,12 @@ const shrinks: Chain = {
     'three voters shrink to one, which gets a learner and promotes it while it is down; in each shape members start again, also without a quorum, and replay the whole log',
   promise: 'each member serves when it has caught up, and answers what its role allows',
   // Otherwise etcd rejects changes for 5 s after each start.
-  flags: {'strict-reconfig-check': 'false'},
+  flags: (random) => ({...anyPreVote(random), 'strict-reconfig-check': 'false'}),
+  cluster: {snapshotCount: WHOLE_LOG},
   workloads: WORKLOADS,
-  steps: ({path: [release = ''], order: [a = '', b = '', c = ''], newName, random, how}) => {
-    const learner = newName(0);
-    return [
+  write: (script, {order: [a = '', b = '', c = '']}) => {
+    const {random, release, newName: learner} = script;
+    script.step(
       {kind: 'update-peer-url', member: random.pick([a, b, c])},
       lead(a),
       ...away([b]),
@@ -78,7 +78,7 @@ const shrinks: Chain = {
       lead(a),
       {kind: 'remove', member: b},
       ...serves,
-      {kind: how(), member: a},
+      {kind: random.pick(['stop', 'kill'] as const), member: a},
       start(a),
       ...serves,
       ...joins(learner, release, true),
@@ -93,7 +93,7 @@ const shrinks: Chain = {
       lead(learner),
       ...away([a, learner]),
       resume,
-    ];
+    );
   },
 };
 
@@ -103,20 +103,11 @@ const grows: Chain = {
     'a member with --force-new-cluster grows to two, three and four voters and loses its quorum; a snapshot is restored into one member, which grows again',
   promise: 'a forced or restored member elects, steps down and takes new members like any other',
   workloads: WORKLOADS,
-  faults: fc.constant([
-    {
-      kind: 'partition',
-      atUs: 0,
-      when: {step: 'defragment'},
-      durationUs: LEADERLESS_US,
-      target: {who: 'leader'},
-      shape: 'halves',
-      clientsToo: false,
-    },
-  ]),
-  steps: ({path: [release = ''], order: [a = ''], newName, random}) => {
+  flags: anyPreVote,
+  write: (script, {order: [a = ''], newName}) => {
+    const {random, release} = script;
     const [second = '', third = '', fourth = '', restored = '', last = ''] = [0, 1, 2, 3, 4].map(newName);
-    return [
+    script.step(
       pause,
       each,
       {kind: 'stop', member: a},
@@ -128,8 +119,16 @@ const grows: Chain = {
       ...joins(third, release, false),
       ...joins(fourth, release, false),
       lead(a),
-      // The partition waits for this step.
-      {kind: 'defragment', member: a},
+    );
+    script.add({
+      kind: 'partition',
+      atUs: 0,
+      durationUs: LEADERLESS_US,
+      target: {who: 'leader'},
+      shape: 'halves',
+      clientsToo: false,
+    });
+    script.step(
       resume,
       wait(SERVES_US),
       pause,
@@ -144,18 +143,8 @@ const grows: Chain = {
       ...away([last], LEADERLESS_US),
       ...away([restored]),
       resume,
-    ];
+    );
   },
 };
 
-function shaped(chain: Chain, cluster: Partial<Plan['cluster']>): Scenario {
-  const plain = scenarioOf(chain);
-  const withSettings = (plan: Plan) =>
-    fc.noBias(fc.boolean()).map((preVote): Plan => {
-      const flags = {...plan.cluster.flags, 'pre-vote': `${preVote}`};
-      return {...plan, cluster: {...plan.cluster, ...cluster, flags}};
-    });
-  return scenario({...plain, plansFor: (choice) => plain.plansFor(choice).chain(withSettings)});
-}
-
-export const shapes: readonly Scenario[] = [shaped(shrinks, {snapshotCount: WHOLE_LOG}), shaped(grows, {})];
+export const shapes: readonly Scenario[] = [shrinks, grows].map(scenarioOf);

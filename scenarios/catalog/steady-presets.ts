@@ -1,8 +1,8 @@
 // The presets of the generator in scenarios/search/ whose requests come from steady clients.
 import {forReleases} from '../search/draw-flags.ts';
 import {steadyScenario} from '../search/preset.ts';
-import {ALL, ANY_TARGETS, LEADER} from '../search/space/scene.ts';
-import type {SteadyMix} from '../search/steady-faults.ts';
+import type {Mix} from '../search/sample.ts';
+import {ALL, ANY_TARGETS, LEADER} from '../search/space/targets.ts';
 
 export const healthy = steadyScenario({
   name: 'healthy',
@@ -11,7 +11,6 @@ export const healthy = steadyScenario({
   memberCounts: [1, 3, 5],
   seconds: 8,
   hasPlainTraffic: true,
-  episodes: {},
 });
 
 export const crashRestart = steadyScenario({
@@ -21,7 +20,7 @@ export const crashRestart = steadyScenario({
   memberCounts: [1, 3, 3, 5],
   seconds: 12,
   faults: {kill: 100, failpoint: 60},
-  episodes: {'one fault': 100, 'fault in a state': 50},
+  situations: {'one fault': 100, 'fault in a state': 50},
 });
 
 export const powerLoss = steadyScenario({
@@ -31,7 +30,7 @@ export const powerLoss = steadyScenario({
   memberCounts: [1, 3, 3, 5],
   seconds: 12,
   faults: {'power-off': 100, 'power-off-before-fsync': 50},
-  episodes: {'one fault': 100, 'fault in a state': 50},
+  situations: {'one fault': 100, 'fault in a state': 50},
   targets: [...ANY_TARGETS, ALL, ALL, ALL, ALL, ALL],
 });
 
@@ -43,7 +42,7 @@ export const powerLossInWrite = steadyScenario({
   memberCounts: [1, 3, 3, 5],
   seconds: 12,
   faults: {'power-off-before-fsync': 100},
-  episodes: {'one fault': 100},
+  situations: {'one fault': 100},
   targets: [LEADER, ALL, {who: 'members', count: 1}],
 });
 
@@ -54,7 +53,7 @@ export const partitionLeader = steadyScenario({
   memberCounts: [3, 3, 5],
   seconds: 14,
   faults: {partition: 100},
-  episodes: {'one fault': 50, 'lost successor': 40},
+  situations: {'one fault': 50, 'lost successor': 40},
   targets: [LEADER],
 });
 
@@ -65,7 +64,7 @@ export const pauseLeader = steadyScenario({
   memberCounts: [3, 3, 5],
   seconds: 14,
   faults: {pause: 100},
-  episodes: {'one fault': 100},
+  situations: {'one fault': 100},
   targets: [LEADER],
 });
 
@@ -76,13 +75,13 @@ export const slowDisk = steadyScenario({
   memberCounts: [1, 3, 3, 5],
   seconds: 14,
   faults: {'slow-disk': 70, 'stall-disk': 70, 'fsync-error': 40, 'disk-full': 40},
-  episodes: {'one fault': 100},
+  situations: {'one fault': 100},
 });
 
 /** Other faults often prevent the elections that `lost successor` needs, so it is alone in some runs. */
-export const SWARM: SteadyMix = {
-  faults: {'*': 35, function: 0, stalls: 0},
-  episodes: {'one fault': 65, 'fault in a state': 30, 'lost successor': 30},
+export const SWARM: Mix = {
+  faults: {'*': 35, function: 0, stalls: 0, 'disk-error': 0},
+  situations: {'one fault': 65, 'fault in a state': 30, 'lost successor': 30},
 };
 
 export const swarm = steadyScenario({
@@ -103,7 +102,7 @@ export const leaderChurn = steadyScenario({
   seconds: 14,
   // Workloads read so many large values again that the record of a run would not fit into a file.
   hasPlainTraffic: true,
-  episodes: {'quick elections': 30, 'total partition': 30, 'lost successor': 15},
+  situations: {'quick elections': 30, 'total partition': 30, 'lost successor': 15},
   adjust: (plan, random) => ({
     ...plan,
     cluster: {...plan.cluster, tickMs: random.pick([50, 50, 100])},
@@ -122,13 +121,12 @@ export const failpoints = steadyScenario({
   memberCounts: [1, 3, 3],
   seconds: 13,
   hasPlainTraffic: true,
-  episodes: {'any failpoint': 100},
+  situations: {'any failpoint': 100},
+  cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
   adjust: ({cluster, traffic, ...plan}) => ({
     ...plan,
     cluster: {
       ...cluster,
-      snapshotCount: 50,
-      snapshotCatchUpEntries: 5,
       flags: forReleases([cluster.release], [SMALL_BATCHES], {}),
     },
     traffic: {...traffic, watcherCount: 2, workloads: {compactors: 3, leaseHolders: 3, maintainers: 3}},

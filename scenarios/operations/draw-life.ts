@@ -45,6 +45,8 @@ export interface LifeParts {
    */
   readonly isCalm?: (path: readonly string[]) => boolean;
   readonly steps: (draw: LifeDraw) => Step[];
+  /** Adds what goes beyond steps. */
+  readonly finish?: (plan: Plan, draw: LifeDraw) => Plan;
 }
 
 /** Steps take their own time; faults and traffic last at least this long. */
@@ -149,7 +151,7 @@ interface DrawnLife extends Omit<RollingOptions, 'order'> {
 }
 
 function planOfLife(
-  {steps, isCalm = () => false}: LifeParts,
+  {steps, finish = (plan) => plan, isCalm = () => false}: LifeParts,
   {plan: drawn, path, history, order, lot, ...rolling}: DrawnLife,
 ): Plan {
   const plan = isCalm(path) ? calmed(drawn) : drawn;
@@ -157,19 +159,20 @@ function planOfLife(
   checkPast(history, release);
   const past = pastOf(history, release, initialNames(plan));
   const taken = Math.max(...[...past.names, ...initialNames(plan)].map((name) => Number(name.slice(1))));
-  const present = steps({
+  const draw: LifeDraw = {
     path,
     lot,
     isQuiet: plan.faults.length === 0,
     rolling: {...rolling, order: order.map((index) => past.names[index] as string)},
     newName: (index) => `m${taken + 1 + index}`,
-  });
-  return {
+  };
+  const whole: Plan = {
     ...plan,
     cluster: {...plan.cluster, release: past.founding},
     history,
-    steps: [...past.steps, {kind: 'wait-healthy'}, {kind: 'wait', us: 2 * SECOND_US}, ...present],
+    steps: [...past.steps, {kind: 'wait-healthy'}, {kind: 'wait', us: 2 * SECOND_US}, ...steps(draw)],
   };
+  return finish(whole, draw);
 }
 
 const calmed = (plan: Plan): Plan => ({

@@ -1,9 +1,12 @@
 // scenarios/operations/losses.ts: what a member sends by itself is lost while the leader stays: proposals, snapshots, entries. It must send them again.
 // A new leader would hide a mistake, because it begins all of that afresh.
 import type {Random} from '../../base/random.ts';
-import {wait} from './chain-steps.ts';
-import type {Script, StepFault} from './script.ts';
-import {named, send} from './script.ts';
+import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {Script} from '../search/space/script.ts';
+import {STATES} from '../search/space/states.ts';
+import {named} from '../search/space/targets.ts';
+import {Visit} from '../search/space/visit.ts';
+import {examine, send, wait} from './chain-steps.ts';
 
 /** The lease of the step `send` expires after 2 s, and the leader notices that within 500 ms. A transfer lasts for an election timeout. */
 const BEFORE_TRANSFER_US = 1_800_000;
@@ -22,7 +25,7 @@ function dropProposals(script: Script): void {
   const {leader} = script;
   const target = script.other(leader);
   const starting = script.other(leader, target);
-  script.add(
+  script.step(
     send('lease', script.other()),
     wait(BEFORE_TRANSFER_US),
     {kind: 'kill', member: target},
@@ -40,17 +43,17 @@ function dropProposals(script: Script): void {
     {kind: 'traffic', flow: 'resume'},
     {kind: 'read-history', member: leader},
   );
-  script.examine(starting);
+  examine(script, starting);
 }
 
 /** What can happen to the receiver when a snapshot is on its way. */
-const ACCIDENTS: readonly ((target: StepFault['target'], random: Random) => StepFault)[] = [
-  (target, random) => ({kind: 'reset-connections', target, durationUs: 0, when: inTransit(random)}),
-  (target, random) => ({kind: 'kill', target, durationUs: ACCIDENT_US, when: inTransit(random)}),
+const ACCIDENTS: readonly ((target: Fault['target'], random: Random) => Fault)[] = [
+  (target, random) => ({kind: 'reset-connections', atUs: 0, target, durationUs: 0, when: inTransit(random)}),
+  (target, random) => ({kind: 'kill', atUs: 0, target, durationUs: ACCIDENT_US, when: inTransit(random)}),
   (target, random) => {
     const call = random.pick(['open', 'write', 'fsync', 'rename'] as const);
     const when = {state: 'snapshot-sent'} as const;
-    return {kind: 'disk-error', target, durationUs: ACCIDENT_US, file: 'snap.db', call, oneIn: 1, when};
+    return {kind: 'disk-error', atUs: 0, target, durationUs: ACCIDENT_US, file: 'snap.db', call, oneIn: 1, when};
   },
 ];
 
@@ -58,24 +61,27 @@ const inTransit = (random: Random) => ({state: 'snapshot-sent', afterUs: random.
 
 function loseSnapshots(script: Script): void {
   for (const accidentOf of script.random.shuffle(ACCIDENTS)) {
-    script.renewLeader();
+    script.leadWithShortLog();
     const member = script.other(script.leader);
-    const accident = accidentOf(named(member), script.random);
-    script.leaveBehind(member);
-    script.addWith('lost-snapshot', [accident], {kind: 'start', member}, {kind: 'read-history', member});
+    new Visit(script, STATES['snapshot after a crash'], member)
+      .enter()
+      .leave(() => script.add(accidentOf(named(member), script.random)));
+    script.step({kind: 'read-history', member});
   }
 }
 
 /** A follower acknowledges nothing, until the leader has sent all that it may, and has compacted the entries after these. */
 function fillWindow(script: Script): void {
-  script.renewLeader();
+  script.leadWithShortLog();
   const {leader} = script;
   const member = script.other(leader);
-  const silence: StepFault = {kind: 'power-off', target: named(member), durationUs: WINDOW_US};
-  script.addWith('full-window', [silence], send('put', leader, {count: WINDOW_WRITES}), wait(WINDOW_US));
-  script.examine(member);
+  script.add({kind: 'power-off', atUs: 0, target: named(member), durationUs: WINDOW_US});
+  script.step(send('put', leader, {count: WINDOW_WRITES}), wait(WINDOW_US));
+  script.snapshotSenders.add(leader);
+  examine(script, member);
 }
 
 export function loseMessages(script: Script): void {
+  script.lead(script.leader);
   for (const part of script.random.shuffle([dropProposals, loseSnapshots, fillWindow])) part(script);
 }

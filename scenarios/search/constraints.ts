@@ -10,6 +10,8 @@ import {canHaveUsers, hasUsers} from '../../cluster/traffic/users.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import type {TrafficName} from '../../history/left-out.ts';
 import {mvccBehaviours} from '../../server-core/mvcc/behaviours.ts';
+import {switchesOf} from '../../server-core/release/ledger/change.ts';
+import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
 import {type Plan, releasesOf} from '../plan/plan-schema.ts';
 import {losesPageCache} from './draw-flags.ts';
 
@@ -42,6 +44,7 @@ const without =
 
 const hasFlag = ({cluster}: Plan, name: string, value: string): boolean =>
   Object.entries(cluster.flags).some(([key, given]) => key.endsWith(name) && given === value);
+const forwardsToken = (release: string): boolean => switchesOf(MEMBERSHIP_CHANGES, release).forwardsPromotionToken;
 const hasSteps = ({plan}: Facts): boolean => plan.steps.length > 0;
 const enablesAuth = ({rpcs}: Facts): boolean => rpcs.has('Auth/AuthEnable');
 const lacks =
@@ -122,9 +125,11 @@ export const CONSTRAINTS: readonly Constraint[] = [
     call: without(/^Auth\//),
   },
   {
-    what: 'authentication on releases whose members differ in it, or while a learner is promoted',
+    what: 'authentication on releases whose members differ in it, or lose it while a learner is promoted',
     why: '#11651, #11943, #20792',
-    holds: ({plan, releases}) => !canHaveUsers(releases) || plan.steps.some(({kind}) => kind === 'promote'),
+    holds: ({plan, releases}) =>
+      plan.exemptions !== false &&
+      (!canHaveUsers(releases) || (plan.steps.some(({kind}) => kind === 'promote') && !releases.every(forwardsToken))),
     call: without(/^Auth\/AuthEnable$/),
   },
   {

@@ -8,7 +8,7 @@ import {KEEP_PAGE_CACHE} from '../../cluster/faults/fault-scope.ts';
 import {maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import {featureGatesOf, gateNamed} from '../../server-core/release/feature-gates.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
-import {numbersOf} from '../../server-core/release/release.ts';
+import {isSince, numbersOf} from '../../server-core/release/release.ts';
 import {ERR_UNHEALTHY} from '../../server-core/rpctypes/errors.ts';
 import type {Flags} from '../../server-core/server/qualify-flags.ts';
 import {qualifyFlags} from '../../server-core/server/qualify-flags.ts';
@@ -69,6 +69,14 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
     fits: hasOneRelease,
   },
   'watch-progress-notify-interval': {values: flag('watch-progress-notify-interval', '200ms', '2s')},
+  'compaction-batch-limit': {
+    values: flag('compaction-batch-limit', '2', '10'),
+    fits: ({requests}) => requests !== undefined,
+  },
+  'lease-checkpoints': {
+    values: flag(`${GATE}LeaseCheckpoint`, 'true'),
+    fits: (_, releases) => releases.every((release) => isSince(release, '3.5.0')),
+  },
   'backend-batch-interval': {values: flag('backend-batch-interval', '10ms', '1s')},
   'downgrade-check-time': {
     values: flag('downgrade-check-time', '1s'),

@@ -3,6 +3,7 @@
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {ProgramProfile} from '../../history/go-program.ts';
+import {oneIn} from './space/odds.ts';
 import {
   type ProgramFaultEntry,
   type ProgramFaults,
@@ -10,7 +11,7 @@ import {
   type Unscheduled,
   WINDOW_US,
 } from './space/program-faults.ts';
-import {ALL, oneIn} from './space/scene.ts';
+import {ALL} from './space/targets.ts';
 
 /** The cluster has a leader by then, with any seed. So the program does the same at the same time in every run. */
 export const PROGRAM_START_US = 2_500_000;

@@ -181,3 +181,7 @@ export function flagsOf(release: string): string[] {
     .map(({name}) => name)
     .sort();
 }
+
+/** Flags of 0.4 that later command lines accept and ignore. */
+export const IGNORED_FLAGS =
+  /^(cluster-.*|config|force|max-(result-buffer|retry-attempts)|peer-(election|heartbeat)-.*|retry-interval|snapshot|vv?)$/;

@@ -2,7 +2,7 @@
 
 import type {Fiber} from '../../../base/env/fiber.ts';
 import type {Meters} from '../../../cluster/experiments/meters.ts';
-import {SETTLE} from '../experiments/actions/action.ts';
+import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {RAFT_SNAPSHOT} from '../experiments/actions/events.ts';
 import type {Draft} from '../experiments/draft.ts';
 import {

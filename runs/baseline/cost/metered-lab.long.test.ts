@@ -4,7 +4,7 @@ import {expect, test} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../../base/testing/outside.ts';
 import {findBuilds} from '../../../cluster/binary/find-builds.ts';
 import {call} from '../../../scenarios/search/space/calls.ts';
-import {requests, SETTLE} from '../experiments/actions/action.ts';
+import {requests, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {ONE} from '../experiments/draft.ts';
 import {Lab} from '../experiments/lab.ts';
 import {meter} from './metered-lab.ts';

@@ -11,7 +11,7 @@ import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
 import {onBuilds} from '../../../history/engine.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
-import {pause} from '../experiments/actions/action.ts';
+import {pause} from '../../../scenarios/search/space/moves.ts';
 import type {Draft} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';
 import {Gauge} from './gauge.ts';

@@ -3,7 +3,7 @@
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
 import {call, watch} from '../../../scenarios/search/space/calls.ts';
-import {requests, SETTLE} from '../experiments/actions/action.ts';
+import {requests, SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {LEASES, txnOf} from '../experiments/actions/histories.ts';
 
 export type Size = 0 | 1 | 2;

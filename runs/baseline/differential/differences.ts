@@ -6,7 +6,8 @@ import {type Observation, SOURCES, type Source} from '../../../cluster/experimen
 import {crashIn} from '../../../cluster/experiments/outcome.ts';
 import {kindOfField} from '../../../cluster/specification/first-difference.ts';
 import {isCrashMessage} from '../../../history/findings/crash-site.ts';
-import {type Action, SETTLE} from '../experiments/actions/action.ts';
+import {SETTLE} from '../../../scenarios/search/space/moves.ts';
+import type {Action} from '../experiments/actions/action.ts';
 import {experimentOf} from '../experiments/draft.ts';
 import type {ScriptRun} from './run-scripts.ts';
 import {allActionsOf, draftOf, type Script} from './script.ts';

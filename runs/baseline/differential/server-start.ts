@@ -6,9 +6,10 @@ import {CLIENT_PORT} from '../../../cluster/members/member-program.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {keyOfFlag, typeOfKey} from '../../../deployment/config/file-keys.ts';
 import {call} from '../../../scenarios/search/space/calls.ts';
+import {requests} from '../../../scenarios/search/space/moves.ts';
+import type {Setting} from '../../../scenarios/search/space/settings.ts';
 import {flagNamed} from '../../../server-core/release/flags.ts';
-import {type Action, requests} from '../experiments/actions/action.ts';
-import type {Setting} from '../experiments/settings.ts';
+import type {Action} from '../experiments/actions/action.ts';
 
 export const CHANNELS = ['on the command line', 'in the environment', 'in a file'] as const;
 

@@ -1,11 +1,11 @@
 // runs/baseline/differential/setting-groups.ts: the settings with which members get the usual requests. A cluster for each of a hundred
 // options would take too long, so most are tried together.
 import {InputError} from '../../../base/input-error.ts';
-import {SETTLE} from '../experiments/actions/action.ts';
+import {SETTLE} from '../../../scenarios/search/space/moves.ts';
+import {type Option, optionsOf, type Setting} from '../../../scenarios/search/space/settings.ts';
 import {type Draft, ONE} from '../experiments/draft.ts';
 import type {Lab} from '../experiments/lab.ts';
 import {packagesOf} from '../experiments/places.ts';
-import {type Option, optionsOf, type Setting} from '../experiments/settings.ts';
 
 export interface Groups {
   /** Nearly all options at once: without timers, and with them. */

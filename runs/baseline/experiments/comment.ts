@@ -9,10 +9,10 @@ import {show} from '../../../history/findings/rules/audit.ts';
 import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {capitalized} from '../../../reports/baseline/differential-words.ts';
 import {counted, listed} from '../../../reports/format.ts';
+import {nameOfSetting} from '../../../scenarios/search/space/settings.ts';
 import {experimentOf, hasFaults, heldMoveOf} from './draft.ts';
 import type {Confirmed} from './judge.ts';
 import {nearestOf, PROBLEM} from './novelty.ts';
-import {nameOfSetting} from './settings.ts';
 
 const ACTIONS_NAMED = 4;
 

@@ -7,10 +7,11 @@ import {
   type Hold,
   type Move,
 } from '../../../cluster/experiments/experiment-schema.ts';
-import {type Action, onAll, pause, renamed, SETTLE, type Subject} from './actions/action.ts';
+import {pause, SETTLE} from '../../../scenarios/search/space/moves.ts';
+import {type Setting, timerUsOf} from '../../../scenarios/search/space/settings.ts';
+import {type Action, onAll, renamed, type Subject} from './actions/action.ts';
 import {CATCH_UP, PASTS, STANDING_WATCH} from './actions/histories.ts';
 import {looksAt} from './actions/looks.ts';
-import {type Setting, timerUsOf} from './settings.ts';
 import type {OtherBinary} from './task.ts';
 
 /** The cluster of an experiment. */

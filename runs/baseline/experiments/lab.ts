@@ -14,14 +14,14 @@ import {withBinaryFlags} from '../../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan, releasesOf} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {callFilter} from '../../../scenarios/search/constraints.ts';
+import {pause} from '../../../scenarios/search/space/moves.ts';
+import {clusterFieldsOf, nameOfSetting, timerUsOf} from '../../../scenarios/search/space/settings.ts';
 import {numberedBuild, versionOf} from '../../../server-core/release/release.ts';
 import type {GoFrame} from '../../../sim/function-traps.ts';
 import {problemsOf, timeOf} from '../runs/judge-pair.ts';
-import {pause} from './actions/action.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
 import {type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
-import {clusterFieldsOf, nameOfSetting, timerUsOf} from './settings.ts';
 import {type LabOptions, OTHER_BINARIES, type OtherBinary, type Side, type Subject} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */

@@ -1,9 +1,10 @@
 // runs/baseline/experiments/part-summary.ts: what one part has tried, as plain data for the line of its run. The report adds these up.
+
+import {nameOfSetting} from '../../../scenarios/search/space/settings.ts';
 import type {PartSearch, RecordedFinding} from './part-search.ts';
 import type {Places} from './places.ts';
 import type {ExperimentPlan} from './planner.ts';
 import {type ExperimentSet, pairHasEvent} from './sets.ts';
-import {nameOfSetting} from './settings.ts';
 
 export interface LineSummary {
   readonly function: string;

@@ -1,10 +1,10 @@
-// scenarios/search/space/calls.ts: requests that episodes send for their effect: writes that move the log on, reads, and watches.
+// scenarios/search/space/calls.ts: requests that situations send for their effect: writes that move the log on, reads, and watches.
 import type {Random} from '../../../base/random.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
 import type {Fields} from '../../../cluster/generator/bindings.ts';
 import type {Plain} from '../../../cluster/generator/codec.ts';
 import type {CallOf, PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import {anyScale} from './scene.ts';
+import {anyScale} from './odds.ts';
 
 /** Those of most random requests. */
 export const USUAL_KEYS = {key: 'a', range_end: 'l'} as const;
@@ -27,19 +27,20 @@ export const write = (random: Random): CallOf<'call'> =>
 
 export const read = (): CallOf<'call'> => call('KV/Range', USUAL_KEYS);
 
-/** A request that makes a member work for a while, or in the background. */
-export const longWork = (random: Random): CallOf<'call'> =>
-  random.pick([
-    call('KV/Compact', {revision: revisionAt('head'), physical: random.below(4) === 0}),
-    call('KV/Compact', {revision: revisionAt('head', random.between(-3, 0))}),
-    call('Maintenance/Defragment'),
-    call(random.pick(['Maintenance/Defragment', 'Maintenance/Snapshot', 'Maintenance/HashKV'])),
-  ]);
+const RENEWAL_STREAM = 7;
+
+export const renewal = (ID: Plain): PlannedCall => ({
+  op: 'send',
+  rpc: 'Lease/LeaseKeepAlive',
+  stream: RENEWAL_STREAM,
+  request: {ID},
+});
 
 /** A revision at one of the edges of the store, or beyond it. */
 export const edgeRevision = (random: Random): Plain =>
   random.pick([
     0,
+    revisionAt('compacted'),
     revisionAt('compacted', random.between(-1, 1)),
     revisionAt('head', random.between(-3, 1)),
     revisionAt('head', anyScale(random, 2, 512)),

@@ -1,20 +1,15 @@
-// scenarios/search/space/disturbances.ts: the episodes that consist only of faults. They need no requests of their own
-// and name no member, so they also serve plans with steady clients, on any release.
+// scenarios/search/space/disturbances.ts: the situations of raft that need faults at certain times.
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
 import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import {FAILPOINT_ACTIONS} from '../../../cluster/faults/fault-settings.ts';
-import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
-import {ALL, anyScale, type FaultScene, LEADER, SAME} from './scene.ts';
-
-export interface Disturbance {
-  readonly faults: readonly Fault[];
-  /** Until the next one may begin. */
-  readonly lengthUs: number;
-}
+import {read, write} from './calls.ts';
+import {drawFault} from './faults.ts';
+import {anyScale, oneIn} from './odds.ts';
+import {anyMember, type Episode, type Scene} from './scene.ts';
+import {ALL, LEADER, later, named, onState, SAME, sent, type Timed} from './targets.ts';
+import {volley} from './volleys.ts';
 
 const NEXT_LEADER: Target = {who: 'next-leader'};
-const A_FOLLOWER: Target = {who: 'followers', count: 1};
 
 const isolation = (target: Target, atUs: number, durationUs: number): Fault => ({
   kind: 'partition',
@@ -25,8 +20,18 @@ const isolation = (target: Target, atUs: number, durationUs: number): Fault => (
   clientsToo: false,
 });
 
+/** Reads wait in every member while something changes, and writes give them something to miss. */
+function withRequests({random, script}: Scene, moves: readonly Timed[], lengthUs: number): Episode {
+  const times = [100, ...Array.from({length: random.between(2, 5)}, () => random.below(lengthUs))];
+  const requests = times.flatMap((atUs) => [
+    sent(atUs, named(script.other()), [write(random)]),
+    sent(atUs + anyScale(random, 500, 64_000), ALL, [read()]),
+  ]);
+  return {moves: [...moves, ...requests, ...onState('elected', [sent(0, ALL, [read()])])], lengthUs};
+}
+
 /** From a blink to longer than the five seconds after which peers give up a stream. etcd: ConnReadTimeout. */
-export function anyDuration({random}: Pick<FaultScene, 'random'>): number {
+export function anyDuration({random}: Pick<Scene, 'random'>): number {
   const [min = 0, max = 0] = random.pick([
     [1_000, 300_000],
     [300_000, 3 * SECOND_US],
@@ -36,11 +41,11 @@ export function anyDuration({random}: Pick<FaultScene, 'random'>): number {
 }
 
 /** The next fault often begins before this one has ended. */
-export function oneFault(scene: FaultScene): Disturbance {
+export function oneFault(scene: Scene): Episode {
   const {random, electionUs} = scene;
   const fault = scene.fault(random.pick(scene.targets), undefined, anyDuration(scene));
   const atUs = random.below(2 * electionUs);
-  return {faults: fault === undefined ? [] : [{...fault, atUs}], lengthUs: atUs + random.below(2 * electionUs)};
+  return {moves: fault === undefined ? [] : [{...fault, atUs}], lengthUs: atUs + random.below(2 * electionUs)};
 }
 
 const STATES: readonly AwaitedState[] = [
@@ -53,26 +58,30 @@ const STATES: readonly AwaitedState[] = [
 ];
 
 /** A fault waits until a member is in the middle of rare work. */
-export function faultInState(scene: FaultScene): Disturbance {
+export function faultInState(scene: Scene): Episode {
   const {random} = scene;
   const fault = scene.fault(SAME);
   const when = {state: random.pick(STATES), afterUs: anyScale(random, 100, 51_200)};
-  return {faults: fault === undefined ? [] : [{...fault, when}], lengthUs: 1_000};
+  // The state may never come, so another fault has a time.
+  const {moves, lengthUs} = oneFault(scene);
+  return {moves: fault === undefined ? moves : [{...fault, when}, ...moves], lengthUs};
 }
 
 /**
  * The leader is cut off with the writes that it still accepts, until before, during or after an election. Its successor
  * is killed soon after that. The old leader returns, and competes with members whose logs are shorter but newer.
  */
-export function lostSuccessor({random, electionUs}: FaultScene): Disturbance {
+export function lostSuccessor(scene: Scene): Episode {
+  const {random, electionUs} = scene;
   const lasting = (): number => random.between(electionUs, 3 * electionUs);
   const atUs = random.below(electionUs);
   const kill: Fault = {kind: 'kill', atUs: atUs + 1_000, durationUs: lasting(), target: NEXT_LEADER};
-  return {faults: [isolation(LEADER, atUs, lasting()), kill], lengthUs: 4 * electionUs};
+  return withRequests(scene, [isolation(LEADER, atUs, lasting()), kill], 4 * electionUs);
 }
 
 /** The leader and then its successor fail so briefly that each returns while the others are electing, or soon after. */
-export function quickElections({random, electionUs}: FaultScene): Disturbance {
+export function quickElections(scene: Scene): Episode {
+  const {random, electionUs} = scene;
   const unseat = (target: Target, atUs: number): Fault => {
     const durationUs = random.between(electionUs / 2, (13 * electionUs) / 10);
     const lasting = {atUs, durationUs, target};
@@ -83,55 +92,66 @@ export function quickElections({random, electionUs}: FaultScene): Disturbance {
       {kind: 'pause', ...lasting},
     ]);
   };
-  return {faults: [unseat(LEADER, electionUs), unseat(NEXT_LEADER, electionUs + 1_000)], lengthUs: 2 * electionUs};
+  return withRequests(scene, [unseat(LEADER, electionUs), unseat(NEXT_LEADER, electionUs + 1_000)], 2 * electionUs);
 }
 
 /**
  * No member reaches another one for about an election timeout. The leader still accepts writes. If it is elected again,
  * it replicates them in its new term: only an entry of that term may commit them.
  */
-export function totalPartition({random, electionUs}: FaultScene): Disturbance {
+export function totalPartition(scene: Scene): Episode {
+  const {random, electionUs} = scene;
   const atUs = random.between(electionUs / 2, 2 * electionUs);
   const durationUs = random.between((3 * electionUs) / 10, (25 * electionUs) / 10);
-  return {faults: [isolation(ALL, atUs, durationUs)], lengthUs: atUs + durationUs};
+  return withRequests(scene, [isolation(ALL, atUs, durationUs)], atUs + durationUs);
 }
 
-/** Failpoints that the traffic of a run does not reach, with the reason. */
-const NOT_REACHED: Readonly<Partial<Record<FailpointName, string>>> = {
-  beforeApplyOneConfChange: 'only when members are added, promoted or removed',
-  beforeRangeStreamChunk: 'only RangeStream of 3.7, which no workload calls',
-};
-
-/** Members reach these only when they receive a snapshot. */
-const WITH_SNAPSHOT: readonly FailpointName[] = [
-  'raftBeforeSaveSnap',
-  'raftAfterSaveSnap',
-  'raftBeforeApplySnap',
-  'raftAfterApplySnap',
-  'raftAfterWALRelease',
-  'applyBeforeOpenSnapshot',
-  'applyAfterOpenSnapshot',
-];
-
-/** The state after which a member reaches the failpoint. Undefined: it does so at any time. */
-function stateBefore(name: FailpointName): AwaitedState | undefined {
-  if (name === 'beforePublishing') return 'started';
-  return WITH_SNAPSHOT.includes(name) ? 'snapshot-received' : undefined;
+/** One raft message is late, by less or more than the times after which members repeat or give up. */
+export function lateMessage(scene: Scene): Episode {
+  const {random, electionUs} = scene;
+  const durationUs = anyScale(random, electionUs / 4, 4 * electionUs);
+  const held = drawFault('hold-message', oneIn(random, 2) ? ALL : anyMember(scene), scene, durationUs);
+  return withRequests(scene, [held, ...later(random.below(durationUs), volley(scene, anyMember(scene)))], durationUs);
 }
 
 /**
- * A member crashes, waits or returns an error at any failpoint. Where that needs a start or a snapshot, a follower is
- * down first. The next one begins after it, so that a member which is down does not keep others from their failpoints.
+ * Followers miss the last entries of a leader, and slow links let several members campaign in one term. A member learns the term from a
+ * candidate that it rejects, and then votes for another one: its vote changes, but its term does not. Raft thesis 3.8.
  */
-export function anyFailpoint({random, electionUs}: FaultScene): Disturbance {
-  const name = random.pick(FAILPOINT_NAMES.filter((one) => NOT_REACHED[one] === undefined));
-  const how = random.pick(FAILPOINT_ACTIONS.filter((one) => one !== 'error' || FAILPOINTS_WITH_ERROR.includes(name)));
-  const action = how === 'delay' ? {how, delayUs: random.pick([1_000, 20_000, 300_000])} : {how};
-  const durationUs = 3 * electionUs;
-  const failpoint = {kind: 'failpoint', atUs: electionUs, durationUs, name, afterHits: 1, ...action} as const;
-  const lag: Fault = {kind: 'kill', atUs: electionUs, durationUs: 2 * electionUs, target: A_FOLLOWER};
-  const state = stateBefore(name);
-  if (state !== undefined) return {faults: [lag, {...failpoint, target: SAME, when: {state}}], lengthUs: durationUs};
-  const target: Target = name.includes('Lease') ? LEADER : {who: 'members', count: 1};
-  return {faults: [{...failpoint, target}], lengthUs: durationUs};
+export function lateVotes(scene: Scene): Episode {
+  const {random, electionUs} = scene;
+  const [atUs, durationUs] = [2 * electionUs, 4 * electionUs];
+  const latencyUs = random.between(electionUs / 5, (3 * electionUs) / 5);
+  const faults: Fault[] = [
+    {kind: 'kill', atUs, durationUs: 100_000, target: {who: 'followers', count: 2}},
+    {kind: 'kill', atUs: atUs + 90_000, durationUs, target: LEADER},
+    {kind: 'bad-link', atUs: atUs + 100_000, durationUs, target: ALL, latencyUs, lossOneIn: 0},
+  ];
+  return withRequests(scene, faults, 2 * durationUs);
+}
+
+/**
+ * The leader does not hear that its followers have stored more than one message holds. It sends the entries again, and commits them with
+ * one follower. The other then gets a commit index beyond the entries of the message. Raft thesis figure 3.1, AppendEntries, step 5.
+ */
+export function repeatedAppends({script, electionUs}: Scene): Episode {
+  const atUs = 2 * electionUs;
+  const moves: Fault[] = [
+    // The writes of all clients wait for the leader.
+    {kind: 'pause', atUs: atUs - 700_000, durationUs: 701_000, target: LEADER},
+    {kind: 'partition', atUs, durationUs: 110_000, target: LEADER, shape: 'one-way-in', clientsToo: false},
+    {kind: 'power-off', atUs: atUs + 100_000, durationUs: SECOND_US, target: named(script.other())},
+    {kind: 'reset-connections', atUs: atUs + 105_000, durationUs: 0, target: LEADER},
+  ];
+  return {moves, lengthUs: 2 * atUs};
+}
+
+/** Linux gives up a connection after about 15 minutes without an acknowledgement: tcp_retries2. */
+export function longPartition({random}: Scene): Episode {
+  const durationUs = 920 * SECOND_US;
+  const target = random.pick<Target>([LEADER, {who: 'followers', count: 1}]);
+  return {
+    moves: [{kind: 'partition', atUs: 2 * SECOND_US, durationUs, target, shape: 'isolate', clientsToo: true}],
+    lengthUs: durationUs,
+  };
 }

@@ -1,11 +1,17 @@
 // scenarios/search/space/faults.ts: the table of the faults that the search draws. The compiler keeps it complete: each kind
 // has an entry, or the reason why it has none.
+
+import {assert} from '../../../base/assert.ts';
+import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/faults/fault-settings.ts';
-import type {FailpointName} from '../../../server-core/release/failpoints.ts';
+import {DATA_ROLES} from '../../../cluster/faults/file-roles.ts';
+import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
-import {anyScale, type Drawn, type FaultScene, type FaultSetting, oneIn} from './scene.ts';
+import {anyScale, type Drawn, oneIn} from './odds.ts';
+import type {FaultSetting, Scene} from './scene.ts';
+import {WORKS} from './works.ts';
 
 type Kind = Exclude<Fault['kind'], ClientFaultKind>;
 type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' | 'durationUs' | 'target'> & {
@@ -15,42 +21,23 @@ type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' 
 
 interface FaultEntry<K extends Kind> extends Drawn {
   readonly needsPeers?: true;
+  /** It acts only on what the member does next, so it can begin before that. */
+  readonly waits?: true;
   readonly draw: (setting: FaultSetting) => Settings<K>;
 }
 
 const NOT_DRAWN = {
   'bad-sectors': 'raft tolerates only limited damage; lying-disks draws it within that limit',
-  'disk-error': 'as bad-sectors',
   'ignored-directory-fsync': 'as bad-sectors',
   'unknown-host': 'members keep their connections, so it is a partition that needs another fault first',
 } as const;
 
 export type DrawnFaultKind = Exclude<Kind, keyof typeof NOT_DRAWN>;
 
-/**
- * Failpoints at which a crash leaves an incomplete operation, on paths that every run takes. Not drawn: those of compactions and
- * defragmentations, which only steps and flags cause, and those of requests that drawn traffic does not send. They would never be reached.
- */
-const CRASH_POINTS: readonly FailpointName[] = [
-  'raftBeforeLeaderSend',
-  'raftBeforeSave',
-  'raftAfterSave',
-  'raftBeforeSaveSnap',
-  'raftAfterSaveSnap',
-  'raftBeforeApplySnap',
-  'raftAfterApplySnap',
-  'raftAfterWALRelease',
-  'raftBeforeFollowerSend',
-  'raftBeforeAdvance',
-  'raftBeforeWALSaveSnaphot',
-  'walBeforeSync',
-  'walAfterSync',
-  'beforeApplyOneEntryNormal',
-  'applyBeforeOpenSnapshot',
-  'applyAfterOpenSnapshot',
-  'beforeCommit',
-  'afterCommit',
-];
+export const isDrawnKind = (kind: string): kind is DrawnFaultKind => Object.hasOwn(FAULTS, kind);
+
+/** Every run reaches these. The situations name the others. */
+const USUAL_FAILPOINTS = FAILPOINT_NAMES.filter((name) => WORKS.write.failpoints.test(name));
 
 const plain = (): object => ({});
 /** A fault that waits for a moment must end soon. Otherwise it would mostly act in the next start, which has very many. */
@@ -84,11 +71,20 @@ function drawStalls({random}: FaultSetting): Settings<'stalls'> {
   };
 }
 
+/** The same fault at another failpoint, which may also be able to return an error. */
+export function atFailpoint(fault: Fault, name: FailpointName, random: Random): Fault {
+  assert(fault.kind === 'failpoint', 'only such a fault has a failpoint');
+  const {delayUs: _, ...undelayed} = fault;
+  const fails = FAILPOINTS_WITH_ERROR.includes(name) && oneIn(random, 2);
+  return {...(fails ? {...undelayed, how: 'error'} : fault), name, afterHits: 1};
+}
+
 export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
   kill: {percent: 45, draw: plain},
   'power-off': {percent: 35, draw: plain},
   'power-off-before-fsync': {
     percent: 12,
+    waits: true,
     draw: ({random}) => ({file: random.pick(['wal', 'db'] as const), afterWrites: random.between(1, 4)}),
   },
   pause: {percent: 25, draw: plain},
@@ -120,13 +116,23 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
   'hold-message': {
     percent: 20,
     needsPeers: true,
+    waits: true,
     draw: ({random}) => ({type: random.pick(HELD_MESSAGES), afterHits: random.pick([1, 1, 2, 3])}),
   },
   'reset-connections': {percent: 10, draw: () => ({durationUs: 0})},
-  'slow-disk': {percent: 10, draw: ({random}) => ({factor: random.pick([10, 30, 100])})},
-  'stall-disk': {percent: 25, draw: plain},
-  'fsync-error': {percent: 5, draw: plain},
-  'disk-full': {percent: 5, draw: plain},
+  'slow-disk': {percent: 10, waits: true, draw: ({random}) => ({factor: random.pick([10, 30, 100])})},
+  'stall-disk': {percent: 25, waits: true, draw: plain},
+  'fsync-error': {percent: 5, waits: true, draw: plain},
+  'disk-full': {percent: 5, waits: true, draw: plain},
+  'disk-error': {
+    percent: 15,
+    waits: true,
+    draw: ({random}) => ({
+      file: random.pick([...DATA_ROLES, 'db']),
+      call: random.pick(['open', 'write', 'rename', 'unlink'] as const),
+      oneIn: random.pick([1, 1, 3]),
+    }),
+  },
   clock: {
     percent: 8,
     draw: ({random}) => ({
@@ -135,16 +141,17 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     }),
   },
   failpoint: {
-    percent: 30,
+    percent: 70,
+    waits: true,
     draw: ({random}) => {
-      const place = {durationUs: 2 * WINDOW_US, name: random.pick(CRASH_POINTS), afterHits: random.between(1, 3)};
+      const place = {durationUs: WINDOW_US, name: random.pick(USUAL_FAILPOINTS), afterHits: random.between(1, 3)};
       return oneIn(random, 2)
         ? {...place, how: random.pick(CRASHES)}
         : {...place, how: 'delay', delayUs: anyScale(random, 4_000, 256_000)};
     },
   },
-  function: {percent: 60, draw: drawFunction},
-  stalls: {percent: 35, draw: drawStalls},
+  function: {percent: 60, waits: true, draw: drawFunction},
+  stalls: {percent: 35, waits: true, draw: drawStalls},
 };
 
 /** `durationUs` is for the kinds that do not need a certain length. */
@@ -162,10 +169,10 @@ export function faultDrawer(
   kinds: readonly DrawnFaultKind[],
   isPossible: (kind: Fault['kind']) => boolean,
   setting: FaultSetting,
-): FaultScene['fault'] {
+): Scene['fault'] {
   return (target, wanted, durationUs) => {
     const used = kinds.filter((kind) => wanted?.includes(kind) !== false);
-    const choice = used.length > 0 ? used : ((wanted ?? []).filter(isPossible) as DrawnFaultKind[]);
+    const choice = used.length > 0 ? used : (wanted ?? []).filter(isPossible).filter(isDrawnKind);
     return choice.length === 0 ? undefined : drawFault(setting.random.pick(choice), target, setting, durationUs);
   };
 }

@@ -3,7 +3,8 @@ import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import type {ProgramProfile} from '../../../history/go-program.ts';
-import {ALL, LEADER, oneIn} from './scene.ts';
+import {oneIn} from './odds.ts';
+import {ALL, LEADER} from './targets.ts';
 
 type Target = Fault['target'];
 

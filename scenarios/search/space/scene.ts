@@ -1,14 +1,72 @@
-// scenarios/search/space/scene.ts: what the entries of the search draw from, and what they produce.
+// scenarios/search/space/scene.ts: what the entries of the table of situations are, and what they draw from.
 import type {Random} from '../../../base/random.ts';
+import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
+import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
 import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
-import type {Engine} from '../../../history/engine.ts';
-import type {Plan} from '../../plan/plan-schema.ts';
+import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import {type Drawn, oneIn} from './odds.ts';
+import type {Script} from './script.ts';
+import {LEADER, named, type Timed} from './targets.ts';
 
-/** A fault, or a group of requests. In an episode, its time counts from the beginning of that episode. */
-export type Move = Fault | RequestGroup;
+/**
+ * - peers: three voters that are up.
+ * - whole cluster: no other situation lasts.
+ * - snapshots: members take raft snapshots after a few entries.
+ * - room: no small quota.
+ */
+export type Need =
+  | 'peers'
+  | 'whole cluster'
+  | 'snapshots'
+  | 'operator'
+  | 'users'
+  | 'restore tool'
+  | 'downgrades'
+  | 'room';
 
-export const isFault = (move: Move): move is Fault => 'kind' in move;
+export interface Entry extends Drawn {
+  readonly needs?: readonly Need[];
+  /** Flags that make it last longer or have more parts, with the names of 3.6. Most runs with it draw one of each list. */
+  readonly flags?: Readonly<Record<string, readonly string[]>>;
+  /** It costs as much as the rest of a run. */
+  readonly comesOnce?: true;
+}
+
+/** Who plays which part in a situation. */
+export interface Cast {
+  /** The member that it is about. */
+  readonly member: string;
+  readonly leader: string;
+  /** The other voters. */
+  readonly others: readonly string[];
+  readonly newName: string;
+  readonly release: string;
+  /** More entries than the log keeps. */
+  readonly backlog: Move;
+  readonly hasOperator: boolean;
+  /** The search draws one of these forms. Experiments and chains take the first. */
+  choose<const Form>(usual: Form, ...others: Form[]): Form;
+}
+
+/** An entry whose moves have only an order. Whoever uses it decides what happens between `enter` and `leave`. */
+export interface Situation extends Entry {
+  /** Of the member. Absent: any. */
+  readonly role?: 'leader' | 'follower';
+  readonly enter: (cast: Cast) => Move[];
+  readonly leave: (cast: Cast) => Move[];
+  /** What the search may do in between, beside requests: other situations, or even those of an operator. */
+  readonly admits?: 'situations' | 'procedures';
+  /** The failpoints and states that the member reaches after the last move. */
+  readonly failpoints?: RegExp;
+  readonly moments?: readonly AwaitedState[];
+}
+
+/** Moves that need their times. */
+export interface Episode {
+  readonly moves: readonly Timed[];
+  /** Until the next one may begin. */
+  readonly lengthUs: number;
+}
 
 /** What the settings of one fault are drawn from. */
 export interface FaultSetting {
@@ -16,76 +74,22 @@ export interface FaultSetting {
   readonly electionUs: number;
 }
 
-/** The faults of one run while they are drawn. */
-export interface FaultScene extends FaultSetting {
+/** One run while it is drawn. */
+export interface Scene extends FaultSetting {
+  readonly script: Script;
   /** For faults that are aimed at no member in particular. */
   readonly targets: readonly Target[];
+  /** Most situations of a run are about one member, so that each meets what the others have left. */
+  member(): string;
   /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
   fault(target: Fault['target'], kinds?: readonly Fault['kind'][], durationUs?: number): Fault | undefined;
-}
-
-/** One run while it is drawn. */
-export interface Scene extends FaultScene {
-  /** Its configuration, clients and steps. */
-  readonly plan: Plan;
-  readonly engine: Engine;
-  /** The initial members. */
-  readonly names: readonly string[];
   /** So many requests of the kinds that this run uses. Some belong together, so there can be more. */
   calls(count: number): PlannedCall[];
+  /** The requests of one of this run's situations that make a member work for a while. */
+  work(): PlannedCall[];
+  /** Writes another situation of this run, within one that lasts. */
+  within(admitted: NonNullable<Situation['admits']>): void;
 }
 
-export const LEADER: Target = {who: 'leader'};
-export const ALL: Target = {who: 'all'};
-/** The member of the state that a move has waited for. */
-export const SAME: Target = {who: 'same'};
-export const named = (...names: string[]): Target => ({who: 'named', names});
-
-export const ANY_TARGETS: readonly Target[] = [
-  LEADER,
-  LEADER,
-  LEADER,
-  {who: 'followers', count: 1},
-  {who: 'followers', count: 2},
-  {who: 'members', count: 1},
-  {who: 'members', count: 1},
-  {who: 'members', count: 2},
-  ALL,
-];
-
-/** Each doubling from min to max is equally likely. */
-export function anyScale(random: Random, min: number, max: number): number {
-  const low = min * 2 ** random.below(Math.max(1, 32 - Math.clz32(Math.floor((max - 1) / min))));
-  return random.between(low, Math.min(max, 2 * low));
-}
-
-export const oneIn = (random: Random, count: number): boolean => random.below(count) === 0;
-
-export const anyMember = ({random, names}: Scene): Target =>
-  names.length > 1 && oneIn(random, 3) ? LEADER : named(random.pick(names));
-
-export const sent = (atUs: number, target: Target, calls: PlannedCall[]): RequestGroup => ({atUs, target, calls});
-
-export const later = (byUs: number, moves: readonly Move[]): Move[] =>
-  moves.map((move) => ({...move, atUs: move.atUs + byUs}));
-
-/** An entry of one of the tables. */
-export interface Drawn {
-  /** The percentage of runs that can use it. Omitting most entries in each run finds more than always using all. */
-  readonly percent: number;
-}
-
-/** In place of the percentages of a table. `*` stands for the entries that are not named. */
-export type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', number>>>;
-
-/** The names of the entries that one run uses. `percents` replaces those of the table. */
-export function subsetOf<Name extends string>(
-  table: Readonly<Record<Name, Drawn>>,
-  random: Random,
-  percents: Readonly<Partial<Record<string, number>>> = {},
-): Name[] {
-  const names = Object.keys(table) as Name[];
-  return names.filter(
-    (name) => random.stream(name).below(100) < (percents[name] ?? percents['*'] ?? table[name].percent),
-  );
-}
+export const anyMember = ({random, script}: Scene): Target =>
+  script.up.length > 1 && oneIn(random, 3) ? LEADER : named(script.other());

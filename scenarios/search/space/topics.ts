@@ -5,7 +5,7 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import {type Features, odds, slot} from '../../../cluster/generator/arbitraries.ts';
 import {authAdminOp, enableAuth, permissionOp} from '../../../cluster/generator/auth.ts';
 import type {Fields} from '../../../cluster/generator/bindings.ts';
-import {type Caller, flatten, type Op, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
+import {flatten, type Op, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
 import {clusterOp} from '../../../cluster/generator/cluster.ts';
 import {sharedCodec} from '../../../cluster/generator/codec.ts';
 import {concurrencyOp} from '../../../cluster/generator/concurrency.ts';
@@ -15,13 +15,17 @@ import {kvOp} from '../../../cluster/generator/kv.ts';
 import {LEASE_SLOT_COUNT, leaseOp} from '../../../cluster/generator/lease.ts';
 import {maintenanceOp} from '../../../cluster/generator/maintenance.ts';
 import {largeResponseOp, watchOp} from '../../../cluster/generator/watch.ts';
-import {type ApiCall, isApiCall, type PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import {call, write} from './calls.ts';
-import {anyScale, type Drawn, oneIn} from './scene.ts';
+import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import {call, edgeRevision, endWatches, revisionAt, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
+import {type Clients, drawHabits} from './habits.ts';
+import {oneIn} from './odds.ts';
+import {PROCEDURES} from './procedures.ts';
+import type {Entry} from './scene.ts';
+import {WORKS} from './works.ts';
 
 type Sample = ReturnType<typeof samplerOf>;
 
-interface Topic extends Drawn {
+interface Topic extends Entry {
   /** Returns what draws the next request, or the next few that belong together. */
   readonly make: (features: Features) => (sample: Sample, random: Random) => PlannedCall[];
 }
@@ -76,21 +80,38 @@ const ofSchema = (percent: number, hasUnnamedValues: boolean): Topic => ({
   },
 });
 
+/** Reads and watches from the edges of the history, while it grows and is compacted. */
+function ofHistory(random: Random): PlannedCall[] {
+  const stream = STREAM_COUNT + random.below(2);
+  const fromEdge = watch(stream, {start_revision: edgeRevision(random)});
+  return random.pick<PlannedCall[]>([
+    [write(random)],
+    [write(random)],
+    [fromEdge],
+    [endWatches(stream), fromEdge],
+    [{op: 'send', rpc: WATCH, stream, request: {progress_request: {}}}],
+    [call('KV/Range', {...USUAL_KEYS, revision: edgeRevision(random)})],
+    [oneIn(random, 2) ? write(random) : call('KV/Compact', {revision: revisionAt('head', random.pick([0, 0, -2]))})],
+  ]);
+}
+
 export const TOPICS = {
-  writes: {percent: 50, make: () => (_, random) => [write(random)]},
-  keys: ofOps(70, kvOp),
-  watches: ofOps(45, watchOp),
-  leases: ofOps(45, leaseOp),
-  maintenance: ofOps(30, maintenanceOp),
-  members: ofOps(25, (features) => clusterOp(features, 12)),
-  locks: ofOps(15, concurrencyOp),
+  writes: {percent: 20, make: () => (_, random) => [write(random)]},
+  keys: ofOps(35, kvOp),
+  history: {percent: 40, flags: WORKS.compaction.flags, make: () => (_, random) => ofHistory(random)},
+  watches: {...ofOps(20, watchOp), flags: {'watch-progress-notify-interval': ['200ms', '10m']}},
+  leases: ofOps(35, leaseOp),
+  maintenance: ofOps(20, maintenanceOp),
+  members: {...ofOps(15, (features) => clusterOp(features, 12)), flags: PROCEDURES.learner.flags},
+  locks: ofOps(10, concurrencyOp),
   users: ofOps(15, authAdminOp),
   /** Each run with authentication has it. */
   permissions: ofOps(0, (features) => odds([1, permissionOp(features)], [3, kvOp(features)])),
-  'large values': ofOps(4, (features) =>
-    odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)]),
-  ),
-  schema: ofSchema(45, false),
+  'large values': {
+    ...ofOps(3, (features) => odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)])),
+    needs: ['room'],
+  },
+  schema: ofSchema(30, false),
   'unnamed values': ofSchema(2, true),
 } as const satisfies Record<string, Topic>;
 
@@ -106,63 +127,22 @@ function drawerOf(name: TopicName, features: Features): ReturnType<Topic['make']
   return drawer;
 }
 
-/** The services that users without the role root can use. */
-const FOR_USERS = /^(KV|Watch|Lease)\//;
-const USERS: readonly Caller[] = ['alice', 'alice', 'bob'];
-const LEADER_REQUIRED_ONE_IN = 15;
-const STREAMED_ONE_IN = 6;
-const CANCELLED_ONE_IN = 60;
-
-const IN_TXN: Readonly<Record<string, string>> = {
-  'KV/Put': 'request_put',
-  'KV/Range': 'request_range',
-  'KV/DeleteRange': 'request_delete_range',
-  'KV/Txn': 'request_txn',
-};
-const IN_TXN_ONE_IN = 6;
-
-/** Random transactions have several operations, so one of them mostly decides before the options of another matter. */
-function sometimesInTxn(one: ApiCall, random: Random): ApiCall {
-  const field = IN_TXN[one.rpc];
-  if (field === undefined || !oneIn(random, IN_TXN_ONE_IN)) return one;
-  return sometimesInTxn({...one, rpc: 'KV/Txn', request: {success: [{[field]: one.request ?? {}}]}}, random);
-}
-
-/** What any client can do with any request. */
-function varied(drawn: PlannedCall, {hasUsers, streamsRanges, random}: CallSource): PlannedCall {
-  if (!isApiCall(drawn)) return drawn;
-  const one = sometimesInTxn(drawn, random);
-  const isOfUser = hasUsers && FOR_USERS.test(one.rpc) && oneIn(random, 2);
-  const isCancelled = one.op === 'call' && oneIn(random, CANCELLED_ONE_IN);
-  return {
-    ...one,
-    ...(streamsRanges && one.rpc === 'KV/Range' && oneIn(random, STREAMED_ONE_IN) ? {rpc: 'KV/RangeStream'} : {}),
-    ...(isOfUser ? {as: random.pick(USERS)} : {}),
-    ...(oneIn(random, LEADER_REQUIRED_ONE_IN) ? {requireLeader: true} : {}),
-    ...(isCancelled ? {timeoutUs: anyScale(random, 200, 12_800)} : {}),
-  };
-}
-
-export interface CallSource {
-  readonly topics: readonly TopicName[];
-  readonly features: Features;
-  readonly hasUsers: boolean;
-  /** All releases of the run have RangeStream. */
-  readonly streamsRanges: boolean;
-  readonly random: Random;
-}
-
-/** Returns what draws about that many requests. Neighbours mostly have one topic, so that they concern each other. */
-export function callDrawer(source: CallSource): (count: number) => PlannedCall[] {
-  const {topics, features, random} = source;
+/** Returns what draws about that many requests. */
+export function callDrawer(
+  topics: readonly TopicName[],
+  features: Features,
+  clients: Clients,
+  random: Random,
+): (count: number) => PlannedCall[] {
   const sample = samplerOf(random);
+  const withHabits = drawHabits(clients, random.stream('habits'));
   let topic = random.pick(topics);
   return (count) => {
     const calls: PlannedCall[] = [];
     while (calls.length < count) {
-      if (calls.length === 0 || oneIn(random, 8)) topic = random.pick(topics);
-      const drawn = drawerOf(topic, features)(sample, random);
-      calls.push(...(drawn.length === 1 ? drawn.map((one) => varied(one, source)) : drawn));
+      // Neighbours mostly have one topic, so that they concern each other.
+      if (oneIn(random, 3)) topic = random.pick(topics);
+      calls.push(...drawerOf(topic, features)(sample, random).map(withHabits));
     }
     return calls;
   };
@@ -173,16 +153,16 @@ const PERMITTED_KEYS: readonly Fields[] = [
   {key: 'a', range_end: 'c'},
   {key: 'k', range_end: 'l'},
   {key: '\0', range_end: '\0'},
+  {key: 'a'},
 ];
 
-/** Creates root, and alice and bob with drawn permissions, and enables authentication. */
+/** Creates root, alice and bob with drawn permissions, and dave without any, and enables authentication. */
 export function setUpUsers(random: Random): PlannedCall[] {
-  return enableAuth.ops
-    .slice(1)
-    .flatMap(callsOf)
-    .map((one) => {
+  return [call('Auth/UserAdd', {name: 'dave', password: 'pw'}), ...enableAuth.ops.slice(1).flatMap(callsOf)].map(
+    (one) => {
       if (one.op !== 'call' || one.rpc !== 'Auth/RoleGrantPermission') return one;
       const perm = {permType: random.pick(['READ', 'WRITE', 'READWRITE']), ...random.pick(PERMITTED_KEYS)};
       return {...one, request: {...one.request, perm}};
-    });
+    },
+  );
 }

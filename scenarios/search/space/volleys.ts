@@ -1,56 +1,61 @@
-// scenarios/search/space/volleys.ts: a few requests and faults that hit one member within microseconds or milliseconds,
-// at a given time or when it reaches a state. Every episode uses them, so any request can meet any fault in any state.
-import type {AwaitedState} from '../../../cluster/evidence/awaited-states.ts';
+// scenarios/search/space/volleys.ts: what a run does in any situation. Its own few kinds of requests and faults hit a member
+// within microseconds or milliseconds of each other, so any request can meet any fault in any state.
 import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import {burst, longWork, read, write} from './calls.ts';
-import {anyScale, later, type Move, oneIn, SAME, type Scene, sent} from './scene.ts';
+import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
+import {burst, read, sleep, write} from './calls.ts';
+import {anyScale, oneIn} from './odds.ts';
+import {anyMember, type Episode, type Scene} from './scene.ts';
+import {later, onState, SAME, sent, type Timed} from './targets.ts';
+import {REQUEST_US} from './visit.ts';
 
 const MOVES_MAX = 4;
-const FAULT_ONE_IN = 3;
+const FAULT_ONE_IN = 6;
 
-function oneMove(scene: Scene, target: Target): Move {
+function oneMove(scene: Scene, target: Target): Timed {
   const {random} = scene;
   const fault = oneIn(random, FAULT_ONE_IN) ? scene.fault(target) : undefined;
   if (fault !== undefined) return fault;
   const draw = random.pick([
     () => scene.calls(1),
-    () => scene.calls(random.between(2, 8)),
-    () => scene.calls(random.between(2, 8)),
-    () => [burst(random, anyScale(random, 2, 16))],
-    () => [write(random), read()],
-    () => [longWork(random)],
+    () => scene.calls(random.between(2, 6)),
+    () => (oneIn(random, 2) ? [burst(random, anyScale(random, 2, 16))] : [write(random), read()]),
+    () => scene.work(),
   ]);
   return sent(0, target, draw());
 }
 
-export function volley(scene: Scene, target: Target): Move[] {
+export function volley(scene: Scene, target: Target): Timed[] {
   const {random} = scene;
-  let atUs = 0;
-  return Array.from({length: random.between(1, MOVES_MAX)}, () => {
-    atUs += anyScale(random, 50, 25_600);
-    return {...oneMove(scene, target), atUs};
-  });
+  return Array.from({length: random.between(1, MOVES_MAX)}, () => ({
+    ...oneMove(scene, target),
+    atUs: anyScale(random, 50, 51_200),
+  }));
 }
 
-/** The moves, counted from the next moment at which a member is in that state. */
-export const onState = (state: AwaitedState, moves: readonly Move[]): Move[] =>
-  moves.map((move) => ({...move, atUs: 0, when: {state, afterUs: move.atUs}}));
-
-/** In half of the cases, a volley at the member that is next in one of these states. */
-export const ambush = (scene: Scene, ...states: readonly AwaitedState[]): Move[] =>
-  oneIn(scene.random, 2) ? onState(scene.random.pick(states), volley(scene, SAME)) : [];
-
-/** The state to which a fault leads. */
-function stateAfter(fault: Fault): AwaitedState | undefined {
-  if (fault.kind === 'stalls' || (fault.kind === 'function' && fault.how === 'stall')) return 'stalled';
-  return ['kill', 'power-off', 'function'].includes(fault.kind) ? 'started' : undefined;
+/** A few clients, each with one request after the other. Some change their member each time, and some leave time for commits. */
+export function sessions(scene: Scene, countMax = 40): Episode {
+  const {random} = scene;
+  const count = anyScale(random, countMax / 4, countMax);
+  const pauseUsMax = random.pick([0, 0, 0, 128_000]);
+  const paced = (one: PlannedCall): PlannedCall[] =>
+    pauseUsMax > 0 && oneIn(random, 3) ? [sleep(anyScale(random, 16_000, pauseUsMax)), one] : [one];
+  const moves = Array.from({length: random.between(1, 3)}, () => ({
+    ...sent(random.below(REQUEST_US), anyMember(scene), scene.calls(count).flatMap(paced)),
+    ...(oneIn(random, 2) && {roams: true as const}),
+  }));
+  return {moves, lengthUs: count * (REQUEST_US + (pauseUsMax >> 3))};
 }
 
-/** The moves, and volleys for what their faults lead to: during a stall, and in the first moments of a new process. */
-export const withAftermath = (scene: Scene, moves: readonly Move[]): Move[] =>
-  moves.flatMap((move) => {
-    const state = 'kind' in move ? stateAfter(move) : undefined;
-    if (state === undefined) return [move];
-    const aftermath = state === 'stalled' ? onState(state, volley(scene, SAME)) : ambush(scene, state);
-    return [move, ...later(move.atUs, aftermath)];
-  });
+const isStall = (fault: Fault): boolean =>
+  fault.kind === 'stalls' || (fault.kind === 'function' && fault.how === 'stall');
+
+/** The moves, and a volley during each stall that they lead to. */
+export const withAftermath = (scene: Scene, moves: readonly Timed[]): Timed[] =>
+  moves.flatMap((move) =>
+    'kind' in move && isStall(move) ? [move, ...later(move.atUs, onState('stalled', volley(scene, SAME)))] : [move],
+  );
+
+export function writeEpisode(scene: Scene, {moves, lengthUs}: Episode): void {
+  scene.script.add(...withAftermath(scene, moves));
+  scene.script.wait(lengthUs);
+}

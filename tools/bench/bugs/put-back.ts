@@ -1,7 +1,8 @@
 // tools/bench/bugs/put-back.ts: puts known bugs back into later patches of the model, as Magma does for fuzzers (Hazimeh and others,
 // SIGMETRICS 2021). Only the members get them. Generators and checks see the plain release, so they cannot know of a bug.
 // This file must be loaded before the model, so it imports nothing of it that reads the ledger.
-import {registerHooks} from 'node:module';
+import module from 'node:module';
+import {assert} from '../../../base/assert.ts';
 import {buildOf, fixesOf, minorOf, releaseOf} from '../../../server-core/release/release.ts';
 import {mutated, type Replacement} from '../../mutants/mutant.ts';
 
@@ -34,8 +35,10 @@ const HOOK: Replacement = {
 
 /** Changes the ledger while it is loaded, which also works for the checkout of an earlier version. */
 export function enablePuttingBack(): void {
-  registerHooks({
-    load(url, context, next) {
+  // The declarations are those of the oldest supported Node, which lacks it.
+  assert('registerHooks' in module && typeof module.registerHooks === 'function', 'the checkout has its own Node');
+  module.registerHooks({
+    load(url: string, context: object, next: (url: string, context: object) => {source: unknown}) {
       const loaded = next(url, context);
       return url.endsWith(HOOK.file) ? {...loaded, source: mutated(HOOK, String(loaded.source))} : loaded;
     },

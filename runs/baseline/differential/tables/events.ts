@@ -1,12 +1,13 @@
 // runs/baseline/differential/tables/events.ts: each fault, snapshot and procedure once, and the usual requests with other settings.
 import {groupBy} from '../../../../base/group-by.ts';
-import {type Action, pause, type Subject} from '../../experiments/actions/action.ts';
+import {pause} from '../../../../scenarios/search/space/moves.ts';
+import {type Setting, timerUsOf} from '../../../../scenarios/search/space/settings.ts';
+import type {Action, Subject} from '../../experiments/actions/action.ts';
 import {bulkChanges} from '../../experiments/actions/bulk-changes.ts';
 import type {Catalog} from '../../experiments/actions/catalog.ts';
 import {RAFT_SNAPSHOT} from '../../experiments/actions/events.ts';
 import {isEvent, ONE, type Site, THREE} from '../../experiments/draft.ts';
 import {around} from '../../experiments/sequences.ts';
-import {type Setting, timerUsOf} from '../../experiments/settings.ts';
 import type {Script} from '../script.ts';
 import {chained, isSmall, needsUsers, usualForms} from './requests.ts';
 

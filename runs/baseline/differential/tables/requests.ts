@@ -5,6 +5,7 @@ import {SECOND_US} from '../../../../base/time-units.ts';
 import type {PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 import {JWT_FLAG} from '../../../../cluster/setup/token-key.ts';
 import {WATCH} from '../../../../scenarios/search/space/calls.ts';
+import {pause, requests} from '../../../../scenarios/search/space/moves.ts';
 import {
   type Action,
   byCaller,
@@ -13,8 +14,6 @@ import {
   callsOf,
   inHarmlessOrder,
   isRemoval,
-  pause,
-  requests,
   varied,
 } from '../../experiments/actions/action.ts';
 import {allRequests} from '../../experiments/actions/catalog.ts';

@@ -2,7 +2,8 @@
 // The binary does not list these routes, so a new one must be added here.
 import {CLIENT_PORT, PEER_PORT} from '../../../../cluster/members/member-program.ts';
 import {grouped} from '../../../../reports/format.ts';
-import {type Action, requests} from '../../experiments/actions/action.ts';
+import {requests} from '../../../../scenarios/search/space/moves.ts';
+import type {Action} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 

@@ -3,9 +3,9 @@
 import {groupBy} from '../../../../base/group-by.ts';
 import {CLIENT_PORT, SECOND_CLIENT_PORT} from '../../../../cluster/members/member-program.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
-import {requests} from '../../experiments/actions/action.ts';
+import {requests} from '../../../../scenarios/search/space/moves.ts';
+import {type Described, type Option, otherValuesOf, type Setting} from '../../../../scenarios/search/space/settings.ts';
 import {ONE} from '../../experiments/draft.ts';
-import {type Described, type Option, otherValuesOf, type Setting} from '../../experiments/settings.ts';
 import type {Script} from '../script.ts';
 import type {ServerStart} from '../server-start.ts';
 import {command, proxyTo} from './commands.ts';

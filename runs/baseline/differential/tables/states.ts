@@ -1,11 +1,12 @@
 // runs/baseline/differential/tables/states.ts: the states of a cluster, and the requests that meet each of them.
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {reference} from '../../../../cluster/generator/arbitraries.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
-import {type Action, pause, requests, SETTLE} from '../../experiments/actions/action.ts';
-import {ELECTION_US, faultOf, HEAL, RAFT_SNAPSHOT, restartOf} from '../../experiments/actions/events.ts';
+import {ELECTION_US, pause, requests, SETTLE} from '../../../../scenarios/search/space/moves.ts';
+import {PROCEDURES} from '../../../../scenarios/search/space/procedures.ts';
+import {STATES as SHARED} from '../../../../scenarios/search/space/states.ts';
+import type {Action} from '../../experiments/actions/action.ts';
+import {castFor, restartOf, through} from '../../experiments/actions/events.ts';
 import {LIVE_KEYS, LOGIN_OF_ROOT, LOGINS, txnOf} from '../../experiments/actions/histories.ts';
-import {moveOfStep} from '../../experiments/actions/steps.ts';
 import {LEADER, ONE, type Site, THREE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 import {allPairs, asCaller, chained, isSmall, needsUsers, usualForms} from './requests.ts';
@@ -31,11 +32,13 @@ const setup = (name: string, moves: readonly Move[], more: Partial<Action> = {})
   ...more,
 });
 
-const alarm = (kind: string): State => {
+const alarm = (kind: 'NOSPACE' | 'CORRUPT'): State => {
   const name = `the alarm ${kind}`;
-  const request = {action: 'ACTIVATE', alarm: kind, memberID: reference({$: 'member', index: 0})};
-  return {name, site: ONE, setup: setup(name, [requests(name, call('Maintenance/Alarm', request))]), looks: 'restart'};
+  return {name, site: ONE, setup: setup(name, SHARED[`alarm ${kind}`].enter(castFor('m1'))), looks: 'restart'};
 };
+
+const down = (member: string): Action =>
+  setup(`a kill of ${member}`, [...SHARED.restart.enter(castFor(member)), SETTLE]);
 
 /** The past fits, and a value of 100 kB does not. */
 const QUOTA: Site = {...ONE, setting: [{of: 'flag', name: 'quota-backend-bytes', value: '140000'}]};
@@ -68,7 +71,7 @@ const LONG_HISTORY: readonly Move[] = [
 export const NO_QUORUM: State = {
   name: 'no quorum',
   site: THREE,
-  setup: setup('the loss of the quorum', [faultOf('kill', 'm1'), faultOf('kill', 'm3'), pause(ELECTION_US)]),
+  setup: setup('the loss of the quorum', SHARED['no quorum'].enter(castFor('m2'))),
   // Requests that have waited take effect in any order.
   looks: 'none',
   isBlocked: true,
@@ -81,24 +84,25 @@ export const STATES: readonly State[] = [
   {
     name: 'one of five members down',
     site: {...STRICT, memberCount: 5},
-    setup: setup('a kill of m5', [faultOf('kill', 'm5'), SETTLE]),
+    setup: down('m5'),
     isOnlyForMembers: true,
   },
   {
     name: 'a learner',
     site: {...THREE, member: LEARNER},
     setup: setup('the start of a learner', [
-      {...moveOfStep({kind: 'add', member: LEARNER, release: '', learner: true}), name: `the addition of ${LEARNER}`},
-      moveOfStep({kind: 'start', member: LEARNER}),
+      ...PROCEDURES.learner
+        .enter(castFor('m1'))
+        .map((move, at) => (at === 0 ? {...move, name: `the addition of ${LEARNER}`} : move)),
       pause(ELECTION_US),
     ]),
     losesTokens: true,
   },
-  {name: 'a member down', site: STRICT, setup: setup('a kill of m3', [faultOf('kill', 'm3'), SETTLE])},
+  {name: 'a member down', site: STRICT, setup: down('m3')},
   {
     name: 'a removed member',
     site: THREE,
-    setup: setup('the removal of m3', [moveOfStep({kind: 'remove', member: 'm3'})]),
+    setup: setup('the removal of m3', through(PROCEDURES.removal, castFor('m3'))),
   },
   NO_QUORUM,
   {name: 'the quota', site: QUOTA},
@@ -111,7 +115,7 @@ export const STATES: readonly State[] = [
     site: ONE,
     setup: setup(
       'a restart from a raft snapshot',
-      [...RAFT_SNAPSHOT.moves, SETTLE, ...restartOf('m1')],
+      through(SHARED['restart from a snapshot'], castFor('m1')),
       WITH_SNAPSHOTS,
     ),
     losesTokens: true,
@@ -122,7 +126,7 @@ export const STATES: readonly State[] = [
     site: THREE,
     setup: setup(
       'a snapshot from the leader',
-      [faultOf('partition', 'm2'), ...RAFT_SNAPSHOT.moves, SETTLE, HEAL],
+      through(SHARED['snapshot after a partition'], castFor('m2')),
       WITH_SNAPSHOTS,
     ),
     losesTokens: true,

@@ -2,10 +2,10 @@
 // the build.
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
-import {type Action, onAll, pause, renamed, requests} from '../../experiments/actions/action.ts';
+import {HEAL, moveOfStep, pause, requests} from '../../../../scenarios/search/space/moves.ts';
+import {type Action, onAll, renamed} from '../../experiments/actions/action.ts';
 import {bulkChanges} from '../../experiments/actions/bulk-changes.ts';
-import {HEAL, RAFT_SNAPSHOT} from '../../experiments/actions/events.ts';
-import {moveOfStep} from '../../experiments/actions/steps.ts';
+import {RAFT_SNAPSHOT} from '../../experiments/actions/events.ts';
 import {ONE, type Site, THREE} from '../../experiments/draft.ts';
 import type {OtherBinary} from '../../experiments/task.ts';
 import type {Script} from '../script.ts';

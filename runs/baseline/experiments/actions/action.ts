@@ -1,6 +1,5 @@
 // runs/baseline/experiments/actions/action.ts: what the tables of actions contain, and the small parts that they are made of.
 import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
-import {SETTLE_US} from '../../../../cluster/experiments/trial.ts';
 import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
@@ -35,18 +34,7 @@ export interface Action {
 
 const FIRST_CALLER_STREAM = 10;
 
-export const requests = (name: string, ...calls: PlannedCall[]): MoveOf<'requests'> => ({do: 'requests', name, calls});
-
 export const onAll = (move: MoveOf<'requests'>): MoveOf<'requests'> => ({...move, member: 'all'});
-
-export const pause = (us: number): Move => ({
-  do: 'wait',
-  name: `a pause of ${us < 1_000_000 ? `${us / 1_000} ms` : `${us / 1_000_000} s`}`,
-  us,
-});
-
-/** Until etcd has done what it does in the background. */
-export const SETTLE: Move = pause(SETTLE_US);
 
 /** Two moves of one experiment need different names, because those name their results. */
 export const renamed = (moves: readonly Move[], rename: (name: string) => string): Move[] =>

@@ -1,90 +1,56 @@
 // runs/baseline/experiments/actions/events.ts: the actions that happen to a cluster: each fault of the search's table on each member,
-// in a short and a long form, snapshots, and time that passes.
+// in a short and a long form, each state of the table of situations, and time that passes.
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {PATIENCE_US} from '../../../../cluster/experiments/moves.ts';
-import type {Fault} from '../../../../cluster/faults/fault-schema.ts';
-import {FAULT_SETTINGS, type FaultSetting} from '../../../../cluster/faults/fault-settings.ts';
-import {call} from '../../../../scenarios/search/space/calls.ts';
 import {type DrawnFaultKind, FAULTS} from '../../../../scenarios/search/space/faults.ts';
-import {ALL, named} from '../../../../scenarios/search/space/scene.ts';
-import {type Action, pause, requests, SETTLE, type Subject} from './action.ts';
+import {
+  ELECTION_US,
+  EMPTY_ENTRY,
+  faultOf,
+  HEAL,
+  MINUTES_US,
+  pause,
+  requestsAt,
+  SETTLE,
+} from '../../../../scenarios/search/space/moves.ts';
+import {namesOf} from '../../../../scenarios/search/space/odds.ts';
+import type {Cast, Situation} from '../../../../scenarios/search/space/scene.ts';
+import {STATES} from '../../../../scenarios/search/space/states.ts';
+import type {Action, Subject} from './action.ts';
 import {LONG_US} from './histories.ts';
 
-/** A hold does what these do, and at the right place. */
-const AIMED: readonly DrawnFaultKind[] = ['function', 'stalls', 'failpoint'];
+/** A hold or a failed call does what these do, and at the right place. */
+const AIMED: readonly DrawnFaultKind[] = ['function', 'stalls', 'failpoint', 'disk-error'];
 /** The search's table says how often a fault is worth drawing. */
 const COMMON_PERCENT = 35;
 const USUAL_PERCENT = 10;
-/** Longer than two election timeouts. */
-export const ELECTION_US = 1_200_000;
-/** Longer than any timer of etcd's defaults that an experiment can wait for, such as that of checkpoints and tokens. */
-const MINUTES_US = 330_000_000;
-/** More than the next leader writes, so that some are not overwritten but cut off. */
-const LOST_COUNT = 6;
 /** In a cluster for actions that need snapshots. */
 export const SNAPSHOT_LIMITS = {snapshotCount: 40, snapshotCatchUpEntries: 3} as const;
 
-export const HEAL: Move = {do: 'heal', name: 'the recovery from the fault'};
 const SUBJECTS: readonly Subject[] = ['history', 'leases'];
 const LONG_SUBJECTS: readonly Subject[] = [...SUBJECTS, 'short leases'];
 
-const NOUNS: Readonly<Partial<Record<Fault['kind'], string>>> = {
-  kill: 'a kill',
-  'power-off': 'a power cut',
-  pause: 'a freeze',
-  partition: 'the isolation',
-  'stall-disk': 'a stall of the disk',
-  'reset-connections': 'a reset of the connections',
-};
+const BACKLOG = requestsAt('m1', 'entries until a raft snapshot', {
+  ...EMPTY_ENTRY,
+  times: SNAPSHOT_LIMITS.snapshotCount + SNAPSHOT_LIMITS.snapshotCatchUpEntries + 2,
+});
 
-/** With its default settings. A partition loses what is sent during it, and a clock must move to matter. */
-export function faultOf(kind: DrawnFaultKind, who: string): Move {
-  const defaults = Object.entries<FaultSetting>(FAULT_SETTINGS[kind]).map(([name, {byDefault}]) => [name, byDefault]);
-  const own = kind === 'partition' ? {loses: true} : kind === 'clock' ? {stepUs: MINUTES_US} : {};
-  const target = who === 'all members' ? ALL : named(who);
-  const fault = {kind, atUs: 0, durationUs: 0, target, ...Object.fromEntries(defaults), ...own} as Fault;
-  return {do: 'fault', name: `${NOUNS[kind] ?? `the fault ${kind}`} of ${who}`, fault};
-}
+/** m1 leads at the beginning of each experiment. */
+export const castFor = (member: string, release = ''): Cast => ({
+  member,
+  leader: 'm1',
+  others: ['m1', 'm2', 'm3'].filter((name) => name !== member),
+  newName: 'm4',
+  release,
+  backlog: BACKLOG,
+  hasOperator: false,
+  choose: (usual) => usual,
+});
 
-export const powerCutOfAll = (): Move[] => [faultOf('power-off', 'all members'), HEAL];
+/** The situation, and the recovery from it. */
+export const through = ({enter, leave}: Situation, cast: Cast): Move[] => [...enter(cast), ...leave(cast)];
 
-const at = (member: string, ...move: Parameters<typeof requests>): Move => ({...requests(...move), member});
-
-/** Entries that change no revision. */
-const spend = (times: number): Move =>
-  at('m1', 'entries until a raft snapshot', {...call('KV/DeleteRange', {key: 'y'}), times});
-const SNAPSHOT = spend(SNAPSHOT_LIMITS.snapshotCount + SNAPSHOT_LIMITS.snapshotCatchUpEntries + 2);
-
-/** While `who` is cut off, the others acknowledge a write that it does not know. A leader also gets entries that it must give up. */
-function bothSides(who: string): Move[] {
-  const other = who === 'm1' ? 'm2' : 'm1';
-  const lost = at(who, `puts at ${who}`, {...call('KV/Put', {key: 'c', value: 'lost'}), times: LOST_COUNT});
-  return [
-    faultOf('partition', who),
-    ...(who === 'm1' ? [lost, pause(ELECTION_US - PATIENCE_US)] : []),
-    at(other, `a put at ${other}`, call('KV/Put', {key: 'a', value: 'majority'})),
-    at(who, `a read at ${who}`, call('KV/Range', {key: 'a'})),
-  ];
-}
-
-export const restartOf = (who: string): Move[] => [faultOf('kill', who), {...HEAL, name: `the restart of ${who}`}];
-
-function splitActions(own: string): Action[] {
-  const action = (name: string, moves: readonly Move[]): Action => ({
-    name,
-    kind: 'partition',
-    subjects: SUBJECTS,
-    moves,
-    rank: 0,
-  });
-  const deposed = [...bothSides('m1'), HEAL];
-  return [
-    // What held code has asked of the other members arrives before it is cut off.
-    action(`the isolation of ${own}, with requests on both sides`, [SETTLE, ...bothSides(own), HEAL]),
-    action('the isolation of m1 until another member leads, with requests on both sides', deposed),
-    {...action('a restart of m1 after it has given up entries', [...deposed, ...restartOf('m1')]), kind: 'kill'},
-  ];
-}
+export const restartOf = (who: string): Move[] => through(STATES.restart, castFor(who));
+export const powerCutOfAll = (): Move[] => through(STATES.outage, castFor('m1'));
 
 function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): Action[] {
   const fault = faultOf(kind, who);
@@ -124,37 +90,73 @@ function faultActions(kind: DrawnFaultKind, who: string, memberCount: number): A
 }
 
 const OF_SNAPSHOTS = {kind: 'snapshot', subjects: SUBJECTS, needsSnapshots: true} as const;
-export const RAFT_SNAPSHOT: Action = {...OF_SNAPSHOTS, name: 'a raft snapshot', moves: [SNAPSHOT], rank: 0};
+export const RAFT_SNAPSHOT: Action = {...OF_SNAPSHOTS, name: 'a raft snapshot', moves: [BACKLOG], rank: 0};
 
-function snapshotActions(memberCount: number, own: string): Action[] {
-  const local: Action[] = [
-    RAFT_SNAPSHOT,
-    {...OF_SNAPSHOTS, name: 'a restart after a raft snapshot', moves: [SNAPSHOT, SETTLE, ...restartOf(own)], rank: 0},
-  ];
-  if (memberCount === 1) return local;
-  const arrival = {...HEAL, name: `the snapshot for ${own}`};
-  // It is the member of the requests, so that they can meet its snapshot.
-  // A leader that has sent a snapshot keeps its whole log for 30 s. etcd: releaseDelayAfterSnapshot.
-  const catchUp = (name: string, moves: readonly Move[], rank: Action['rank']): Action => ({
-    ...OF_SNAPSHOTS,
-    name,
-    moves,
-    rank,
-    usesUpCluster: true,
+/** The leader then keeps its whole log, so no later experiment could make it send another one. */
+const RECEIVED = {...OF_SNAPSHOTS, usesUpCluster: true} as const;
+const SPLIT = {kind: 'partition', subjects: SUBJECTS, rank: 0} as const;
+const AS_FAULT = 'the fault does the same';
+const AS_REQUEST = 'the request does the same';
+
+/** The actions of each state, or the reason why it has none. The compiler keeps this table complete. */
+const OF_STATES: Readonly<
+  Record<keyof typeof STATES, string | ((moves: Move[], own: string, hasPeers: boolean) => Action[])>
+> = {
+  // What held code has asked of the other members arrives before it is cut off.
+  'isolated follower': (moves, own) => [
+    {
+      ...SPLIT,
+      name: `the isolation of ${own}, with requests on both sides`,
+      moves: [SETTLE, ...(own === 'm1' ? through(STATES['deposed leader'], castFor(own)) : moves)],
+    },
+  ],
+  'deposed leader': (moves) => [
+    {...SPLIT, name: 'the isolation of m1 until another member leads, with requests on both sides', moves},
+    {
+      ...SPLIT,
+      name: 'a restart of m1 after it has given up entries',
+      moves: [...moves, ...restartOf('m1')],
+      kind: 'kill',
+    },
+  ],
+  'restart from a snapshot': (moves, _, hasPeers) =>
+    [RAFT_SNAPSHOT, {...RAFT_SNAPSHOT, name: 'a restart after a raft snapshot', moves}].map((action) => ({
+      ...action,
+      rank: hasPeers ? 1 : 0,
+    })),
+  'snapshot after a partition': (moves, own) => [
+    {...RECEIVED, name: `a snapshot for ${own}, which was cut off`, moves, rank: 0},
+    {
+      ...RECEIVED,
+      name: `a restart of ${own} after it has got a snapshot`,
+      moves: [...moves, ...restartOf(own)],
+      rank: 0,
+    },
+  ],
+  'snapshot after a crash': (moves, own) => [
+    {...RECEIVED, name: `a snapshot for ${own}, which was down`, moves, rank: 1},
+  ],
+  'no quorum': (moves) => [{...SPLIT, name: 'a loss of the quorum', moves, kind: 'kill', rank: 2}],
+  restart: AS_FAULT,
+  outage: AS_FAULT,
+  'alarm NOSPACE': AS_REQUEST,
+  'alarm CORRUPT': AS_REQUEST,
+  'authentication off': AS_REQUEST,
+  'quiet time': 'experiments have pauses of their own',
+};
+
+const stateActions = (hasPeers: boolean, own: string): Action[] =>
+  namesOf(OF_STATES).flatMap((name) => {
+    const state: Situation = STATES[name];
+    const actionsOf = OF_STATES[name];
+    if (typeof actionsOf === 'string' || (!hasPeers && state.needs?.includes('peers') === true)) return [];
+    return actionsOf(through(state, castFor(state.role === 'leader' ? 'm1' : own)), own, hasPeers);
   });
-  const behind = [faultOf('partition', own), SNAPSHOT, SETTLE, arrival];
-  return [
-    ...local.map((one): Action => ({...one, rank: 1})),
-    catchUp(`a snapshot for ${own}, which was cut off`, behind, 0),
-    catchUp(`a snapshot for ${own}, which was down`, [faultOf('kill', own), SNAPSHOT, arrival], 1),
-    catchUp(`a restart of ${own} after it has got a snapshot`, [...behind, ...restartOf(own)], 0),
-  ];
-}
 
 /** `own`: the member that gets the requests. */
 export function eventActions(memberCount: number, own: string): Action[] {
   const targets = memberCount === 1 ? ['m1'] : ['m1', 'm2', 'm3', 'all members'];
-  const kinds = (Object.keys(FAULTS) as DrawnFaultKind[]).filter(
+  const kinds = namesOf(FAULTS).filter(
     (kind) => !AIMED.includes(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true),
   );
   const time = (name: string, us: number, rank: Action['rank']): Action => ({
@@ -168,7 +170,6 @@ export function eventActions(memberCount: number, own: string): Action[] {
     time('a pause in which a lease expires', LONG_US, 0),
     ...(memberCount === 1 ? [time('a pause of several minutes', MINUTES_US, 2)] : []),
     ...kinds.flatMap((kind) => targets.flatMap((who) => faultActions(kind, who, memberCount))),
-    ...(memberCount > 1 ? splitActions(own) : []),
-    ...snapshotActions(memberCount, own),
+    ...stateActions(memberCount > 1, own),
   ];
 }

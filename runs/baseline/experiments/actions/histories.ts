@@ -7,7 +7,8 @@ import type {Fields} from '../../../../cluster/generator/bindings.ts';
 import type {Plain} from '../../../../cluster/generator/codec.ts';
 import type {CallOf} from '../../../../cluster/requests/request-schema.ts';
 import {call, numbered, revisionAt, USUAL_KEYS, WATCH, watch} from '../../../../scenarios/search/space/calls.ts';
-import {onAll, requests, SETTLE, type Subject} from './action.ts';
+import {requests, SETTLE} from '../../../../scenarios/search/space/moves.ts';
+import {onAll, type Subject} from './action.ts';
 
 /** P is a put, L and M are puts with the first and the second lease, D is a deletion, and a dot is nothing. */
 const SHORT = ['PP', 'L', 'PD', '', 'P', 'PDP', 'PPD', 'PPP', 'LP', 'LD', 'PL', 'LM'];

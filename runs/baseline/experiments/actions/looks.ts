@@ -1,54 +1,24 @@
 // runs/baseline/experiments/actions/looks.ts: how an experiment looks at the cluster afterwards. It first reads, on every member. Then it
 // writes, because what a member has only in memory, such as the lease of a key, shows only in what it does next.
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {call, revisionAt, USUAL_KEYS, watch} from '../../../../scenarios/search/space/calls.ts';
-import {onAll, renamed, requests, type Subject} from './action.ts';
+import {call} from '../../../../scenarios/search/space/calls.ts';
+import {requests} from '../../../../scenarios/search/space/moves.ts';
+import {readsOf, TOKENS} from '../../../../scenarios/search/space/probes.ts';
+import {onAll, renamed, type Subject} from './action.ts';
 import {powerCutOfAll} from './events.ts';
 import {KEYS, LEASES, REVISIONS, revoke, txnOf} from './histories.ts';
 
 const ALL_KEYS = {key: '\0', range_end: '\0'} as const;
 export const AFTER_RESTART = ' after a restart';
 const HISTORY_STREAM = 1;
-const TOKENS = {alice: "alice's token", bob: "bob's token", stale: 'an earlier token'} as const;
-/** bob may read only the second, so both a new permission and a lost one show. */
-const GUARDED_KEYS = ['a', 'b'];
 const [, SECOND = 0, , LAST = 0] = REVISIONS;
 
-const everywhere = (...move: Parameters<typeof requests>): Move => onAll(requests(...move));
-
-/** The first is linearizable, so each member has applied everything before the others. */
-const READS: Readonly<Partial<Record<Subject, readonly Move[]>>> = {
-  keys: [everywhere('a read of all keys', call('KV/Range', ALL_KEYS))],
-  history: [
-    everywhere(
-      'a read of old revisions',
-      ...[SECOND, LAST].map((revision) => call('KV/Range', {...USUAL_KEYS, revision})),
-    ),
-    everywhere(
-      'a watch of the history',
-      ...[revisionAt('compacted'), LAST].map((from) => watch(HISTORY_STREAM, {start_revision: from})),
-    ),
-    everywhere('the list of alarms', call('Maintenance/Alarm', {action: 'GET'})),
-  ],
-  leases: [
-    everywhere('the list of leases', call('Lease/LeaseLeases')),
-    requests(
-      'the keys of each lease',
-      ...Object.values(LEASES).map((ID) => call('Lease/LeaseTimeToLive', {ID, keys: true})),
-    ),
-  ],
-  members: [everywhere('the list of members', call('Cluster/MemberList'))],
-  users: [
-    everywhere('the roles of each user', ...['alice', 'bob', 'carol'].map((name) => call('Auth/UserGet', {name}))),
-    everywhere('the permissions of each role', ...['r0', 'r1', 'r2'].map((role) => call('Auth/RoleGet', {role}))),
-    ...Object.entries(TOKENS).map(([as, token]) =>
-      everywhere(
-        `a read with ${token}`,
-        ...GUARDED_KEYS.map((key) => ({...call('KV/Range', {key, count_only: true}), as: as as keyof typeof TOKENS})),
-      ),
-    ),
-  ],
-};
+const READS: Readonly<Partial<Record<Subject, readonly Move[]>>> = readsOf({
+  keys: ALL_KEYS,
+  revisions: [SECOND, LAST],
+  leases: Object.values(LEASES),
+  stream: HISTORY_STREAM,
+});
 
 const WRITES: Readonly<Partial<Record<Subject, readonly Move[]>>> = {
   users: (['alice', 'bob'] as const).map((as) =>
@@ -62,7 +32,7 @@ const WRITES: Readonly<Partial<Record<Subject, readonly Move[]>>> = {
   ],
   keys: [
     requests('a later revocation', revoke(LEASES.withKeys)),
-    everywhere('the last read of all keys', call('KV/Range', ALL_KEYS)),
+    onAll(requests('the last read of all keys', call('KV/Range', ALL_KEYS))),
   ],
 };
 

@@ -5,7 +5,8 @@ import type {Fields} from '../../../../cluster/generator/bindings.ts';
 import {type FieldShape, type Plain, type Rpc, sharedCodec} from '../../../../cluster/generator/codec.ts';
 import type {ApiCall} from '../../../../cluster/requests/request-schema.ts';
 import {revisionAt, USUAL_KEYS} from '../../../../scenarios/search/space/calls.ts';
-import {type Action, requests, type Subject} from './action.ts';
+import {requests} from '../../../../scenarios/search/space/moves.ts';
+import type {Action, Subject} from './action.ts';
 import {LEARNERS, LEASES, PASSWORD, peerUrls, REVISIONS, WATCH_STREAM} from './histories.ts';
 
 /** By what each is called. The first one is the usual one; a field that mostly has none begins with `none`. */

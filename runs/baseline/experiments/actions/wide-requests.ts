@@ -4,7 +4,8 @@ import type {Fields} from '../../../../cluster/generator/bindings.ts';
 import {sharedCodec} from '../../../../cluster/generator/codec.ts';
 import {isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 import {call, revisionAt, USUAL_KEYS, watch} from '../../../../scenarios/search/space/calls.ts';
-import {type Action, byCaller, requests, type Subject} from './action.ts';
+import {requests} from '../../../../scenarios/search/space/moves.ts';
+import {type Action, byCaller, type Subject} from './action.ts';
 import {KEYS, LEASES, LIVE_KEYS, REVISIONS, txnOf, WATCH_STREAM} from './histories.ts';
 import {type Form, formsOf} from './requests.ts';
 

@@ -1,15 +1,16 @@
-// runs/baseline/experiments/settings.ts: the flags, feature gates and global variables of a binary, each with a value other than its
+// scenarios/search/space/settings.ts: the flags, feature gates and global variables of a binary, each with a value other than its
 // default. They come from its help and its symbols, so those that a change adds are among them.
 import {SECOND_US} from '../../../base/time-units.ts';
 import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
 import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
 import {JWT_FLAG} from '../../../cluster/setup/token-key.ts';
-import {IGNORED_FLAGS} from '../../../deployment/config/file-keys.ts';
+import {splitUnsimulated} from '../../../cluster/setup/unsimulated-flags.ts';
 import type {Build} from '../../../history/overrides.ts';
-import type {Plan} from '../../../scenarios/plan/plan.ts';
-import {GO_VARIABLES} from '../../../scenarios/search/space/configuration.ts';
+import {IGNORED_FLAGS} from '../../../server-core/release/flags.ts';
+import type {Flags} from '../../../server-core/server/qualify-flags.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {integersOf} from '../../../sim/linux/executable/go-variables.ts';
+import type {Plan} from '../../plan/plan.ts';
 
 export interface Option {
   readonly of: 'flag' | 'gate' | 'variable';
@@ -25,6 +26,15 @@ export type Setting = readonly Option[];
 
 export const nameOfSetting = (setting: Setting): string =>
   setting.map(({of, name, value}) => `${of === 'flag' ? '--' : ''}${name}=${value}`).join(' ');
+
+/** Sizes that have no flag, and on which no guarantee depends. Only builds with symbols take them. */
+export const GO_VARIABLES: Readonly<Record<string, readonly number[]>> = {
+  'mvcc.chanBufLen': [1, 4],
+  'mvcc.watchBatchMaxRevs': [10, 30],
+  'mvcc.restoreChunkKeys': [2, 10],
+  'backend.defragLimit': [10, 50],
+  'wal.SegmentSizeBytes': [16_384, 131_072],
+};
 
 /** Longer than an experiment without a long pause, and shorter than one with it. */
 const TIMER_US = 2 * SECOND_US;
@@ -103,6 +113,21 @@ function optionsOfMembers(all: readonly Described[]): Option[] {
   return all
     .filter(({of, name}) => of === 'gate' || !(LEFT_ALONE.test(name) || hasNewName(name)))
     .flatMap(otherValuesOf);
+}
+
+/** Reading the help starts the binary. */
+const beyondModel = new Map<string, Flags[]>();
+
+/** For the search, whose own table has the flags of the model. Limits are left out, because no check could know them. */
+export function optionsBeyondModel(release: string, build: Build): Flags[] {
+  const options =
+    beyondModel.get(build.sha256) ??
+    optionsOfMembers(flagsInHelp(build))
+      .filter(({isLimit}) => isLimit !== true)
+      .map(({of, name, value}): Flags => (of === 'gate' ? {'feature-gates': `${name}=${value}`} : {[name]: value}))
+      .filter((flags) => Object.keys(splitUnsimulated(release, flags).others).length > 0);
+  beyondModel.set(build.sha256, options);
+  return options;
 }
 
 /** The longest of its timers; 0: it has none. */

@@ -1,0 +1,114 @@
+// scenarios/search/sample.ts: strings drawn situations together. Each run takes only a few entries of each table, and uses them again and
+// again, so that they meet each other (swarm testing: Groce and others, ISSTA 2012).
+import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
+import type {PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {isSince} from '../../server-core/release/release.ts';
+import {explore, variationOf} from './space/explore.ts';
+import {type DrawnFaultKind, faultDrawer} from './space/faults.ts';
+import {namesOf, oneIn, type Percents} from './space/odds.ts';
+import type {Need, Scene, Situation} from './space/scene.ts';
+import type {Script} from './space/script.ts';
+import {SITUATIONS, type SituationName} from './space/situations.ts';
+import {ANY_TARGETS} from './space/targets.ts';
+import {castOf} from './space/visit.ts';
+import {sessions, writeEpisode} from './space/volleys.ts';
+import {WORKS} from './space/works.ts';
+
+/** How a scenario differs from the percentages of the tables. */
+export interface Mix {
+  readonly faults?: Percents<DrawnFaultKind>;
+  readonly situations?: Percents<SituationName>;
+  /** Of the situation `one fault`. */
+  readonly targets?: readonly Target[];
+}
+
+/** What one run uses. */
+export interface Swarm {
+  readonly faults: readonly DrawnFaultKind[];
+  readonly situations: readonly SituationName[];
+  readonly targets?: readonly Target[] | undefined;
+  /** Absent: all kinds. */
+  readonly canInject?: (kind: Fault['kind']) => boolean;
+  /** Absent: steady clients send all requests. */
+  readonly calls?: Scene['calls'];
+}
+
+/** New machines in one run. Each further member makes it slower. */
+const MACHINES_MAX = 3;
+
+export class Sampler implements Scene {
+  readonly script: Script;
+  readonly random: Scene['random'];
+  readonly electionUs: number;
+  readonly targets: readonly Target[];
+  readonly fault: Scene['fault'];
+  readonly calls: Scene['calls'];
+  private readonly swarm: Swarm;
+  /** Those that last, and those that come only once and are over. */
+  private readonly excluded = new Set<SituationName>();
+  /** What each situation that lasts admits, the outermost first. */
+  private readonly admitted: NonNullable<Situation['admits']>[] = [];
+  private favourite: string;
+
+  constructor(script: Script, swarm: Swarm) {
+    this.script = script;
+    this.random = script.random;
+    this.electionUs = script.cluster.tickMs * script.cluster.electionTicks * 1_000;
+    this.targets = swarm.targets ?? ANY_TARGETS;
+    this.fault = faultDrawer(swarm.faults, swarm.canInject ?? (() => true), this);
+    this.calls = swarm.calls ?? (() => []);
+    this.swarm = swarm;
+    this.favourite = script.other();
+  }
+
+  member(): string {
+    if (!this.script.up.includes(this.favourite) || oneIn(this.random, 4)) this.favourite = this.script.other();
+    return this.favourite;
+  }
+
+  work(): PlannedCall[] {
+    const own = namesOf(WORKS).filter((name) => this.swarm.situations.includes(name));
+    const {leave}: Situation = WORKS[this.random.pick(own.length > 0 ? own : (['compaction', 'defragmentation'] as const))];
+    const moves = leave(castOf(this.script, this.favourite, variationOf(this)));
+    return moves.flatMap((move) => (move.do === 'requests' ? move.calls.slice(-1) : []));
+  }
+
+  within(admitted: NonNullable<Situation['admits']>): void {
+    this.admitted.push(admitted);
+    this.next();
+    this.admitted.pop();
+  }
+
+  until(endUs: number): void {
+    while (this.script.nowUs < endUs) this.next();
+  }
+
+  next(): void {
+    const {script, random, excluded} = this;
+    const possible = this.swarm.situations.filter(
+      (name) => !excluded.has(name) && (SITUATIONS[name].needs ?? []).every((need) => this.has(need)),
+    );
+    if (possible.length === 0) return writeEpisode(this, {...sessions(this), lengthUs: this.electionUs});
+    const name = random.pick(possible);
+    const entry = SITUATIONS[name];
+    const isProcedure = entry.needs?.includes('operator') === true;
+    excluded.add(name);
+    if ('draw' in entry) writeEpisode(this, entry.draw(this));
+    else explore(this, entry);
+    if (isProcedure && this.admitted.length === 0) script.step({kind: 'wait-healthy'});
+    if (entry.comesOnce !== true) excluded.delete(name);
+  }
+
+  /** The other needs are the same for the whole run, so the swarm has only situations for which they are met. */
+  private has(need: Need): boolean {
+    const {script, admitted} = this;
+    if (need === 'peers') return script.up.length >= 3;
+    if (need === 'whole cluster') return admitted.length === 0;
+    if (need === 'downgrades') return isSince(script.release, '3.6.0');
+    if (need !== 'operator') return true;
+    const hasMachines = Number(script.newName.slice(1)) <= script.cluster.memberCount + MACHINES_MAX;
+    // With the strict check, etcd rejects changes of members while one is down.
+    const isLenient = script.cluster.flags['strict-reconfig-check'] === 'false';
+    return hasMachines && admitted.every((what) => what === 'procedures' && isLenient);
+  }
+}

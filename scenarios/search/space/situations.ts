@@ -1,0 +1,80 @@
+// scenarios/search/space/situations.ts: the one table of situations. The search, the scenarios with steady clients and the chains draw
+// from it. The experiments and the differential test enumerate its states and procedures.
+import {must} from '../../../base/assert.ts';
+import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import {FAILPOINT_NAMES, type FailpointName} from '../../../server-core/release/failpoints.ts';
+import {
+  faultInState,
+  lateMessage,
+  lateVotes,
+  longPartition,
+  lostSuccessor,
+  oneFault,
+  quickElections,
+  repeatedAppends,
+  totalPartition,
+} from './disturbances.ts';
+import {atFailpoint, drawFault} from './faults.ts';
+import {busyClients, longHistory, manyKeys, shortLease, slowReader} from './loads.ts';
+import {PROCEDURES} from './procedures.ts';
+import type {Entry, Episode, Scene, Situation} from './scene.ts';
+import {STATES} from './states.ts';
+import {LEADER, named} from './targets.ts';
+import {Visit} from './visit.ts';
+import {WORKS} from './works.ts';
+
+/** An entry whose moves need their times. */
+export interface TimedEntry extends Entry {
+  readonly draw: (scene: Scene) => Episode;
+}
+
+/** The first situation that leads to the failpoint. Undefined: none does. */
+export const situationAt = (name: FailpointName): Situation | undefined =>
+  [...Object.values<Situation>({...STATES, ...WORKS}), PROCEDURES['new peer URL']].find(({failpoints}) =>
+    failpoints?.test(name),
+  );
+
+/** A member crashes, waits or returns an error at any failpoint. Steady clients take some time to lead there. */
+function anyFailpoint(scene: Scene): Episode {
+  const {random, script, electionUs} = scene;
+  const isReached = (situation?: Situation): boolean =>
+    situation !== undefined && situation.needs?.includes('operator') !== true;
+  const name = random.pick(FAILPOINT_NAMES.filter((one) => isReached(situationAt(one))));
+  const situation = must(situationAt(name), 'the failpoint has a situation');
+  const member = script.other();
+  const lengthUs = 3 * electionUs;
+  const drawn: Fault = {
+    ...drawFault('failpoint', situation.role === 'leader' ? LEADER : named(member), scene),
+    durationUs: lengthUs,
+  };
+  new Visit(script, situation, member).enter().leave(() => script.add(atFailpoint(drawn, name, random)));
+  return {moves: [], lengthUs};
+}
+
+const TIMED = {
+  'busy clients': {percent: 30, draw: busyClients},
+  'short lease': {percent: 20, draw: shortLease},
+  'slow reader': {percent: 10, draw: slowReader},
+  'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
+  'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
+  'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
+  'lost successor': {percent: 4, needs: ['peers'], draw: lostSuccessor},
+  'quick elections': {percent: 4, needs: ['peers'], draw: quickElections},
+  'total partition': {percent: 2, needs: ['peers'], draw: totalPartition},
+  'late votes': {percent: 2, needs: ['peers'], draw: lateVotes},
+  // These need steady clients, or the cluster of their story.
+  'one fault': {percent: 0, draw: oneFault},
+  'fault in a state': {percent: 0, draw: faultInState},
+  'any failpoint': {percent: 0, draw: anyFailpoint},
+  'repeated appends': {percent: 0, draw: repeatedAppends},
+  'long partition': {percent: 0, comesOnce: true, draw: longPartition},
+} as const satisfies Record<string, TimedEntry>;
+
+export type SituationName = keyof (typeof STATES & typeof PROCEDURES & typeof WORKS & typeof TIMED);
+
+export const SITUATIONS: Readonly<Record<SituationName, Situation | TimedEntry>> = {
+  ...STATES,
+  ...PROCEDURES,
+  ...WORKS,
+  ...TIMED,
+};
