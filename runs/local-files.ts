@@ -22,7 +22,7 @@ import type {ExperimentsTask, Side, Subject} from './baseline/experiments/task.t
 import type {BaselineChoice} from './baseline/runs/same-seed.ts';
 import type {Job, RunJob} from './jobs/job.ts';
 import type {CampaignSpec, RunKey} from './spec.ts';
-import {isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
+import {changeIn, isOwnBaseline, isPart, partIndexOf, SEARCH} from './spec.ts';
 
 /** Paths on this machine. */
 export interface LocalFiles {
@@ -68,21 +68,18 @@ export function baselineOf(spec: CampaignSpec, {baseline: build}: LocalFiles = {
 }
 
 /** What the experiments test. Without a baseline, that is the `named` release, or else the last binary. */
-export function subjectOf(
-  {baseline: change, overrides, plant}: CampaignSpec,
-  local: LocalFiles,
-  named?: string,
-): Subject {
+export function subjectOf(spec: CampaignSpec, local: LocalFiles, named?: string): Subject {
+  const {baseline, overrides, plant} = spec;
   const builds = buildsIn(overrides) ?? {};
-  const release = change?.replaces ?? named ?? must(Object.keys(builds).at(-1), 'experiments have a binary');
+  const release = baseline?.replaces ?? named ?? must(Object.keys(builds).at(-1), 'experiments have a binary');
   const sideAt = (distance: number): Side | undefined =>
     Object.entries(builds)
       .map(([name, build]) => ({release: name, build}))
       .findLast((one) => minorsBetween(release, one.release) === distance);
   return {
     build: {release, build: must(builds[release], 'the release has a binary')},
-    baseline: change && local.baseline && {release: change.release, build: local.baseline},
-    change,
+    baseline: baseline && local.baseline && {release: baseline.release, build: local.baseline},
+    change: changeIn(spec),
     others: {'previous minor': sideAt(-1), 'next minor': sideAt(1)},
     plant,
     hasExemptions: !overrides.some(({path, value}) => path === 'exemptions' && value === false),
@@ -93,6 +90,7 @@ function experimentsOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Expe
   const {limits, plant} = spec;
   return {
     ...subjectOf(spec, local, run.release),
+    needsBaseline: spec.baseline !== undefined,
     sharedFolder: local.sharedFolder,
     index: partIndexOf(spec, run),
     accepted: plant === undefined ? (limits.accepted ?? []) : [],

@@ -10,7 +10,7 @@ import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
 import {buildsIn, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
-import {CHANGE_FIELDS} from './baseline/change/change.ts';
+import {BUILD_NAME, CHANGE_FIELDS, type Change, NIGHTLY_CHANGE, type NightlyChange} from './baseline/change/change.ts';
 
 const whole = z.number().int().min(0);
 
@@ -39,7 +39,7 @@ export const SPEC_SCHEMA = z.object({
   /** The build before the change. */
   baseline: z
     .object({
-      build: z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()}),
+      build: BUILD_NAME,
       /** Its release, and the release of the binary in whose place it runs. */
       release: z.string(),
       replaces: z.string(),
@@ -48,6 +48,8 @@ export const SPEC_SCHEMA = z.object({
       ...CHANGE_FIELDS,
     })
     .optional(),
+  /** Without a baseline: what the last binary has changed since the build that the state knows. */
+  nightlyChange: NIGHTLY_CHANGE.optional(),
   /** Of all shards together. Without `last`, only a limit ends the campaign. */
   seeds: z.object({first: whole, last: whole.optional()}),
   /** `index` counts from 1. */
@@ -84,8 +86,9 @@ export interface RunKey {
   readonly seed: number;
 }
 
-/** Equal for all shards of one campaign, and for a campaign that is continued with other limits. */
-export const campaignKey = ({shard: _shard, limits: _limits, ...rest}: CampaignSpec): string => fingerprintOf(rest);
+/** Equal for all shards of one campaign, and for a campaign that is continued with other limits or another state. */
+export const campaignKey = ({shard: _shard, limits: _limits, nightlyChange: _change, ...rest}: CampaignSpec): string =>
+  fingerprintOf(rest);
 
 /** The scenario that finds the most, and has the largest part of a campaign. */
 export const SEARCH = 'search';
@@ -103,6 +106,13 @@ export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baselin
 /** Its SHA-256; empty: there is none. */
 export const lastBuildOf = ({overrides}: CampaignSpec): string =>
   Object.values(buildsIn(overrides) ?? {}).at(-1)?.sha256 ?? '';
+
+/** What the campaign aims at, whether a baseline or the state has shown it. */
+export const changeIn = ({baseline, nightlyChange}: CampaignSpec): Change | undefined => baseline ?? nightlyChange;
+
+/** Nights with the same key plan the same experiments. */
+export const changeKeyOf = (spec: CampaignSpec, {since}: NightlyChange): string =>
+  `${since.sha256}..${lastBuildOf(spec)}`;
 
 /** They take the place of a scenario, and each seed is one of their parts. */
 export const PARTS: readonly string[] = [DIFFERENTIAL, COST, EXPERIMENTS];

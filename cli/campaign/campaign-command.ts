@@ -18,8 +18,9 @@ import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
 import {jobsWithFolders, jobWithPlan} from '../../runs/schedule/campaign-jobs.ts';
 import type {CampaignSpec, RunKey} from '../../runs/spec.ts';
-import {isPart, lastBuildOf} from '../../runs/spec.ts';
-import {firstPartOf, readState} from '../../runs/state/state.ts';
+import {changeKeyOf, isPart, lastBuildOf} from '../../runs/spec.ts';
+import {readLastBuild, writeLastBuild} from '../../runs/state/last-build.ts';
+import {aimedCursorOf, firstPartOf, readState} from '../../runs/state/state.ts';
 import {readStoredPlans, type StoredPlan} from '../../runs/state/stored-plans.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {exitCodeOfOutcome} from '../exit-code.ts';
@@ -31,6 +32,7 @@ import {campaignLog, headLine} from './campaign-log.ts';
 import {type CampaignQueue, connectQueue, workerLine} from './campaign-queue.ts';
 import {type SpecArguments, type WantedCampaign, wantedCampaign} from './campaign-spec.ts';
 import {type FailOnGiven, failOnOf} from './fail-on.ts';
+import {aimNotes, compareWithLast, openChangeOf} from './nightly-change.ts';
 
 /** The options as commander returns them. */
 export interface CampaignArguments extends SpecArguments, FailOnGiven {
@@ -75,6 +77,13 @@ export async function campaignCommand(
   // Shards only read it.
   if (wanted.specFor(undefined).shard.count === 1) requireFolder(given.state, '--state');
   requireFolder(out, '--out');
+  const tonight = compareWithLast(wanted.specFor(undefined), readLastBuild(given.state));
+  const specFor = (keptId: string | undefined, kept?: CampaignSpec): CampaignSpec => {
+    const spec = wanted.specFor(keptId);
+    // A campaign that is continued keeps its aim, whatever has become of the state.
+    const nightlyChange = kept === undefined ? openChangeOf(spec, tonight, earlier.state) : kept.nightlyChange;
+    return withEarlier({...spec, ...(nightlyChange && {nightlyChange})}, earlier);
+  };
   const queue = given.queue && (await connectQueue(given.queue, warn));
   let release: (() => void) | undefined;
   try {
@@ -82,10 +91,10 @@ export async function campaignCommand(
       makeFolder(out);
       return lockFolder(out);
     });
-    const claimed = await writing(out, () =>
-      claimCampaignFolder(out, (id) => withEarlier(wanted.specFor(id), earlier)),
-    );
-    return await runIn(claimed, {...wanted, earlier, stored, threadCount, startedMs, isReview}, given, queue);
+    const claimed = await writing(out, () => claimCampaignFolder(out, specFor));
+    if (tonight !== undefined && !claimed.isContinued) writeLastBuild(out, tonight.last);
+    const notes = [...aimNotes(claimed.file.spec, tonight), ...wanted.notes];
+    return await runIn(claimed, {...wanted, notes, earlier, stored, threadCount, startedMs, isReview}, given, queue);
   } finally {
     release?.();
     await queue?.close();
@@ -95,8 +104,13 @@ export async function campaignCommand(
 /** Experiments need both on every machine that makes them. */
 function withEarlier(spec: CampaignSpec, {state, accepted}: Pick<ResultsOptions, 'state' | 'accepted'>): CampaignSpec {
   if (!spec.targets.some(({scenario}) => isPart(spec, scenario))) return spec;
-  const firstPart = spec.baseline === undefined ? firstPartOf(state, spec.id, lastBuildOf(spec)) : 0;
-  return {...spec, limits: {...spec.limits, accepted: [...accepted.names], firstPart}};
+  return {...spec, limits: {...spec.limits, accepted: [...accepted.names], firstPart: firstPartIn(spec, state)}};
+}
+
+function firstPartIn(spec: CampaignSpec, state: ResultsOptions['state']): number {
+  const {id, baseline, nightlyChange} = spec;
+  if (nightlyChange !== undefined) return aimedCursorOf(state, id, changeKeyOf(spec, nightlyChange))?.nextPart ?? 0;
+  return baseline === undefined ? firstPartOf(state, id, lastBuildOf(spec)) : 0;
 }
 
 /** A folder that takes no file at the start is a mistake in the input. */

@@ -27,7 +27,7 @@ const LOGGERS = /^(?:zap\.\(\*Logger\)\.Info|\w+\.\(\*zapRaftLogger\)\.Infof|cap
 const loggers = new WeakMap<GoTable, readonly GoFunction[]>();
 const ownFunctions = new WeakMap<GoTable, readonly GoFunction[]>();
 
-function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
+export function ownFunctionsOf(table: GoTable): readonly GoFunction[] {
   const isOwn = ({fullName, address}: GoFunction): boolean =>
     isOwnName(fullName) && !GENERATED.test(table.framesAt(address).at(-1)?.file ?? '');
   const own = ownFunctions.get(table) ?? table.functions.filter(isOwn);

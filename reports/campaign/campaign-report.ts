@@ -163,11 +163,20 @@ export interface CoveredFunctions {
   readonly unreachable?: readonly string[] | undefined;
 }
 
+/** What has changed since the last build of the state. */
+export interface Aim {
+  /** The name of that build. */
+  readonly since: string;
+  readonly functions: readonly string[];
+  /** Of the work, for experiments and stalls in them, as long as experiments are left. */
+  readonly percent: number;
+}
+
 /** Of the Go functions of etcd, raft and bbolt, without generated code. */
 export interface Coverage {
   readonly packages: readonly (CoveredFunctions & {readonly name: string})[];
   /**
-   * Those that differ from the baseline, also in libraries. `notMeasured`: more of them, in Go's standard library or in
+   * Those that differ from the last build, or from the baseline, then also in libraries. `notMeasured`: more of them, in Go's standard library or in
    * assembly. `movedCount`: how many more differ only in offsets.
    */
   readonly changed?:
@@ -257,6 +266,7 @@ export interface Trust {
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Of binaries on the virtual clock. */
   readonly coverage?: Coverage | undefined;
+  readonly aim?: Aim | undefined;
   /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
   readonly untestedApi?: readonly string[] | undefined;
   /** With --diff or --git-range. */

@@ -1,7 +1,7 @@
 // reports/campaign/coverage-rows.ts: what a campaign has reached, in words.
 
 import {counted, grouped} from '../format.ts';
-import type {CampaignReport, ChangedLines, Coverage, CoveredFunctions, ReportedLine} from './campaign-report.ts';
+import type {Aim, CampaignReport, ChangedLines, Coverage, CoveredFunctions, ReportedLine} from './campaign-report.ts';
 import type {TrustRow} from './trust-row.ts';
 
 const NAMES_SHOWN = 5;
@@ -19,6 +19,11 @@ const unreachableText = ({unreachable = []}: CoveredFunctions): string =>
 function someOf(names: readonly string[]): string {
   const more = names.length > NAMES_SHOWN ? ` and ${grouped(names.length - NAMES_SHOWN)} more` : '';
   return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
+}
+
+export function aimText({since, functions, percent}: Aim): string {
+  const share = percent === 0 ? 'only by the choice of scenarios' : `with ${percent} % of the work`;
+  return `${counted(functions.length, 'function')} changed since etcd ${since}, ${share}: ${someOf(functions)}`;
 }
 
 /** A pass says nothing about a changed function that never ran, so the terminal and the job summary have this line. */

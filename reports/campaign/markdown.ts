@@ -148,8 +148,10 @@ function missedLines({trust}: CampaignReport): string {
   return foldedList('Changed lines that never ran', missedRanges(trust.changedLines?.lines ?? []).map(missedText));
 }
 
-function experimentLines({trust: {experiments}}: CampaignReport): string {
-  return experiments === undefined ? '' : foldedList('Experiments at the changed lines', triedLines(experiments));
+function experimentLines({trust: {aim, experiments}}: CampaignReport): string {
+  return experiments === undefined || aim !== undefined
+    ? ''
+    : foldedList('Experiments at the changed lines', triedLines(experiments));
 }
 
 function foldedList(title: string, all: readonly string[]): string {

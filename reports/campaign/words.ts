@@ -9,7 +9,7 @@ import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
+import {aimText, changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
@@ -276,6 +276,13 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     ...(report.differential === undefined ? [] : differentialRows(report.differential)),
     ...(report.trust.experiments === undefined ? [] : experimentRows(report.trust.experiments)),
     ...(report.cost?.skipped ?? []).map((text): TrustRow => ({label: 'cost not compared', text, tone: 'warn'})),
+    report.trust.aim && {
+      label: 'aimed at',
+      text: aimText(report.trust.aim),
+      tone: 'good',
+      isAlwaysShown: true,
+      items: report.trust.aim.functions,
+    },
     changed !== undefined && {
       label: 'changed functions that were executed',
       text: changed,

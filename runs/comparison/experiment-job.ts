@@ -35,8 +35,8 @@ export interface PartRun extends Pick<RunRecord, 'verdict' | 'findings' | 'diffe
   readonly twin?: SameSeedResult | undefined;
 }
 
-function requireBaseline({change, baseline}: ExperimentsTask): void {
-  if (change !== undefined && baseline === undefined)
+function requireBaseline({needsBaseline, baseline}: ExperimentsTask): void {
+  if (needsBaseline === true && baseline === undefined)
     throw new MissingProgram('experiments need the baseline: give each worker that build with --baseline PATH');
 }
 

@@ -16,6 +16,7 @@ import {listed} from '../../reports/format.ts';
 import {DRAFTS_FOLDER} from '../causes/explanations.ts';
 import type {Found} from '../causes/found.ts';
 import type {CampaignSpec} from '../spec.ts';
+import {LAST_BUILD_FILE} from '../state/last-build.ts';
 import {isFinished, MANIFEST_FILE, type Manifest, readManifest, writeManifest} from './manifest.ts';
 import {RESULTS_FILE} from './result-line.ts';
 import {RUNS_FOLDER} from './result-store.ts';
@@ -30,6 +31,7 @@ const OWN_NAMES = [
   'causes',
   'causes.json',
   'replays',
+  LAST_BUILD_FILE,
   RUNS_FOLDER,
   RESULTS_FILE,
 ];
@@ -47,12 +49,15 @@ export interface ClaimedFolder {
 
 /**
  * Makes the folder that of the campaign; the caller has its lock. `specFor` gets the id of an unfinished campaign in
- * the folder, for a command that names none. Throws InputError, and what the file system throws.
+ * the folder, for a command that names none, and that campaign. Throws InputError, and what the file system throws.
  */
-export function claimCampaignFolder(out: string, specFor: (keptId: string | undefined) => CampaignSpec): ClaimedFolder {
+export function claimCampaignFolder(
+  out: string,
+  specFor: (keptId: string | undefined, kept?: CampaignSpec) => CampaignSpec,
+): ClaimedFolder {
   const before = readManifest(out);
   if (before !== undefined && before.merged === undefined && !isFinished(before)) {
-    const spec = specFor(before.spec.id);
+    const spec = specFor(before.spec.id, before.spec);
     requireSame(out, before.spec, spec);
     for (const name of readdirSync(out))
       if (PART_FILE.test(name) && [...OWN_NAMES, MANIFEST_FILE].includes(name.replace(PART_FILE, '')))

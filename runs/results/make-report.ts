@@ -19,6 +19,7 @@ import {withDistinctTitles} from '../causes/titles.ts';
 import {countedSituations} from '../jobs/situation-counts.ts';
 import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
+import {aimOf} from '../schedule/weights.ts';
 import type {CampaignSpec} from '../spec.ts';
 import {hasOnlyCost, isOwnBaseline, isPart, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
@@ -101,6 +102,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
       situationCounts: situationCountsIn(spec, tally),
+      aim: aimOf(spec),
       coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
       untestedApi: untestedApiOf(spec),
       changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),

@@ -6,19 +6,35 @@ import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
+import {withChangeStalls} from '../../scenarios/search/change-stalls.ts';
 import type {Job} from '../jobs/job.ts';
 import {jobOf, type LocalFiles} from '../local-files.ts';
 import {folderOfRun} from '../output/result-store.ts';
-import type {CampaignSpec, RunKey} from '../spec.ts';
+import {type CampaignSpec, changeIn, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
+import {stallLinesIn} from './weights.ts';
 
 /** In the output folder; see ExperimentsTask. */
 const SHARED_FOLDER = 'reached';
 
 /** For any machine. */
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
+  const change = changeIn(spec);
   const measuresCoverage = offers(engineOf(spec), 'functions');
-  return {...jobOf(spec, run, local), measuresCoverage, counted: spec.baseline?.changed, diff: spec.baseline?.diff};
+  return {...jobOf(spec, run, local), measuresCoverage, counted: change?.changed, diff: change?.diff};
+}
+
+/** Counts the seeds of this shard from 0. */
+const roundOf = ({seeds, shard}: CampaignSpec, {seed}: RunKey): number =>
+  Math.floor((seed - seeds.first) / shard.count);
+
+/** Every second run of the search stalls in the changed functions. `out` is only for printed commands. */
+export function aimedJob(spec: CampaignSpec, run: RunKey, job: Job, out = ''): Job {
+  const lines = stallLinesIn(spec);
+  if (run.scenario !== SEARCH || lines.length === 0 || roundOf(spec, run) % 2 === 0) return job;
+  const plan = withChangeStalls(planOf(SEARCH, job), lines, run.seed);
+  return plan === undefined ? job : jobWithPlan(job, plan, out, run);
 }
 
 interface Folders {
@@ -30,10 +46,10 @@ interface Folders {
 
 /** For the machine that has the output folder and the state. */
 export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folders): (run: RunKey) => Job {
-  const {shard, seeds, baseline} = spec;
+  const {shard} = spec;
   const releases = planFileIn(spec.overrides) === undefined ? (releasesWithBinary(engineOf(spec)) ?? []) : [];
   const changedCount = ({functions}: StoredPlan): number =>
-    functions.filter((name) => baseline?.changed.includes(name)).length;
+    functions.filter((name) => changeIn(spec)?.changed.includes(name)).length;
   const own = stored
     .filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)))
     .filter((_, index) => index % shard.count === shard.index - 1)
@@ -44,10 +60,10 @@ export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folder
     const job = measuredJob(spec, run, files);
     if (!offers(engineOf(spec), 'functions')) return job;
     // Every second run, because a scenario with one run in a night would otherwise never get a new plan.
-    const round = Math.floor((run.seed - seeds.first) / shard.count);
+    const round = roundOf(spec, run);
     const plan = round % 2 === 1 ? plans.get(run.scenario)?.[(round - 1) / 2]?.plan : undefined;
     const fits = plan !== undefined && (run.release === undefined || releasesOf(plan).at(-1) === run.release);
-    return {...(fits ? jobWithPlan(job, plan, out, run) : job), wantLogs: true};
+    return {...aimedJob(spec, run, fits ? jobWithPlan(job, plan, out, run) : job, out), wantLogs: true};
   };
 }
 

@@ -7,7 +7,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import {type CampaignSpec, needsEveryScenario, type RunKey, RunOrder, SEARCH} from '../spec.ts';
+import {type CampaignSpec, changeIn, needsEveryScenario, type RunKey, RunOrder, SEARCH} from '../spec.ts';
 import {aimsOf} from './aims.ts';
 import {Lane} from './lane.ts';
 import {Parts} from './parts.ts';
@@ -52,13 +52,14 @@ export class Scheduler {
       ([name, targets]): Source => {
         const keys = targets.map(({takesTurns: _, ...key}) => key);
         const lanes = [...groupBy(keys, ({scenario}) => scenario)].map(([scenario, own]) => {
-          const changed = changedIn('scenarios', scenario, spec.baseline?.changed ?? []);
+          const changed = changedIn('scenarios', scenario, changeIn(spec)?.changed ?? []);
           const guess =
             name === 'experiments' && !hasChange(spec) ? WORK_OF_PLANNING : usualWorkOf('scenarios', scenario);
           return new Lane(own, {order, isDone, changed, guess});
         });
+        const isPullRequest = hasChange(spec) && spec.baseline !== undefined;
         // Another seed changes only the timing of a shipped case.
-        const triesAllFirst = name === 'cases' || !hasChange(spec) || needsEveryScenario(spec);
+        const triesAllFirst = name === 'cases' || !isPullRequest || needsEveryScenario(spec);
         return {name, weight: weightOf(name, spec), lanes: inFirstOrder(lanes, spec, nights), triesAllFirst};
       },
     );

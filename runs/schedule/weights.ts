@@ -1,32 +1,56 @@
 // runs/schedule/weights.ts: the sources of a campaign's runs, and the part of the work that each gets.
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
-import {type CampaignSpec, isOwnBaseline, isPart, SEARCH} from '../spec.ts';
+import type {Aim} from '../../reports/campaign/campaign-report.ts';
+import {type CampaignSpec, changeIn, isOwnBaseline, isPart, SEARCH} from '../spec.ts';
 
 /**
- * Percentages of `all`, in a night and with a baseline that differs. A source that the campaign lacks, or that has ended, leaves its part
- * to the others. `scenarios` are all others and the user's cases, and `cases` are the shipped ones.
+ * Percentages of `all`, in a night, in one that is aimed at a change, and with a baseline that differs. A source that the campaign lacks, or
+ * that has ended, leaves its part to the others. `scenarios` are all others and the user's cases, and `cases` are the shipped ones.
+ * An aim takes nothing from those two, because a night passes only if each scenario has run.
  */
 const WEIGHTS = {
-  search: {night: 54, change: 30},
-  differential: {night: 33, change: 33},
-  experiments: {night: 12, change: 18},
-  cost: {night: 6, change: 6},
-  scenarios: {night: 31, change: 9},
-  cases: {night: 3, change: 4},
+  search: {night: 54, aimed: 32, change: 30},
+  differential: {night: 33, aimed: 33, change: 33},
+  experiments: {night: 12, aimed: 34, change: 18},
+  cost: {night: 6, aimed: 6, change: 6},
+  scenarios: {night: 31, aimed: 31, change: 9},
+  cases: {night: 3, aimed: 3, change: 4},
 } as const;
 
 export type SourceName = keyof typeof WEIGHTS;
 
-export const hasChange = (spec: CampaignSpec): boolean => spec.baseline !== undefined && !isOwnBaseline(spec);
+export const hasChange = (spec: CampaignSpec): boolean => changeIn(spec) !== undefined && !isOwnBaseline(spec);
 
-export const weightOf = (source: SourceName, spec: CampaignSpec): number =>
-  WEIGHTS[source][hasChange(spec) ? 'change' : 'night'];
+export function weightOf(source: SourceName, spec: CampaignSpec): number {
+  if (spec.nightlyChange !== undefined) return WEIGHTS[source].aimed;
+  return WEIGHTS[source][hasChange(spec) ? 'change' : 'night'];
+}
 
 export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number], spec: CampaignSpec): SourceName {
   if (takesTurns === true) return 'cases';
   if (scenario === SEARCH) return scenario;
   const isOwnSource = scenario === DIFFERENTIAL || scenario === EXPERIMENTS || scenario === COST;
   return isOwnSource && isPart(spec, scenario) ? scenario : 'scenarios';
+}
+
+/** Where every second run of the search stalls. The user's own faults and requests stay as they are. */
+export const stallLinesIn = ({nightlyChange, overrides}: CampaignSpec): readonly string[] =>
+  overrides.some(({path}) => /^(?:faults|requests)\b/.test(path)) ? [] : (nightlyChange?.stallLines ?? []);
+
+/** Undefined: the state has shown no change. */
+export function aimOf(spec: CampaignSpec): Aim | undefined {
+  const {nightlyChange, targets} = spec;
+  if (nightlyChange === undefined) return undefined;
+  const sources = [...new Set(targets.map((target) => sourceOf(target, spec)))];
+  const weightIn = (source: SourceName): number => (sources.includes(source) ? weightOf(source, spec) : 0);
+  const aimed = weightIn('experiments') + (stallLinesIn(spec).length > 0 ? weightIn('search') / 2 : 0);
+  const total = sources.reduce((sum, source) => sum + weightIn(source), 0);
+  return {
+    since: nameOfBuild(nightlyChange.since),
+    functions: nightlyChange.changed,
+    percent: Math.round((100 * aimed) / total),
+  };
 }

@@ -15,8 +15,9 @@ import {findingNamesOf, symptomsOf} from '../causes/groups.ts';
 import type {Manifest} from '../output/manifest.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {Tally} from '../results/tally.ts';
-import {lastBuildOf} from '../spec.ts';
+import {changeKeyOf, lastBuildOf} from '../spec.ts';
 import {withoutOldNights} from './forget.ts';
+import {recordLastBuild} from './last-build.ts';
 import {withCauseSeen} from './resolved.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
@@ -51,13 +52,13 @@ export function nightOf({file, tally, found: {replays}}: NightInput, entries: re
 }
 
 /** With a baseline, each campaign has another change, and begins with its lines. */
-function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNight, 'experiments'> {
+function cursorOf(spec: Manifest['spec'], {experiments}: Tally): Pick<StoredNight, 'experiments' | 'aimed'> {
   const {firstPart = 0} = spec.limits;
   const summary = experiments.summary(firstPart);
   if (summary === undefined || spec.baseline !== undefined) return {};
-  return {
-    experiments: {nextPart: experiments.firstMissing(firstPart), hasEnded: summary.hasEnded, build: lastBuildOf(spec)},
-  };
+  const cursor = {nextPart: experiments.firstMissing(firstPart), hasEnded: summary.hasEnded};
+  if (spec.nightlyChange !== undefined) return {aimed: {...cursor, change: changeKeyOf(spec, spec.nightlyChange)}};
+  return {experiments: {...cursor, build: lastBuildOf(spec)}};
 }
 
 /** A shard writes nothing, because the merge does; nor does a campaign whose self-check has failed. Throws InputError. */
@@ -79,6 +80,7 @@ export function recordNight(folder: string, out: string, input: NightInput): voi
   });
   for (const one of unused) rmSync(join(folder, one), {recursive: true, force: true});
   storePlans(folder, input.tally.plans);
+  recordLastBuild(folder, out, input.file);
 }
 
 /** Copies an explanation into the state. */

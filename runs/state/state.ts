@@ -62,6 +62,8 @@ const night = z.object({
   replayed: z.array(nameSchema).optional(),
   /** Where its experiments have stopped. `build`: the SHA-256 of the last binary. */
   experiments: z.object({nextPart: count, hasEnded: z.boolean(), build: z.string()}).optional(),
+  /** The same for a night that was aimed at a change, whose experiments are others. `change`: see changeKeyOf(). */
+  aimed: z.object({nextPart: count, hasEnded: z.boolean(), change: z.string()}).optional(),
 });
 
 const state = z.object({causes: z.array(earlierCause), nights: z.array(night)});
@@ -101,6 +103,10 @@ export function firstPartOf(state: State, id: string, build: string): number {
   const last = nightsBefore(state, id).findLast(({experiments}) => experiments !== undefined)?.experiments;
   return last === undefined || (last.hasEnded && last.build !== build) ? 0 : last.nextPart;
 }
+
+/** Where earlier nights have stopped with the experiments for this change. */
+export const aimedCursorOf = (state: State, id: string, change: string): StoredNight['aimed'] =>
+  nightsBefore(state, id).findLast(({aimed}) => aimed?.change === change)?.aimed;
 
 export interface Past {
   /** The date of its first night. */

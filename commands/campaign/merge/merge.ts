@@ -2,7 +2,7 @@
 // line, so memory does not depend on their number. Guarantee: each run is counted once, no cause of a shard is lost,
 // and whatever makes the result incomplete is among its doubts.
 
-import {appendFileSync, writeFileSync} from 'node:fs';
+import {appendFileSync, copyFileSync, existsSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {groupBy} from '../../../base/group-by.ts';
 import {InputError, UnusableFile} from '../../../base/input-error.ts';
@@ -20,6 +20,7 @@ import {RESULTS_FILE} from '../../../runs/output/result-line.ts';
 import {CampaignResults, type ResultsOptions} from '../../../runs/results/campaign-results.ts';
 import type {Reservations} from '../../../runs/results/report-input.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
+import {LAST_BUILD_FILE} from '../../../runs/state/last-build.ts';
 import {bestExplained, copyFound} from './copy-files.ts';
 import {readShard} from './read-shard.ts';
 import {ShardFiles} from './shard-files.ts';
@@ -47,6 +48,7 @@ export function mergedFile(given: Shards, demands: Pick<CampaignSpec['limits'], 
   const checks = given.shards.flatMap(({file}) => file.selfCheck ?? []);
   const sum = files.reduce((total, file) => total + (file.spec.limits.minRuns ?? 0), 0);
   const isWhole = missing.length === 0 && files.every(({ended}) => ended === 'seeds');
+  const limit = files.some(({ended}) => ended === 'causes') ? 'causes' : 'time';
   const minRuns = demands.minRuns ?? (sum || undefined);
   const requireAll = [demands, ...files.map((file) => file.spec.limits)].some((one) => one.requireAll) || undefined;
   return {
@@ -54,7 +56,7 @@ export function mergedFile(given: Shards, demands: Pick<CampaignSpec['limits'], 
     startedAt: files.map(({startedAt}) => startedAt).sort()[0] ?? '',
     seconds: Math.max(...files.map(({seconds}) => seconds)),
     spent: files.map(({spent}) => spent).reduce((all, one) => all && one && addSpent(all, one)),
-    ended: interruptedIn(given).length > 0 ? 'interrupted' : isWhole ? 'seeds' : 'time',
+    ended: interruptedIn(given).length > 0 ? 'interrupted' : isWhole ? 'seeds' : limit,
     selfCheck: checks.find(({isFound}) => !isFound) ?? checks[0],
     merged: {count: spec.shard.count, missing, repeated},
   };
@@ -99,6 +101,8 @@ export async function mergeShards(given: Shards, options: Omit<ResultsOptions, '
   };
   for (const ofOneShard of groupBy(copies, indexOf).values()) doubts.push(...(await readShard(ofOneShard, add)));
   flush();
+  const lastBuild = copies.map(({folder}) => join(folder, LAST_BUILD_FILE)).find(existsSync);
+  if (lastBuild !== undefined) copyFileSync(lastBuild, join(out, LAST_BUILD_FILE));
   doubts.push(...acceptedByOtherRules(results.causes.found, options));
   return {results, doubts, interruption: interruptionOf(given), warnings: uncountedIn(given)};
 }

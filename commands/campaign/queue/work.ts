@@ -10,9 +10,10 @@ import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
 import type {Queue, RunResult} from '../../../runs/queue.ts';
-import {measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
-import type {RunKey} from '../../../runs/spec.ts';
+import {aimedJob, measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
+import {changeIn, type RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
+import {withoutChangeStalls} from '../../../scenarios/search/change-stalls.ts';
 
 export interface WorkOptions extends BlocksOptions {
   readonly local: LocalFiles;
@@ -28,14 +29,14 @@ export interface WorkOptions extends BlocksOptions {
  */
 export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, options: WorkOptions): Promise<void> {
   const {spec} = queue;
-  const {local, jobOf = (run: RunKey): Job => measuredJob(spec, run, local)} = options;
+  const {local, jobOf = (run: RunKey): Job => aimedJob(spec, run, measuredJob(spec, run, local))} = options;
   const stored = new Set<string>();
-  const changed = new Set(spec.baseline?.changed);
+  const changed = new Set(changeIn(spec)?.changed);
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)});
     const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
     if (!reachesMore || options.jobOf === undefined || isCasePath(run.scenario)) return result;
-    return {...result, line: {...result.line, plan: planOf(run.scenario, jobOf(run))}};
+    return {...result, line: {...result.line, plan: withoutChangeStalls(planOf(run.scenario, jobOf(run)))}};
   };
   await runBlocks(async () => {
     const block = await queue.take();

@@ -1,8 +1,14 @@
 // runs/baseline/change/changed-functions.ts: what a build of etcd has changed, compared with the build before the change.
 
 import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
+import {ownFunctionsOf} from '../../../cluster/binary/etcd-functions.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {changedFunctions} from '../../../sim/linux/executable/go-diff.ts';
+import {
+  type ChangedFunctions,
+  changedFunctions,
+  changedSince,
+  type FunctionDigests,
+} from '../../../sim/linux/executable/go-diff.ts';
 import {type GoFunction, type GoTable, tableOf} from '../../../sim/linux/executable/go-table.ts';
 import type {Change} from './change.ts';
 import {placeDiff} from './changed-lines.ts';
@@ -43,7 +49,19 @@ export function compareBuilds(build: Build, baseline: Build): BuildComparison {
   if (go !== baselineGo) return {kind: 'other-go', go, baselineGo};
   const [before, after] = [tableOf(baselinePath), tableOf(path)];
   if (before === undefined || after === undefined) return {kind: 'compared', edited: [], moved: []};
-  const found = changedFunctions(before, after);
+  return comparisonOf(after, changedFunctions(before, after));
+}
+
+/** Only the functions of etcd, raft and bbolt have digests: no goroutine is held in the others, and decoding them takes seconds. */
+export function compareWithDigests(
+  table: GoTable,
+  before: FunctionDigests,
+): {readonly compared: BuildComparison; readonly digests: FunctionDigests} {
+  const {digests, ...found} = changedSince(before, table, ownFunctionsOf(table));
+  return {compared: comparisonOf(table, found), digests};
+}
+
+function comparisonOf(after: GoTable, found: ChangedFunctions): BuildComparison {
   const edited = new Set(found.edited.filter((one) => !isWrittenByCompiler(after, one)).map(({name}) => name));
   const all = new Set([...found.edited, ...found.moved].map(({name}) => name));
   return {kind: 'compared', edited: [...edited], moved: [...all].filter((name) => !edited.has(name))};
@@ -55,7 +73,7 @@ export function compareBuilds(build: Build, baseline: Build): BuildComparison {
  * changed everything else too. Throws InputError if a file is missing.
  */
 export function changeOf(
-  {build, baseline}: {readonly build: Build; readonly baseline: Build},
+  {build, baseline}: {readonly build: Build; readonly baseline?: Build},
   compared: BuildComparison,
   diff?: readonly FileDiff[],
 ): Change {
@@ -63,7 +81,8 @@ export function changeOf(
   if (compared.kind === 'other-go' || edited.length > AIMED_MAX) return TOO_DIFFERENT;
   const differing = new Set([...edited, ...moved]);
   const after = diff && tableOf(locateBuild(build));
-  const placed = diff && after && placeDiff(diff, {before: tableOf(locateBuild(baseline)), after}, differing);
+  const placed =
+    diff && after && placeDiff(diff, {before: baseline && tableOf(locateBuild(baseline)), after}, differing);
   const {lines = [], functions = [], warnings = ['The table of lines in the binary cannot be read.']} = placed ?? {};
   const isSameCode = lines.length > 0 && !functions.some((name) => differing.has(name));
   const doubts = isSameCode ? [SAME_CODE] : [];

@@ -113,28 +113,31 @@ export class Stage implements Earlier {
   /** One action for each kind and each way through the change is enough to list the calls. */
   failedCalls = (): Script[] =>
     this.keep('errors', () => {
-      const changed = new Set(this.subject.change?.changed);
       const all = this.executions(({topic}) => topic === 'requests' || topic === 'faults').filter(
         ({action}) => action.isRead !== true || action.rank === 0,
       );
       const ways = groupBy(all, ({action, names}) => `${isEvent(action) ? '' : action.kind} ${names.toSorted()}`);
-      const scripts = [...ways.values()]
-        .flatMap((own) => own.slice(0, 1))
-        .map(({site, action}): Script => ({site, actions: [action]}));
-      const runs = runScripts(this.labs.build, scripts, {seed: FIRST_SEED, listsFileCalls: true, isWide: true});
-      const seen = new Set<string>();
-      return scripts.flatMap((script, at) =>
-        (runs[at]?.fileCalls ?? []).slice(0, actionsByMove(script).length).flatMap((calls, move) =>
-          calls.flatMap(({functions, ...call}) => {
-            const below = functions.slice(0, functions.findLastIndex((name) => changed.has(name)) + 1);
-            const way = `${call.call} ${below}`;
-            return below.length === 0 || seen.has(way) || !seen.add(way)
-              ? []
-              : [{...script, failedCall: {...call, move}}];
-          }),
-        ),
-      );
+      return this.failedCallsOf([...ways.values()].flatMap((own) => own.slice(0, 1)));
     });
+
+  /** A script for each call on a file that these actions make below a changed function. */
+  failedCallsOf(executions: readonly Pick<Execution, 'site' | 'action'>[]): Script[] {
+    const changed = new Set(this.subject.change?.changed);
+    const scripts = executions.map(({site, action}): Script => ({site, actions: [action]}));
+    const runs = runScripts(this.labs.build, scripts, {seed: FIRST_SEED, listsFileCalls: true, isWide: true});
+    const seen = new Set<string>();
+    return scripts.flatMap((script, at) =>
+      (runs[at]?.fileCalls ?? []).slice(0, actionsByMove(script).length).flatMap((calls, move) =>
+        calls.flatMap(({functions, ...call}) => {
+          const below = functions.slice(0, functions.findLastIndex((name) => changed.has(name)) + 1);
+          const way = `${call.call} ${below}`;
+          return below.length === 0 || seen.has(way) || !seen.add(way)
+            ? []
+            : [{...script, failedCall: {...call, move}}];
+        }),
+      ),
+    );
+  }
 
   private keyOf(batch: Batch): string {
     return String(this.batches.all.indexOf(batch));

@@ -137,11 +137,19 @@ function movesOfSecond({first, second}: Pair): Move[] {
   return renamed(second?.moves ?? [], (name) => (taken.has(name) ? `${name}, again` : name));
 }
 
+const canRepeat = (action: Action): boolean => !isEvent(action) && action.usesUpCluster !== true;
+
 function draftOf(pair: Pair, middle: readonly Move[]): Draft {
   const {site, looks, first, at, second} = pair;
   const moves = [...first.moves.slice(0, at), ...middle, ...first.moves.slice(at + 1)];
-  const isRepeated = !isEvent(first) && first.usesUpCluster !== true;
-  const again = isRepeated ? renamed([heldMoveOf(pair)], (name) => `${name}, afterwards`) : [];
+  // That a watch has missed an event is only certain once it gets a later one.
+  const showsGap =
+    first.subjects.includes('watches') &&
+    second !== undefined &&
+    canRepeat(second) &&
+    !second.subjects.includes('watches');
+  const repeated = canRepeat(first) ? [heldMoveOf(pair), ...(showsGap ? movesOfSecond(pair) : [])] : [];
+  const again = renamed(repeated, (name) => `${name}, afterwards`);
   return {site, looks, actions: second === undefined ? [first] : [first, second], moves, again};
 }
 

@@ -22,7 +22,7 @@ import {
 } from './draft.ts';
 import {withoutDocumented} from './exceptions.ts';
 import type {Lab, Result, RunOptions} from './lab.ts';
-import {type Novelty, noveltiesOf, PROBLEM, shows, showsAlike} from './novelty.ts';
+import {type Novelty, noveltiesOf, noveltyOfProblem, PROBLEM, shows, showsAlike} from './novelty.ts';
 import {type ExperimentSet, firstSequencesOf, holdsOf, pairHasEvent} from './sets.ts';
 
 /** It must show in so many new clusters, out of so many. With the runs of the baseline, that is chance once in a thousand times. */
@@ -279,8 +279,10 @@ export class Judge {
 
   /** With the findings that the baseline has not had. */
   outcomeOf({outcome, problems}: Result): Outcome {
-    const signatures = problems.map(signatureOf).filter((signature) => !this.old.has(signature));
-    return {...outcome, ...Object.fromEntries(signatures.map((signature) => [`${PROBLEM}${signature}`, 'found']))};
+    return Object.assign(
+      {...outcome},
+      ...problems.filter((one) => !this.old.has(signatureOf(one))).map(noveltyOfProblem),
+    );
   }
 
   /** A result of the build that fails a check excuses nothing. */

@@ -2,6 +2,8 @@
 
 import {INTERRUPTED, type Outcome} from '../../../cluster/experiments/outcome.ts';
 import {RECOVERY} from '../../../cluster/experiments/trial.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
 
 /** One or two results of an outcome. */
 export type Novelty = Outcome;
@@ -9,6 +11,8 @@ export type Novelty = Outcome;
 /** Before the signature of a finding, which counts as one more result. */
 export const PROBLEM = 'problem: ';
 const OPEN = JSON.stringify(INTERRUPTED);
+
+export const noveltyOfProblem = (problem: Finding): Novelty => ({[`${PROBLEM}${signatureOf(problem)}`]: 'found'});
 
 /** Its absence says something too. */
 const isOccurrence = (name: string): boolean => name === RECOVERY || name.startsWith(PROBLEM);

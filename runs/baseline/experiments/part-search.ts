@@ -11,7 +11,7 @@ import {unexpectedOf} from './comment.ts';
 import type {Draft} from './draft.ts';
 import {type Confirmed, Judge, type SetRun, type Suspect} from './judge.ts';
 import type {Labs} from './lab.ts';
-import {type Novelty, shows} from './novelty.ts';
+import {type Novelty, noveltyOfProblem, shows} from './novelty.ts';
 import type {Places} from './places.ts';
 import type {ExperimentSet} from './sets.ts';
 
@@ -46,6 +46,8 @@ export class PartSearch {
   readonly changed: RecordedFinding[] = [];
   found: RecordedFinding | undefined;
   accepted: RecordedFinding | undefined;
+  /** Without a baseline, a difference from the model fails no job, so the part goes on after one. */
+  private readonly differing: RecordedFinding[] = [];
   private readonly options: SearchOptions;
   private readonly judge: Judge;
 
@@ -67,7 +69,7 @@ export class PartSearch {
 
   /** The finding whose record the run of the campaign gets. */
   get shown(): RecordedFinding | undefined {
-    return this.found ?? this.changed[0] ?? this.accepted;
+    return this.found ?? this.changed[0] ?? this.differing[0] ?? this.accepted;
   }
 
   get totals(): Labs['build']['totals'] {
@@ -83,7 +85,8 @@ export class PartSearch {
     let examinedCount = 0;
     for (const suspect of suspects) {
       if (rule !== undefined && !suspect.result.problems.some((one) => one.rule === rule)) continue;
-      if (judge.noveltiesIn(suspect).length === 0 || this.isKnownChange(suspect)) continue;
+      if (judge.noveltiesIn(suspect).length === 0 || this.isKnownChange(suspect) || this.isKnownDifference(suspect))
+        continue;
       if (this.found !== undefined || examinedCount++ >= SUSPECTS_MAX) this.unexamined.push(suspect);
       else this.keep(judge.examine(suspect), suspect.set);
     }
@@ -107,6 +110,22 @@ export class PartSearch {
     return known.length > 0 && this.isOnlyChange(suspect, (expectation) => known.includes(expectation));
   }
 
+  private isKnownDifference({result: {problems}}: Suspect): boolean {
+    const known = this.differing.flatMap(({record}) => problemsOf(record).map(signatureOf));
+    return problems.length > 0 && problems.every((one) => known.includes(signatureOf(one)));
+  }
+
+  /** A state that only the model objects to can be one with which the member cannot start, or which it loses then. */
+  private withRestart(confirmed: Confirmed): Confirmed {
+    const {build, baseline} = this.options;
+    const {problems} = confirmed.result;
+    if (baseline !== undefined || problems.length === 0 || !problems.every(isDifference)) return confirmed;
+    const draft: Draft = {...confirmed.draft, looks: 'restart'};
+    const result = build.alone(draft, {seed: confirmed.seed});
+    const violation = result.problems.find((one) => !isDifference(one));
+    return violation === undefined ? confirmed : {...confirmed, draft, result, novelty: noveltyOfProblem(violation)};
+  }
+
   private isOnlyChange(suspect: Suspect, fits: (expectation: string) => boolean): boolean {
     const {draft, result, reference} = suspect;
     const others = reference.results.map(({outcome}) => outcome);
@@ -123,9 +142,9 @@ export class PartSearch {
   }
 
   private keep(confirmed: Confirmed | undefined, set: ExperimentSet): void {
-    const recorded = confirmed && this.recordOf(confirmed);
+    const recorded = confirmed && this.recordOf(this.withRestart(confirmed));
     if (recorded === undefined) return;
-    const {places, rule, isAccepted = (one: Finding): boolean => one.rule !== rule} = this.options;
+    const {baseline, places, rule, isAccepted = (one: Finding): boolean => one.rule !== rule} = this.options;
     const held = confirmed?.draft.hold?.line;
     const changed = set.lines.find((name) => places.get(name)?.distance === 'changed');
     const finding = {
@@ -134,6 +153,7 @@ export class PartSearch {
     };
     if (isOnlyChanged(problemsOf(finding.record), this.old)) this.changed.push(finding);
     else if (this.newIn(problemsOf(finding.record)).every(isAccepted)) this.accepted ??= finding;
+    else if (baseline === undefined && finding.record.verdict === 'ok') this.differing.push(finding);
     else this.found = finding;
   }
 

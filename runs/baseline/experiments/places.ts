@@ -142,6 +142,12 @@ export function placesOf(build: Build, change: Change | undefined): Places {
   return byName([...near, ...locksIn(functions, others)]);
 }
 
+/** The changed lines before which a stall can make a difference to another goroutine. Throws InputError. */
+export const stallLinesOf = (build: Build, change: Change): string[] =>
+  [...placesOf(build, change).values()]
+    .filter((line) => isAimedAt(line) && line.isNoticeable && !isInitializer(line))
+    .map(({name}) => name);
+
 const OF_FILES =
   /^os\.(?:[rR]ename|Remove|[rR]emoveAll|\(\*File\)\.(?:Sync|Truncate))$|^(?:fileutil|syscall)\.F(?:data)?sync$/;
 

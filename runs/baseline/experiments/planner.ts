@@ -4,10 +4,12 @@
 import {narrowed} from '../../../base/halves.ts';
 import {MissingProgram} from '../../../base/input-error.ts';
 import {batchCountFor} from '../../../reports/baseline/differential-summary.ts';
+import {draftOf, type Script} from '../differential/script.ts';
 import {stageOf} from '../differential/stage.ts';
+import type {Action} from './actions/action.ts';
 import {Catalog} from './actions/catalog.ts';
 import {isStart, setsOfCrashes} from './crashes.ts';
-import {ONE, type Site, THREE} from './draft.ts';
+import {isEvent, ONE, type Site, THREE} from './draft.ts';
 import {type Lab, labsOf} from './lab.ts';
 import {isAimedAt, isInitializer, type Places, placesOf} from './places.ts';
 import {ExperimentQueue} from './queue.ts';
@@ -21,6 +23,24 @@ import {type Candidate, type Trigger, TriggerChoice} from './triggers.ts';
 const PART_COST = 4_000;
 /** Starts to find the one option of a group that leads to the change. */
 const NARROWING_TRIALS = 14;
+
+interface Sweep {
+  readonly site: Site;
+  readonly fits: (action: Action) => boolean;
+}
+
+const isUsual = ({rank}: Action): boolean => rank === 0;
+
+/**
+ * What is traced first if there is a change and no baseline. No differential test has run then, and its batches would take
+ * most of a short night. Each later step adds one of them.
+ */
+const SWEEPS: readonly Sweep[] = [
+  {site: ONE, fits: isUsual},
+  {site: THREE, fits: (action) => isUsual(action) && isEvent(action)},
+];
+/** A step of that planning costs as much as two parts. So it waits for this many, as long as they have experiments. */
+const PARTS_PER_STEP = 3;
 
 type PlannedFor = Subject & Pick<ExperimentsTask, 'sharedFolder'>;
 
@@ -47,6 +67,9 @@ export class Planner {
   private readonly choice = new TriggerChoice();
   private readonly queue = new ExperimentQueue();
   private readonly parts: PlannedPart[] = [];
+  /** The names of the actions that have an experiment for themselves. */
+  private readonly checked = new Set<string>();
+  private stepCount = 0;
   private hasCrashes = false;
   private plan: ExperimentPlan = {traces: [], sets: [], isComplete: false};
 
@@ -66,7 +89,8 @@ export class Planner {
   part(index: number): PlannedPart | undefined {
     while (this.parts.length <= index) {
       const wasComplete = this.plan.isComplete;
-      if (!wasComplete) this.extend(this.parts.length);
+      const waits = this.isNightly && !this.queue.isEmpty && this.parts.length % PARTS_PER_STEP !== 0;
+      if (!wasComplete && !waits) this.extend(this.stepCount++);
       const sets = this.queue.take(PART_COST);
       if (sets.length === 0 && wasComplete) return undefined;
       this.parts.push({sets, plan: this.plan});
@@ -79,10 +103,13 @@ export class Planner {
     return this.parts.length;
   }
 
-  private extend(index: number): void {
+  private get isNightly(): boolean {
+    return this.isAimed && this.subject.baseline === undefined;
+  }
+
+  private extend(step: number): void {
     const {catalog, places, isAimed} = this;
-    const isComplete = isAimed ? batchCountFor(index) >= this.planningBatchCount : index > 0;
-    const candidates = isAimed ? this.executing(batchCountFor(index)) : this.usual(isComplete ? THREE : ONE);
+    const {candidates, isComplete} = this.candidatesFor(step);
     const traced = this.choice.choose(candidates).flatMap((trigger) => {
       const {site, action, distance} = this.withFewOptions(trigger);
       return trace(this.lab, site, [action], [...places.keys()]).map((one) => ({trace: one, distance}));
@@ -96,6 +123,12 @@ export class Planner {
       ...near.flatMap((one) => setsOfHolds(one.trace, one.distance, {places, catalog, isAimed})),
       ...firsts.flatMap((one) => setsOfRecovery(one.trace, one.distance, catalog)),
       ...(startsNow ? setsOfCrashes(this.lab, catalog) : []),
+      ...(this.isNightly
+        ? this.setsOfScripts(
+            candidates,
+            firsts.filter(({distance}) => distance === 0).map((one) => one.trace),
+          )
+        : []),
     ].filter(({distance, sequences}) => distance <= DISTANCE_MAX && sequences.length > 0);
     this.queue.add(sets);
     const {plan} = this;
@@ -104,6 +137,38 @@ export class Planner {
       sets: [...plan.sets, ...sets],
       isComplete,
     };
+  }
+
+  private candidatesFor(step: number): {readonly candidates: Candidate[]; readonly isComplete: boolean} {
+    if (!this.isAimed)
+      return {candidates: this.swept({site: step > 0 ? THREE : ONE, fits: isUsual}), isComplete: step > 0};
+    const sweep = this.isNightly ? SWEEPS[step] : undefined;
+    if (sweep !== undefined) return {candidates: this.swept(sweep), isComplete: false};
+    const batchCount = this.isNightly ? step + 1 - SWEEPS.length : batchCountFor(step);
+    return {candidates: this.executing(batchCount), isComplete: batchCount >= this.planningBatchCount};
+  }
+
+  /**
+   * Without a baseline, nothing judges the batches of the differential test. So each request that executes the change is made once
+   * for the checks and the model, and each call on a file below the change fails once, which must not crash the member.
+   */
+  private setsOfScripts(candidates: readonly Candidate[], traces: readonly Trace[]): ExperimentSet[] {
+    const setOf = (script: Script, distance: number): ExperimentSet => ({
+      distance,
+      sequences: [draftOf(script)],
+      lines: [],
+      places: [],
+    });
+    const sets = stageOf(this.subject)
+      .failedCallsOf(traces)
+      .map((script) => setOf(script, 1));
+    for (const {site, action: executed} of candidates) {
+      const action = this.catalog.at(site).find(({name}) => name === executed.name);
+      if (action === undefined || isEvent(action) || site.setting.length > 0 || this.checked.has(action.name)) continue;
+      this.checked.add(action.name);
+      sets.push(setOf({site, actions: [action]}, Math.min(action.rank, 1)));
+    }
+    return sets;
   }
 
   private isAimedAt(name: string): boolean {
@@ -126,13 +191,15 @@ export class Planner {
       .filter(({names, action}) => names.length > 0 && action.kind !== 'state');
   }
 
-  private usual(site: Site): Candidate[] {
-    const actions = this.catalog.at(site).filter(({rank}) => rank === 0);
-    return trace(this.lab, site, actions, [...this.places.keys()]).map((one) => ({
-      site,
-      action: one.action,
-      names: linesOfTrace(one),
-    }));
+  private swept({site, fits}: Sweep): Candidate[] {
+    const {places, isAimed} = this;
+    const wanted = [...places.keys()].filter((name) => !isAimed || this.isAimedAt(name));
+    return trace(this.lab, site, this.catalog.at(site).filter(fits), wanted).map((one) => {
+      const lines = linesOfTrace(one);
+      // The batches name functions, and must not add the same triggers again.
+      const functions = isAimed ? lines.flatMap((name) => places.get(name)?.function ?? []) : [];
+      return {site, action: one.action, names: [...lines, ...new Set(functions)]};
+    });
   }
 
   /** Other options add noise to the outcomes, and a reader wants to know the one that matters. */

@@ -14,6 +14,10 @@ const familyOf = (set: ExperimentSet): string =>
 export class ExperimentQueue {
   private readonly families = new Map<string, {readonly entries: Entry[]; spent: number}>();
 
+  get isEmpty(): boolean {
+    return [...this.families.values()].every(({entries}) => entries.length === 0);
+  }
+
   add(sets: readonly ExperimentSet[]): void {
     for (const set of sets) {
       const family = this.families.get(familyOf(set)) ?? {entries: [], spent: 0};

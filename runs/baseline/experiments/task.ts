@@ -23,13 +23,15 @@ export interface Subject extends LabOptions {
   readonly build: Side;
   /** Absent: the build is its own oracle. */
   readonly baseline?: Side | undefined;
-  /** Present if the campaign has a baseline, even if this machine lacks its file. */
+  /** From the baseline, or from the state. */
   readonly change?: Change | undefined;
 }
 
 export interface ExperimentsTask extends Subject {
   /** Counts from 0 over all shards. */
   readonly index: number;
+  /** The campaign has one, even if this machine lacks its file. */
+  readonly needsBaseline?: boolean;
   /** The names of the causes that the user accepts. */
   readonly accepted: readonly string[];
   /** A folder in which the threads of one machine share what the differential test has reached. */

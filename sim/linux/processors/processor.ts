@@ -152,6 +152,8 @@ export interface MachineCode {
   jump(from: number, to: number): Buffer;
   /** For code of one length: does it differ only in references, of which `isSame` accepts each pair of targets? */
   differsOnlyInReferences(before: Code, after: Code, isSame: (before: number, after: number) => boolean): boolean;
+  /** A copy in which all references to other code and data are zero, and the offsets of their targets. Undefined: it cannot be decoded. */
+  withoutReferences(code: Code): {readonly bytes: Buffer; readonly targets: readonly number[]} | undefined;
   /** Without those that only move data. `nameAt`: of the function at an offset. Undefined: it cannot be decoded. */
   stepsOf(code: Code, nameAt: (offset: number) => string | undefined): Step[] | undefined;
 }

@@ -7,7 +7,7 @@ import {BREAKPOINT, jump, SYSTEM_CALL} from './encode.ts';
 import {canSetPageSize, FEATURES, hideHost, NO_POINTER_AUTHENTICATION, whyNotExecutable} from './features.ts';
 import {decode} from './instructions.ts';
 import {LAYOUT} from './layout.ts';
-import {differsOnlyInReferences} from './references.ts';
+import {differsOnlyInReferences, withoutReferences} from './references.ts';
 import {REGISTERS} from './registers.ts';
 import {selectGuard} from './select-code.ts';
 import {STEADY_CODE} from './steady-code.ts';
@@ -29,6 +29,7 @@ export const ARM64: Processor = {
     decode,
     jump,
     differsOnlyInReferences,
+    withoutReferences,
     stepsOf,
   },
   // No stallPointOf: at its entry, a function has its return address only in a register. Go forgets that one when it

@@ -22,3 +22,27 @@ export const differsOnlyInReferences: MachineCode['differsOnlyInReferences'] = (
   }
   return true;
 };
+
+/** Of a call or a jump. */
+const DISTANCE_BITS = 0x03ff_ffff;
+
+export const withoutReferences: MachineCode['withoutReferences'] = (code) => {
+  const bytes = Buffer.from(code.bytes);
+  const words = wordsOf(code.bytes);
+  const targets: number[] = [];
+  const clear = (at: number, bits: number): number => bytes.writeInt32LE(bytes.readInt32LE(at) & ~bits, at);
+  for (const [index, word] of words.entries()) {
+    const at = index * INSTRUCTION_BYTES;
+    const global = globalOf(code.address + at, word, words[index + 1] ?? 0);
+    const target = IS.call(word) || IS.jump(word) ? at + distanceOf(word) : at;
+    if (global !== undefined) {
+      clear(at, ADDRESS_BITS[0]);
+      clear(at + INSTRUCTION_BYTES, ADDRESS_BITS[1]);
+      targets.push(global - code.address);
+    } else if (target < 0 || target >= bytes.length) {
+      clear(at, DISTANCE_BITS);
+      targets.push(target);
+    }
+  }
+  return {bytes, targets};
+};

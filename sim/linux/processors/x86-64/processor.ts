@@ -9,7 +9,7 @@ import {stallPointOf} from './goroutine-stall.ts';
 import {decode} from './instructions.ts';
 import {jump} from './jumps.ts';
 import {LAYOUT} from './layout.ts';
-import {differsOnlyInReferences} from './references.ts';
+import {differsOnlyInReferences, withoutReferences} from './references.ts';
 import {REGISTERS} from './registers.ts';
 import {selectGuard} from './select-code.ts';
 import {STEADY_CODE} from './steady-code.ts';
@@ -32,6 +32,7 @@ export const X86_64: Processor = {
     decode,
     jump,
     differsOnlyInReferences,
+    withoutReferences,
     stepsOf,
   },
   runtime: {

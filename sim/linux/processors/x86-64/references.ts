@@ -2,6 +2,7 @@
 // That needs no decoding: each differing byte must be a part of a displacement, and both must point to the same thing.
 import type {MachineCode} from '../processor.ts';
 import type {Code} from '../program.ts';
+import {decode} from './instructions.ts';
 
 const DISPLACEMENT_BYTES = 4;
 const CALL = 0xe8;
@@ -27,4 +28,20 @@ export const differsOnlyInReferences: MachineCode['differsOnlyInReferences'] = (
     firstUnexplained = at + 2;
   }
   return true;
+};
+
+export const withoutReferences: MachineCode['withoutReferences'] = (code) => {
+  const instructions = decode(code);
+  if (instructions === undefined) return undefined;
+  const bytes = Buffer.from(code.bytes);
+  const targets: number[] = [];
+  for (const {at, end, target} of instructions) {
+    if (target === undefined || (target >= 0 && target < bytes.length)) continue;
+    // An immediate operand can follow the displacement.
+    let start = end - DISPLACEMENT_BYTES;
+    while (start > at && bytes.readInt32LE(start) !== target - end) start--;
+    if (start > at) bytes.writeInt32LE(0, start);
+    targets.push(target);
+  }
+  return {bytes, targets};
 };
