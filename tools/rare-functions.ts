@@ -75,7 +75,7 @@ async function* batchesOn(build: Side): AsyncGenerator<Measured> {
     const before = workOfThread();
     const run = async (): Promise<unknown> =>
       runScripts(stage.labs.build, batch.scripts(stage), {seed: FIRST_SEED, isWide: true});
-    const {newBlocks: blocks = []} = await withCoverage([], run, undefined, NO_BLOCKS);
+    const {newBlocks: blocks = []} = await withCoverage([], run, undefined, {knownBlocks: NO_BLOCKS});
     yield {name: nameOfBatch(batch, all), work: workOfThread() - before, blocks};
   }
 }

@@ -106,15 +106,23 @@ interface CountedLines {
   readonly lines: readonly {readonly file: string; readonly line: number; readonly addresses: readonly number[]}[];
 }
 
+/** What earlier runs have executed. It gets no breakpoints, and is not reported again. */
+interface Reached {
+  /** Absent: blocks are not measured. */
+  readonly knownBlocks?: BlockHashes | undefined;
+  readonly knownFunctions?: readonly string[] | undefined;
+}
+
 /** `counted`: the functions whose calls are counted. Undefined: no coverage is wanted. */
 export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
   diff?: CountedLines,
-  knownBlocks?: BlockHashes,
+  {knownBlocks, knownFunctions}: Reached = {},
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};
   const lines: CountedPlace[] = (diff?.lines ?? []).map((one) => ({name: nameOfLine(one), addresses: one.addresses}));
+  const known = new Set(knownFunctions);
   const coverages = new Map<GoTable, Coverage>();
   const result = await withObservers((path) => {
     const table = tableOf(path);
@@ -124,7 +132,8 @@ export async function withCoverage<T>(
     const hasLines = diff !== undefined && sha256Of(path) === diff.sha256;
     const own = ownFunctionsOf(table);
     const blocks = knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
-    coverages.set(table, new Coverage(table, own, hasLines ? [...entries, ...lines] : entries, blocks));
+    const awaited = own.filter(({name}) => !known.has(name));
+    coverages.set(table, new Coverage(table, awaited, hasLines ? [...entries, ...lines] : entries, blocks));
     return coverages.get(table);
   }, run);
   const all = [...coverages.values()];

@@ -9,7 +9,7 @@ import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {aimText, changedLineRows, changedText, packageLines, situationRow} from './coverage-rows.ts';
+import {aimText, changedLineRows, changedText, metPairsRow, packageLines, situationRow} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
@@ -265,6 +265,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
     counts('accepted failed runs', totalOf(report, 'acceptedCount'), 'warn'),
     rest > 0 && {label: 'failed runs without a root cause', text: `${grouped(rest)}: see results.jsonl`, tone: 'bad'},
     pairCount !== undefined && {label: 'pairs of coverage points reached', text: grouped(pairCount), tone: 'good'},
+    report.trust.metPairs && metPairsRow(report.trust.metPairs),
     report.trust.untestedApi && {
       label: 'not tested, because only the binary has it',
       text: report.trust.untestedApi.join(', '),

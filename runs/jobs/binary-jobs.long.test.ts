@@ -75,7 +75,9 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
 
   test('finds nothing in unchanged etcd with stalls, assertions and all commits read', async () => {
     const cluster = {readsEverySync: true, binaryFlags: {ETCD_VERIFY: 'all'}};
-    expect(await run(current, {cluster, faults: [STALLS]})).toMatchObject({verdict: 'ok', differences: undefined});
+    const result = await run(current, {cluster, faults: [STALLS]}, {measuresMet: true});
+    expect(result).toMatchObject({verdict: 'ok', differences: undefined});
+    expect(result.met.ETCD_VERIFY).toContain('KV/Put lease');
   });
 
   test('reports an assertion of etcd that fails, in its words', async () => {
@@ -85,15 +87,17 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     expect([verdict, findings[0].message]).toEqual(['violation', expect.stringContaining('Called outside of APPLY!')]);
   });
 
-  test('reports the blocks that are not known, and is the same run whatever is known', async () => {
+  test('reports the functions and blocks that are not known, and is the same run whatever is known', async () => {
     const plan = {faults: [STALLS]};
     const known = new KnownBlocks();
-    const measured = () => run(current, plan, {measuresCoverage: true, knownBlocks: known.hashes});
+    const measured = (knownFunctions) =>
+      run(current, plan, {measuresCoverage: true, knownFunctions, knownBlocks: known.hashes});
     const first = await measured();
     expect(first.newBlocks).toContain('etcdserver.(*EtcdServer).Put@1');
     expect(first.newBlocks.length).toBeGreaterThan(3 * first.functions.length);
     known.add(first.newBlocks.map((name) => hashText(name)).slice(0, -100));
-    const second = await measured();
+    const second = await measured(first.functions.slice(0, -10));
+    expect(second.functions).toEqual(first.functions.slice(-10));
     expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
     const {digest} = await run(current, plan);
     expect([first.digest, second.digest]).toEqual([digest, digest]);

@@ -18,10 +18,14 @@ interface BasicJob {
   readonly isOneOfMany?: boolean | undefined;
 }
 
-/** What a run of a binary measures. */
+/** What a run measures. */
 interface Measures {
+  /** Return which settings, options, states and recoveries have met. */
+  readonly measuresMet?: boolean | undefined;
   /** For binaries: return the functions that ran. */
   readonly measuresCoverage?: boolean | undefined;
+  /** With it, these functions are left out, and cost no breakpoint. The run is the same whatever they are. */
+  readonly knownFunctions?: readonly string[] | undefined;
   /** With it, the calls of these functions are counted. */
   readonly counted?: readonly string[] | undefined;
   /** With it, the executions of these lines are counted too. */

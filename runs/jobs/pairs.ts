@@ -1,14 +1,20 @@
 // runs/jobs/pairs.ts: the pairs of situations in a run: one member was in the first, and soon after that
 // in the second. Most defects that survive simple runs need such a pair, as in "received a snapshot, then became the
-// leader". They are read from the record, so counting them does not change a run.
+// leader". Others need two features to meet: a setting, an option of a request, a state of the cluster or a recovery.
+// Both are read from the record, so counting them does not change a run.
 import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {OperatorStepKind} from '../../history/operator-step.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
+import {findStates} from './cluster-states.ts';
+import {settingsOf} from './plan-settings.ts';
+import {findOptions} from './request-options.ts';
 
 /** After this time, other situations have usually replaced what the first one left. */
 const SOON_US = 5 * SECOND_US;
+/** A request has met a recovery if it was open this long before or after it, or nearer. */
+const NEAR_US = SECOND_US;
 
 type Seen = Pick<
   RunRecord,
@@ -55,6 +61,31 @@ const CALLS: Readonly<Record<string, string>> = {
   'Lease/LeaseTimeToLive': 'answered for a lease',
 };
 
+/** The situations in which a member rebuilds a part of its state, with their names as recoveries. */
+const RECOVERY_NAMES: Readonly<Record<string, string>> = {
+  restarted: 'a restart',
+  'changed its release': 'a change of release',
+  'received a snapshot': 'a received snapshot',
+  'became the leader': 'a new leader',
+  defragmented: 'a defragmentation',
+  restored: 'a restore',
+  'forced a new cluster': 'a forced new cluster',
+  'member added': 'a new member',
+};
+const POWER_CUT = 'a power cut';
+
+export const RECOVERIES: readonly string[] = [...Object.values(RECOVERY_NAMES), POWER_CUT];
+
+/** Each feature that has occurred, with features of other kinds that it has met. A pair is listed at one of its two. */
+export type Met = Readonly<Record<string, readonly string[]>>;
+
+interface Span {
+  readonly fromUs: number;
+  readonly untilUs: number;
+}
+
+type Found = (feature: string, fromUs: number, untilUs: number) => void;
+
 /** `received a snapshot, then became the leader`; sorted. */
 export function pairsOf(run: Seen): string[] {
   const moments = [...momentsOfTimeline(run.timeline), ...momentsOfClients(run), ...momentsOfLog(run)];
@@ -73,6 +104,71 @@ export function pairsOf(run: Seen): string[] {
     }
   }
   return [...pairs].sort();
+}
+
+/** A setting meets all that occurs in its run. Other features meet at the same time, on any member. */
+export function metIn(run: Seen & Pick<RunRecord, 'plan' | 'releases' | 'overrides' | 'leases'>): Met {
+  const options = spansOf((found) => findOptions(run, found));
+  const states = spansOf((found) => findStates(run, found));
+  const recoveries = spansOf((found) => findRecoveries(run, found));
+  const during = (own: readonly Span[], others: typeof options, marginUs = 0): string[] =>
+    others.filter(([, spans]) => overlap(own, spans, marginUs)).map(([name]) => name);
+  const all = [...options, ...states, ...recoveries].map(([name]) => name);
+  return Object.fromEntries([
+    ...settingsOf(run).map((name) => [name, all]),
+    ...options.map(([name, spans]) => [name, [...during(spans, states), ...during(spans, recoveries, NEAR_US)]]),
+    ...states.map(([name, spans]) => [name, during(spans, recoveries)]),
+    ...recoveries.map(([name]) => [name, []]),
+  ]);
+}
+
+/** What campaigns have seen meet. */
+export class MetSoFar extends Map<string, Set<string>> {
+  add(met: Met = {}): void {
+    for (const [name, others] of Object.entries(met)) this.set(name, new Set([...(this.get(name) ?? []), ...others]));
+  }
+
+  /** Undefined: nothing is new. */
+  newIn(met: Met = {}): Met | undefined {
+    const entries = Object.entries(met)
+      .map(([name, others]) => [name, others.filter((other) => this.get(name)?.has(other) !== true)] as const)
+      .filter(([name, others]) => others.length > 0 || !this.has(name));
+    return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  }
+}
+
+/** By feature, in the order of their beginnings. */
+function spansOf(find: (found: Found) => void): [string, Span[]][] {
+  const byFeature = new Map<string, Span[]>();
+  find((feature, fromUs, untilUs) => {
+    const spans = byFeature.get(feature);
+    if (spans === undefined) byFeature.set(feature, [{fromUs, untilUs}]);
+    else spans.push({fromUs, untilUs});
+  });
+  for (const spans of byFeature.values()) spans.sort((a, b) => a.fromUs - b.fromUs);
+  return [...byFeature];
+}
+
+function overlap(own: readonly Span[], others: readonly Span[], marginUs: number): boolean {
+  let at = 0;
+  for (const {fromUs, untilUs} of own) {
+    let other = others[at];
+    while (other !== undefined && other.untilUs + marginUs < fromUs) other = others[++at];
+    if (other === undefined) return false;
+    if (other.fromUs - marginUs <= untilUs) return true;
+  }
+  return false;
+}
+
+function findRecoveries(run: Seen, found: Found): void {
+  const moments = [...momentsOfTimeline(run.timeline), ...momentsOfClients(run)];
+  const firstElection = moments.find(({situation}) => situation === 'became the leader');
+  for (const moment of moments) {
+    const recovery = RECOVERY_NAMES[moment.situation];
+    if (recovery !== undefined && moment !== firstElection) found(recovery, moment.atUs, moment.atUs);
+  }
+  for (const event of run.timeline)
+    if (event.kind === 'stop' && event.how === 'power-off') found(POWER_CUT, event.atUs, event.atUs);
 }
 
 function* momentsOfTimeline(timeline: readonly TimelineEvent[]): Generator<Moment> {

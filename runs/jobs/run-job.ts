@@ -44,7 +44,7 @@ import {
   type RunJobResult,
   resultWithoutRun,
 } from './job-result.ts';
-import {pairsOf} from './pairs.ts';
+import {metIn, pairsOf} from './pairs.ts';
 import {situationCountsOf} from './situation-counts.ts';
 
 const faultedFunctions = ({timeline}: Pick<RunRecord, 'timeline'>): string[] => [
@@ -87,7 +87,7 @@ async function makePart({scenario, seed, plant, experiments}: PartJob, seconds: 
 
 async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult | BasicResult> {
   const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
-  const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job.knownBlocks);
+  const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job);
   const {run, view, otherDigest, failureLines} = made;
   const mistake = run.verdict === 'unknown' ? run.findings.find(({rule}) => rule === CASE_MISTAKE) : undefined;
   if (mistake !== undefined && hasShippedCase(job)) return resultOfOurMistake(job, mistake, seconds());
@@ -117,6 +117,7 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     availability,
     situations,
     pairs: pairsOf(run),
+    met: job.measuresMet === true ? metIn(run) : undefined,
     counts: situationCountsOf(run),
     faulted: counted && faultedFunctions(run),
     leftOut: run.leftOut,

@@ -26,6 +26,7 @@ import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
+import {metPairsOf} from './met-pairs.ts';
 import {outcomeOf} from './outcome.ts';
 import type {ReportInput} from './report-input.ts';
 import {spentTimeOf} from './spent-time.ts';
@@ -101,6 +102,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       isInterrupted: !isFinished(file),
       undecidedRuns: undecidedRuns(tally),
       pairCount: tally.pairs.size,
+      metPairs: metPairsOf(tally, engineOf(spec).program === 'model' && isSimulated),
       situationCounts: situationCountsIn(spec, tally),
       aim: aimOf(spec),
       coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),

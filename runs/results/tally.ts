@@ -13,6 +13,7 @@ import {CostTally} from '../comparison/cost-tally.ts';
 import {DifferentialTally} from '../comparison/differential-tally.ts';
 import {ExperimentTally} from '../comparison/experiment-tally.ts';
 import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job-result.ts';
+import {MetSoFar} from '../jobs/pairs.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
 import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
@@ -75,6 +76,7 @@ export class Tally {
   /** How often each mark was reached. Lines omit repetitions, so only whole results give the exact numbers. */
   readonly marks = new Map<string, number>();
   readonly pairs = new Set<string>();
+  readonly met = new MetSoFar();
   /** By situation: how often it was reached, and in how many runs. */
   readonly situations = new Map<string, {readonly count: number; readonly runCount: number}>();
   /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
@@ -127,6 +129,7 @@ export class Tally {
       row.releases = inOrder([...row.releases, ...releases]);
     for (const mark of line.reached ?? []) increase(this.marks, mark, 1);
     for (const pair of line.pairs ?? []) this.pairs.add(pair);
+    this.met.add(line.met);
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
     this.change.add(line);

@@ -19,7 +19,7 @@ type Phase = (typeof PHASES)[number];
 
 const SLICE_US = 50_000;
 /** Those that are not measured give V8 the time to compile the code. */
-const RUN_COUNTS = {model: {unmeasured: 100, measured: 500}, binary: {unmeasured: 2, measured: 50}};
+const RUN_COUNTS = {model: {unmeasured: 40, measured: 500}, binary: {unmeasured: 2, measured: 50}};
 const QUICK_DIVISOR = 5;
 
 function ownSeconds(): number {
@@ -61,7 +61,8 @@ const activityOf = ({port: {recorder}}: Run): number =>
 const firstRequestUs = ({requests = [], safetyUs}: Plan): number =>
   Math.min(safetyUs, ...requests.flatMap(({atUs, when}) => (when === undefined || atUs > 0 ? [atUs] : [])));
 
-async function measure(job: RunJob, clock: PhaseClock): Promise<void> {
+/** Returns the new functions that the run has executed. */
+async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[]> {
   const plan = planOf(job.scenario, job);
   clock.charge('drawing the plan');
   const startUs = firstRequestUs(plan);
@@ -89,8 +90,9 @@ async function measure(job: RunJob, clock: PhaseClock): Promise<void> {
     return phases.call(this);
   };
   try {
-    await runJob({...job, plan});
+    const {functions = []} = await runJob({...job, plan});
     clock.charge('checks');
+    return functions;
   } finally {
     World.prototype.runUntil = runUntil;
     Run.prototype.phases = phases;
@@ -102,10 +104,12 @@ export async function phaseBenches(path: string | undefined, quick: boolean): Pr
   const isBinary = path !== undefined;
   const overrides = isBinary ? overridesFor(onBuilds(findBuilds([{path, place: `--binary ${path}`}]))) : [];
   const job = {scenario: 'search', overrides, wantRecord: false, hasNoPage: true, twice: false};
+  const knownFunctions: string[] = [];
+  const measures = {measuresMet: true, measuresCoverage: isBinary, knownFunctions};
   const runSeeds = async (first: number, count: number): Promise<PhaseClock> => {
     const clock = new PhaseClock(isBinary);
     for (let seed = first; seed < first + count; seed++)
-      await measure({...job, seed, measuresCoverage: isBinary}, clock);
+      knownFunctions.push(...(await measure({...job, ...measures, seed}, clock)));
     return clock;
   };
   const {unmeasured, measured} = RUN_COUNTS[isBinary ? 'binary' : 'model'];

@@ -5,6 +5,7 @@ import {must} from '../../../base/assert.ts';
 import {isCasePath} from '../../../base/case-path.ts';
 import type {Job} from '../../../runs/jobs/job.ts';
 import type {JobResult} from '../../../runs/jobs/job-result.ts';
+import {MetSoFar} from '../../../runs/jobs/pairs.ts';
 import type {BlocksOptions} from '../../../runs/jobs/run-jobs.ts';
 import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
@@ -32,8 +33,11 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const {local, jobOf = (run: RunKey): Job => aimedJob(spec, run, measuredJob(spec, run, local))} = options;
   const stored = new Set<string>();
   const changed = new Set(changeIn(spec)?.changed);
+  const met = new MetSoFar();
+  // Lines omit these, so runs need not measure them.
+  const knownFunctions = new Set<string>();
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
-    const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)});
+    const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)}, met);
     const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
     if (!reachesMore || options.jobOf === undefined || isCasePath(run.scenario)) return result;
     return {...result, line: {...result.line, plan: withoutChangeStalls(planOf(run.scenario, jobOf(run)))}};
@@ -42,13 +46,15 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const block = await queue.take();
     if (typeof block === 'string') return block;
     return {
-      jobs: block.runs.map(jobOf),
+      jobs: block.runs.map((run) => ({...jobOf(run), measuresMet: true, knownFunctions: [...knownFunctions]})),
       finish: async (made) => {
         const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
         for (const result of results) {
           const {reached = [], pairs = [], functions = []} = result.line;
           for (const name of [...reached, ...pairs, ...functions]) stored.add(name);
+          for (const name of functions) if (!changed.has(name)) knownFunctions.add(name);
+          met.add(result.line.met);
           options.onResult?.(result);
         }
       },
@@ -61,11 +67,13 @@ export function runResultOf(
   result: JobResult,
   release: string | undefined,
   stored: Pick<ReadonlySet<string>, 'has'>,
+  storedMet = new MetSoFar(),
 ): RunResult {
   const {verdict, record, logs, findings, calls = {}, counts = {}, faulted = []} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
+  const met = storedMet.newIn(result.met);
   const {run, ...rest} = lineOf(result);
   const line = {
     run,
@@ -76,6 +84,7 @@ export function runResultOf(
     ...(faulted.length === 0 ? {} : {faulted}),
     ...(reached.length === 0 ? {} : {reached}),
     ...(pairs.length === 0 ? {} : {pairs}),
+    ...(met && {met}),
     ...(Object.keys(counts).length === 0 ? {} : {counts}),
     ...(functions.length === 0 ? {} : {functions}),
     ...(Object.keys(calls).length === 0 ? {} : {calls}),
