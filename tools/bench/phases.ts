@@ -5,6 +5,7 @@ import {cpuTicksOf} from '../../base/host/process-usage.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
+import {notesAbout} from '../../history/notes.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -61,6 +62,10 @@ const activityOf = ({port: {recorder}}: Run): number =>
 const firstRequestUs = ({requests = [], safetyUs}: Plan): number =>
   Math.min(safetyUs, ...requests.flatMap(({atUs, when}) => (when === undefined || atUs > 0 ? [atUs] : [])));
 
+/** Requests that wait for a step have no time, so the start also ends when the operator has found the cluster healthy. */
+const isOperating = ({port: {recorder}}: Run): boolean =>
+  notesAbout(recorder.timeline, 'step').some(({about}) => about.step.kind !== 'wait-healthy');
+
 /** Returns the new functions that the run has executed. */
 async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[]> {
   const plan = planOf(job.scenario, job);
@@ -77,7 +82,8 @@ async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[
         return goesOn;
       });
       const middle = activityOf(run) === before ? 'waiting' : 'requests and faults';
-      clock.charge(run.mode !== 'draw' ? 'end' : fromUs < startUs ? 'start' : middle, world.kernel.nowUs - fromUs);
+      const isStart = fromUs < startUs && !isOperating(run);
+      clock.charge(run.mode !== 'draw' ? 'end' : isStart ? 'start' : middle, world.kernel.nowUs - fromUs);
     } while (goesOn && world.kernel.nowUs < timeUs);
   };
   const observe = (run: Run): void => {
