@@ -5,7 +5,6 @@ import {cpuTicksOf} from '../../base/host/process-usage.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
-import {notesAbout} from '../../history/notes.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -62,9 +61,9 @@ const activityOf = ({port: {recorder}}: Run): number =>
 const firstRequestUs = ({requests = [], safetyUs}: Plan): number =>
   Math.min(safetyUs, ...requests.flatMap(({atUs, when}) => (when === undefined || atUs > 0 ? [atUs] : [])));
 
-/** Requests that wait for a step have no time, so the start also ends when the operator has found the cluster healthy. */
-const isOperating = ({port: {recorder}}: Run): boolean =>
-  notesAbout(recorder.timeline, 'step').some(({about}) => about.step.kind !== 'wait-healthy');
+/** Requests that wait for a step have no time, so the start of a plan with steps ends with the first leader. */
+const hadLeader = ({port: {recorder}}: Run): boolean =>
+  recorder.timeline.some((event) => event.kind === 'role' && event.role === 'leader');
 
 /** Returns the new functions that the run has executed. */
 async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[]> {
@@ -77,12 +76,12 @@ async function measure(job: RunJob, clock: PhaseClock): Promise<readonly string[
     let goesOn = true;
     do {
       const [fromUs, before] = [world.kernel.nowUs, activityOf(run)];
+      const isStart = plan.steps.length === 0 ? fromUs < startUs : !hadLeader(run);
       runUntil.call(world, Math.min(timeUs, fromUs + SLICE_US), () => {
         goesOn = afterEach();
         return goesOn;
       });
       const middle = activityOf(run) === before ? 'waiting' : 'requests and faults';
-      const isStart = fromUs < startUs && !isOperating(run);
       clock.charge(run.mode !== 'draw' ? 'end' : isStart ? 'start' : middle, world.kernel.nowUs - fromUs);
     } while (goesOn && world.kernel.nowUs < timeUs);
   };
