@@ -9,6 +9,7 @@ import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
 import {checkPermissions} from './auth/check-permissions.ts';
 import {checkCluster} from './cluster/check-cluster.ts';
+import {checkUnstartedLearners} from './cluster/unstarted-learners.ts';
 import {splitByGeneration} from './generations.ts';
 import {checkAlarms} from './kv/alarms.ts';
 import {checkRejections} from './kv/check-rejections.ts';
@@ -24,12 +25,13 @@ import {checkHashAnswers} from './kv/hash-answers.ts';
 import {withLeaseEnds} from './kv/lease-ends.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
 import {withSessionWrites} from './kv/session-writes.ts';
-import {checkSpace} from './kv/space.ts';
+import {checkRequestsWithoutPut, checkSpace} from './kv/space.ts';
 import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
 import {excusesInEffect} from './lease/lease-times.ts';
 import {checkRevisionReuse} from './revision-reuse.ts';
 import {beganWithData, type RunEvidence} from './run-evidence.ts';
+import {exemptionFor} from './tolerated-bugs.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
 import {RequestTimes} from './watch/causality.ts';
@@ -59,7 +61,8 @@ export function checkRunWithGaps(
     if (hasEndlessTime(generation)) excuses.push('endless-ttl');
     for (const withoutExcuse of excuses) {
       const strict = checkGeneration({...generation, withoutExcuse}, SWEEP_STEPS_MAX_DEFAULT, new Set());
-      if (strict.some(({kind}) => kind === 'violation')) leftOut.add(withoutExcuse);
+      if (strict.some((one) => one.kind === 'violation' && exemptionFor(one, evidence) === undefined))
+        leftOut.add(withoutExcuse);
     }
   }
   return findings;
@@ -81,7 +84,12 @@ function checkGenerations(
   for (const name of checked.at(-1)?.skipped ?? []) {
     if ((name !== 'watches' && name !== 'leases') || checked.every(({skipped}) => skipped.has(name))) leftOut.add(name);
   }
-  const findings = checked.flatMap(({found}) => found);
+  const findings: Finding[] = [];
+  for (const one of checked.flatMap(({found}) => found)) {
+    const exemption = exemptionFor(one, evidence);
+    if (exemption === undefined) findings.push(one);
+    else leftOut.add(exemption);
+  }
   if (generations.length > 1)
     findings.push(...checkRevisionReuse(generations, evidence), ...checkMigrations(generations, evidence));
   if (cluster !== undefined) findings.push(...checkCluster(cluster));
@@ -108,6 +116,8 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
     ...checkPermissions(evidence),
     ...checkAuthAnswers(evidence),
     ...checkRejections(evidence.operations),
+    ...checkRequestsWithoutPut(evidence.operations),
+    ...checkUnstartedLearners(evidence),
     ...checkV2(evidence),
     ...(compactions === undefined ? skip('compactions') : checkCompactedReads(operations, compactions, timeline)),
     ...(compactions === undefined ? [] : checkCompactAnswers({calls, operations, compactions})),

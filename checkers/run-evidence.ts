@@ -6,7 +6,7 @@ import type {AuthEntry} from '../history/auth-log.ts';
 import type {LoggedCall} from '../history/call-log.ts';
 import type {ClusterLog} from '../history/cluster-log.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../history/lease-log.ts';
-import type {LeaseExcuse} from '../history/left-out.ts';
+import type {ExemptionName} from '../history/left-out.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
 import type {ProgramLog} from '../history/program-log.ts';
 import type {Compaction, EarlierGeneration, RunRecord, StoreState} from '../history/run-record.ts';
@@ -67,7 +67,7 @@ export interface RunEvidence {
   readonly settled?: Settled | undefined;
   readonly program?: ProgramLog | undefined;
   /** This known bug is not let pass, to see whether the run shows it; or none is. */
-  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
+  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
 }
 
 /** Did the cluster begin with data, which can have users and leases that no history contains? */

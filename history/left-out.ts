@@ -90,6 +90,7 @@ const TRAFFIC = {
   'negative-lease-ids': traffic('negative lease ids', '#12535'),
   'compacted-deletions': traffic('watches of a deletion at the compacted revision', '#18089'),
   'locks-of-ended-sessions': traffic('Lock calls whose session can end', '#11456'),
+  'keys-as-directories': traffic('updates of v2 keys with dir=true', '#518'),
 };
 
 const EXCUSES = {
@@ -97,6 +98,11 @@ const EXCUSES = {
   'clock-step': excuse('a lease expired late after a step of the clock', '#12291'),
   'panic-after-removal': excuse('a removed member exited with a panic', '#21966'),
   'endless-ttl': excuse('a lease had 292 years left during a change of the leader', '#17506'),
+  'full-database': excuse('a full database rejected a transaction without a put', '#13435'),
+  'token-of-login': excuse('a login was rejected because of an old token', '#12165'),
+  'token-without-auth': excuse('a token was rejected while authentication was disabled', '#13577'),
+  'lost-token': excuse('a member rejected a valid token', '#13172', 'tokens-of-two-releases'),
+  'unstarted-voter': excuse('a learner that never ran was listed as a voter', '#15096', '#21694'),
 };
 
 const DIVERGES = 'two builds diverge sooner';
@@ -121,7 +127,7 @@ const GO_PARTS = {
 const ENTRIES = {...CHECKS, ...FAULTS, ...TRAFFIC, ...EXCUSES, ...GO_PARTS};
 
 export type TrafficName = keyof typeof TRAFFIC;
-export type LeaseExcuse = keyof typeof EXCUSES;
+export type ExemptionName = keyof typeof EXCUSES;
 /** Records contain the names, so a released one never changes. */
 export type LeftOutName = keyof typeof ENTRIES;
 

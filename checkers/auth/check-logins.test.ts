@@ -82,3 +82,10 @@ test.each<[string, readonly LoggedCall[], readonly Operation[]]>([
 ])('legal: %s', (_name, calls, operations) => {
   expect(findings(calls, operations)).toEqual([]);
 });
+
+test.each([
+  ['has no response', call('UserAdd', 100, 1, {kind: 'open'})],
+  ['is in progress', call('UserAdd', 195, 1)],
+])('legal: a login is rejected if the addition of its user %s', (_name, addition) => {
+  expect(checkLogins([addition, call('Authenticate', 200, 1, WRONG)], [], enabled)).toEqual([]);
+});

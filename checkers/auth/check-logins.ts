@@ -74,7 +74,9 @@ function wrongLogin({request, callUs, returnUs, outcome}: LoggedCall, changes: r
   const isWrong = outcome.kind === 'ok' && possible.every(({password}) => password !== given);
   const additions = changes.filter(({method}) => method === ADD);
   const mayHaveNone = possibleIn(additions, name, callUs, returnUs).some(({forbidsPassword}) => forbidsPassword);
-  const isRight = isDenied && !mayHaveNone && possible.every(({password}) => password === given);
+  // A user whose addition has no response yet may not exist.
+  const isKnown = possible.some((change) => change.returnUs < callUs);
+  const isRight = isDenied && isKnown && !mayHaveNone && possible.every(({password}) => password === given);
   if (!isWrong && !isRight) return undefined;
   return finding(isWrong ? 'wrong-password-accepted' : 'right-password-rejected', {user: name, atUs: returnUs});
 }

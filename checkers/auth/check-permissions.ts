@@ -16,6 +16,7 @@ import {AuthTimeline, type Moment} from './auth-timeline.ts';
 import {ruleOf} from './call-rules.ts';
 import {checkIdleTokens} from './check-idle-tokens.ts';
 import {checkLogins} from './check-logins.ts';
+import {checkRejectedTokens} from './check-rejected-tokens.ts';
 import {Attachments, isJudged, missing, type Need, needsOf} from './needs.ts';
 
 const DENIED = 'permission denied';
@@ -48,7 +49,12 @@ export function checkPermissions(evidence: RunEvidence): Finding[] {
     const watch = 'entries' in asked ? asked.id : undefined;
     return [findingOf<BreachRule>({...first, user: asked.user, watch, more: same.length - 1})];
   });
-  return [...found, ...checkLogins(calls, operations, timeline), ...checkIdleTokens(evidence, timeline)];
+  return [
+    ...found,
+    ...checkLogins(calls, operations, timeline),
+    ...checkIdleTokens(evidence, timeline),
+    ...checkRejectedTokens(evidence, timeline),
+  ];
 }
 
 class Judge {

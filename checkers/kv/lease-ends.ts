@@ -6,7 +6,7 @@
 import {compareByteStrings} from '../../base/byte-string.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog} from '../../history/lease-log.ts';
-import type {LeaseExcuse} from '../../history/left-out.ts';
+import type {ExemptionName} from '../../history/left-out.ts';
 import type {KeyValue, KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {LeaseTimes} from '../lease/lease-times.ts';
@@ -28,7 +28,7 @@ export interface LeaseEvidence {
   readonly applied?: readonly KvStep[] | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
+  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */

@@ -57,6 +57,14 @@ export function* checkSpace({operations, calls, rooms, alarmChanges}: SpaceEvide
   if (overflow !== undefined) yield overflow;
 }
 
+/** Reads and deletions need no space, also in a transaction: they are how clients make room. At most one finding. */
+export function checkRequestsWithoutPut(operations: readonly Operation[]): Finding[] {
+  const operation = operations.find((one) => rejectionOf(one, 0) !== undefined && bytesNeededBy(one.request) === 0);
+  if (operation === undefined) return [];
+  const {id, returnUs: atUs} = operation;
+  return [finding('no-space-without-put', {operation, error: NO_SPACE, atUs, operations: [id]})];
+}
+
 /** Only plain puts: some releases do not count those in nested transactions (#22140). */
 function acceptedWithoutRoom(
   {id, client, request, callUs, returnUs, outcome}: Operation,

@@ -1,6 +1,6 @@
 // checkers/lease/lease-bugs.ts: the releases that have the known bugs which the checks of leases let pass. A release that is not known may have them.
 
-const numbersOf = (release: string): number[] => release.split('.').map((part) => Number.parseInt(part, 10));
+import {numbersOf} from '../tolerated-bugs.ts';
 
 /**
  * Does a leader that continues after a pause revoke and renew leases, although it was replaced (#15247)? Only 3.4.31 to 3.4.33 and 3.5.13 to 3.5.15

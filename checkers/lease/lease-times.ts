@@ -5,7 +5,7 @@
 import {SECOND_US} from '../../base/time-units.ts';
 import type {LoggedCall} from '../../history/call-log.ts';
 import type {LeaseCheckpoints, LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
-import type {LeaseExcuse} from '../../history/left-out.ts';
+import type {ExemptionName} from '../../history/left-out.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {stepsMade} from '../models/steps-made.ts';
@@ -48,7 +48,7 @@ export interface LeaseEvents {
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: LeaseExcuse | 'all' | undefined;
+  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
 }
 
 /** What one leader gave to a lease, in seconds. */
@@ -278,9 +278,9 @@ function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
 }
 
 /** The excuses that move the earliest or the latest end of a lease in this run. */
-export function excusesInEffect(events: LeaseEvents): LeaseExcuse[] {
+export function excusesInEffect(events: LeaseEvents): ExemptionName[] {
   const times = new LeaseTimes(events);
-  const moves = (withoutExcuse: LeaseExcuse, endOf: (of: LeaseTimes, log: LeaseLog) => number): LeaseExcuse[] => {
+  const moves = (withoutExcuse: ExemptionName, endOf: (of: LeaseTimes, log: LeaseLog) => number): ExemptionName[] => {
     const strict = new LeaseTimes({...events, withoutExcuse});
     return events.leases.some((log) => endOf(strict, log) !== endOf(times, log)) ? [withoutExcuse] : [];
   };

@@ -109,3 +109,12 @@ test('a key with a time to live may disappear, and a watch misses what its membe
   expect(judge([gap], [installed])).toEqual([]);
   expect(judge([gap], [{...installed, member: 'm2'}])).toHaveLength(1);
 });
+
+test('an update of a directory must not change a key', () => {
+  const update = (response: Body) =>
+    checkV2({calls: [set(4, '1', [0, 1]), made('PUT', {dir: 'true', prevExist: 'true'}, response, [2, 3])]});
+  expect(update({index: 5, action: 'update', node: node(5, ''), prevNode: node(4, '1')})).toMatchObject([
+    {rule: 'v2-key-updated-as-directory'},
+  ]);
+  expect(update({status: 403, index: 4, errorCode: 104})).toEqual([]);
+});

@@ -77,9 +77,11 @@ function changesByKey(all: readonly V2Change[]): Changes {
 /** Did a write take effect although its condition did not hold? */
 function conditionProblem(answer: AnsweredCall): Finding | undefined {
   const {request, call, errorCode, prevNode} = answer;
-  const {prevValue, prevIndex, prevExist} = request;
+  const {prevValue, prevIndex, prevExist, dir} = request;
   if (call.method === 'V2/GET' || errorCode !== undefined) return undefined;
   if (prevExist === 'false' && prevNode !== undefined) return finding('v2-key-created-twice', about(answer));
+  if (prevExist === 'true' && dir === 'true' && prevNode?.value !== undefined)
+    return finding('v2-key-updated-as-directory', about(answer));
   const isOther =
     (prevValue !== undefined && prevNode?.value !== prevValue) ||
     (prevIndex !== undefined && prevNode?.modifiedIndex !== Number(prevIndex));

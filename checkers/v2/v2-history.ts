@@ -26,6 +26,7 @@ const request = z.object({
   quorum: z.string().optional(),
   prevValue: z.string().optional(),
   prevIndex: z.string().optional(),
+  dir: z.string().optional(),
   prevExist: z.string().optional(),
 });
 

@@ -34,6 +34,7 @@ const BAD_URLS = [[], ['127.0.0.1:1'], ['ftp://127.0.0.1:1'], ['http://127.0.0.1
 /** A peer is treated as connected after 5 s. etcd: HealthInterval. */
 const CONNECTED_US = 6 * SECOND_US;
 const ACTIONS = 16;
+const BUSY_TRIES = 2;
 const NEVER_ADDED = '00000000000000aa';
 
 const quorumOf = (count: number): number => Math.floor(count / 2) + 1;
@@ -90,7 +91,11 @@ export class MemberAudit implements Audit {
   *finish(): Fiber<void> {
     for (const {id} of this.members.filter((member) => !hasStarted(member))) yield* this.remove(id);
     const {auditor} = this;
-    yield* auditor.parts.each({alone: () => auditLoneMember(auditor), downgrade: () => auditDowngradeJob(auditor)});
+    yield* auditor.parts.each({
+      'busy leader': () => this.askBusyLeader(),
+      alone: () => auditLoneMember(auditor),
+      downgrade: () => auditDowngradeJob(auditor),
+    });
   }
 
   private *begin(): Fiber<void> {
@@ -161,6 +166,32 @@ export class MemberAudit implements Audit {
     yield* auditor.sleep(SECOND_US);
   }
 
+  /** A change that a follower has acknowledged holds also for a leader that has not applied it yet, because it defragments. */
+  private *askBusyLeader(): Fiber<void> {
+    const {auditor, switches} = this;
+    const running = auditor.cluster.running();
+    const hasLearner = this.members.length > this.voters.length;
+    if (running.length < 3 || hasLearner || !switches.knowsLearners || switches.promotesUnknownLearner) return;
+    yield* auditor.sleep(CONNECTED_US);
+    const leader = {member: yield* auditor.leader()};
+    const follower = {member: auditor.random.pick(running.filter((name) => name !== leader.member))};
+    for (let count = 0; count < BUSY_TRIES; count++) {
+      const work = [
+        ...Array.from({length: 3}, () => auditor.ask('Maintenance/Defragment', {}, leader)),
+        auditor.operate({kind: 'delete-range', key: 'am'}, OK, follower),
+      ].map((request) => auditor.beside(request));
+      // The leader must wait for its database before it comes to the change.
+      yield* auditor.sleep(1_000);
+      const request = {peerUrls: [this.freshUrl()], isLearner: true};
+      const {member} = yield* auditor.ask<MemberAddResponse>('Cluster/MemberAdd', request, follower);
+      yield* auditor.call('Cluster/MemberPromote', {id: member?.id}, ERR_LEARNER_NOT_READY.message, leader);
+      for (const end of work) yield* end();
+      yield* auditor.sleep(SECOND_US);
+      yield* auditor.ask('Cluster/MemberRemove', {id: member?.id}, leader);
+      yield* auditor.sleep(SECOND_US);
+    }
+  }
+
   private compare(id: string, what: string, members: readonly Listed[]): void {
     const [got, expected] = [textsOf(members), textsOf(this.members).sort()];
     const only = (these: string[], others: string[]) => these.filter((text) => !others.includes(text));
@@ -176,11 +207,16 @@ export class MemberAudit implements Audit {
   }
 
   /** Nothing listens at these addresses of the local machine. */
+  private freshUrl(): string {
+    return `http://127.0.0.${100 + (this.urlCount % 100)}:${1 + Math.floor(this.urlCount++ / 100)}`;
+  }
+
   private drawUrls(): string[] {
     const {auditor} = this;
-    const fresh = () => `http://127.0.0.${100 + (this.urlCount % 100)}:${1 + Math.floor(this.urlCount++ / 100)}`;
-    const first = auditor.oneIn(4) ? auditor.random.pick(this.members.flatMap(({peerUrls}) => peerUrls)) : fresh();
-    return (auditor.oneIn(3) ? [first, fresh()] : [first]).sort();
+    const first = auditor.oneIn(4)
+      ? auditor.random.pick(this.members.flatMap(({peerUrls}) => peerUrls))
+      : this.freshUrl();
+    return (auditor.oneIn(3) ? [first, this.freshUrl()] : [first]).sort();
   }
 
   private isTaken(urls: readonly string[], exceptId?: string): boolean {

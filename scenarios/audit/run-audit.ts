@@ -7,6 +7,7 @@ import type {StepOf} from '../../cluster/steps/steps.ts';
 import {type Change, idsOf, isOn} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {buildOf, isSince} from '../../server-core/release/release.ts';
+import {fixableBugsIn} from '../known-bugs/catalogue.ts';
 import type {Audit, AuditedCluster} from './auditor.ts';
 import {Auditor} from './auditor.ts';
 import {ClientAudit} from './clients.ts';
@@ -38,7 +39,10 @@ const AUDITS: Readonly<Record<AuditPart, new (auditor: Auditor) => Audit>> = {
 function withoutBugs(release: string): string {
   const changes = Object.values(LEDGER).flatMap((table): Change[] => Object.values(table));
   const bugs = changes.filter((change) => change.bugIn !== undefined && isOn(change, release));
-  return buildOf(release, [...new Set(bugs.flatMap((bug) => idsOf(bug).slice(0, 1)))]);
+  // The ledger lists the fixes of some known bugs as new behaviour.
+  return buildOf(release, [
+    ...new Set([...bugs.flatMap((bug) => idsOf(bug).slice(0, 1)), ...fixableBugsIn([release])]),
+  ]);
 }
 
 /** Audits one part of the API while all other clients pause. Returns the first wrong result; undefined: there was none. */

@@ -17,11 +17,13 @@ import {watchCreateRequest, watchRequest} from '../../server-core/etcdserverpb/w
 import {AUTH_CHANGES} from '../../server-core/release/ledger/auth.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {LEASE_CHANGES} from '../../server-core/release/ledger/lease.ts';
+import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
 import {WATCH_CHANGES} from '../../server-core/release/ledger/watch.ts';
 import {
   ERR_AUTH_NOT_ENABLED,
   ERR_INVALID_AUTH_MGMT,
   ERR_INVALID_AUTH_TOKEN,
+  ERR_MEMBER_NOT_FOUND,
   ERR_ROLE_EMPTY,
   ERR_ROOT_ROLE_NOT_EXIST,
   ERR_ROOT_USER_NOT_EXIST,
@@ -42,6 +44,7 @@ const USERS = ['ann', 'ben', 'cy'];
 /** Before and after `root`: a user's roles are sorted. */
 const ROLES = ['dev', 'ops', 'test'];
 const NO_USER = [ERR_USER_EMPTY.message, ownText(ERR_USER_EMPTY)];
+const UNKNOWN_ID = '00000000000000aa';
 const CHANGES = 14;
 const REQUESTS_PER_CHANGE = 8;
 
@@ -89,7 +92,9 @@ export class UserAudit implements Audit {
     if (!this.state.isEnabled) yield* auditor.parts.opening(() => this.begin());
     yield* auditor.parts.each({
       expiry: () => this.expireLease(),
+      forwarding: () => this.askEachMember(),
       client: () => auditPasswordClient(auditor, logins, (call) => this.change(call)),
+      'needless token': () => this.sendNeedlessToken(),
     });
     yield* this.change(['Auth/AuthDisable', {}]);
     for (const name of this.state.users.keys()) yield* this.change(['Auth/UserDelete', {name}]);
@@ -113,6 +118,31 @@ export class UserAudit implements Audit {
   private *disableAndEnable(): Fiber<void> {
     yield* this.change(['Auth/AuthDisable', {}]);
     yield* this.auditor.operate(this.drawRequest());
+    yield* this.change(['Auth/AuthEnable', {}]);
+  }
+
+  /** Only the leader can answer these requests. A follower forwards them without the log, and root's rights must hold there too. */
+  private *askEachMember(): Fiber<void> {
+    const {auditor, logins} = this;
+    const {forwardsPromotionToken, knowsLearners} = switchesOf(MEMBERSHIP_CHANGES, auditor.cluster.release);
+    for (const member of auditor.cluster.running()) {
+      const route = {...(yield* logins.of(ROOT)), member};
+      yield* auditor.ask('Lease/LeaseTimeToLive', {id: UNKNOWN_ID, keys: true}, route);
+      if (knowsLearners && forwardsPromotionToken)
+        yield* auditor.call('Cluster/MemberPromote', {id: UNKNOWN_ID}, ERR_MEMBER_NOT_FOUND.message, route);
+    }
+  }
+
+  /** An invalid token does no harm where none is needed. The checks of the history judge that, because they know the exemptions. */
+  private *sendNeedlessToken(): Fiber<void> {
+    const {auditor, logins} = this;
+    const route = {token: 'forged.1'};
+    const results = [OK, ERR_INVALID_AUTH_TOKEN.message];
+    const login = {name: ROOT, password: logins.drawPassword()};
+    yield* this.change(['Auth/UserChangePassword', login]);
+    yield* auditor.call('Auth/Authenticate', login, results, route);
+    yield* this.change(['Auth/AuthDisable', {}]);
+    yield* auditor.operate({kind: 'range', key: END}, results, route);
     yield* this.change(['Auth/AuthEnable', {}]);
   }
 

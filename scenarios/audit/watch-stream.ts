@@ -73,6 +73,8 @@ export class AuditedStream {
   private readonly watches = new Map<number, Watch>();
   /** The member counts up, and skips ids that are in use. etcd: watchStream.Watch. */
   private nextId = 0;
+  /** A progress request is open that the member may drop. */
+  private mayGetProgress = false;
 
   private constructor(auditor: Auditor, written: WrittenKeys, stream: ClientStream) {
     this.auditor = auditor;
@@ -176,6 +178,14 @@ export class AuditedStream {
     } else yield* this.idle(0);
   }
 
+  /** While watches lag, a member may drop the request. If it answers, it has sent their events before. */
+  *requestProgressEarly(): Fiber<void> {
+    this.stream.send(watchRequest.make({progress: {}}));
+    this.mayGetProgress = true;
+    yield* this.idle(0);
+    this.mayGetProgress = false;
+  }
+
   private freeId(): number {
     while (this.watches.has(this.nextId)) this.nextId++;
     return this.nextId++;
@@ -237,6 +247,16 @@ export class AuditedStream {
   private take(response: WatchResponse): void {
     const {watchId, events, created, canceled, header} = response;
     const {written} = this;
+    if (watchId === NO_WATCH && this.mayGetProgress) {
+      this.mayGetProgress = false;
+      const lagging = [...this.watches.values()].filter((one) => this.due(one) !== undefined);
+      return expectEqual(
+        'early-progress',
+        'the watches that lack events at a progress notification',
+        lagging.length,
+        0,
+      );
+    }
     const watch = this.watches.get(watchId);
     if (watch === undefined || created || canceled || (events.length === 0 && !watch.request.progressNotify)) {
       const fields = JSON.stringify({watchId, created, canceled, events: events.length});

@@ -35,6 +35,7 @@ export class WatchAudit implements Audit {
   *round(): Fiber<void> {
     const {auditor, written} = this;
     if (written.revision === 0) yield* auditor.parts.opening(() => this.forgetPast());
+    yield* auditor.parts.optional('lagging', () => this.lagging());
     const stream = yield* AuditedStream.open(auditor, written);
     const settled = function* (action: Fiber<void>): Fiber<void> {
       yield* action;
@@ -100,6 +101,20 @@ export class WatchAudit implements Audit {
       BUSY_INTERVALS / 2,
     );
     stream.close();
+  }
+
+  /** Whatever becomes of a progress request while a watch catches up, with or without events, the next one is answered. */
+  private *lagging(): Fiber<void> {
+    const {auditor, written} = this;
+    if (!auditor.maySend('progress-requests')) return;
+    yield* this.write([this.put()]);
+    for (const keys of [ALL, {key: ALL.key}]) {
+      const stream = yield* AuditedStream.open(auditor, written);
+      yield* stream.create({...keys, startRevision: written.revision});
+      yield* stream.requestProgressEarly();
+      yield* stream.requestProgress();
+      stream.close();
+    }
   }
 
   /** A member has its ranges in a tree, which grows and shrinks here. It forgets the watches of a stream that has ended. */

@@ -1,11 +1,17 @@
 // scenarios/plan/token-ttl.ts: how long the members of a plan keep a token that is not used.
 import {commonTokenTtlUs} from '../../cluster/end/promised-settings.ts';
+import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
 import {hasUsers} from '../../cluster/traffic/users.ts';
 import type {Plan} from './plan-schema.ts';
 import {releasesOf} from './plan-schema.ts';
 
 /** In microseconds. Undefined: the plan has no users, or not all members have simple tokens that end after the same time. */
-export function tokenTtlOf({cluster, steps, traffic}: Pick<Plan, 'cluster' | 'steps' | 'traffic'>): number | undefined {
-  if (!hasUsers(traffic)) return undefined;
+export function tokenTtlOf({
+  cluster,
+  steps,
+  traffic,
+  requests,
+}: Pick<Plan, 'cluster' | 'steps' | 'traffic' | 'requests'>): number | undefined {
+  if (!hasUsers(traffic) && !apiCallsOf(requests).some(({rpc}) => rpc === 'Auth/AuthEnable')) return undefined;
   return commonTokenTtlUs(releasesOf({cluster, steps}).map((release) => ({release, flags: cluster.flags})));
 }

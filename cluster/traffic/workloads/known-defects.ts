@@ -28,6 +28,8 @@ const HAS_BUG = {
     return !(nestedTxns && putsInTxns && openWatches && otherCalls);
   },
   'changed-permissions': (release) => !checkedBy([release]).changedPermissions,
+  // No release with the v2 API has a fix.
+  'keys-as-directories': () => true,
 } satisfies Partial<Record<TrafficName, (release: string) => boolean>>;
 
 export type AvoidedTraffic = keyof typeof HAS_BUG;

@@ -17,6 +17,8 @@ const DIRECTORY = '/sim';
 const POLL_US = 3_000_000;
 /** One write in this number has a time to live, of some seconds. */
 const TTL_ONE_IN = 6;
+/** One client in this number sends its updates as those of a directory, which a key must reject. */
+const MISTAKEN_ONE_IN = 4;
 
 /** What a client has seen last of a key: for its conditions. */
 interface Seen {
@@ -40,11 +42,13 @@ export function* v2User(env: Env, place: Workplace): Fiber<void> {
   const client = connect();
   beside('follow keys', follow(env, place, connect()));
   const seen = new Map<string, Seen>();
+  const isMistaken = random.stream('mistakes').below(MISTAKEN_ONE_IN) === 0 && place.maySend('keys-as-directories');
   for (let number = 0; yield* pause(random.below(PAUSE_US_MAX)); number++) {
     if (isOver()) break;
     const key = `${DIRECTORY}/k${random.below(KEY_COUNT)}`;
     const call = drawCall(random, key, `${index}.${number}`, seen.get(key) ?? {});
-    const node = nodeOf(yield* send(place, client, call));
+    const form = isMistaken && call.form['prevExist'] === 'true' ? {prevExist: 'true', dir: 'true'} : call.form;
+    const node = nodeOf(yield* send(place, client, {...call, form}));
     if (node !== undefined) seen.set(key, node);
   }
   client.close();

@@ -106,7 +106,7 @@ export const CLIENT_CHECKS = {
   ),
   login: auth(
     'A login was answered in a *wrong way*',
-    'a login succeeds with the right password, and only with it',
+    'a login succeeds with the right password, and only with it; its token is valid until it ends',
     'etcd documentation, "Authentication"',
   ),
   'watch-ordered': watch('A watch received events in a *wrong order*', 'events are ordered by revision', WATCH),

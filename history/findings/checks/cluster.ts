@@ -75,6 +75,12 @@ export const CLUSTER_CHECKS = {
     'a member that runs is listed with its name and its URLs',
     MEMBERS,
   ),
+  'learner-promotion': members(
+    'A learner that never ran *became a voter*',
+    'a learner becomes a voter only when it has caught up with the leader',
+    MEMBERS,
+    {needs: 'clients', topic: 'other'},
+  ),
   'raft-membership': members('Raft and the member list differ', 'raft works with the listed members', MEMBERS, {
     harm: 'hidden',
   }),

@@ -54,6 +54,13 @@ const breachOfUser = <Facts>(outcome: (facts: Facts) => string, had: (facts: Fac
   return {...breach(what), brief: (facts: Facts & Breach) => ('entries' in facts.asked ? what(facts) : had(facts))};
 };
 
+const rejectedAlthough = (fact: string) =>
+  rule(
+    'login',
+    ({asked, error}: Breach & Names<'error'>) =>
+      `${describeAsked(asked)} was rejected with "${error}", although ${fact}`,
+  );
+
 export const AUTH_RULES = {
   'access-without-permission': withDetail(
     breachOfUser<{readonly need: Need}>(
@@ -94,6 +101,9 @@ export const AUTH_RULES = {
     ({asked}: {readonly asked: Operation}) =>
       `${describeAsked(asked)} succeeded with a token from before the last change of the password or the user`,
   ),
+  'login-rejected-for-token': rejectedAlthough('a login needs no token'),
+  'token-rejected-without-auth': rejectedAlthough('authentication was disabled'),
+  'valid-token-rejected': rejectedAlthough('nothing had ended the token since its login'),
   'idle-token-accepted': rule(
     'login',
     ({asked, idleSeconds, ttlSeconds}: {readonly asked: Operation} & Numbers<'idleSeconds' | 'ttlSeconds'>) =>

@@ -153,6 +153,11 @@ export const CLUSTER_RULES = {
     (facts: Server & Mix & Names<'error'> & {readonly entry: string | number | undefined}) =>
       `${server(facts)} exited${facts.entry === undefined ? '' : ` because of the committed entry ${facts.entry}`} ${mix(facts)}: ${facts.error}`,
   ),
+  'unstarted-learner-is-voter': rule(
+    'learner-promotion',
+    ({method, id}: Names<'method' | 'id'>) =>
+      `the response to ${method} lists ${id} as a voter, but it was added as a learner and has never run`,
+  ),
   'list-differs-from-raft': withDetail(
     rule(
       'raft-membership',

@@ -37,6 +37,11 @@ export const MAINTENANCE_RULES = {
       return `${name} failed with "${error}", but every database could grow by ${freeBytes} bytes, and no alarm NOSPACE was active`;
     },
   ),
+  'no-space-without-put': rule(
+    'rejections',
+    ({operation, error}: {readonly operation: Operation} & Names<'error'>) =>
+      `${nameOperation(operation)} failed with "${error}", although it contains no put`,
+  ),
   'put-beyond-quota': rule(
     'space',
     ({member, id, client}: Names<'member'> & Numbers<'id' | 'client'>) =>

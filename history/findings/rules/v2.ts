@@ -30,6 +30,7 @@ export const V2_RULES = {
       `index ${change.index} is of ${text(change)}, and also of ${text(other)}`,
   ),
   'v2-key-created-twice': ofCall(() => 'created a key that existed'),
+  'v2-key-updated-as-directory': ofCall(() => 'was to update a directory, but replaced the value of a key'),
   'v2-condition-ignored': withDetail(
     ofCall(({replaced, prevValue, prevIndex}: Replaced) => {
       const wanted = prevValue === undefined ? `index ${prevIndex}` : `"${prevValue}"`;
