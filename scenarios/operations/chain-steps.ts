@@ -15,7 +15,7 @@ import {WORKS} from '../search/space/works.ts';
 /** Enough for a few requests of each client. */
 const SERVES_US = 300_000;
 /** A member reaches the failpoints of a situation within this time. After a crash there, it is down for the rest of it. */
-export const REACH_US = 300_000;
+const REACH_US = 250_000;
 /** Longer than any work is held. */
 const PATIENT_US = 2_000_000;
 
@@ -77,13 +77,14 @@ export function meet(
   isOfLeader = false,
 ): string {
   const {role = isOfLeader ? 'leader' : 'follower', needs = []} = situation;
+  const durationUs = needs.includes('snapshots') ? 2 * REACH_US : REACH_US;
   if (needs.includes('snapshots')) script.leadWithShortLog();
   const member = role === 'leader' ? script.leader : script.other(script.leader);
   new Visit(script, situation, member)
     .enter()
-    .leave(() => script.add(faultAt({atUs: 0, durationUs: REACH_US, target: named(member)})));
+    .leave(() => script.add(faultAt({atUs: 0, durationUs, target: named(member)})));
   // A client that comes before the member listens again waits for a second.
-  script.wait(REACH_US + 50_000);
+  script.wait(durationUs + 50_000);
   return member;
 }
 

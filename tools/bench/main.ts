@@ -1,5 +1,10 @@
 // tools/bench/main.ts: `npm run bench`: the figures of speed and memory in docs/accuracy.md. They need an idle Linux machine.
 import {parseArgs} from 'node:util';
+import {join, resolve} from 'node:path';
+import {parseCount} from '../../cli/options/values.ts';
+import {ROOT} from '../source-files.ts';
+import {binaryBugBenches} from './bugs/binaries.ts';
+import {modelBugBenches} from './bugs/model.ts';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
 import {tableLines} from '../../cli/output/table.ts';
@@ -25,6 +30,9 @@ const OPTIONS = {
   releases: {type: 'string'},
   node: {type: 'string', default: process.execPath},
   against: {type: 'string'},
+  builds: {type: 'string'},
+  cpu: {type: 'string'},
+  id: {type: 'string', default: '1'},
   help: {type: 'boolean', default: false},
 } as const;
 
@@ -32,6 +40,9 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
 
   installed        commands of the packed package, each in a new process (the default).
                    --node PATH runs them; --against FOLDER lets another installed etcdsim take turns
+  bugs             how soon the default campaign finds each known bug of the model, in three trials of --cpu SECONDS (1200).
+                   --against FOLDER also measures that checkout; --id TEXT chooses the seeds. After an interruption, it continues.
+                   With --builds LIST, the bugs of those binaries, each within --cpu SECONDS (300); see tools/bench/bugs/build-list.ts
   real             the model against real members; needs --binary PATH
   binary           --binary PATH on the virtual clock, against the same in real time
   race-detector    --binary PATH with -race, --against PATH without
@@ -47,6 +58,15 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
 
 const parsed = () => parseArgs({options: OPTIONS}).values;
 
+async function bugBenches({builds, cpu, id, quick, against}: ReturnType<typeof parsed>): Promise<Figure[]> {
+  const cpuSeconds = parseCount(cpu ?? (builds === undefined && !quick ? '1200' : '300'), '--cpu', 1, 86_400);
+  const common = {id, cpuSeconds, out: join(ROOT, 'etcdsim-out', 'bench-bugs')};
+  if (builds === undefined) return modelBugBenches({...common, against, trialCount: quick ? 1 : 3});
+  const own = await binaryBugBenches({...common, list: builds, checkout: ROOT});
+  const other = against === undefined ? [] : await binaryBugBenches({...common, list: builds, checkout: resolve(against), out: join(common.out, 'against')});
+  return [...own, ...other.map((figure) => ({...figure, name: `other version: ${figure.name}`}))];
+}
+
 async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
   const {only, quick, node, against} = values;
   const needed = (option: 'binary' | 'releases' | 'against'): string => {
@@ -56,6 +76,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
   };
   const benches: Readonly<Record<string, () => Figure[] | Promise<Figure[]>>> = {
     installed: () => installedBenches({node, against, isQuick: quick}),
+    bugs: () => bugBenches(values),
     real: () => againstReal(needed('binary'), quick),
     binary: () => binaryBenches(needed('binary'), quick),
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),

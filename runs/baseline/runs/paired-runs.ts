@@ -1,5 +1,6 @@
 // runs/baseline/runs/paired-runs.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../../base/input-error.ts';
+import {withoutLackedFlags} from '../../../scenarios/plan/binary-flags.ts';
 import {locateBuild} from '../../../cluster/binary/build-file.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
 import {functionSpecOf, functionsOf} from '../../../cluster/binary/etcd-functions.ts';
@@ -69,7 +70,9 @@ export class PairedRuns {
     const own = atCorrespondingPlaces(atFunctions, record, baseline);
     const plan = release === replaces ? own : movedPlan(own, {from: replaces, to: release});
     if (plan === undefined) throw new InputError(`etcd ${release} cannot run its plan`);
-    return viewed(options, async () => runPlan(plan, {engine, seed: record.seed}).record);
+    // The search also draws the flags that the change has added.
+    const taken = withoutLackedFlags(plan, plan.cluster.flags, {[release]: baseline.build});
+    return viewed(options, async () => runPlan(taken, {engine, seed: record.seed}).record);
   }
 }
 

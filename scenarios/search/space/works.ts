@@ -21,7 +21,7 @@ export const WORKS = {
   write: {
     percent: 25,
     enter: () => [],
-    leave: ({choose}) => [requests('writes', put('a'), put('b'), ...choose([call('Maintenance/HashKV')], [], []))],
+    leave: ({choose}) => [requests('writes', put('a'), put('b'), ...choose([call('Maintenance/Hash')], [], []))],
     failpoints: /^raft.*(Send|Save|Advance)$|^wal|EntryNormal|DBTxn|CommitHook|^(before|after)Commit|WritebackBuf/,
   },
   'raft snapshot': {
