@@ -78,9 +78,9 @@ export function resolve(request: Plain, bindings: Bindings, shared: Shared, worl
   if (request === null || typeof request !== 'object') return request;
   if (Array.isArray(request)) return request.map((item) => resolve(item, bindings, shared, world));
   if ('$' in request) return resolveReference(request as unknown as Reference, bindings, shared, world);
-  return Object.fromEntries(
-    Object.entries(request).map(([name, value]) => [name, resolve(value, bindings, shared, world)]),
-  );
+  const resolved: Record<string, Plain> = {};
+  for (const [name, value] of Object.entries(request)) resolved[name] = resolve(value, bindings, shared, world);
+  return resolved;
 }
 
 function resolveReference(reference: Reference, bindings: Bindings, shared: Shared, world: KnownMembers): Plain {

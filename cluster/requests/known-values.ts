@@ -78,6 +78,11 @@ export class KnownValues {
     this.pinned = undefined;
   }
 
+  forgetTokens(): void {
+    this.bindings.tokens.clear();
+    this.bindings.staleTokens.clear();
+  }
+
   get hasMembers(): boolean {
     return this.members.length > 0;
   }

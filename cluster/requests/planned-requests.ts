@@ -1,6 +1,7 @@
 // cluster/requests/planned-requests.ts: starts each group of a plan's requests at its moment. When the faults end, it undoes
 // what would keep other clients from showing progress: authentication, alarms, and members that never start.
 import {must} from '../../base/assert.ts';
+import type {CurrentStep} from '../steps/steps.ts';
 import type {Env} from '../../base/env/env.ts';
 import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {Channel} from '../../base/env/sync.ts';
@@ -37,7 +38,8 @@ export interface PlannedRequestsOptions {
 type Work = (requester: Requester, env: Env) => Fiber<void>;
 
 export class PlannedRequests {
-  readonly schedule: FaultSchedule<RequestGroup>;
+  private requester: Requester | undefined;
+  private readonly schedule: FaultSchedule<RequestGroup>;
   private readonly options: PlannedRequestsOptions;
   /** Groups become due inside the events of members, in which no fiber of the client may start. */
   private readonly due = new Channel<Work>(Number.MAX_SAFE_INTEGER);
@@ -68,6 +70,12 @@ export class PlannedRequests {
     this.schedule.add(groups.filter(canWait));
   }
 
+  stepChanged(step: CurrentStep | undefined): void {
+    // A restored cluster begins its log again, and a request with a simple token would wait for the index in that token.
+    if (step?.kind === 'snapshot-restore') this.requester?.known.forgetTokens();
+    this.schedule.stepChanged(step);
+  }
+
   heal(): void {
     this.schedule.stop();
     this.due.trySend((requester, env) => this.cleanUp(requester, env));
@@ -87,6 +95,7 @@ export class PlannedRequests {
 
   private *run(env: Env): Fiber<void> {
     const requester = new Requester(env, this.options);
+    this.requester = requester;
     for (;;) env.spawn('group', must(yield* until(this.due.receive), 'it is never closed')(requester, env));
   }
 

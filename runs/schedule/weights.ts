@@ -1,5 +1,6 @@
 // runs/schedule/weights.ts: the sources of a campaign's runs, and the part of the work that each gets.
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
+import {audits} from '../../scenarios/catalog/audits.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
@@ -12,13 +13,16 @@ import {type CampaignSpec, changeIn, isOwnBaseline, isPart, SEARCH} from '../spe
  * An aim takes nothing from those two, because a night passes only if each scenario has run.
  */
 const WEIGHTS = {
-  search: {night: 54, aimed: 32, change: 30},
+  search: {night: 50, aimed: 32, change: 30},
   differential: {night: 33, aimed: 33, change: 33},
   experiments: {night: 12, aimed: 34, change: 18},
   cost: {night: 6, aimed: 6, change: 6},
-  scenarios: {night: 31, aimed: 31, change: 9},
+  audits: {night: 14, aimed: 10, change: 3},
+  scenarios: {night: 21, aimed: 21, change: 6},
   cases: {night: 3, aimed: 3, change: 4},
 } as const;
+
+const AUDITS: readonly string[] = audits.map(({name}) => name);
 
 export type SourceName = keyof typeof WEIGHTS;
 
@@ -32,6 +36,7 @@ export function weightOf(source: SourceName, spec: CampaignSpec): number {
 export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number], spec: CampaignSpec): SourceName {
   if (takesTurns === true) return 'cases';
   if (scenario === SEARCH) return scenario;
+  if (AUDITS.includes(scenario)) return 'audits';
   const isOwnSource = scenario === DIFFERENTIAL || scenario === EXPERIMENTS || scenario === COST;
   return isOwnSource && isPart(spec, scenario) ? scenario : 'scenarios';
 }

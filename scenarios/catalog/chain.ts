@@ -7,7 +7,6 @@ import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {JWT_FLAG} from '../../cluster/setup/token-key.ts';
-import type {Step} from '../../cluster/steps/steps.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
 import {isSince, minorOf} from '../../server-core/release/release.ts';
 import {newestFrom} from '../../server-core/release/released.ts';
@@ -50,17 +49,10 @@ const USUAL_WORKLOADS = {compactors: 1, leaseHolders: 1, longLeaseHolders: 1};
 function withUsers(plan: Plan, prefersUsers: boolean): Plan {
   const releases = releasesOf(plan);
   if (!canHaveUsers(releases) || !releases.every(hasLastingTokens)) return plan;
-  const isOfAlarm = ({kind}: Step): boolean => kind === 'raise-alarm' || kind === 'disarm-alarms';
-  const hasConflict = alarmEndsPermissions(releases) && plan.steps.some(isOfAlarm);
-  if (hasConflict && !prefersUsers) return plan;
-  const steps = hasConflict
-    ? plan.steps.map(
-        (step): Step => (isOfAlarm(step) ? {kind: 'wait', us: 1, ...(step.label && {label: step.label})} : step),
-      )
-    : plan.steps;
+  if (!prefersUsers && alarmEndsPermissions(releases) && plan.steps.some(({kind}) => kind === 'raise-alarm')) return plan;
   // A signed token is also valid on a member that has just started.
   const cluster = {...plan.cluster, flags: {...plan.cluster.flags, 'auth-token': JWT_FLAG}};
-  return {...plan, cluster, steps, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
+  return {...plan, cluster, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
 }
 
 /** A short log, so that every absence needs a snapshot. With a long batch interval, a crash loses much of the database. */
@@ -94,7 +86,7 @@ function dense(plan: Plan, chain: Chain, {path, newName, lot, rolling: {order}}:
     workloads: workloads ?? USUAL_WORKLOADS,
     ...chain.traffic,
   };
-  const changed = constrained({
+  const changed = ({
     ...plan,
     cluster,
     world: {...DEFAULTS.world},
@@ -103,7 +95,7 @@ function dense(plan: Plan, chain: Chain, {path, newName, lot, rolling: {order}}:
     faults,
     ...(requests.length > 0 && {requests}),
   });
-  return workloads === undefined ? withUsers(changed, random.below(2) === 0) : changed;
+  return constrained(workloads === undefined ? withUsers(changed, random.below(2) === 0) : changed);
 }
 
 /** Each release with the next one. */

@@ -139,7 +139,7 @@ export class Run implements EndingRun {
       },
       onStep: (step) => {
         this.nemesis.schedule.stepChanged(step);
-        this.requests?.schedule.stepChanged(step);
+        this.requests?.stepChanged(step);
       },
       onHealthy: () => port.inside?.recording.look(this.running()),
       onDowngradeCancel: () => port.inside?.recording.onDowngradeCancel(),

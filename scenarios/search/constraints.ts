@@ -1,6 +1,7 @@
 // scenarios/search/constraints.ts: the one table of what a drawn or changed plan must not contain, each with its reason.
 // A plan that a user writes is not limited by it.
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import type {StepKind} from '../../cluster/steps/steps.ts';
 import {GENERATED_ROOT} from '../../cluster/generator/auth.ts';
 import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
@@ -33,6 +34,7 @@ interface Constraint {
   /** Returns the call, another one in its place, or undefined to remove it. */
   readonly call?: (call: ApiCall, request: Fields, facts: Facts) => ApiCall | undefined;
   readonly forbidsFault?: (fault: Fault) => boolean;
+  readonly forbidsStep?: StepKind;
 }
 
 type CallRule = NonNullable<Constraint['call']>;
@@ -46,7 +48,7 @@ const hasFlag = ({cluster}: Plan, name: string, value: string): boolean =>
   Object.entries(cluster.flags).some(([key, given]) => key.endsWith(name) && given === value);
 const forwardsToken = (release: string): boolean => switchesOf(MEMBERSHIP_CHANGES, release).forwardsPromotionToken;
 const hasSteps = ({plan}: Facts): boolean => plan.steps.length > 0;
-const enablesAuth = ({rpcs}: Facts): boolean => rpcs.has('Auth/AuthEnable');
+const enablesAuth = ({plan, rpcs}: Facts): boolean => rpcs.has('Auth/AuthEnable') || hasUsers(plan.traffic);
 const lacks =
   (feature: 'learners' | 'refusesEmptyOps' | 'refusesEmptyRole') =>
   ({releases}: Facts): boolean =>
@@ -213,6 +215,7 @@ export const CONSTRAINTS: readonly Constraint[] = [
     bug: 'users-without-space',
     holds: enablesAuth,
     call: without(/Alarm$/, ({action}) => action === 'ACTIVATE'),
+    forbidsStep: 'raise-alarm',
   },
   {
     what: 'requests of users other than root, except for single reads and writes',
@@ -270,6 +273,8 @@ export function constrained(plan: Plan): Plan {
   }));
   return {
     ...plan,
+    // Other moves may wait for the label of a step.
+    steps: plan.steps.map((step) => rows.some(({forbidsStep}) => forbidsStep === step.kind) ? {kind: 'wait', us: 1, ...(step.label && {label: step.label})} : step),
     faults: plan.faults.filter((fault) => !rows.some(({forbidsFault}) => forbidsFault?.(fault))),
     ...(plan.requests && {requests: groups.filter(({calls}) => calls.length > 0)}),
   };

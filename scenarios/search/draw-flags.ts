@@ -89,6 +89,8 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
     fits: ({traffic}) => traffic.workloads.users !== undefined,
   },
   'unsafe-no-fsync': {values: flag('unsafe-no-fsync', 'true'), fits: ({faults}) => !faults.some(losesPageCache)},
+  // With it, a health check leaves an entry on which 3.6 does not start: #20809.
+  'enable-v2': {values: flag('enable-v2', 'true'), oneIn: 3, fits: (plan, releases) => plan.subset !== undefined && (plan.exemptions === false || releases.length === 1)},
   'v2-deprecation': {values: flag('v2-deprecation', 'write-only')},
 };
 

@@ -1,6 +1,10 @@
 // scenarios/search/generate.ts: the generator of plans with listed requests. It draws a few kinds of requests, faults and situations from
 // space/, and a configuration that fits them. Everything is written into the plan, so the shrinker can remove each part.
 import {must} from '../../base/assert.ts';
+import {restoreUnder} from '../operations/ways-back.ts';
+import {explore} from './space/explore.ts';
+import {quietTime, shortLease} from './space/loads.ts';
+import {PROCEDURES} from './space/procedures.ts';
 import type {Random} from '../../base/random.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
@@ -40,8 +44,10 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
 }
 
 /** Of one run, from each table. */
-const FEW = {topics: 3, faults: 3, situations: 3, procedures: 2} as const;
+const FEW = {topics: 3, faults: 2, situations: 3, procedures: 2} as const;
 const USERS_PERCENT = 40;
+/** Of a lease that lasts for most of a run. */
+const RENEWAL_COUNT = 14;
 /** Until the users exist. */
 const SET_UP_US = 150_000;
 
@@ -104,7 +110,8 @@ function withScript(plan: Plan, {steps, faults, requests}: Script, engine: Engin
   return {...plan, steps, faults: possible(faults), requests: possible(requests)};
 }
 
-function write(scene: Sampler, {safetyUs}: Plan, {releases, hasUsers}: Wishes): void {
+function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean): void {
+  const {releases} = frame;
   const {script, random, electionUs} = scene;
   // By then the members have a leader.
   script.wait(script.up.length === 1 ? electionUs : 2 * electionUs);
@@ -114,12 +121,22 @@ function write(scene: Sampler, {safetyUs}: Plan, {releases, hasUsers}: Wishes): 
   );
   script.add(sent(0, named('m1'), [...leases, ...(hasUsers ? setUpUsers(random) : [])]));
   script.wait(hasUsers ? SET_UP_US : SET_UP_US / 10);
-  script.add(...probes(scene, hasUsers));
+  script.add(...probes(scene, hasUsers), ...(oneIn(random, 3) ? shortLease(scene, RENEWAL_COUNT).moves : []));
   const partUs = (safetyUs - script.nowUs) / (2 * releases.length - 1);
   for (const [index, release] of releases.entries()) {
+    const older = script.release;
     if (index > 0) upgrade(scene, release);
+    if (index > 0 && canRestore(frame) && restoreUnder(release, older).kind === 'works' && oneIn(random, 3)) {
+      // The way back is a restore with the older release. The operator then tries again.
+      script.release = older;
+      explore(scene, PROCEDURES.restore);
+      upgrade(scene, release);
+    }
     scene.until(script.nowUs + partUs);
   }
+  if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return;
+  script.lead(scene.member());
+  writeEpisode(scene, quietTime(scene));
 }
 
 /** `base` has the members and the length. */
@@ -129,7 +146,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
   const topics = subsetOf(TOPICS, random.stream('topics'), mix.topics).slice(0, FEW.topics);
-  if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users']));
+  if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
   const faults = subsetOf(
     FAULTS,
     random.stream('faults'),
@@ -145,7 +162,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, random.stream('calls'));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', random.stream('moves'));
-  write(new Sampler(script, {faults, situations, canInject, calls}), plan, wishes);
+  write(new Sampler(script, {faults, situations, canInject, calls}), plan, frame, hasUsers);
   const safetyUs = frame.hasFixedLength || hasOperator ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {...plan, safetyUs, subset: [...new Set([...topics, ...faults, ...situations])]},

@@ -26,7 +26,7 @@ export interface Wishes {
 
 /** Clients that react to responses, which a list of requests cannot, with the percentage of the runs that can have them. */
 const WORKLOADS: readonly (readonly [WorkloadName, number])[] = [
-  ['leaseHolders', 25],
+  ['leaseHolders', 15],
   ['watchCrowds', 4],
   ['informers', 4],
   ['quotaFillers', 10],
@@ -86,6 +86,7 @@ export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: R
       // Real members on a busy computer need the usual timeout.
       electionTicks: isVirtual ? 5 : DEFAULTS.cluster.electionTicks,
       snapshotCount: random.pick(needs.includes('snapshots') ? [5, 10, 20] : [15, 10_000, 10_000]),
+      walSegmentBytes: random.pick([2_048, 32_768, 32_768, DEFAULTS.cluster.walSegmentBytes]),
       snapshotCatchUpEntries: random.pick([1, 5]),
       backendBatchLimit: random.pick([2, 20, 10_000, 10_000, 10_000]),
       flags: {...flagsOf(wishes, random), ...(workloads.includes('quotaFillers') ? QUOTA : {})},

@@ -141,7 +141,7 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     }),
   },
   failpoint: {
-    percent: 70,
+    percent: 90,
     waits: true,
     draw: ({random}) => {
       const place = {durationUs: WINDOW_US, name: random.pick(USUAL_FAILPOINTS), afterHits: random.between(1, 3)};

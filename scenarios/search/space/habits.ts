@@ -73,6 +73,18 @@ const inTxn: Change = (call) => {
   return field === undefined ? call : {...call, rpc: 'KV/Txn', request: {success: [{[field]: call.request ?? {}}]}};
 };
 
+/** A request gets the one before it for company, so that both concern the same keys. */
+function inPairs(): Change {
+  let earlier: Plain[] = [];
+  return (call) => {
+    const field = IN_TXN[call.rpc];
+    if (field === undefined) return call;
+    const success = [...earlier, {[field]: call.request ?? {}}];
+    earlier = success.slice(-1);
+    return {...call, rpc: 'KV/Txn', request: {success}};
+  };
+}
+
 /** The services that users without the role root can use. */
 const FOR_USERS = /^(KV|Watch|Lease)\//;
 const STRANGERS: readonly Caller[] = ['dave', 'dave', 'nobody', 'stale', 'forged'];
@@ -93,6 +105,11 @@ const HABITS: Readonly<Record<string, Habit>> = {
         /^[c-k]\d?$/.test(`${request['key']}`) ? {...request, key: random.pick(['a', 'b'])} : request,
       ),
   },
+  'open ranges': {
+    percent: 20,
+    oneIn: 3,
+    draw: () => inRequest((request, type) => (sharedCodec().fieldsOf(type).has('range_end') ? {...request, range_end: '\0'} : request)),
+  },
   'few leases': {percent: 80, oneIn: 1, draw: fewLeases},
   'short leases': {
     percent: 25,
@@ -100,7 +117,8 @@ const HABITS: Readonly<Record<string, Habit>> = {
     draw: (random) => inRequest((request) => ('TTL' in request ? {...request, TTL: random.between(1, 2)} : request)),
   },
   'favourite options': {percent: 60, oneIn: 2, draw: favouriteOptions},
-  transactions: {percent: 40, oneIn: 2, draw: () => inTxn},
+  pairs: {percent: 20, oneIn: 2, draw: inPairs},
+  transactions: {percent: 35, oneIn: 2, draw: () => inTxn},
   'nested transactions': {percent: 30, oneIn: 3, draw: () => inTxn},
   'streamed ranges': {
     percent: 30,

@@ -4,6 +4,7 @@ import {LEASE_SLOT_COUNT} from '../../../cluster/generator/lease.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {
   burst,
+  read,
   call,
   edgeRevision,
   endWatches,
@@ -97,16 +98,16 @@ export function manyKeys(scene: Scene): Episode {
   return {moves: [sent(0, anyMember(scene), [{...call('KV/Txn', {success}), times}])], lengthUs: 300_000};
 }
 
-const RENEWAL_US = 300_000;
+const RENEWAL_US = 500_000;
 
 /** A lease with a key, which ends during the next situations, unless the client renews it through every member. */
-export function shortLease(scene: Scene): Episode {
+export function shortLease(scene: Scene, renewalCount = scene.random.pick([0, 0, 3])): Episode {
   const {random} = scene;
   const slot = random.below(LEASE_SLOT_COUNT);
   const lease = reference({$: 'lease', slot});
   const attach = (): PlannedCall => call('KV/Put', {...put(random).request, lease});
   const grant = {...call('Lease/LeaseGrant', {TTL: random.pick([1, 2, 3])}), bind: {kind: 'lease', slot}} as const;
-  const renewals = Array.from({length: random.pick([0, 0, 3, 20])}, (): PlannedCall[] => [
+  const renewals = Array.from({length: renewalCount}, (): PlannedCall[] => [
     sleep(RENEWAL_US),
     renewal(lease),
   ]);
@@ -115,4 +116,13 @@ export function shortLease(scene: Scene): Episode {
     ...(renewals.length === 0 ? [] : [sent(0, ALL, renewals.flat())]),
   ];
   return {moves, lengthUs: 200_000};
+}
+
+/** The check of leases allows 9 s after the last start or election. */
+const QUIET_US = 13_000_000;
+
+/** What members do by themselves gets its time, such as periodic checks and the end of leases and tokens. Waiting costs little. */
+export function quietTime(scene: Scene): Episode {
+  const afterwards = sent(QUIET_US, ALL, [read(), call('Lease/LeaseLeases'), ...scene.calls(2)]);
+  return {moves: [...shortLease(scene, 0).moves, afterwards], lengthUs: QUIET_US + 100_000};
 }

@@ -4,7 +4,7 @@ import type {Step} from '../../../cluster/steps/steps.ts';
 import {switchesOf} from '../../../server-core/release/ledger/change.ts';
 import {RESTORE_CHANGES} from '../../../server-core/release/ledger/restore.ts';
 import {minorOf} from '../../../server-core/release/release.ts';
-import {steps} from './moves.ts';
+import {pause, steps} from './moves.ts';
 import type {Cast, Situation} from './scene.ts';
 
 export const minorBefore = (release: string): string =>
@@ -90,7 +90,12 @@ export const PROCEDURES = {
     percent: 25,
     needs: ['operator', 'whole cluster'],
     enter: nothing,
-    leave: ({member}) => steps({kind: 'stop', member}, {kind: 'force-new-cluster', member}),
+    flags: OF_MEMBERS.flags,
+    // An operator needs it most when a change of members has gone wrong, and the member has not ended in order.
+    leave: ({member, newName, release, choose}) => [
+      ...choose([], [...steps({kind: 'add', member: newName, release, learner: true}), pause(300_000)]),
+      ...steps({kind: choose('stop', 'kill', 'kill'), member}, {kind: 'force-new-cluster', member}),
+    ],
   },
   /** The cluster does not recover from it, so the search leaves it to the scenario damaged-database. */
   'damaged value': {

@@ -53,7 +53,7 @@ function anyFailpoint(scene: Scene): Episode {
 
 const TIMED = {
   'busy clients': {percent: 30, draw: busyClients},
-  'short lease': {percent: 20, draw: shortLease},
+  'short lease': {percent: 10, draw: shortLease},
   'slow reader': {percent: 10, draw: slowReader},
   'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},

@@ -9,8 +9,6 @@ import type {Cast, Situation} from './scene.ts';
 
 /** More than the next leader writes, so that some are not overwritten but cut off. */
 const LOST_COUNT = 6;
-/** The check of leases allows 9 s after the last start or election. */
-const QUIET_US = 13 * SECOND_US;
 
 const crash = ({member, choose}: Cast): Move => faultOf(choose('kill', 'kill', 'power-off'), member);
 const restart = ({member}: Cast): Move => ({...HEAL, name: `the restart of ${member}`});
@@ -87,7 +85,7 @@ export const STATES = {
       faultOf(choose('partition', 'pause', 'stall-disk', 'stall-disk', 'clog', 'kill', 'power-off'), member),
       requestsAt(member, `puts at ${member}`, {...call('KV/Put', {key: 'c', value: 'lost'}), times: LOST_COUNT}),
       // An experiment has waited for those puts. The longest pause outlasts the shortest leases.
-      pause(choose(ELECTION_US - PATIENCE_US, ELECTION_US, ELECTION_US, 4 * SECOND_US)),
+      pause(choose(ELECTION_US - PATIENCE_US, ELECTION_US, 4 * SECOND_US, 4 * SECOND_US)),
     ],
     leave: bothSides,
   },
@@ -113,5 +111,4 @@ export const STATES = {
     leave: () => [requests('new authentication', call('Auth/AuthEnable'))],
     admits: 'situations',
   },
-  'quiet time': {percent: 8, comesOnce: true, enter: () => [pause(QUIET_US)], leave: () => []},
 } as const satisfies Record<string, Situation>;

@@ -2,7 +2,7 @@
 import type * as fc from 'fast-check';
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
-import {type Features, odds, slot} from '../../../cluster/generator/arbitraries.ts';
+import {type Features, odds, reference, slot} from '../../../cluster/generator/arbitraries.ts';
 import {authAdminOp, enableAuth, permissionOp} from '../../../cluster/generator/auth.ts';
 import type {Fields} from '../../../cluster/generator/bindings.ts';
 import {flatten, type Op, type SingleOp} from '../../../cluster/generator/call-sequence.ts';
@@ -16,7 +16,7 @@ import {LEASE_SLOT_COUNT, leaseOp} from '../../../cluster/generator/lease.ts';
 import {maintenanceOp} from '../../../cluster/generator/maintenance.ts';
 import {largeResponseOp, watchOp} from '../../../cluster/generator/watch.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import {call, edgeRevision, endWatches, revisionAt, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
+import {call, edgeRevision, endWatches, read, revisionAt, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
 import {type Clients, drawHabits} from './habits.ts';
 import {oneIn} from './odds.ts';
 import {PROCEDURES} from './procedures.ts';
@@ -95,6 +95,29 @@ function ofHistory(random: Random): PlannedCall[] {
   ]);
 }
 
+/** A user logs in, perhaps with an earlier token or just after a change of the password, and uses the new token. */
+function ofLogins(random: Random): PlannedCall[] {
+  const name = random.pick(['alice', 'bob'] as const);
+  const user = {name, password: random.pick(['pw', 'pw', 'pw2'])};
+  return [
+    ...(oneIn(random, 3) ? [call('Auth/UserChangePassword', user)] : []),
+    {...call('Auth/Authenticate', user), as: random.pick(['nobody', name]), bind: {kind: 'token', slot: name}},
+    {...read(), as: name},
+  ];
+}
+
+/** A learner is added and never starts, and the other changes of members follow in any order. */
+function ofLearners(random: Random): PlannedCall[] {
+  const ID = reference({$: 'added', slot: 0});
+  const at = (): Fields => ({peerURLs: [`http://127.0.0.1:${random.between(7, 11)}`]});
+  const changes = [call('Cluster/MemberPromote', {ID}), call('Cluster/MemberUpdate', {ID, ...at()}), call('Cluster/MemberList')];
+  return [
+    {...call('Cluster/MemberAdd', {...at(), isLearner: true}), bind: {kind: 'member', slot: 0}},
+    ...random.shuffle(changes).slice(0, 2),
+    call('Cluster/MemberRemove', {ID}),
+  ];
+}
+
 export const TOPICS = {
   writes: {percent: 20, make: () => (_, random) => [write(random)]},
   keys: ofOps(35, kvOp),
@@ -102,10 +125,12 @@ export const TOPICS = {
   watches: {...ofOps(20, watchOp), flags: {'watch-progress-notify-interval': ['200ms', '10m']}},
   leases: ofOps(35, leaseOp),
   maintenance: ofOps(20, maintenanceOp),
-  members: {...ofOps(15, (features) => clusterOp(features, 12)), flags: PROCEDURES.learner.flags},
+  members: {...ofOps(10, (features) => clusterOp(features, 12)), flags: PROCEDURES.learner.flags},
+  learners: {percent: 10, flags: PROCEDURES.learner.flags, make: () => (_, random) => ofLearners(random)},
   locks: ofOps(10, concurrencyOp),
-  users: ofOps(15, authAdminOp),
-  /** Each run with authentication has it. */
+  users: ofOps(8, authAdminOp),
+  /** Runs with authentication have it, or the next one. */
+  logins: {percent: 0, make: () => (_, random) => ofLogins(random)},
   permissions: ofOps(0, (features) => odds([1, permissionOp(features)], [3, kvOp(features)])),
   'large values': {
     ...ofOps(3, (features) => odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)])),

@@ -11,7 +11,7 @@ import {withOnly} from './subjects.ts';
 /** Any bug moves the timing, so one seed could pass by chance where the plan has another problem. */
 const SEEDS_WITHOUT = 3;
 /** Some bugs act in nearly every run. They are tried last, and not in each run. */
-const SUSPECTS_MAX = 4;
+const SUSPECTS_MAX = 3;
 
 const findingsOf = (id: string, {record, acts}: Observed): Finding[] =>
   violationsIn(record).filter((one) => ownCondition(id, one, acts, record).kind !== 'absent');
@@ -28,8 +28,10 @@ export class Confirmation {
       return made !== undefined && made.record.verdict !== 'violation';
     };
     if (suspects.length === 0 || !passesWithout(0)) return undefined;
-    for (const id of suspects) {
-      const alone = make(withOnly([id]));
+    // The other bugs have moved the timing too, so the first suspect gets a second and a third seed.
+    const attempts = [...suspects.map((id) => ({id, variation: 0})), ...suspects.slice(0, 1).flatMap((id) => [1, 2].map((variation) => ({id, variation})))];
+    for (const {id, variation: ownVariation} of attempts) {
+      const alone = make(withOnly([id]), ownVariation);
       const [own] = alone === undefined ? [] : findingsOf(id, alone);
       if (own === undefined) {
         this.acquittals.set(id, this.acquittalsOf(id) + 1);

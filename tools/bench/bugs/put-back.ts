@@ -2,8 +2,10 @@
 // SIGMETRICS 2021). Only the members get them. Generators and checks see the plain release, so they cannot know of a bug.
 // This file must be loaded before the model, so it imports nothing of it that reads the ledger.
 import module from 'node:module';
+import {groupBy} from '../../../base/group-by.ts';
+import {remembered} from '../../../base/remembered.ts';
 import {assert} from '../../../base/assert.ts';
-import {buildOf, fixesOf, minorOf, releaseOf} from '../../../server-core/release/release.ts';
+import {buildOf, fixesOf, minorOf, releaseOf, versionOf} from '../../../server-core/release/release.ts';
 import {mutated, type Replacement} from '../../mutants/mutant.ts';
 
 /** For the `fixes` of a run: all patches of that minor have the bug as this one has it. */
@@ -12,16 +14,18 @@ export const asIn = (id: string, patch: string): string => `${id}:as-in:${patch}
 /** The opposite. A plain fix would also change minors that never had the bug. */
 export const fixedUpTo = (id: string, patch: string): string => `${id}:up-to:${patch}`;
 
+/** A build names hundreds of fixes, and the ledger asks for each of its changes. */
+const fixesById = remembered((build) => groupBy(fixesOf(build).map((fix) => fix.split(':')), ([id]) => id));
+
 /** The build that decides whether `build` has the change with these ids. */
 export function decidingRelease(ids: readonly string[], build: string): string {
-  if (!ids.some((id) => build.includes(`+${id}:`))) return build;
   const fixed: string[] = [];
-  for (const [id = '', how, patch = ''] of fixesOf(build).map((fix) => fix.split(':'))) {
-    if (how === undefined || !ids.includes(id) || minorOf(patch) !== minorOf(build)) continue;
+  for (const [id = '', how, patch = ''] of ids.flatMap((one) => fixesById(build).get(one) ?? [])) {
+    if (how !== undefined && minorOf(patch) !== minorOf(build)) continue;
     if (how === 'as-in') return patch;
-    if (releaseOf(build).patch <= releaseOf(patch).patch) fixed.push(id);
+    if (how === undefined || releaseOf(build).patch <= releaseOf(patch).patch) fixed.push(id);
   }
-  return buildOf(build, fixed);
+  return buildOf(versionOf(build), fixed);
 }
 
 const SIGNATURE = 'export function isOn(change: Change, release: string): boolean {';

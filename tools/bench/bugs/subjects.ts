@@ -3,7 +3,8 @@ import {createHash} from 'node:crypto';
 import {releasesIn} from '../../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
 import {isSince, minorOf} from '../../../server-core/release/release.ts';
-import {isFixable} from '../../../server-core/release/released.ts';
+import {idsOf} from '../../../server-core/release/ledger/change.ts';
+import {ALL_CHANGES, isFixable} from '../../../server-core/release/released.ts';
 import {asIn, fixedUpTo} from './put-back.ts';
 
 export const FIRST_MINOR = '3.4';
@@ -26,11 +27,20 @@ export interface Subject {
   readonly patches: readonly string[];
 }
 
-export const SUBJECTS: readonly Subject[] = [...KNOWN_BUGS].flatMap(([id, {releases}]) => {
-  if (!isFixable(id) || id in NOT_SHOWABLE) return [];
-  const affected = releasesIn(SWITCHED_IN[id] ?? releases, id).filter((release) => isSince(release, `${FIRST_MINOR}.0`));
+function subjectOf(id: string, releases: string): Subject[] {
+  const affected = releasesIn(releases, id).filter((release) => isSince(release, `${FIRST_MINOR}.0`));
   const patches = [...new Map(affected.map((release) => [minorOf(release), release])).values()];
   return patches.length === 0 ? [] : [{id, patches}];
+}
+
+export const SUBJECTS: readonly Subject[] = [...KNOWN_BUGS].flatMap(([id, {releases}]) =>
+  isFixable(id) && !(id in NOT_SHOWABLE) ? subjectOf(id, SWITCHED_IN[id] ?? releases) : [],
+);
+
+/** Defects that only the ledger has. Without exemptions they would end many runs early, so members never have them. */
+const OTHER_DEFECTS: readonly Subject[] = ALL_CHANGES.flatMap((change) => {
+  const ids = idsOf(change);
+  return change.bugIn === undefined || ids.some((id) => KNOWN_BUGS.has(id)) ? [] : subjectOf(ids[0] ?? '', change.bugIn);
 });
 
 /** Only the total of this third is ever printed, so that nobody tunes the search to its bugs. */
@@ -38,4 +48,4 @@ export const isSetAside = (id: string): boolean => createHash('sha256').update(i
 
 /** The `fixes` of a run whose members have exactly these of the benchmark's bugs. */
 export const withOnly = (ids: readonly string[]): string[] =>
-  SUBJECTS.flatMap(({id, patches}) => patches.map((patch) => (ids.includes(id) ? asIn : fixedUpTo)(id, patch)));
+  [...SUBJECTS, ...OTHER_DEFECTS].flatMap(({id, patches}) => patches.map((patch) => (ids.includes(id) ? asIn : fixedUpTo)(id, patch)));

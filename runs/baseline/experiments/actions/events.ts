@@ -142,7 +142,6 @@ const OF_STATES: Readonly<
   'alarm NOSPACE': AS_REQUEST,
   'alarm CORRUPT': AS_REQUEST,
   'authentication off': AS_REQUEST,
-  'quiet time': 'experiments have pauses of their own',
 };
 
 const stateActions = (hasPeers: boolean, own: string): Action[] =>
