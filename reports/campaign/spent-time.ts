@@ -2,6 +2,7 @@
 
 const LABELS = {
   search: 'search',
+  audits: 'audits',
   scenarios: 'scenarios',
   cases: 'cases',
   experiments: 'experiments',

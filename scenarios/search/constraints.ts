@@ -1,12 +1,12 @@
 // scenarios/search/constraints.ts: the one table of what a drawn or changed plan must not contain, each with its reason.
 // A plan that a user writes is not limited by it.
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
-import type {StepKind} from '../../cluster/steps/steps.ts';
 import {GENERATED_ROOT} from '../../cluster/generator/auth.ts';
 import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import {featuresOf} from '../../cluster/generator/features.ts';
 import {type ApiCall, apiCallsOf, isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
+import type {StepKind} from '../../cluster/steps/steps.ts';
 import {canHaveUsers, hasUsers} from '../../cluster/traffic/users.ts';
 import {type AvoidedTraffic, maySend} from '../../cluster/traffic/workloads/known-defects.ts';
 import type {TrafficName} from '../../history/left-out.ts';
@@ -115,10 +115,13 @@ export const CONSTRAINTS: readonly Constraint[] = [
     call: without(/Downgrade$/, ({action}) => action === 'ENABLE'),
   },
   {
-    what: 'changes of members and alarms by requests, during steps',
+    what: 'changes of members, alarms and downgrades by requests, during steps',
     why: 'the operator expects the members that it has added itself, and waits until they are healthy',
     holds: hasSteps,
-    call: without(/^Cluster\/Member(Add|Update|Remove|Promote)$|Alarm$/, ({action}) => action !== 'GET'),
+    call: without(
+      /^Cluster\/Member(Add|Update|Remove|Promote)$|Alarm$|Downgrade$/,
+      ({action}) => action !== 'GET' && action !== 'VALIDATE',
+    ),
   },
   {
     what: 'changes of users by requests, next to the workload `users`',
@@ -274,7 +277,11 @@ export function constrained(plan: Plan): Plan {
   return {
     ...plan,
     // Other moves may wait for the label of a step.
-    steps: plan.steps.map((step) => rows.some(({forbidsStep}) => forbidsStep === step.kind) ? {kind: 'wait', us: 1, ...(step.label && {label: step.label})} : step),
+    steps: plan.steps.map((step) =>
+      rows.some(({forbidsStep}) => forbidsStep === step.kind)
+        ? {kind: 'wait', us: 1, ...(step.label && {label: step.label})}
+        : step,
+    ),
     faults: plan.faults.filter((fault) => !rows.some(({forbidsFault}) => forbidsFault?.(fault))),
     ...(plan.requests && {requests: groups.filter(({calls}) => calls.length > 0)}),
   };

@@ -1,10 +1,6 @@
 // scenarios/search/generate.ts: the generator of plans with listed requests. It draws a few kinds of requests, faults and situations from
 // space/, and a configuration that fits them. Everything is written into the plan, so the shrinker can remove each part.
 import {must} from '../../base/assert.ts';
-import {restoreUnder} from '../operations/ways-back.ts';
-import {explore} from './space/explore.ts';
-import {quietTime, shortLease} from './space/loads.ts';
-import {PROCEDURES} from './space/procedures.ts';
 import type {Random} from '../../base/random.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
@@ -15,6 +11,7 @@ import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {swapSteps} from '../operations/paths.ts';
+import {restoreUnder} from '../operations/ways-back.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {missingRestoreTool} from '../plan/setup-problem.ts';
 import {constrained} from './constraints.ts';
@@ -22,9 +19,12 @@ import {withFlags} from './draw-flags.ts';
 import {type Mix, Sampler} from './sample.ts';
 import {call} from './space/calls.ts';
 import {configured, type Wishes} from './space/configuration.ts';
+import {explore} from './space/explore.ts';
 import {FAULTS} from './space/faults.ts';
+import {quietTime, shortLease} from './space/loads.ts';
 import {oneIn, type Percents, subsetOf} from './space/odds.ts';
 import {probes} from './space/probes.ts';
+import {PROCEDURES} from './space/procedures.ts';
 import type {Need} from './space/scene.ts';
 import {Script} from './space/script.ts';
 import {SITUATIONS, type SituationName} from './space/situations.ts';
@@ -39,12 +39,14 @@ export interface ListedMix extends Mix {
 /** What is decided before the tables are. */
 export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
   readonly engine: Engine;
-  /** The user has given it. Otherwise the last situation may take its time. */
+  /** The user has given it. Otherwise a run has a fixed number of situations. */
   readonly hasFixedLength: boolean;
 }
 
 /** Of one run, from each table. */
 const FEW = {topics: 3, faults: 2, situations: 3, procedures: 2} as const;
+/** Requests and starts are what a run costs, and not its virtual time. */
+const SITUATION_COUNT = 8;
 const USERS_PERCENT = 40;
 /** Of a lease that lasts for most of a run. */
 const RENEWAL_COUNT = 14;
@@ -122,7 +124,9 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
   script.add(sent(0, named('m1'), [...leases, ...(hasUsers ? setUpUsers(random) : [])]));
   script.wait(hasUsers ? SET_UP_US : SET_UP_US / 10);
   script.add(...probes(scene, hasUsers), ...(oneIn(random, 3) ? shortLease(scene, RENEWAL_COUNT).moves : []));
-  const partUs = (safetyUs - script.nowUs) / (2 * releases.length - 1);
+  // Each upgrade is a part too.
+  const partCount = 2 * releases.length - 1;
+  const partUs = (safetyUs - script.nowUs) / partCount;
   for (const [index, release] of releases.entries()) {
     const older = script.release;
     if (index > 0) upgrade(scene, release);
@@ -132,7 +136,8 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
       explore(scene, PROCEDURES.restore);
       upgrade(scene, release);
     }
-    scene.until(script.nowUs + partUs);
+    if (frame.hasFixedLength) scene.until(script.nowUs + partUs);
+    else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
   if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return;
   script.lead(scene.member());
@@ -163,7 +168,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, random.stream('calls'));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', random.stream('moves'));
   write(new Sampler(script, {faults, situations, canInject, calls}), plan, frame, hasUsers);
-  const safetyUs = frame.hasFixedLength || hasOperator ? plan.safetyUs : script.nowUs;
+  const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {...plan, safetyUs, subset: [...new Set([...topics, ...faults, ...situations])]},
     script,

@@ -20,7 +20,7 @@ export interface Preset extends Pick<Scenario, 'name' | 'summary' | 'promise' | 
   readonly steps?: {readonly percent: number; readonly upgradePercent: number};
 }
 
-const SAFETY_US = 5 * SECOND_US;
+const SAFETY_US = 7 * SECOND_US;
 /** Several times what a usual run has. */
 const EVENTS_PER_SECOND_MAX = 12_000;
 /** Older members lack many of the RPCs, or end at requests that they do not know. */

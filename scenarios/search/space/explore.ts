@@ -12,7 +12,7 @@ import {named, onState, sent, type Timed} from './targets.ts';
 import {giveRole, type Variation, Visit} from './visit.ts';
 import {sessions, volley, withAftermath, writeEpisode} from './volleys.ts';
 
-const SESSION_MAX = 16;
+const SESSION_MAX = 8;
 /** Requests that make no entry of the log, or that wait for others. */
 const NOT_IN_BACKLOG =
   /Range(?<!DeleteRange)|Txn|TimeToLive|Leases|^(Cluster|Lock|Election|Health)\/|^Maintenance\/(?!Alarm)/;
@@ -32,13 +32,13 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
     moments.length === 0 || oneIn(random, 5) ? moves : onState(random.pick(moments), moves);
   const aimed = (fault: Fault): readonly Timed[] => {
     const names = FAILPOINT_NAMES.filter((name) => failpoints?.test(name));
-    if (fault.kind === 'failpoint' && names.length > 0 && !oneIn(random, 4))
+    if (fault.kind === 'failpoint' && names.length > 0 && !oneIn(random, 8))
       return [atFailpoint(fault, random.pick(names), random)];
     const waits = isDrawnKind(fault.kind) && FAULTS[fault.kind].waits === true;
     return timed([{...fault, atUs: waits && oneIn(random, 2) ? 0 : anyScale(random, 1_000, 128_000)}]);
   };
-  const target = oneIn(random, 5) ? anyMember(scene) : named(member);
-  const fault = oneIn(random, 4) ? undefined : scene.fault(target, undefined, anyScale(random, 20_000, 320_000));
+  const target = oneIn(random, 8) ? anyMember(scene) : named(member);
+  const fault = oneIn(random, 6) ? undefined : scene.fault(target, undefined, anyScale(random, 20_000, 320_000));
   // Later requests can repair or hide what a fault has left, so some faults come alone.
   const company = random.pick([() => [], () => volley(scene, named(member)), () => sessions(scene, SESSION_MAX).moves]);
   return withAftermath(scene, [...(fault === undefined ? [] : aimed(fault)), ...timed(company())]);
@@ -72,7 +72,7 @@ export function explore(scene: Scene, situation: Situation): void {
   // A member that has rebuilt its state wrongly often does no harm until it leads.
   if (oneIn(random, 3)) script.lead(member);
   writeEpisode(scene, {
-    moves: [sent(0, named(member), scene.calls(anyScale(random, 4, 16)))],
+    moves: [sent(0, named(member), scene.calls(anyScale(random, 2, 8)))],
     lengthUs: anyScale(random, 8_000, 64_000),
   });
 }

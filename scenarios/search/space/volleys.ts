@@ -9,7 +9,7 @@ import {later, onState, SAME, sent, type Timed} from './targets.ts';
 import {REQUEST_US} from './visit.ts';
 
 const MOVES_MAX = 4;
-const FAULT_ONE_IN = 6;
+const FAULT_ONE_IN = 8;
 
 function oneMove(scene: Scene, target: Target): Timed {
   const {random} = scene;

@@ -1,60 +1,59 @@
-// tools/bench/bugs/confirmation.ts: which bug a failed run has found. It must fail with that bug alone, after the bug has acted for
-// the finding, and pass without it. The table of symptoms only orders the suspects.
+// tools/bench/bugs/confirmation.ts: which bug a failed run has found. Its plan must fail with that bug alone, and pass without it.
+// Acts and the table of symptoms only say which bug to try first.
 import {ownCondition} from '../../../explain/cause/own-condition.ts';
 import type {Observed} from '../../../explain/repeat/experiments.ts';
-import type {Finding} from '../../../history/findings/finding.ts';
 import {exactSymptomOf} from '../../../history/findings/same-failure.ts';
 import {violationsIn} from '../../symptoms/generated-runs.ts';
 import type {CampaignRun} from './campaign-runs.ts';
 import {withOnly} from './subjects.ts';
 
-/** Any bug moves the timing, so one seed could pass by chance where the plan has another problem. */
-const SEEDS_WITHOUT = 3;
-/** Some bugs act in nearly every run. They are tried last, and not in each run. */
-const SUSPECTS_MAX = 3;
+/** Any bug moves the timing, so one seed could pass or fail by chance. */
+const OTHER_SEEDS = [1, 2];
 
-const findingsOf = (id: string, {record, acts}: Observed): Finding[] =>
-  violationsIn(record).filter((one) => ownCondition(id, one, acts, record).kind !== 'absent');
+interface Confirmed {
+  readonly id: string;
+  readonly symptom: string;
+}
+
+/** The bug that has acted last for a finding, and if possible one that is known to have its symptom. */
+function suspectOf({record, acts}: Observed, open: readonly string[]): string | undefined {
+  const acted = [...new Set(acts.map(({change}) => change).reverse())].filter((id) => open.includes(id));
+  const firstWith = (kind: string): string | undefined =>
+    acted.find((id) => violationsIn(record).some((one) => ownCondition(id, one, acts, record).kind === kind));
+  return firstWith('occurred') ?? firstWith('unlisted');
+}
 
 export class Confirmation {
-  /** How often a bug was tried in vain. */
-  private readonly acquittals = new Map<string, number>();
+  /** The symptoms of runs without any bug. They count only for a bug that is known to have them. */
+  private readonly background = new Set<string>();
 
-  /** `open`: the bugs that the failed run had. */
-  bugOf({make}: Pick<CampaignRun, 'make'>, failed: Observed, open: readonly string[]): {id: string; symptom: string} | undefined {
-    const suspects = this.suspectsOf(failed, open);
+  /** `open`: the bugs that the run had. */
+  bugOf({make}: Pick<CampaignRun, 'make'>, run: Observed, open: readonly string[]): Confirmed | undefined {
     const passesWithout = (variation: number): boolean => {
       const made = make(withOnly([]), variation);
+      for (const one of made === undefined ? [] : violationsIn(made.record)) this.background.add(exactSymptomOf(one));
       return made !== undefined && made.record.verdict !== 'violation';
     };
-    if (suspects.length === 0 || !passesWithout(0)) return undefined;
-    // The other bugs have moved the timing too, so the first suspect gets a second and a third seed.
-    const attempts = [...suspects.map((id) => ({id, variation: 0})), ...suspects.slice(0, 1).flatMap((id) => [1, 2].map((variation) => ({id, variation})))];
-    for (const {id, variation: ownVariation} of attempts) {
-      const alone = make(withOnly([id]), ownVariation);
-      const [own] = alone === undefined ? [] : findingsOf(id, alone);
-      if (own === undefined) {
-        this.acquittals.set(id, this.acquittalsOf(id) + 1);
-        continue;
-      }
-      for (let variation = 1; variation < SEEDS_WITHOUT; variation++) if (!passesWithout(variation)) return undefined;
-      return {id, symptom: exactSymptomOf(own)};
-    }
-    return undefined;
+    if (run.record.verdict !== 'violation' || !passesWithout(0)) return undefined;
+    const alone = (id: string | undefined, variation = 0): Confirmed | undefined => {
+      const made = id === undefined ? undefined : make(withOnly([id]), variation);
+      return id === undefined || made === undefined ? undefined : this.ownFailure(id, made);
+    };
+    const byHalves = (ids: readonly string[]): string | undefined => {
+      if (ids.length <= 1) return ids[0];
+      const half = ids.slice(0, ids.length >> 1);
+      return byHalves(make(withOnly(half))?.record.verdict === 'violation' ? half : ids.slice(half.length));
+    };
+    const suspect = suspectOf(run, open);
+    let confirmed = alone(suspect) ?? alone(byHalves(open.filter((id) => id !== suspect)));
+    for (const variation of OTHER_SEEDS) confirmed ??= alone(suspect, variation);
+    return confirmed !== undefined && OTHER_SEEDS.every(passesWithout) ? confirmed : undefined;
   }
 
-  private acquittalsOf(id: string): number {
-    return this.acquittals.get(id) ?? 0;
-  }
-
-  /** Those that are known to have the symptom come first, and of equal ones, the one that has acted last. */
-  private suspectsOf(failed: Observed, open: readonly string[]): string[] {
-    const {record, acts} = failed;
-    const isKnownFor = (id: string): boolean =>
-      violationsIn(record).some((one) => ownCondition(id, one, acts, record).kind === 'occurred');
-    return [...new Set(acts.map(({change}) => change).reverse())]
-      .filter((id) => open.includes(id) && findingsOf(id, failed).length > 0)
-      .sort((a, b) => Number(isKnownFor(b)) - Number(isKnownFor(a)) || this.acquittalsOf(a) - this.acquittalsOf(b))
-      .slice(0, SUSPECTS_MAX);
+  private ownFailure(id: string, {record, acts}: Observed): Confirmed | undefined {
+    const own = violationsIn(record).find(
+      (one) => !this.background.has(exactSymptomOf(one)) || ownCondition(id, one, acts, record).kind === 'occurred',
+    );
+    return own && {id, symptom: exactSymptomOf(own)};
   }
 }

@@ -40,7 +40,10 @@ function cpuSecondsNow(): number {
   return (user + system) / 1e6;
 }
 
-export async function makeTrial({checkout, id, scenarios, cpuSeconds}: TrialTask, onFind: (bug: string, find: Find) => void): Promise<Trial> {
+export async function makeTrial(
+  {checkout, id, scenarios, cpuSeconds}: TrialTask,
+  onFind: (bug: string, find: Find) => void,
+): Promise<Trial> {
   const nextRun = await campaignRuns(checkout, id, scenarios);
   const confirmation = new Confirmation();
   const reached: Record<string, Moment> = {};
@@ -62,6 +65,7 @@ export async function makeTrial({checkout, id, scenarios, cpuSeconds}: TrialTask
       for (const {change} of made.acts) if (open.includes(change)) reached[change] ??= now();
       const bug = confirmation.bugOf(run, made, open);
       if (bug === undefined) break;
+      reached[bug.id] ??= now();
       finds.set(bug.id, bug.symptom);
       const again = cpuSecondsNow();
       made = run.make(withOnly(open.filter((other) => other !== bug.id)));
