@@ -68,13 +68,13 @@ describe('errors', () => {
       bench.disk.inject({kind: 'error', operations: ['write'], code: 'EIO'});
       bench.run(function* (disk) {
         const file = yield* disk.open('/f', {create: true});
-        expect(yield* faultOf(file.write(0, filled(3_000, 1)))).toBe('EIO');
+        expect(yield* faultOf(file.write(0, filled(12_000, 1)))).toBe('EIO');
       });
       const after = bench.disk.peek('/f') ?? new Uint8Array(0);
       expect(after).toEqual(filled(after.length, 1));
       lengths.add(after.length);
     }
-    expect(lengths.size).toBeGreaterThan(10);
+    expect(lengths).toEqual(new Set([0, 4_096, 8_192]));
   });
 
   test('a lifted rule is over; lifting twice is harmless', () => {

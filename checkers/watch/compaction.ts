@@ -2,7 +2,6 @@
 import type {Compaction} from '../../history/run-record.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
 import type {WatchAttempt} from './attempts.ts';
-import {passedThrough} from './completeness.ts';
 import type {WatchViolation} from './violation.ts';
 
 /**
@@ -26,13 +25,13 @@ export function* checkCompacted(
 }
 
 /**
- * No revision below this one can be needed; 0: unknown. After a progress notification or its creation, a watch may be resumed at that very
- * revision (clientv3: serveSubstream).
+ * No revision below this one can be needed; 0: unknown. After its creation, a watch may be resumed at that very revision (clientv3:
+ * serveSubstream). A progress notification promises only that earlier events have arrived, so it does not count.
  */
 function neededAtLeast(attempt: WatchAttempt | undefined): number {
   if (attempt === undefined) return 0;
   const {startRevision, createdRevision = 0, answers} = attempt;
-  let needed = Math.max(startRevision > 0 ? startRevision : createdRevision, passedThrough(answers));
+  let needed = startRevision > 0 ? startRevision : createdRevision;
   for (const {events} of answers) for (const {modRevision} of events) needed = Math.max(needed, modRevision + 1);
   return needed;
 }

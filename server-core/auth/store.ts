@@ -112,6 +112,7 @@ export class AuthStore {
     if (!behaviours.snapshotKeepsPermissions) state.cache.fill();
     if (state.enabled && !behaviours.snapshotStopsTokens) state.tokens.enable();
     this.areTokensStopped = behaviours.snapshotStopsTokens && !hasTokens;
+    if (this.areTokensStopped && state.enabled) this.act('13172', {how: 'snapshot'});
     if (!behaviours.mergesPermissionsAtOnce) state.cache.staleBy = '13883';
     else if (behaviours.snapshotKeepsPermissions) state.cache.staleBy = '14571';
   }

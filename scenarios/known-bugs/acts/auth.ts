@@ -41,10 +41,14 @@ export const AUTH_ACTS: ActRules = {
       `${member} denies the watch of ${keys} because ${TOKEN_PROBLEMS[how]}, but calls it "permission denied", so the client does not log in again`,
   },
   13172: {
-    say: ({member, user, how}) =>
-      how === 'root'
-        ? `${member} has got its users in a snapshot, which did not start its store of tokens, so it rejects its own token for revoking expired leases`
-        : `${member} has got its users in a snapshot, which did not start its store of tokens, so it forgets the new token of ${user}`,
+    onlyFor: {snapshot: ['rebuilt-state-differs']},
+    say: ({member, user, how}) => {
+      const cause = `${member} has got its users in a snapshot, which did not start its store of tokens`;
+      if (how === 'snapshot') return cause;
+      return how === 'root'
+        ? `${cause}, so it rejects its own token for revoking expired leases`
+        : `${cause}, so it forgets the new token of ${user}`;
+    },
   },
   13577: {
     say: ({member}) =>
