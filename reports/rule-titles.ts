@@ -26,7 +26,17 @@ export const BY_RULE: readonly (readonly [
     'A *wrong request* succeeded',
     'a request that the API forbids is rejected',
   ],
-  ['rejections', ['right-request-rejected', 'read-rejected-as-future'], 'A correct request was *rejected*'],
+  [
+    'rejections',
+    ['right-request-rejected', 'read-rejected-as-future', 'no-space-without-put'],
+    'A correct request was *rejected*',
+  ],
+  [
+    'login',
+    ['login-rejected-for-token', 'token-rejected-without-auth', 'valid-token-rejected'],
+    'A token was *rejected* without a reason',
+    'only a request that needs a token fails because of it, and only if the token has ended',
+  ],
   [
     'lease',
     ['expired-lease-renewed', 'revoked-lease-renewed', 'revoked-lease-listed', 'key-attached-to-revoked-lease'],

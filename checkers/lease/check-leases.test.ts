@@ -67,6 +67,15 @@ const judge = ({lines = [], ...evidence}: Given): string[] =>
 describe('a key of a lease that has expired', () => {
   const late = [expect.stringContaining('should have expired')];
 
+  test('stays during the alarm CORRUPT, and until the leader tries again', () => {
+    const change = (second: number, action: string, alarm = 'corrupt') =>
+      callOf(second, 'Maintenance/Alarm', {action, alarm, memberId: '01'}, {});
+    const calls = [change(5, 'activate'), change(30, 'deactivate')];
+    expect(judge({calls, lines: [read(20, [kv]), read(37, [kv])]})).toEqual([]);
+    expect(judge({calls, lines: [read(60, [kv])]})).toEqual(late);
+    expect(judge({calls: [change(5, 'activate', 'nospace')], lines: [read(20, [kv])]})).toEqual(late);
+  });
+
   test('may be there for a while, and not for long', () => {
     expect(judge({lines: [read(12, [kv])]})).toEqual([]);
     expect(judge({lines: [read(20, [kv])]})).toEqual(late);

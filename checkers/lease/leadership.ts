@@ -33,6 +33,8 @@ export interface ClockStep extends Span {
 
 /** Clients and members need this time to reconnect after a fault, and to repeat what was lost. */
 const RECOVERY_US = 2_000_000;
+/** A leader repeats a failed revocation after its request timeout, of which this part is fixed. etcd: expiredLeaseRetryInterval. */
+const RETRY_US = 5_000_000;
 
 export class Leadership {
   private readonly timeline: readonly TimelineEvent[];
@@ -56,7 +58,7 @@ export class Leadership {
       const members = event.kind === 'fault' ? event.members : 'member' in event ? [event.member] : [];
       return disturbanceOf(event).map((span) => ({...span, members}));
     });
-    const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf)];
+    const ofCluster = [...gapsBetween(this.terms), ...calls.flatMap(droppedChangeOf), ...corruptAlarmsIn(calls)];
     this.disturbances = [...ofEvents, ...ofCluster.map((span) => ({...span, members: []}))];
     const delaying = timeline.flatMap((event) => (isClockFault(event) ? [] : disturbanceOf(event)));
     this.delays = advancing([...delaying, ...ofCluster]);
@@ -260,6 +262,22 @@ const CHANGE = /^(Cluster\/Member(Add|Remove|Update|Promote)|Maintenance\/MoveLe
 function droppedChangeOf({method, callUs, returnUs = callUs, outcome}: LoggedCall): Span[] {
   const isAnswered = outcome.kind === 'ok' || (outcome.kind === 'error' && outcome.effect === 'none');
   return isAnswered || !CHANGE.test(method) ? [] : [{fromUs: callUs, untilUs: returnUs + RECOVERY_US}];
+}
+
+/** The alarm CORRUPT also rejects the revocations of expired leases. etcd: applierV3Corrupt. */
+function corruptAlarmsIn(calls: readonly LoggedCall[]): Span[] {
+  const changes = calls.filter(({method, request}) => method === 'Maintenance/Alarm' && request['alarm'] === 'corrupt');
+  return changes.flatMap(({request, callUs, returnUs = callUs, outcome}) => {
+    if (request['action'] !== 'activate' || (outcome.kind === 'error' && outcome.effect === 'none')) return [];
+    const disarms = (later: LoggedCall): boolean =>
+      later.request['action'] === 'deactivate' &&
+      later.request['memberId'] === request['memberId'] &&
+      later.outcome.kind === 'ok' &&
+      later.callUs >= returnUs;
+    // A request without a response can raise it at any later time.
+    const endUs = outcome.kind === 'ok' ? changes.find(disarms)?.returnUs : undefined;
+    return [{fromUs: callUs, untilUs: (endUs ?? Number.POSITIVE_INFINITY) + RETRY_US}];
+  });
 }
 
 function disturbanceOf(event: TimelineEvent): Span[] {
