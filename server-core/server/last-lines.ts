@@ -63,7 +63,6 @@ const WAL_ERRORS: Readonly<Record<WalErrorCode, string>> = {
   'unexpected-eof': 'unexpected EOF',
   'record-too-large': 'wal: max entry size limit exceeded',
   locked: 'fileutil: file already locked',
-  'snapshot-not-found': 'wal: snapshot not found',
   'snapshot-mismatch': 'wal: snapshot mismatch',
   'file-not-found': 'wal: file not found',
   'metadata-conflict': 'wal: conflicting metadata found',

@@ -1,8 +1,6 @@
-// server-core/wal/read-all.ts: the contents of a WAL from a snapshot on. etcd: wal.ReadAll. Stricter than etcd in two
-// things. The checksum of a record does not cover its type, so a flipped bit there turns an entry into a hard state,
-// and etcd continues with it; here a record must have the required fields of its type, or the WAL is rejected. And etcd
-// intends to reject a WAL without a record of the snapshot, but its ReadAll loses this error if it is going to write.
-// No member gets there, because it starts from a snapshot that the WAL has a record of.
+// server-core/wal/read-all.ts: the contents of a WAL from a snapshot on. etcd: wal.ReadAll. Stricter than etcd in one
+// thing. The checksum of a record does not cover its type, so a flipped bit there turns an entry into a hard state,
+// and etcd continues with it; here a record must have the required fields of its type, or the WAL is rejected.
 import {equalBytes} from '../../base/byte-string.ts';
 import {NO_MEMBER} from '../../base/ids.ts';
 import {WireError, WireReader} from '../../base/wire.ts';
@@ -96,20 +94,14 @@ function isHardState(state: HardState, bytes: Uint8Array): boolean {
 }
 
 /**
- * Reads everything after a snapshot that was saved in it. Throws WalError with file and offset of the invalid record.
+ * Reads everything after a snapshot. Throws WalError with file and offset of the invalid record. The record of the snapshot may be missing,
+ * as after a crash that follows the write of its .snap file: ReadAll overwrites ErrSnapshotNotFound if it is going to write.
  */
 export function readContent(decoder: WalDecoder, directory: string, start: WalSnapshot): WalContent {
-  const {isSnapshotFound, ...content} = readRecords(() => decoder.next(), decoder, directory, start);
-  if (isSnapshotFound) return content;
-  throw new WalError(
-    'snapshot-not-found',
-    directory,
-    decoder.lastOffset,
-    `no record of a snapshot at index ${start.index}`,
-  );
+  return readRecords(() => decoder.next(), decoder, directory, start);
 }
 
-/** The same for tools that change nothing: a torn end is the end, and the record of the snapshot may be missing. etcd: OpenForRead, ReadAll. */
+/** The same for tools that change nothing: a torn end is the end. etcd: OpenForRead, ReadAll. */
 export function readContentOnly(
   decoder: WalDecoder,
   directory: string,

@@ -231,10 +231,15 @@ describe('damage', () => {
     );
   });
 
-  test('a missing segment, and a snapshot that was never saved, are reported by name', () => {
+  test('the entries after a snapshot are read although its record was never saved', () => {
+    const {world} = written(1);
+    const {content} = finish(world, (env) => Wal.open(env, options(4_096), {index: 5, term: 1}));
+    expect(content.entries[0].index).toBe(6);
+  });
+
+  test('a missing segment is reported by name', () => {
     const {world} = written(1);
     const open = (index: number) => finish(world, (env) => Wal.open(env, options(4_096), {index, term: 1}));
-    expect(() => open(5)).toThrow('no record of a snapshot at index 5');
     finish(world, function* (env) {
       const [, second] = (yield* env.disk.list(DIRECTORY)).filter((name) => name.endsWith('.wal'));
       yield* env.disk.remove(`${DIRECTORY}/${second}`);

@@ -10,7 +10,6 @@ export type WalErrorCode =
   | 'record-too-large'
   /** Another process holds the lock of a segment. */
   | 'locked'
-  | 'snapshot-not-found'
   | 'snapshot-mismatch'
   | 'file-not-found'
   | 'metadata-conflict'
