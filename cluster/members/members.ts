@@ -5,6 +5,7 @@
 import {assert, must} from '../../base/assert.ts';
 import {Signal} from '../../base/env/fiber.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
 import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/faulted-members.ts';
@@ -143,6 +144,8 @@ export interface MembersOptions {
   readonly release: string;
   /** How the next process of a member is started. */
   readonly specOf: (member: Member) => StartSpec;
+  /** The faults that are not in the timeline yet. */
+  readonly unfinishedFaults: () => readonly TimelineEvent[];
   /** A process has ended; `isExplained`: because of a fault or the plan. */
   readonly ended: (member: Member, end: MemberEnd, isExplained: boolean) => void;
 }
@@ -262,7 +265,7 @@ export class Members implements FaultedMembers {
     this.ended.notify();
     member.exited(end);
     const {cause, message = ''} = end;
-    const isTooEarly = cause !== undefined && isJoinTooEarly(member, end);
+    const isTooEarly = cause !== undefined && (isJoinTooEarly(member, end) || this.hasJoinLostPeers(member, end));
     // What the model reports as a refusal can be a panic of a binary, which has a stack and so counts as a crash.
     const isPlanned = (cause === 'refusal' || cause === 'crash') && isExpected(member, message);
     const isRemoved =
@@ -293,6 +296,25 @@ export class Members implements FaultedMembers {
     }
     if (cause === 'disk') port.trace.mark('member stopped by a disk fault');
     this.restartLater(member);
+  }
+
+  /**
+   * A joining member also calls its cluster incompatible if no peer tells its version (isCompatibleWithVers). That is right only if
+   * the member, or each of its peers, was disturbed since its start.
+   */
+  private hasJoinLostPeers(member: Member, {message = ''}: MemberEnd): boolean {
+    if (!message.includes('incompatible with current running cluster')) return false;
+    const {port, unfinishedFaults} = this.options;
+    const events = [...port.recorder.timeline, ...unfinishedFaults()];
+    const startUsOf = ({name}: Member): number =>
+      events.findLast((event) => event.kind === 'start' && event.member === name)?.atUs ?? 0;
+    const sinceUs = startUsOf(member);
+    const hadFault = ({name}: Member): boolean =>
+      events.some(
+        (event) => event.kind === 'fault' && event.members.includes(name) && (event.untilUs ?? sinceUs) >= sinceUs,
+      );
+    const wasDown = (peer: Member): boolean => port.stateOf(peer.name).kind !== 'serving' || startUsOf(peer) >= sinceUs;
+    return hadFault(member) || this.all.every((peer) => peer === member || wasDown(peer) || hadFault(peer));
   }
 
   /** Starts it after a while unless something keeps it down then. */

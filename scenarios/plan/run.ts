@@ -83,6 +83,7 @@ export class Run implements EndingRun {
       joining: joiningNames([...plan.steps, ...stepsIn(plan.experiments)], names),
       release: cluster.release,
       specOf: (member) => this.specOf(member, names),
+      unfinishedFaults: () => this.nemesis.unfinished,
       ended: ({name}, {how, message}, isExplained) => port.inside?.recording.ended(name, how, message, isExplained),
     });
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
