@@ -6,6 +6,7 @@ import type {KeyValue, KvRequest, KvStep, Operation, StepResponse} from '../hist
 import type {StoreState} from '../history/run-record.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkRun} from './check-run.ts';
+import {splitByGeneration} from './generations.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
 const pair = (key: string, value: string, modRevision: number): KeyValue => ({
@@ -143,4 +144,15 @@ describe('a watch that continues in the next generation', () => {
     expect(judge(1003, late(1003))).toEqual([]);
     expect(judge(1004, late(1004))).toContain('watch-content');
   });
+});
+
+test('a call that outlasts its generation is open in both', () => {
+  const outcome = {kind: 'error', error: 'Canceled', effect: 'unknown'} as const;
+  const calls = [{client: 0, method: 'Lock/Lock', request: {name: 'l'}, callUs: 15, returnUs: 25, outcome}];
+  const generations = splitByGeneration({
+    operations: [],
+    calls,
+    earlier: [{untilUs: 10}, {untilUs: 20}, {untilUs: 30}],
+  });
+  expect(generations.map((one) => one.calls?.map((call) => call.outcome.kind))).toEqual([[], ['open'], ['open'], []]);
 });

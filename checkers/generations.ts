@@ -3,6 +3,7 @@
 // at a higher revision. So each generation is judged for itself, with the store that it began with.
 
 import {assert} from '../base/assert.ts';
+import type {LoggedCall} from '../history/call-log.ts';
 import type {LeaseLog} from '../history/lease-log.ts';
 import {notesAbout} from '../history/notes.ts';
 import type {Operation} from '../history/operation.ts';
@@ -41,7 +42,7 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
       leases: leases?.flatMap((lease) => leaseWithin(lease, span)),
       earlierLeases: leases?.flatMap((lease) => leaseBefore(lease, span)),
       beginsWithoutAlarm: beginsWithoutAlarm({earlier, timeline}, i),
-      calls: calls?.filter(({callUs, returnUs = untilUs}) => callUs >= span.fromUs && returnUs <= untilUs),
+      calls: calls?.flatMap((call) => callWithin(call, span)),
       ...(isLast ? {finals, settled} : {}),
     };
   });
@@ -57,6 +58,13 @@ function operationWithin(operation: Operation, {fromUs, untilUs}: Span): readonl
   if (callUs >= fromUs && returnUs <= untilUs) return [operation];
   if (isReadOnly(request) || (outcome.kind === 'error' && outcome.effect === 'none')) return [];
   return [{...operation, returnUs: undefined, outcome: {kind: 'open'}}];
+}
+
+/** The same for other calls, which can write too: a member makes a key for a client that waits for a lock. */
+function callWithin(call: LoggedCall, {fromUs, untilUs}: Span): readonly LoggedCall[] {
+  const {callUs, returnUs = Number.POSITIVE_INFINITY} = call;
+  if (callUs >= fromUs && returnUs <= untilUs) return [call];
+  return callUs >= untilUs || returnUs <= fromUs ? [] : [{...call, returnUs: undefined, outcome: {kind: 'open'}}];
 }
 
 /** The lease as the generation that granted it sees it. A call that was open when the generation began can have been repeated by its client. */

@@ -94,3 +94,14 @@ test('the audit of clients takes the quorum away only after a lease was first re
   const overrides = [{path: 'cluster.release', value: '3.5.33'}];
   expect(runScenario('audit-clients', {seed: 6385168928000009, overrides}).findings).toEqual([]);
 });
+
+test.each([
+  ['users', '20792', '3.5.27', 'request timed out'],
+  ['members', '15096', '3.5.6', 'Cluster/MemberPromote'],
+  ['watches', '17557', '3.5.12', 'the response to a progress request'],
+])('without exemptions, the audit of %s finds #%s', (part, bug, release, text) => {
+  const steps = [{kind: 'wait-healthy'}, {kind: 'audit', part, rounds: 1}];
+  const plan = planWith(part, {release, memberCount: 3}, {steps, exemptions: false});
+  const fixes = fixableBugsIn([release]).filter((id) => id !== bug);
+  expect(runPlan(plan, {seed: 1, fixes}).record.findings[0]?.message).toContain(text);
+});

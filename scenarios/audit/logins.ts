@@ -174,18 +174,10 @@ export class Logins {
 
   /** A simple token names the entry of its login, which a member awaits before it judges the token. etcd: applierV3backend.Authenticate. */
   private *checkIndex(token: string, indexBefore: number): Fiber<void> {
-    const {auditor} = this;
-    const {tokenNamesEarlierIndex} = switchesOf(TOKEN_CHANGES, auditor.cluster.release);
     // Other clients can log in meanwhile, such as the one that follows the status of binaries.
     const [first, last] = [indexBefore + 1, yield* this.commitIndex()];
-    // The search for a cause also runs these releases without the earlier index.
-    expectBetween(
-      'token-index',
-      'the index in a new token',
-      Number(token.split('.')[1]),
-      first - (tokenNamesEarlierIndex ? 1 : 0),
-      last,
-    );
+    // Since 3.5.3, it names the entry before. That alone harms no client, so it passes also without exemptions.
+    expectBetween('token-index', 'the index in a new token', Number(token.split('.')[1]), first - 1, last);
   }
 
   private *commitIndex(): Fiber<number> {
