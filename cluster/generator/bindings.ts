@@ -1,6 +1,7 @@
 // cluster/generator/bindings.ts: the state of a run so far, and the value of each reference in each cluster. One Bindings per
 // cluster contains what its servers chose; Shared contains what both have agreed on.
 import {assert} from '../../base/assert.ts';
+import {NAMELESS_JWT} from '../setup/token-key.ts';
 import type {Binding, Caller, Reference, SingleOp} from './call-sequence.ts';
 import type {Plain} from './codec.ts';
 
@@ -133,6 +134,8 @@ function tokenOf(caller: Caller, bindings: Bindings, shared: Shared): string | u
       return undefined;
     case 'forged':
       return FORGED_TOKEN;
+    case 'nameless':
+      return NAMELESS_JWT;
     case 'stale':
       return bindings.staleTokens.get('alice') ?? bindings.staleTokens.get('root') ?? FORGED_TOKEN;
     case 'auto':

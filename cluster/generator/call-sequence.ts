@@ -7,7 +7,7 @@ import {z} from 'zod';
 import type {Plain} from './codec.ts';
 
 /** Whose token a call carries. `auto` is root's while authentication is enabled. */
-export const CALLERS = ['auto', 'nobody', 'root', 'alice', 'bob', 'dave', 'forged', 'stale'] as const;
+export const CALLERS = ['auto', 'nobody', 'root', 'alice', 'bob', 'dave', 'forged', 'stale', 'nameless'] as const;
 export type Caller = (typeof CALLERS)[number];
 
 /** The value of a response that later operations use, and its slot. */

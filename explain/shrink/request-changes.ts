@@ -67,12 +67,14 @@ export function simplerCalls(call: PlannedCall): PlannedCall[] {
 /** `members`: the names of the run's members. */
 export function simplerGroups(group: RequestGroup, members: readonly string[]): RequestGroup[] {
   const {when, repeats, ...timed} = group;
+  const {roams, ...settled} = group;
   const {target} = group;
   const alone = members.map((name) => ({who: 'named' as const, names: [name]}));
   const isSeveral = target.who === 'all' || (target.who === 'named' && target.names.length > 1);
   return [
     ...(when === undefined ? [] : target.who === 'same' ? alone.map((one) => ({...timed, target: one})) : [timed]),
     ...(repeats === undefined || when === undefined ? [] : [{...timed, when}]),
+    ...(roams === undefined ? [] : [settled]),
     ...(isSeveral ? alone.map((one) => ({...group, target: one})) : []),
   ];
 }

@@ -50,6 +50,16 @@ export function checkPast(history: string, release: string, place = `--cluster-h
   }
 }
 
+/** The minor before the path, if a cluster that has just come from there can go along it. */
+export function originOf(path: readonly string[]): string | undefined {
+  const {major, minor} = releaseOf(path[0] ?? '');
+  // A cluster that was upgraded from 3.5 a moment ago cannot be upgraded to 3.7.0 to 3.7.3, which cannot read its log.
+  const leadsTo37 = path.some((one) => isSince(one, '3.7.0'));
+  // Nor can one from 3.3 be upgraded to 3.6, which exits on entries of health checks in the log.
+  const leadsFrom33To36 = minorOf(path[0] ?? '') === '3.4' && path.some((one) => isSince(one, '3.6.0'));
+  return major > 0 && minor > 0 && !leadsTo37 && !leadsFrom33To36 ? newestOf(`${major}.${minor - 1}`) : undefined;
+}
+
 /** Draws a history for a cluster that goes along that path; mostly none. */
 export function histories(path: readonly string[], memberCount: number): fc.Arbitrary<string> {
   const release = path[0] ?? '';
@@ -58,16 +68,10 @@ export function histories(path: readonly string[], memberCount: number): fc.Arbi
   if (!isV2Only(release)) weighted.push({weight: 1, arbitrary: fc.constant<string>('restored')});
   if (memberCount > 1) weighted.push({weight: 1, arbitrary: fc.constant<string>('forced-new')});
   if (hasLearners(release)) weighted.push({weight: 1, arbitrary: fc.constant<string>('promoted-learner')});
-  const {major, minor} = releaseOf(release);
-  // A cluster that was upgraded from 3.5 a moment ago cannot be upgraded to 3.7.0 to 3.7.3, which cannot read its log.
-  const leadsTo37 = path.some((one) => isSince(one, '3.7.0'));
-  // Nor can one from 3.3 be upgraded to 3.6, which exits on entries of health checks in the log.
-  const leadsFrom33To36 = minorOf(release) === '3.4' && path.some((one) => isSince(one, '3.6.0'));
+  const origin = originOf(path);
   // 0.4 has neither learners nor a release before it. Their weight goes to `fresh`, so other seeds keep their plans.
   if (isOf0(release)) weighted.push({weight: 2, arbitrary: fc.constant<string>('fresh')});
-  else if (minor > 0 && !leadsTo37 && !leadsFrom33To36) {
-    weighted.push({weight: 1, arbitrary: fc.constant<string>(`${CAME_FROM}${newestOf(`${major}.${minor - 1}`)}`)});
-  }
+  else if (origin !== undefined) weighted.push({weight: 1, arbitrary: fc.constant<string>(`${CAME_FROM}${origin}`)});
   return fc.oneof(...weighted);
 }
 

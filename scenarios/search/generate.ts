@@ -10,14 +10,14 @@ import type {Engine} from '../../history/engine.ts';
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {swapSteps} from '../operations/paths.ts';
+import {rollingSteps, swapSteps} from '../operations/paths.ts';
 import {restoreUnder} from '../operations/ways-back.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {missingRestoreTool} from '../plan/setup-problem.ts';
 import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
 import {type Mix, Sampler} from './sample.ts';
-import {call} from './space/calls.ts';
+import {call, put} from './space/calls.ts';
 import {configured, type Wishes} from './space/configuration.ts';
 import {explore} from './space/explore.ts';
 import {FAULTS} from './space/faults.ts';
@@ -39,6 +39,8 @@ export interface ListedMix extends Mix {
 /** What is decided before the tables are. */
 export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
   readonly engine: Engine;
+  /** An older release that only stores the first users, leases and keys. */
+  readonly origin: string | undefined;
   /** The user has given it. Otherwise a run has a fixed number of situations. */
   readonly hasFixedLength: boolean;
 }
@@ -121,8 +123,12 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
   const leases = [0, 1].map(
     (slot) => ({...call('Lease/LeaseGrant', {TTL: 600}), bind: {kind: 'lease', slot}}) as const,
   );
-  script.add(sent(0, named('m1'), [...leases, ...(hasUsers ? setUpUsers(random) : [])]));
+  script.add(sent(0, named('m1'), [...leases, put(random), ...(hasUsers ? setUpUsers(random) : [])]));
   script.wait(hasUsers ? SET_UP_US : SET_UP_US / 10);
+  if (frame.origin !== undefined) {
+    script.release = must(releases[0], 'a run has a release');
+    script.step(...rollingSteps(script.release, {order: script.up, how: 'kill', leaderLast: false, downUs: 0}));
+  }
   script.add(...probes(scene, hasUsers), ...(oneIn(random, 3) ? shortLease(scene, RENEWAL_COUNT).moves : []));
   // Each upgrade is a part too.
   const partCount = 2 * releases.length - 1;
@@ -160,8 +166,8 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   ).slice(0, FEW.faults);
   const situations = drawSituations(base, mix, frame, hasUsers, random.stream('situations'));
   const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];
-  const wishes: Wishes = {releases, entries, hasUsers, hasOperator};
-  const founded = {...base, cluster: {...base.cluster, release: must(releases[0], 'a run has a release')}};
+  const wishes: Wishes = {releases: frame.origin === undefined ? releases : [frame.origin, ...releases], entries, hasUsers, hasOperator};
+  const founded = {...base, cluster: {...base.cluster, release: must(wishes.releases[0], 'a run has a release')}};
   const plan = configured(founded, wishes, engine, random.stream('configuration'));
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));

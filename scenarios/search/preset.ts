@@ -1,5 +1,6 @@
 // scenarios/search/preset.ts: a scenario of the generator. It says only how often each entry of the tables is used.
 import * as fc from 'fast-check';
+import {originOf} from '../operations/histories.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
@@ -63,12 +64,9 @@ export function presetScenario(preset: Preset): Scenario {
       const {percent = 0, upgradePercent = 0} =
         (path.every((release) => isSince(release, FIRST_WITH_STEPS)) && preset.steps) || {};
       const releases = drawReleases(path, upgradePercent, random);
-      const frame = {
-        releases,
-        engine,
-        hasOperator: releases.length > 1 || random.below(100) < percent,
-        hasFixedLength: choice.safetyUs !== undefined,
-      };
+      const hasOperator = releases.length > 1 || random.below(100) < percent;
+      const origin = hasOperator && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
+      const frame = {releases, origin, engine, hasOperator, hasFixedLength: choice.safetyUs !== undefined};
       return generatePlan({...drawn, eventsMax, ...(exemptions === false && {exemptions})}, preset, frame, random);
     });
   };

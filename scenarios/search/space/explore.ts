@@ -10,7 +10,7 @@ import {anyMember, type Scene, type Situation} from './scene.ts';
 import {RETURN_US} from './script.ts';
 import {named, onState, sent, type Timed} from './targets.ts';
 import {giveRole, type Variation, Visit} from './visit.ts';
-import {sessions, volley, withAftermath, writeEpisode} from './volleys.ts';
+import {crowd, sessions, volley, withAftermath, writeEpisode} from './volleys.ts';
 
 const SESSION_MAX = 8;
 /** Requests that make no entry of the log, or that wait for others. */
@@ -40,7 +40,7 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
   const target = oneIn(random, 8) ? anyMember(scene) : named(member);
   const fault = oneIn(random, 6) ? undefined : scene.fault(target, undefined, anyScale(random, 20_000, 320_000));
   // Later requests can repair or hide what a fault has left, so some faults come alone.
-  const company = random.pick([() => [], () => volley(scene, named(member)), () => sessions(scene, SESSION_MAX).moves]);
+  const company = random.pick([() => [], () => volley(scene, named(member)), () => volley(scene, named(member)), () => crowd(scene, named(member)), () => sessions(scene, SESSION_MAX).moves]);
   return withAftermath(scene, [...(fault === undefined ? [] : aimed(fault)), ...timed(company())]);
 }
 

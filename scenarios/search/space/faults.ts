@@ -148,7 +148,7 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
       const place = {durationUs: WINDOW_US, name: random.pick(USUAL_FAILPOINTS), afterHits: random.between(1, 3)};
       return oneIn(random, 2)
         ? {...place, how: random.pick(CRASHES)}
-        : {...place, how: 'delay', delayUs: anyScale(random, 4_000, 256_000)};
+        : {...place, how: 'delay', delayUs: anyScale(random, 8_000, 512_000)};
     },
   },
   function: {percent: 60, waits: true, draw: drawFunction},

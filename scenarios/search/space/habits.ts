@@ -87,13 +87,19 @@ function inPairs(): Change {
 
 /** The services that users without the role root can use. */
 const FOR_USERS = /^(KV|Watch|Lease)\//;
-const STRANGERS: readonly Caller[] = ['dave', 'dave', 'nobody', 'stale', 'forged'];
+const STRANGERS: readonly Caller[] = ['dave', 'dave', 'nobody', 'stale', 'forged', 'nameless'];
 
 function otherCallers(random: Random, {hasUsers}: Clients): Change {
   const callers: Caller[] = ['alice', 'alice', 'bob', random.pick(STRANGERS)];
   return (call) =>
     hasUsers && (FOR_USERS.test(call.rpc) || oneIn(random, 3)) ? {...call, as: random.pick(callers)} : call;
 }
+
+/** The outcome of a cancelled write is unknown, and many of those make the history hard to check, so mostly reads are cancelled. */
+export const impatient = (random: Random): Change => (call) => {
+  const writes = /Put|Delete|request_put|request_delete/.test(JSON.stringify(call));
+  return call.op === 'call' && (!writes || oneIn(random, 8)) ? {...call, timeoutUs: anyScale(random, 200, 51_200)} : call;
+};
 
 /** In the order in which they change a request. */
 const HABITS: Readonly<Record<string, Habit>> = {
@@ -133,13 +139,7 @@ const HABITS: Readonly<Record<string, Habit>> = {
   cancellations: {
     percent: 25,
     oneIn: 3,
-    // The outcome of a cancelled write is unknown, and many of those make the history hard to check.
-    draw: (random) => (call) => {
-      const writes = /Put|Delete|request_put|request_delete/.test(JSON.stringify(call));
-      return call.op === 'call' && (!writes || oneIn(random, 8))
-        ? {...call, timeoutUs: anyScale(random, 200, 12_800)}
-        : call;
-    },
+    draw: impatient,
   },
 };
 

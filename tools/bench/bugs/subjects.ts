@@ -15,6 +15,8 @@ export const NOT_SHOWABLE: Readonly<Record<string, string>> = {
   13883: 'a later fix hides it, so even its case passes with this bug alone',
   16028: 'its fix is a new option of the restore, and without that option no release behaves differently',
   17780: 'the fix of #18089 hides it; the benchmark of binaries has both together',
+  20547: 'the renewal overlaps the revocation, so a correct member could give the same responses',
+  20793: 'it only fails to repair the records that #19557 has left',
   21375: 'on its own it returns correct data',
 };
 
