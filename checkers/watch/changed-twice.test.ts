@@ -7,7 +7,7 @@ import {withoutOverwritten} from './changed-twice.ts';
 const put: KvStep = {kind: 'put', key: 'a', value: '1'};
 const deletion = (key: string): KvStep => ({kind: 'delete-range', key, end: '\0'});
 
-/** The watch receives a put and a deletion of `a` at revisions 5 and 6; the transaction made revision 5. */
+/** The watch receives a put and a deletion of `a` at revisions 5 and 6; the transaction made revision 5, and the request of 6 is not known. */
 function judged(success: readonly KvStep[], failure: readonly KvStep[] = []): string[] {
   const responses = success.map(
     ({kind}): StepResponse => (kind === 'put' ? {kind} : {kind: 'delete-range', deleted: 1}),
@@ -36,11 +36,11 @@ function judged(success: readonly KvStep[], failure: readonly KvStep[] = []): st
 }
 
 test('the last change of a key in a transaction is judged', () => {
-  expect(judged([put, deletion('a')])).toEqual(['delete 5', 'put 6', 'delete 6']);
-  expect(judged([deletion('a'), put])).toEqual(['put 5', 'put 6', 'delete 6']);
+  expect(judged([put, deletion('a')])).toEqual(['delete 5', 'delete 6']);
+  expect(judged([deletion('a'), put])).toEqual(['put 5', 'delete 6']);
 });
 
 test('all events are judged if the deletion is of other keys, or in the other branch', () => {
-  expect(judged([put, deletion('b')])).toHaveLength(4);
-  expect(judged([put], [deletion('a')])).toHaveLength(4);
+  expect(judged([put, deletion('b')])).toEqual(['put 5', 'delete 5', 'delete 6']);
+  expect(judged([put], [deletion('a')])).toEqual(['put 5', 'delete 5', 'delete 6']);
 });

@@ -3,6 +3,7 @@
 import type {KvStep, Operation, StepResponse} from '../../history/operation.ts';
 import type {WatchLog, WatchLogEvent} from '../../history/watch-log.ts';
 import {deletes} from '../kv/request-mistakes.ts';
+import {isEffective} from '../models/etcd-kv.ts';
 import {stepsMade} from '../models/steps-made.ts';
 
 type Overwritten = Pick<WatchLogEvent, 'type' | 'key'>;
@@ -13,10 +14,14 @@ export function withoutOverwritten(
   operations: readonly Operation[],
 ): readonly WatchLog[] {
   const byRevision = new Map<number, Overwritten[]>();
+  // The request of a revision may have no response, or belong to an earlier generation. Then only the events show it.
+  for (const {entries} of watches)
+    for (const entry of entries) if (entry.kind === 'events') addOverwritten(byRevision, entry.events);
   for (const {request, outcome} of operations) {
-    if (request.kind !== 'txn' || outcome.kind !== 'ok') continue;
-    const overwritten = overwrittenIn(request, outcome.response);
+    if (outcome.kind !== 'ok' || !isEffective(outcome.response)) continue;
+    const overwritten = request.kind === 'txn' ? overwrittenIn(request, outcome.response) : [];
     if (overwritten.length > 0) byRevision.set(outcome.response.revision, overwritten);
+    else byRevision.delete(outcome.response.revision);
   }
   if (byRevision.size === 0) return watches;
   const isLast = ({type, key, modRevision}: WatchLogEvent) =>
@@ -27,6 +32,17 @@ export function withoutOverwritten(
       entry.kind === 'events' ? {...entry, events: entry.events.filter(isLast)} : entry,
     ),
   }));
+}
+
+/** Adds the events after which their key has one of the other type, as its last in that revision. */
+function addOverwritten(byRevision: Map<number, Overwritten[]>, events: readonly WatchLogEvent[]): void {
+  const isMixed = ({type, modRevision}: WatchLogEvent, at: number): boolean =>
+    events[at + 1]?.modRevision === modRevision && events[at + 1]?.type !== type;
+  if (!events.some(isMixed)) return;
+  const lastTypes = new Map(events.map(({type, key, modRevision}) => [`${modRevision} ${key}`, type]));
+  for (const {type, key, modRevision} of events)
+    if (lastTypes.get(`${modRevision} ${key}`) !== type)
+      byRevision.set(modRevision, [...(byRevision.get(modRevision) ?? []), {type, key}]);
 }
 
 function overwrittenIn(request: KvStep, response: StepResponse): Overwritten[] {
