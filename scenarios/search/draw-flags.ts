@@ -69,10 +69,6 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
     fits: hasOneRelease,
   },
   'watch-progress-notify-interval': {values: flag('watch-progress-notify-interval', '200ms', '2s')},
-  'compaction-batch-limit': {
-    values: flag('compaction-batch-limit', '2', '10'),
-    fits: ({requests}) => requests !== undefined,
-  },
   'lease-checkpoints': {
     values: flag(`${GATE}LeaseCheckpoint`, 'true'),
     fits: (_, releases) => releases.every((release) => isSince(release, '3.5.0')),
@@ -90,7 +86,11 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
   },
   'unsafe-no-fsync': {values: flag('unsafe-no-fsync', 'true'), fits: ({faults}) => !faults.some(losesPageCache)},
   // With it, a health check leaves an entry on which 3.6 does not start: #20809.
-  'enable-v2': {values: flag('enable-v2', 'true'), oneIn: 3, fits: (plan, releases) => plan.subset !== undefined && (plan.exemptions === false || releases.length === 1)},
+  'enable-v2': {
+    values: flag('enable-v2', 'true'),
+    oneIn: 3,
+    fits: (plan, releases) => plan.subset !== undefined && (plan.exemptions === false || releases.length === 1),
+  },
   'v2-deprecation': {values: flag('v2-deprecation', 'write-only')},
 };
 

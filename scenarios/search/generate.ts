@@ -20,7 +20,7 @@ import {type Mix, Sampler} from './sample.ts';
 import {call, put} from './space/calls.ts';
 import {configured, type Wishes} from './space/configuration.ts';
 import {explore} from './space/explore.ts';
-import {FAULTS} from './space/faults.ts';
+import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {quietTime, shortLease} from './space/loads.ts';
 import {oneIn, type Percents, subsetOf} from './space/odds.ts';
 import {probes} from './space/probes.ts';
@@ -43,12 +43,14 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
   readonly origin: string | undefined;
   /** The user has given it. Otherwise a run has a fixed number of situations. */
   readonly hasFixedLength: boolean;
+  readonly hasFixedSize: boolean;
 }
 
 /** Of one run, from each table. */
 const FEW = {topics: 3, faults: 2, situations: 3, procedures: 2} as const;
 /** Requests and starts are what a run costs, and not its virtual time. */
-const SITUATION_COUNT = 8;
+const SITUATION_COUNT = 7;
+const CRASHES: readonly DrawnFaultKind[] = ['kill', 'power-off', 'power-off-before-fsync'];
 const USERS_PERCENT = 40;
 /** Of a lease that lasts for most of a run. */
 const RENEWAL_COUNT = 14;
@@ -83,6 +85,13 @@ function drawSituations(plan: Plan, mix: Mix, frame: Frame, hasUsers: boolean, r
       return needs.includes('operator') === areProcedures && needs.every((need) => isMet[need] !== false);
     }).slice(0, count);
   return [...few(false, FEW.situations), ...few(true, FEW.procedures)];
+}
+
+/** Most bugs of recovery need a crash, so each run has one kind of it. */
+function drawFaults({faults}: Mix, fits: (kind: DrawnFaultKind) => boolean, random: Random): DrawnFaultKind[] {
+  const few = (areCrashes: boolean, count: number): DrawnFaultKind[] =>
+    subsetOf(FAULTS, random, faults, (kind) => fits(kind) && CRASHES.includes(kind) === areCrashes).slice(0, count);
+  return [...few(true, 1), ...few(false, random.between(1, FEW.faults))];
 }
 
 /** Members of two releases meet the situations of the run before the last one is upgraded. */
@@ -153,21 +162,30 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
 /** `base` has the members and the length. */
 export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: Random): Plan {
   const {releases, engine, hasOperator} = frame;
-  const {memberCount} = base.cluster;
   const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
   const topics = subsetOf(TOPICS, random.stream('topics'), mix.topics).slice(0, FEW.topics);
   if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
-  const faults = subsetOf(
-    FAULTS,
-    random.stream('faults'),
-    mix.faults,
-    (kind) => canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true),
-  ).slice(0, FEW.faults);
   const situations = drawSituations(base, mix, frame, hasUsers, random.stream('situations'));
   const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];
-  const wishes: Wishes = {releases: frame.origin === undefined ? releases : [frame.origin, ...releases], entries, hasUsers, hasOperator};
-  const founded = {...base, cluster: {...base.cluster, release: must(wishes.releases[0], 'a run has a release')}};
+  // One member costs a third of three.
+  const needsPeers = hasOperator || situations.some((name) => SITUATIONS[name].needs?.includes('peers'));
+  const memberCount = needsPeers || frame.hasFixedSize || oneIn(random, 2) ? base.cluster.memberCount : 1;
+  const faults = drawFaults(
+    mix,
+    (kind) => canInject(kind) && (memberCount > 1 || FAULTS[kind].needsPeers !== true),
+    random.stream('faults'),
+  );
+  const wishes: Wishes = {
+    releases: frame.origin === undefined ? releases : [frame.origin, ...releases],
+    entries,
+    hasUsers,
+    hasOperator,
+  };
+  const founded = {
+    ...base,
+    cluster: {...base.cluster, memberCount, release: must(wishes.releases[0], 'a run has a release')},
+  };
   const plan = configured(founded, wishes, engine, random.stream('configuration'));
   const features = {...commonFeatures(releases, memberCount, random.below(2)), largeValues: false};
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));

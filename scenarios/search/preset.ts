@@ -1,12 +1,12 @@
 // scenarios/search/preset.ts: a scenario of the generator. It says only how often each entry of the tables is used.
 import * as fc from 'fast-check';
-import {originOf} from '../operations/histories.ts';
 import {InputError} from '../../base/input-error.ts';
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {MODEL} from '../../history/engine.ts';
 import {isSince} from '../../server-core/release/release.ts';
 import {newestOf, releaseOfMinorBefore} from '../../server-core/release/released.ts';
+import {originOf} from '../operations/histories.ts';
 import {checkUpgradePath} from '../operations/paths.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {type DrawChoice, type Scenario, scenario} from '../scenario.ts';
@@ -65,8 +65,16 @@ export function presetScenario(preset: Preset): Scenario {
         (path.every((release) => isSince(release, FIRST_WITH_STEPS)) && preset.steps) || {};
       const releases = drawReleases(path, upgradePercent, random);
       const hasOperator = releases.length > 1 || random.below(100) < percent;
-      const origin = hasOperator && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
-      const frame = {releases, origin, engine, hasOperator, hasFixedLength: choice.safetyUs !== undefined};
+      const origin =
+        hasOperator && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
+      const frame = {
+        releases,
+        origin,
+        engine,
+        hasOperator,
+        hasFixedLength: choice.safetyUs !== undefined,
+        hasFixedSize: choice.memberCount !== undefined,
+      };
       return generatePlan({...drawn, eventsMax, ...(exemptions === false && {exemptions})}, preset, frame, random);
     });
   };

@@ -34,6 +34,8 @@ const WORKLOADS: readonly (readonly [WorkloadName, number])[] = [
 
 function flagsOf({releases, entries, hasUsers}: Wishes, random: Random): Flags {
   const wished = new Map(entries.flatMap(({flags = {}}) => Object.entries(flags)));
+  // A large store crosses the default, and would need thousands of small batches.
+  if (entries.some(({needs}) => needs?.includes('room'))) wished.delete('compaction-batch-limit');
   const canSign = releases.every((release) => switchesOf(TOKEN_CHANGES, release).hasJwtTtl);
   const drawn = [
     ...[...wished].flatMap(([name, values]) => (oneIn(random, 6) ? [] : [{[name]: random.pick(values)}])),

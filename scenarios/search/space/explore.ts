@@ -40,7 +40,14 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
   const target = oneIn(random, 8) ? anyMember(scene) : named(member);
   const fault = oneIn(random, 6) ? undefined : scene.fault(target, undefined, anyScale(random, 20_000, 320_000));
   // Later requests can repair or hide what a fault has left, so some faults come alone.
-  const company = random.pick([() => [], () => volley(scene, named(member)), () => volley(scene, named(member)), () => crowd(scene, named(member)), () => sessions(scene, SESSION_MAX).moves]);
+  const company = random.pick([
+    () => [],
+    () => [],
+    () => volley(scene, named(member)),
+    () => volley(scene, named(member)),
+    () => crowd(scene, named(member)),
+    () => sessions(scene, SESSION_MAX).moves,
+  ]);
   return withAftermath(scene, [...(fault === undefined ? [] : aimed(fault)), ...timed(company())]);
 }
 

@@ -54,7 +54,7 @@ function anyFailpoint(scene: Scene): Episode {
 const TIMED = {
   'busy clients': {percent: 30, draw: busyClients},
   'short lease': {percent: 10, draw: shortLease},
-  'slow reader': {percent: 10, draw: slowReader},
+  'slow reader': {percent: 12, comesOnce: true, draw: slowReader},
   'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
   'late message': {percent: 12, needs: ['peers'], draw: lateMessage},

@@ -32,11 +32,11 @@ export const WORKS = {
     failpoints: /WALSaveSnap/,
   },
   compaction: {
-    percent: 30,
+    percent: 40,
     flags: {'compaction-batch-limit': ['1', '1', '2', '10'], 'compaction-sleep-interval': ['1ms', '10ms']},
     enter: (cast) => cast.choose(puts(), [], []),
     leave: (cast) => {
-      const revision = revisionAt('head', cast.choose(0, 0, -1, -3));
+      const revision = revisionAt('head', cast.choose(0, 0, 0, -1, -3));
       return afterWrite(cast, call('KV/Compact', {revision, physical: cast.choose(false, false, true)}));
     },
     failpoints: /^compact/,
