@@ -67,8 +67,8 @@ test.each([
 });
 
 test('scenarios get equal work, not equal numbers of runs, and each runs once first', () => {
-  const lines = campaign(specOf(['audit-leases', 'healthy']), 200);
-  expect(namesOf(lines.slice(0, 2))).toEqual(['healthy', 'audit-leases']);
+  const lines = campaign(specOf(['long-leases', 'healthy']), 200);
+  expect(namesOf(lines.slice(0, 2))).toEqual(['healthy', 'long-leases']);
   expect(partOf(lines, 'healthy')).toBeCloseTo(0.5, 1);
 });
 
@@ -108,7 +108,7 @@ test('short nights begin with what earlier ones have left out, until every scena
   const nights = [];
   for (let night = 0; night < 10; night++) {
     const names = namesOf(campaign(specOf(allInOrder()), 120, {nights}));
-    const first = names.find((name) => name !== 'search');
+    const first = names.find((name) => !/^(search|audit)/.test(name));
     expect(nights.at(-1)?.scenarios[first]).toBeUndefined();
     nights.push({scenarios: Object.fromEntries(names.map((name) => [name, 1]))});
   }

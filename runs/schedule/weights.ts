@@ -1,10 +1,10 @@
 // runs/schedule/weights.ts: the sources of a campaign's runs, and the part of the work that each gets.
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
-import {audits} from '../../scenarios/catalog/audits.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {Aim} from '../../reports/campaign/campaign-report.ts';
+import {audits} from '../../scenarios/catalog/audits.ts';
 import {type CampaignSpec, changeIn, isOwnBaseline, isPart, SEARCH} from '../spec.ts';
 
 /**
@@ -17,8 +17,8 @@ const WEIGHTS = {
   differential: {night: 33, aimed: 33, change: 33},
   experiments: {night: 12, aimed: 34, change: 18},
   cost: {night: 6, aimed: 6, change: 6},
-  audits: {night: 14, aimed: 10, change: 3},
-  scenarios: {night: 21, aimed: 21, change: 6},
+  audits: {night: 14, aimed: 0, change: 0},
+  scenarios: {night: 21, aimed: 31, change: 9},
   cases: {night: 3, aimed: 3, change: 4},
 } as const;
 
@@ -36,7 +36,8 @@ export function weightOf(source: SourceName, spec: CampaignSpec): number {
 export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number], spec: CampaignSpec): SourceName {
   if (takesTurns === true) return 'cases';
   if (scenario === SEARCH) return scenario;
-  if (AUDITS.includes(scenario)) return 'audits';
+  // With a change, the aim decides between audits and other scenarios.
+  if (AUDITS.includes(scenario) && !hasChange(spec)) return 'audits';
   const isOwnSource = scenario === DIFFERENTIAL || scenario === EXPERIMENTS || scenario === COST;
   return isOwnSource && isPart(spec, scenario) ? scenario : 'scenarios';
 }

@@ -71,7 +71,7 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
   'watch-progress-notify-interval': {values: flag('watch-progress-notify-interval', '200ms', '2s')},
   'lease-checkpoints': {
     values: flag(`${GATE}LeaseCheckpoint`, 'true'),
-    fits: (_, releases) => releases.every((release) => isSince(release, '3.5.0')),
+    fits: ({subset}, releases) => subset !== undefined && releases.every((release) => isSince(release, '3.5.0')),
   },
   'backend-batch-interval': {values: flag('backend-batch-interval', '10ms', '1s')},
   'downgrade-check-time': {

@@ -22,7 +22,7 @@ import {configured, type Wishes} from './space/configuration.ts';
 import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {quietTime, shortLease} from './space/loads.ts';
-import {oneIn, type Percents, subsetOf} from './space/odds.ts';
+import {fewOf, oneIn, type Percents} from './space/odds.ts';
 import {probes} from './space/probes.ts';
 import {PROCEDURES} from './space/procedures.ts';
 import type {Need} from './space/scene.ts';
@@ -80,17 +80,17 @@ function drawSituations(plan: Plan, mix: Mix, frame: Frame, hasUsers: boolean, r
     'restore tool': frame.hasOperator && canRestore(frame),
   };
   const few = (areProcedures: boolean, count: number): SituationName[] =>
-    subsetOf(SITUATIONS, random, mix.situations, (name) => {
+    fewOf(count, SITUATIONS, random, mix.situations, (name) => {
       const {needs = []} = SITUATIONS[name];
       return needs.includes('operator') === areProcedures && needs.every((need) => isMet[need] !== false);
-    }).slice(0, count);
+    });
   return [...few(false, FEW.situations), ...few(true, FEW.procedures)];
 }
 
 /** Most bugs of recovery need a crash, so each run has one kind of it. */
 function drawFaults({faults}: Mix, fits: (kind: DrawnFaultKind) => boolean, random: Random): DrawnFaultKind[] {
   const few = (areCrashes: boolean, count: number): DrawnFaultKind[] =>
-    subsetOf(FAULTS, random, faults, (kind) => fits(kind) && CRASHES.includes(kind) === areCrashes).slice(0, count);
+    fewOf(count, FAULTS, random, faults, (kind) => fits(kind) && CRASHES.includes(kind) === areCrashes);
   return [...few(true, 1), ...few(false, random.between(1, FEW.faults))];
 }
 
@@ -164,7 +164,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const {releases, engine, hasOperator} = frame;
   const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
-  const topics = subsetOf(TOPICS, random.stream('topics'), mix.topics).slice(0, FEW.topics);
+  const topics = fewOf(FEW.topics, TOPICS, random.stream('topics'), mix.topics);
   if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
   const situations = drawSituations(base, mix, frame, hasUsers, random.stream('situations'));
   const entries = [...topics.map((name) => TOPICS[name]), ...situations.map((name) => SITUATIONS[name])];

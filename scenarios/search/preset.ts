@@ -66,7 +66,7 @@ export function presetScenario(preset: Preset): Scenario {
       const releases = drawReleases(path, upgradePercent, random);
       const hasOperator = releases.length > 1 || random.below(100) < percent;
       const origin =
-        hasOperator && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
+        releases.length > 1 && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
       const frame = {
         releases,
         origin,

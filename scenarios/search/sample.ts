@@ -58,7 +58,7 @@ export class Sampler implements Scene {
     this.fault = faultDrawer(swarm.faults, swarm.canInject ?? (() => true), this);
     this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
-    this.favourite = script.other();
+    this.favourite = script.leader;
   }
 
   member(): string {
@@ -68,7 +68,8 @@ export class Sampler implements Scene {
 
   work(): PlannedCall[] {
     const own = namesOf(WORKS).filter((name) => this.swarm.situations.includes(name));
-    const {leave}: Situation = WORKS[this.random.pick(own.length > 0 ? own : (['compaction', 'defragmentation'] as const))];
+    const {leave}: Situation =
+      WORKS[this.random.pick(own.length > 0 ? own : (['compaction', 'defragmentation'] as const))];
     const moves = leave(castOf(this.script, this.favourite, variationOf(this)));
     return moves.flatMap((move) => (move.do === 'requests' ? move.calls.slice(-1) : []));
   }
@@ -89,7 +90,9 @@ export class Sampler implements Scene {
       (name) => !excluded.has(name) && (SITUATIONS[name].needs ?? []).every((need) => this.has(need)),
     );
     if (possible.length === 0) return writeEpisode(this, {...sessions(this), lengthUs: this.electionUs});
-    const name = random.pick(possible);
+    const name = random.pickWeighted(
+      possible.map((item) => ({item, weight: SITUATIONS[item].isRare === true ? 1 : 3})),
+    );
     const entry = SITUATIONS[name];
     const isProcedure = entry.needs?.includes('operator') === true;
     excluded.add(name);

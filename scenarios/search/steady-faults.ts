@@ -30,7 +30,13 @@ export function steadyFaults(
   return lots.map((lot) => {
     const random = Random.fromSeed(lot);
     const faults = subsetOf(FAULTS, random.stream('faults'), {'*': 0, ...mix.faults});
-    const situations = subsetOf(SITUATIONS, random.stream('situations'), {'*': 0, ...mix.situations});
+    // A fault that waits for a state may never begin.
+    const situations = subsetOf(
+      SITUATIONS,
+      random.stream('episodes'),
+      {'*': 0, ...mix.situations},
+      (name) => name !== 'fault in a state',
+    );
     const script = new Script({cluster: {...USUAL_CLUSTER, ...cluster}, steps: []}, 'faults', random);
     script.wait(MARGIN_US);
     new Sampler(script, {faults, situations, targets: mix.targets}).until(lengthUs - MARGIN_US);

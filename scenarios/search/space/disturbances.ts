@@ -22,6 +22,7 @@ const isolation = (target: Target, atUs: number, durationUs: number): Fault => (
 
 /** Reads wait in every member while something changes, and writes give them something to miss. */
 function withRequests({random, script}: Scene, moves: readonly Timed[], lengthUs: number): Episode {
+  if (script.contents === 'faults') return {moves, lengthUs};
   const times = [100, ...Array.from({length: random.between(2, 5)}, () => random.below(lengthUs))];
   const requests = times.flatMap((atUs) => [
     sent(atUs, named(script.other()), [write(random)]),
@@ -62,9 +63,7 @@ export function faultInState(scene: Scene): Episode {
   const {random} = scene;
   const fault = scene.fault(SAME);
   const when = {state: random.pick(STATES), afterUs: anyScale(random, 100, 51_200)};
-  // The state may never come, so another fault has a time.
-  const {moves, lengthUs} = oneFault(scene);
-  return {moves: fault === undefined ? moves : [{...fault, when}, ...moves], lengthUs};
+  return {moves: fault === undefined ? [] : [{...fault, when}], lengthUs: 1_000};
 }
 
 /**

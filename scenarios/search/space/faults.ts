@@ -7,11 +7,10 @@ import {SECOND_US} from '../../../base/time-units.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {type ClientFaultKind, HELD_MESSAGES} from '../../../cluster/faults/fault-settings.ts';
 import {DATA_ROLES} from '../../../cluster/faults/file-roles.ts';
-import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
+import {FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
 import {anyScale, type Drawn, oneIn} from './odds.ts';
 import type {FaultSetting, Scene} from './scene.ts';
-import {WORKS} from './works.ts';
 
 type Kind = Exclude<Fault['kind'], ClientFaultKind>;
 type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' | 'durationUs' | 'target'> & {
@@ -36,8 +35,27 @@ export type DrawnFaultKind = Exclude<Kind, keyof typeof NOT_DRAWN>;
 
 export const isDrawnKind = (kind: string): kind is DrawnFaultKind => Object.hasOwn(FAULTS, kind);
 
-/** Every run reaches these. The situations name the others. */
-const USUAL_FAILPOINTS = FAILPOINT_NAMES.filter((name) => WORKS.write.failpoints.test(name));
+/** For a fault that no situation aims. Plain writes lead to these, and a crash there leaves an incomplete operation. */
+const CRASH_POINTS: readonly FailpointName[] = [
+  'raftBeforeLeaderSend',
+  'raftBeforeSave',
+  'raftAfterSave',
+  'raftBeforeSaveSnap',
+  'raftAfterSaveSnap',
+  'raftBeforeApplySnap',
+  'raftAfterApplySnap',
+  'raftAfterWALRelease',
+  'raftBeforeFollowerSend',
+  'raftBeforeAdvance',
+  'raftBeforeWALSaveSnaphot',
+  'walBeforeSync',
+  'walAfterSync',
+  'beforeApplyOneEntryNormal',
+  'applyBeforeOpenSnapshot',
+  'applyAfterOpenSnapshot',
+  'beforeCommit',
+  'afterCommit',
+];
 
 const plain = (): object => ({});
 /** A fault that waits for a moment must end soon. Otherwise it would mostly act in the next start, which has very many. */
@@ -145,10 +163,10 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
     percent: 90,
     waits: true,
     draw: ({random}) => {
-      const place = {durationUs: WINDOW_US, name: random.pick(USUAL_FAILPOINTS), afterHits: random.between(1, 3)};
+      const place = {durationUs: 2 * WINDOW_US, name: random.pick(CRASH_POINTS), afterHits: random.between(1, 3)};
       return oneIn(random, 2)
         ? {...place, how: random.pick(CRASHES)}
-        : {...place, how: 'delay', delayUs: anyScale(random, 8_000, 512_000)};
+        : {...place, how: 'delay', delayUs: anyScale(random, 4_000, 256_000)};
     },
   },
   function: {percent: 60, waits: true, draw: drawFunction},

@@ -21,16 +21,30 @@ export type Percents<Name extends string> = Readonly<Partial<Record<Name | '*', 
 export const namesOf = <Name extends string>(table: Readonly<Record<Name, unknown>>): Name[] =>
   Object.keys(table).filter((name): name is Name => name in table);
 
-/** The entries that one run considers, in a drawn order. There is at least one, unless none fits or has a percentage. */
+/**
+ * The entries that one run considers. Each is drawn by itself, so a new one leaves the others as they were.
+ * At least one of them is `enough`, unless the percentages allow none.
+ */
 export function subsetOf<Name extends string>(
   table: Readonly<Record<Name, Drawn>>,
   random: Random,
   percents: Readonly<Partial<Record<string, number>>> = {},
-  fits: (name: Name) => boolean = () => true,
+  isEnough: (name: Name) => boolean = () => true,
 ): Name[] {
-  const possible = namesOf(table)
-    .map((item) => ({item, weight: percents[item] ?? percents['*'] ?? table[item].percent}))
-    .filter(({item, weight}) => weight > 0 && fits(item));
-  const drawn = possible.filter(({weight}) => random.below(100) < weight).map(({item}) => item);
-  return drawn.length > 0 || possible.length === 0 ? random.shuffle(drawn) : [random.pickWeighted(possible)];
+  const percentOf = (name: Name): number => percents[name] ?? percents['*'] ?? table[name].percent;
+  const possible = namesOf(table).filter((name) => percentOf(name) > 0);
+  if (!possible.some(isEnough)) return [];
+  for (let attempt = 0; ; attempt++) {
+    const own = random.stream(String(attempt));
+    const names = possible.filter((name) => own.stream(name).below(100) < percentOf(name));
+    if (names.some(isEnough)) return names;
+  }
+}
+
+/** At most `count` of those that fit. */
+export function fewOf<Name extends string>(
+  count: number,
+  ...[table, random, percents, fits = () => true]: Parameters<typeof subsetOf<Name>>
+): Name[] {
+  return random.shuffle(subsetOf(table, random, percents, fits).filter(fits)).slice(0, count);
 }

@@ -30,6 +30,8 @@ export interface Entry extends Drawn {
   readonly flags?: Readonly<Record<string, readonly string[]>>;
   /** It costs as much as the rest of a run. */
   readonly comesOnce?: true;
+  /** It comes a third as often as the others of its run. */
+  readonly isRare?: true;
 }
 
 /** Who plays which part in a situation. */

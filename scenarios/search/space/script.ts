@@ -44,7 +44,7 @@ export class Script {
     this.contents = contents;
     this.random = random;
     this.release = releasesOf(plan).at(-1) ?? plan.cluster.release;
-    this.leader = this.other();
+    this.leader = random.stream('leader').pick(this.up);
   }
 
   get hasOperator(): boolean {

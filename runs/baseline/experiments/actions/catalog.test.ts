@@ -10,9 +10,9 @@ import {stepActions} from './steps.ts';
 const site = {memberCount: 3, member: 'm2', setting: []};
 const actions = [...allRequests(), ...eventActions(3, 'm2'), ...stepActions({release: '3.6.14', memberCount: 3})];
 
-test('each fault of the search is an action, except those that a hold replaces', () => {
+test('each fault of the search is an action, except those that a hold or a failed call replaces', () => {
   const lacking = Object.keys(FAULTS).filter((kind) => !actions.some((action) => action.kind === kind));
-  expect(lacking.sort()).toEqual(['failpoint', 'function', 'stalls']);
+  expect(lacking.sort()).toEqual(['disk-error', 'failpoint', 'function', 'stalls']);
 });
 
 test('each action has its own name, and makes an experiment that a stored plan can have', () => {
