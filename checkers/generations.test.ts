@@ -156,3 +156,10 @@ test('a call that outlasts its generation is open in both', () => {
   });
   expect(generations.map((one) => one.calls?.map((call) => call.outcome.kind))).toEqual([[], ['open'], ['open'], []]);
 });
+
+test('a later generation can have inherited users, also if no key was ever written', () => {
+  const outcome = {kind: 'ok', response: {}} as const;
+  const calls = [{client: 0, method: 'Auth/UserDelete', request: {name: 'ann'}, callUs: 15, returnUs: 16, outcome}];
+  expect(checkRun({operations: [], calls, earlier: [{untilUs: 10}]})).toEqual([]);
+  expect(checkRun({operations: [], calls})).toMatchObject([{rule: 'wrong-auth-answer'}]);
+});

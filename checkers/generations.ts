@@ -32,6 +32,8 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
     const isLast = i === states.length - 1;
     return {
       ...state,
+      // A record omits a store without keys. A later generation has still begun with data, such as users and alarms.
+      initial: state.initial ?? (i === 0 ? undefined : {revision: 1, kvs: []}),
       timeline,
       leaseCheckpoints,
       databaseRooms,
