@@ -5,6 +5,7 @@ import {exemptionFor} from '../checkers/tolerated-bugs.ts';
 import type {RuleName} from '../history/findings/rules.ts';
 import {leaseBehavioursOf} from '../server-core/lease/behaviours.ts';
 import {LEDGER_MINORS} from '../server-core/release/ledger/release-set.ts';
+import {isSince} from '../server-core/release/release.ts';
 import {releasesOf} from '../server-core/release/released.ts';
 import {fixableBugsIn} from './known-bugs/catalogue.ts';
 
@@ -28,7 +29,7 @@ test.each<[RuleName, string]>([
   ['valid-token-rejected', '13172'],
   ['unstarted-learner-is-voter', '21694'],
 ])('%s is tolerated in the releases with #%s', (rule, bug) => {
-  for (const release of LEDGER_MINORS.filter((minor) => minor >= '3.4').flatMap((minor) => releasesOf(minor)))
+  for (const release of LEDGER_MINORS.flatMap((minor) => releasesOf(minor)).filter((one) => isSince(one, '3.4.0')))
     expect(isTolerated(rule, release), release).toBe(fixableBugsIn([release]).includes(bug));
 });
 

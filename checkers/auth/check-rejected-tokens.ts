@@ -10,7 +10,8 @@ import type {TimelineEvent} from '../../history/timeline.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AuthTimeline} from './auth-timeline.ts';
 
-const INVALID = 'invalid auth token';
+/** How etcd's error ends. */
+const INVALID = 'auth token';
 const LOGIN = 'Auth/Authenticate';
 const END_TOKENS_OF_USER = ['Auth/UserChangePassword', 'Auth/UserDelete'];
 /** Clocks of members may be 10 % fast. */
@@ -29,7 +30,8 @@ export function checkRejectedTokens(evidence: RunEvidence, timeline: AuthTimelin
     const rule = brokenRule(asked, returnUs, evidence, timeline);
     if (rule === undefined || found.has(rule)) continue;
     const subject = 'id' in asked ? {user, operations: [asked.id]} : {user: nameInLogin(asked) ?? user};
-    found.set(rule, finding(rule, {asked, error: INVALID, atUs: returnUs, ...subject}));
+    const error = outcome.error.replace(/^.*: /, '');
+    found.set(rule, finding(rule, {asked, error, atUs: returnUs, ...subject}));
   }
   return [...found.values()];
 }

@@ -21,6 +21,8 @@ export function checkMigrations(
     );
     const [before, after] = [generations[i], generations[i + 1]?.initial];
     if (!isMigrated || before === undefined || after === undefined) return [];
+    // A record does not tell a new store from one that was not seen.
+    if (after.revision <= 1 && after.kvs.length === 0) return [];
     return missingIn(after, before, untilUs) ?? [];
   });
 }
