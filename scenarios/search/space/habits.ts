@@ -97,7 +97,7 @@ function otherCallers(random: Random, {hasUsers}: Clients): Change {
 
 /** The outcome of a cancelled write is unknown, and many of those make the history hard to check, so mostly reads are cancelled. */
 export const impatient = (random: Random): Change => (call) => {
-  const writes = /Put|Delete|request_put|request_delete/.test(JSON.stringify(call));
+  const writes = /Put|Delete|Revoke|Lock|Election|request_put|request_delete/.test(JSON.stringify(call));
   return call.op === 'call' && (!writes || oneIn(random, 8)) ? {...call, timeoutUs: anyScale(random, 200, 51_200)} : call;
 };
 
