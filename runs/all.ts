@@ -10,9 +10,10 @@ import {caseNames, namedCase} from '../library/file/run-file.ts';
 import {releasesFor, whyNotSimulated} from '../library/run/define-case.ts';
 import {scenariosOfAll} from '../scenarios/catalog.ts';
 import {modelOf} from '../server-core/release/released.ts';
+import {usualWorkOf} from './baseline/change/rare-functions.ts';
 import {shippedCaseFiles} from './shipped-cases.ts';
 
-/** About a second each. Most shipped cases need a tenth of that, and follow them. */
+/** About a second each. Most shipped cases need a tenth of that, and follow them: the rest is ordered by its work. */
 const FIRST: readonly string[] = [
   'search',
   'audit-keys',
@@ -46,32 +47,12 @@ const FIRST: readonly string[] = [
   'disaster-recovery',
 ];
 
-/**
- * Scenarios and cases that need several seconds, or find little that others have not found. All others come before
- * them.
- */
-const LAST: readonly string[] = [
-  'rolling-downgrade',
-  'rolling-upgrade',
-  'faults-in-steps',
-  'grow-with-learners',
-  'healthy',
-  'lying-disks',
-  'upgrade-then-rollback',
-  'mixed-forever',
-  'make-mirror',
-  'too-many-requests-8576',
-  'etcd-operator',
-  'leader-churn',
-  'slow-watch-ends-member-13505',
-];
-
 const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
 
 /** The scenarios of `all` and these shipped cases. */
 export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL): string[] {
   const rankOf = (name: string): number =>
-    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : LAST.indexOf(shortName(name)) + 1;
+    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : usualWorkOf('scenarios', name);
   return [...cases, ...scenariosOfAll(engine).map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
 }
 

@@ -62,12 +62,15 @@ const spareMachine: Story = {
   traffic: {operationsPerSecond: 20, valueSizeBytes: 8, watcherCount: 0, workloads: {v2Users: 3}},
 };
 
-/** The WAL has small segments, and a member loses power soon after the next one got its name. */
+/** The WAL has small segments, and a follower loses power soon after the next one got its name. */
 const renamedSegments: Story = {
   weight: 3,
   safetyUs: 8 * SECOND_US,
-  faults: {'power-off': 100},
-  situations: {write: 100},
+  write: (script) => {
+    const cut = {kind: 'power-off', durationUs: 100_000, target: {who: 'followers', count: 1}} as const;
+    for (let second = 2; second < 7; second++) script.add({...cut, atUs: second * SECOND_US + script.random.below(500_000)});
+    script.wait(SECOND_US);
+  },
   cluster: {walSegmentBytes: 4_096, snapshotCount: 10_000},
   traffic: {operationsPerSecond: 40, valueSizeBytes: 2_000, watcherCount: 0, weights: {...NO_WEIGHTS, put: 3, get: 1}},
   world: {fsyncUsMin: 5_000},

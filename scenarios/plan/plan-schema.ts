@@ -107,7 +107,7 @@ export const planSchema = z.strictObject({
   subset: z
     .array(z.string())
     .optional()
-    .describe('the kinds of requests, faults and episodes that the generator has chosen for the plan'),
+    .describe('the kinds of requests, faults and situations that the generator has chosen for the plan'),
   history: z
     .string()
     .overwrite(normalizeHistory)

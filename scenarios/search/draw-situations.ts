@@ -1,5 +1,5 @@
 // scenarios/search/draw-situations.ts: what few plans with steady clients have, but some must: many keys, initial members that
-// find each other by discovery, members that get other peer URLs, and an operator's mistakes.
+// find each other by discovery, and an operator's mistakes.
 
 import {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
@@ -28,7 +28,6 @@ const MANY_KEYS_MAX = 80;
 const VALUE_BYTES_MAX = 100;
 
 const DISCOVERY_ONE_IN = 12;
-const NEW_URL_ONE_IN = 3;
 const MISTAKE_ONE_IN = 3;
 /** A member is treated as connected after this time. etcd: HealthInterval. */
 const CONNECTED_US = 6 * SECOND_US;
@@ -57,32 +56,6 @@ const discovery: Situation = (plan, random, {isFixed}) => {
     faults.every(({atUs}) => atUs >= REGISTRY_READY_US);
   if (random.below(DISCOVERY_ONE_IN) > 0 || !isPossible || isFixed('cluster.bootstrap')) return plan;
   return {...plan, cluster: {...cluster, bootstrap: 'discovery'}};
-};
-
-/**
- * One of the healthy voters gets another URL, and restarts in some runs. Only with one release: up to 3.5.19, the new URL was not written to the
- * database, which 3.6 reads (#19557).
- */
-const newUrl: Situation = (plan, random, {isFixed}) => {
-  const {cluster, steps} = plan;
-  const isPossible = releasesOf(plan).length === 1 && !isV2Only(cluster.release);
-  if (random.below(NEW_URL_ONE_IN) > 0 || !isPossible || isFixed('steps')) return plan;
-  const places = steps.flatMap(({kind}, index) => {
-    const next = steps[index + 1];
-    const isAboutSame = next !== undefined && 'member' in next && next.member === 'same';
-    return kind === 'wait-healthy' && !isAboutSame ? [index + 1] : [];
-  });
-  if (places.length === 0) return plan;
-  const place = random.pick(places);
-  const voters = runningVoters(initialNames(plan), steps.slice(0, place));
-  if (voters.length === 0) return plan;
-  const member = random.pick(voters);
-  const added: Step[] = [
-    {kind: 'update-peer-url', member},
-    ...(random.below(2) === 0 ? [{kind: 'restart', member} as const] : []),
-    {kind: 'wait-healthy'},
-  ];
-  return {...plan, steps: steps.toSpliced(place, 0, ...added)};
 };
 
 /**
@@ -136,7 +109,6 @@ function withoutQuorum(voters: readonly string[], newMember: string, release: st
 const SITUATIONS: Readonly<Record<string, Situation>> = {
   manyKeys,
   discovery,
-  newUrl,
   mistakes,
 };
 

@@ -9,14 +9,15 @@ import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {planOf} from '../run-scenario.ts';
 import {avoidedTraffic, constrained} from './constraints.ts';
-import {EPISODES} from './space/episodes.ts';
 import {FAULTS} from './space/faults.ts';
+import {SITUATIONS} from './space/situations.ts';
 import {TOPICS} from './space/topics.ts';
 
 const BINARY = onBuilds({'3.7.5': {file: 'etcd', sha256: '0', version: '3.7.5', hasFailpoints: true}});
 const plansOf = (count, overrides = []) =>
   Array.from({length: count}, (_, seed) => planOf('search', {seed, overrides}));
-const plans = plansOf(200, overridesFor(BINARY));
+const plans = plansOf(400, overridesFor(BINARY));
+const onModel = plansOf(200, [{path: 'cluster.memberCount', value: 3}]);
 const calls = plans.flatMap(({requests}) => apiCallsOf(requests));
 const codec = sharedCodec();
 
@@ -66,32 +67,35 @@ describe('over many seeds', () => {
       'alice',
       'auto',
       'bob',
+      'dave',
       'forged',
+      'nameless',
       'nobody',
       'stale',
     ]);
   });
 
-  test('every entry of the tables is used, and most are left out of a run', () => {
-    const used = new Set(plans.flatMap(({subset}) => subset));
-    const entries = [TOPICS, FAULTS, EPISODES].flatMap(Object.keys);
-    expect(entries.filter((name) => !used.has(name))).toEqual(['permissions']);
+  test('every entry of the tables is used, and a run has few of them', () => {
+    const used = new Set([...plans, ...onModel].flatMap(({subset}) => subset));
+    const entries = [TOPICS, FAULTS, SITUATIONS].flatMap(Object.entries).filter(([, {percent}]) => percent > 0);
+    expect(entries.map(([name]) => name).filter((name) => !used.has(name))).toEqual([]);
     expect(new Set(plans.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(Object.keys(FAULTS)));
-    expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThan(0.7 * entries.length);
+    expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThanOrEqual(12);
   });
 
   test('requests and faults wait for each rare state', () => {
     const statesOf = (moves) => new Set(moves.flatMap(({when}) => when?.state ?? []));
-    const frequent = ['appended', 'applied', 'conf-change-appended'];
+    const frequent = ['appended', 'applied'];
     const rare = new Set(AWAITED_STATE_NAMES.filter((state) => !frequent.includes(state)));
-    expect(statesOf(plans.flatMap(({requests}) => requests))).toEqual(rare);
-    expect(statesOf(plans.flatMap(({faults}) => faults))).toEqual(rare.add('conf-change-appended'));
+    expect(statesOf([...plans, ...onModel].flatMap(({requests}) => requests))).toEqual(rare);
+    expect(statesOf([...plans, ...onModel].flatMap(({faults}) => faults))).toEqual(rare);
   });
 
   test('users meet snapshots, and random requests meet an upgrade', () => {
-    const onModel = plansOf(40);
     const has = ({requests}, wanted) => apiCallsOf(requests).some(({rpc}) => rpc === wanted);
-    expect(onModel.some((plan) => has(plan, 'Auth/AuthEnable') && plan.subset.includes('absence'))).toBe(true);
+    expect(
+      onModel.some((plan) => has(plan, 'Auth/AuthEnable') && plan.subset.includes('snapshot after a partition')),
+    ).toBe(true);
     expect(onModel.some((plan) => has(plan, 'KV/Txn') && plan.steps.some(({kind}) => kind === 'replace-binary'))).toBe(
       true,
     );

@@ -145,12 +145,11 @@ export const FAULTS: {readonly [K in DrawnFaultKind]: FaultEntry<K>} = {
   'disk-error': {
     percent: 15,
     waits: true,
-    draw: ({random}) => {
-      const call = random.pick(['open', 'write', 'rename', 'unlink'] as const);
-      // A failed write can leave a part of a record in the WAL, which is damage as with bad-sectors.
-      const files = DATA_ROLES.filter((file) => file !== 'wal' || call !== 'write');
-      return {call, file: random.pick([...files, 'db']), oneIn: random.pick([1, 1, 3])};
-    },
+    draw: ({random}) => ({
+      file: random.pick([...DATA_ROLES, 'db']),
+      call: random.pick(['open', 'write', 'rename', 'unlink'] as const),
+      oneIn: random.pick([1, 1, 3]),
+    }),
   },
   clock: {
     percent: 8,

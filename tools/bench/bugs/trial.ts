@@ -53,7 +53,7 @@ export async function makeTrial(
   const used = {work: 0, seconds: 0};
   const now = (): Moment => ({...used, allSeconds: cpuSecondsNow() - startSeconds});
   let runCount = 0;
-  for (; now().allSeconds < cpuSeconds && openBugs().length > 0; runCount++) {
+  for (; runCount === 0 || (now().allSeconds < cpuSeconds && openBugs().length > 0); runCount++) {
     const before = cpuSecondsNow();
     const run = nextRun();
     let made = run.make(withOnly(openBugs()));
