@@ -32,6 +32,8 @@ export interface Story extends Mix {
   /** The command line of the members. Absent: no flags. */
   readonly flags?: (release: string) => Plan['cluster']['flags'];
   readonly traffic: Partial<Plan['traffic']>;
+  /** In place of drawn situations: faults alone, which repeat in a longer run. */
+  readonly disturb?: (script: Script) => void;
   /** For a story with an operator. */
   readonly write?: (script: Script) => void;
   /** Absent: good links and disks. */

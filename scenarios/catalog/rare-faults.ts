@@ -5,19 +5,28 @@ import {isSince} from '../../server-core/release/release.ts';
 import {newestFrom} from '../../server-core/release/released.ts';
 import {crashAt} from '../operations/chain-steps.ts';
 import {leader, NO_WEIGHTS} from '../search/draw.ts';
+import {STATES} from '../search/space/states.ts';
+import {named} from '../search/space/targets.ts';
+import {Visit} from '../search/space/visit.ts';
 import {type Story, storyScenario} from '../stories.ts';
 
 const safetyUs = 10 * SECOND_US;
 /** Less than the election timeout. */
 const STORM_US = 4_500_000;
 
-/** A member that was down crashes while it stores the snapshot of the leader. */
+/** A member that was down crashes while it stores the snapshot of the leader on a slow disk. */
 const crashInSnapshot: Story = {
   weight: 5,
   safetyUs,
-  faults: {kill: 50, 'power-off': 50, failpoint: 50},
-  situations: {'snapshot after a crash': 100},
-  world: {fsyncUsMin: 10_000},
+  disturb: (script) => {
+    const {random} = script;
+    const lasting = {atUs: 0, durationUs: SECOND_US, target: named('m3')};
+    const when = {state: 'snapshot-sent', afterUs: random.below(150_000)} as const;
+    script.wait(SECOND_US);
+    new Visit(script, STATES['snapshot after a crash'], 'm3').enter().leave();
+    script.add({kind: 'slow-disk', ...lasting, durationUs: 3 * SECOND_US, factor: 50});
+    script.add({kind: random.pick(['kill', 'power-off'] as const), ...lasting, when});
+  },
   cluster: {snapshotCount: 50, snapshotCatchUpEntries: 5},
   traffic: {operationsPerSecond: 200},
 };
@@ -75,15 +84,14 @@ const retryStorm: Story = {
 const slowRenewals: Story = {
   weight: 2,
   safetyUs,
-  write: (script) => {
+  disturb: (script) => {
     const delay = {
       name: 'beforeCheckpointInLeaseRenew',
       how: 'delay',
       afterHits: 1,
       delayUs: script.random.between(300_000, 900_000),
     } as const;
-    script.add({kind: 'failpoint', atUs: SECOND_US, durationUs: safetyUs - SECOND_US, target: {who: 'all'}, ...delay});
-    script.wait(SECOND_US);
+    script.add({kind: 'failpoint', atUs: 0, durationUs: safetyUs - SECOND_US, target: {who: 'all'}, ...delay});
   },
   cluster: {},
   traffic: {workloads: {leaseHolders: 6}},

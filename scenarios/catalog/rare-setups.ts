@@ -66,10 +66,10 @@ const spareMachine: Story = {
 const renamedSegments: Story = {
   weight: 3,
   safetyUs: 8 * SECOND_US,
-  write: (script) => {
+  disturb: (script) => {
     const cut = {kind: 'power-off', durationUs: 100_000, target: {who: 'followers', count: 1}} as const;
-    for (let second = 2; second < 7; second++) script.add({...cut, atUs: second * SECOND_US + script.random.below(500_000)});
-    script.wait(SECOND_US);
+    for (let atUs = SECOND_US; atUs < 6 * SECOND_US; atUs += 300_000)
+      script.add({...cut, atUs: atUs + script.random.below(100_000)});
   },
   cluster: {walSegmentBytes: 4_096, snapshotCount: 10_000},
   traffic: {operationsPerSecond: 40, valueSizeBytes: 2_000, watcherCount: 0, weights: {...NO_WEIGHTS, put: 3, get: 1}},

@@ -22,11 +22,11 @@ const lots = between(0, 1_000_000_000);
 
 /** The faults of a phase of this length. Entries that the mix does not name are not used. */
 export function steadyFaults(
-  mix: Mix,
+  mix: Mix & {readonly disturb?: (script: Script) => void},
   lengthUs: number,
   cluster: Partial<Plan['cluster']> = {},
 ): fc.Arbitrary<Fault[]> {
-  if (mix.situations === undefined) return fc.constant([]);
+  if (mix.situations === undefined && mix.disturb === undefined) return fc.constant([]);
   return lots.map((lot) => {
     const random = Random.fromSeed(lot);
     const faults = subsetOf(FAULTS, random.stream('faults'), {'*': 0, ...mix.faults});
@@ -39,6 +39,7 @@ export function steadyFaults(
     );
     const script = new Script({cluster: {...USUAL_CLUSTER, ...cluster}, steps: []}, 'faults', random);
     script.wait(MARGIN_US);
+    mix.disturb?.(script);
     new Sampler(script, {faults, situations, targets: mix.targets}).until(lengthUs - MARGIN_US);
     return script.faults.filter(({atUs}) => atUs < lengthUs - MARGIN_US);
   });
