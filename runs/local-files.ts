@@ -108,7 +108,9 @@ export function jobOf(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
 function releaseChoice({targets, overrides}: CampaignSpec, scenario: string, release: string): PlanOverride {
   const compare = (a: string, b: string): number => compareReleases(releaseOf(a), releaseOf(b));
   const drawsUpgrades = scenario === SEARCH && planFileIn(overrides) === undefined;
-  const own = (drawsUpgrades ? targets : []).flatMap((target) => (target.scenario === scenario ? (target.release ?? []) : [])).sort(compare);
+  const own = (drawsUpgrades ? targets : [])
+    .flatMap((target) => (target.scenario === scenario ? (target.release ?? []) : []))
+    .sort(compare);
   const pathTo = (last: string, hopCount: number): string[] => {
     const older = own.findLast((other) => compare(other, last) < 0 && minorsBetween(other, last) <= 1);
     return older === undefined || hopCount === 0 ? [last] : [...pathTo(older, hopCount - 1), last];

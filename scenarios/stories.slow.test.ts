@@ -25,7 +25,7 @@ test.each<[scenario: string, seed: number, mark: string]>([
   ['rare-setups', 2, 'discovery: the cluster is full, the process becomes a proxy'],
   ['rare-setups', 5, 'proposer: request repeated after a permission change'],
   ['audit-leases', 19, 'lease: stored key belongs to an unknown lease'],
-  ['rare-setups', 3, 'disk: rename lost'],
+  ['rare-setups', 29, 'disk: rename lost'],
 ])('%s with seed %d passes, and reaches "%s"', (scenario, seed, mark) => {
   const {findings, statistics} = runScenario(scenario, {seed});
   expect(findings).toEqual([]);

@@ -1,7 +1,6 @@
 // cluster/requests/planned-requests.ts: starts each group of a plan's requests at its moment. When the faults end, it undoes
 // what would keep other clients from showing progress: authentication, alarms, and members that never start.
 import {must} from '../../base/assert.ts';
-import type {CurrentStep} from '../steps/steps.ts';
 import type {Env} from '../../base/env/env.ts';
 import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
 import {Channel} from '../../base/env/sync.ts';
@@ -12,6 +11,7 @@ import type {When} from '../faults/fault-schema.ts';
 import type {Fields} from '../generator/bindings.ts';
 import type {Members} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
+import type {CurrentStep} from '../steps/steps.ts';
 import {listIn} from './known-values.ts';
 import {apiCallsOf, type RequestGroup} from './request-schema.ts';
 import {Requester} from './requester.ts';

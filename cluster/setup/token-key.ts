@@ -127,4 +127,5 @@ export function withOwnKeys(flag: string): string {
 }
 
 /** Signed with the key of JWT_FLAG, as another service could do. Its only claim is an expiry in 2096. */
-export const NAMELESS_JWT = 'eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJleHAiOjQwMDAwMDAwMDB9.UjAWd7wLceY12VWnX6pZ8XQB-UAo1uqe3FFuOdY4UHk';
+export const NAMELESS_JWT =
+  'eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9.eyJleHAiOjQwMDAwMDAwMDB9.UjAWd7wLceY12VWnX6pZ8XQB-UAo1uqe3FFuOdY4UHk';

@@ -1,7 +1,6 @@
 // deployment/config/file-keys.ts: the keys of etcd's configuration file in each release. Most have the name of their flag; here are the others.
 // etcd: the JSON tags of embed.Config, configJSON and securityConfig.
-import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
-import {IGNORED_FLAGS} from '../../server-core/release/flags.ts';
+import {flagNamed, hasFlagNamed, IGNORED_FLAGS} from '../../server-core/release/flags.ts';
 import {isIn} from '../../server-core/release/ledger/release-set.ts';
 import type {ValueType} from './member-config.ts';
 

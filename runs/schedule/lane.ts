@@ -9,6 +9,9 @@ const FAILED_STARTS_MAX = 2;
 /** A run that has ended at once has still cost a start. */
 const WORK_MIN = 4_000;
 
+/** A seed draws nearly the same plan on each release, so this many seeds run on one release each before any runs on another. */
+const SEEDS_PER_BLOCK = 24;
+
 export interface LaneOptions {
   readonly order: RunOrder;
   /** Has the run a result already, from an earlier attempt of the campaign? */
@@ -26,8 +29,11 @@ export class Lane {
   endedCount = 0;
   runningCount = 0;
   private readonly options: LaneOptions;
-  /** The next run of each release. */
-  private readonly upcoming: RunKey[];
+  private readonly releaseCount: number;
+  /** The rest of the current block of seeds. */
+  private upcoming: RunKey[] = [];
+  /** For each release, its first run after that block. */
+  private following: RunKey[];
   private endedWork = 0;
   private failedStartCount = 0;
 
@@ -35,7 +41,9 @@ export class Lane {
     this.name = must(targets[0], 'a lane has a target').scenario;
     this.options = options;
     this.calls = new Map(options.changed.map((name) => [name, 1]));
-    this.upcoming = targets.flatMap((target) => options.order.after(target, undefined) ?? []);
+    this.releaseCount = targets.length;
+    this.following = targets.flatMap((target) => options.order.after(target, undefined) ?? []);
+    this.nextBlock();
   }
 
   get hasBegun(): boolean {
@@ -53,10 +61,10 @@ export class Lane {
 
   /** Undefined: it has no more runs. */
   peek(): RunKey | undefined {
-    const {upcoming, endedCount} = this;
-    if (this.failedStartCount === endedCount && endedCount >= FAILED_STARTS_MAX * upcoming.length) return undefined;
-    while (upcoming[0] !== undefined && this.options.isDone(upcoming[0])) this.advance();
-    return upcoming[0];
+    const {releaseCount, endedCount} = this;
+    if (this.failedStartCount === endedCount && endedCount >= FAILED_STARTS_MAX * releaseCount) return undefined;
+    while (this.upcoming[0] !== undefined && this.options.isDone(this.upcoming[0])) this.advance();
+    return this.upcoming[0];
   }
 
   /** Only after peek() has returned a run. */
@@ -75,8 +83,20 @@ export class Lane {
 
   private advance(): RunKey {
     const run = must(this.upcoming.shift(), 'the lane has a run');
-    const following = this.options.order.after(run, run.seed);
-    if (following !== undefined) this.upcoming.push(following);
+    if (this.upcoming.length === 0) this.nextBlock();
     return run;
+  }
+
+  private nextBlock(): void {
+    const {releaseCount, options} = this;
+    const rows: RunKey[][] = [];
+    while (rows.length < (releaseCount > 1 ? SEEDS_PER_BLOCK : 1) && this.following.length > 0) {
+      rows.push(this.following);
+      this.following = this.following.flatMap((run) => options.order.after(run, run.seed) ?? []);
+    }
+    const passes = Array.from({length: releaseCount}, (_, pass) =>
+      rows.flatMap((row, index) => row[(index + pass) % releaseCount] ?? []),
+    );
+    this.upcoming = passes.flat();
   }
 }

@@ -40,9 +40,9 @@ function campaign(spec, count, {threads = 1, nights, earlier = [], fieldsOf = ()
   while (lines.length < count && !scheduler.hasEnded) {
     const taken = Array.from({length: threads}, () => scheduler.take() ?? []).flat();
     const ended = taken.map((number) => {
-      const {scenario, seed} = order.at(number);
+      const {scenario, release, seed} = order.at(number);
       const own = {work: usualWorkOf('scenarios', scenario), [scenario]: PARTS[scenario], ...fieldsOf(scenario)};
-      return {run: `${scenario}/${seed}`, scenario, verdict: 'ok', ...own};
+      return {run: `${scenario}/${seed}`, scenario, release, verdict: 'ok', ...own};
     });
     for (const line of ended.toReversed()) scheduler.learn(line);
     lines.push(...ended);
@@ -143,4 +143,13 @@ test('a run that does not end keeps no thread waiting, and comes again if it is 
 
 test('a scenario that cannot start is given up', () => {
   expect(campaign(specOf(['healthy']), 10, {fieldsOf: () => ({rule: CANNOT_RUN})})).toHaveLength(2);
+});
+
+test('the releases of a scenario begin with different seeds, and in the end each has had all', () => {
+  const targets = ['3.5.37', '3.6.18', '3.7.5'].map((release) => ({scenario: 'swarm', release}));
+  const runs = campaign(specOf([], {targets, seeds: {first: 1, last: 50}}), 150).map(
+    ({run, release}) => `${run} ${release}`,
+  );
+  expect(runs.slice(0, 4)).toEqual(['swarm/1 3.5.37', 'swarm/2 3.6.18', 'swarm/3 3.7.5', 'swarm/4 3.5.37']);
+  expect(new Set(runs).size).toBe(150);
 });

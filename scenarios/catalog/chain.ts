@@ -49,7 +49,8 @@ const USUAL_WORKLOADS = {compactors: 1, leaseHolders: 1, longLeaseHolders: 1};
 function withUsers(plan: Plan, prefersUsers: boolean): Plan {
   const releases = releasesOf(plan);
   if (!canHaveUsers(releases) || !releases.every(hasLastingTokens)) return plan;
-  if (!prefersUsers && alarmEndsPermissions(releases) && plan.steps.some(({kind}) => kind === 'raise-alarm')) return plan;
+  if (!prefersUsers && alarmEndsPermissions(releases) && plan.steps.some(({kind}) => kind === 'raise-alarm'))
+    return plan;
   // A signed token is also valid on a member that has just started.
   const cluster = {...plan.cluster, flags: {...plan.cluster.flags, 'auth-token': JWT_FLAG}};
   return {...plan, cluster, traffic: {...plan.traffic, workloads: {...plan.traffic.workloads, users: 1}}};
@@ -86,7 +87,7 @@ function dense(plan: Plan, chain: Chain, {path, newName, lot, rolling: {order}}:
     workloads: workloads ?? USUAL_WORKLOADS,
     ...chain.traffic,
   };
-  const changed = ({
+  const changed = {
     ...plan,
     cluster,
     world: {...DEFAULTS.world},
@@ -94,7 +95,7 @@ function dense(plan: Plan, chain: Chain, {path, newName, lot, rolling: {order}}:
     steps,
     faults,
     ...(requests.length > 0 && {requests}),
-  });
+  };
   return constrained(workloads === undefined ? withUsers(changed, random.below(2) === 0) : changed);
 }
 

@@ -68,8 +68,8 @@ const renamedSegments: Story = {
   safetyUs: 8 * SECOND_US,
   disturb: (script) => {
     const cut = {kind: 'power-off', durationUs: 100_000, target: {who: 'followers', count: 1}} as const;
-    for (let atUs = SECOND_US; atUs < 6 * SECOND_US; atUs += 300_000)
-      script.add({...cut, atUs: atUs + script.random.below(100_000)});
+    for (let atUs = SECOND_US; atUs < 6 * SECOND_US; atUs += SECOND_US)
+      script.add({...cut, atUs: atUs + script.random.below(500_000)});
   },
   cluster: {walSegmentBytes: 4_096, snapshotCount: 10_000},
   traffic: {operationsPerSecond: 40, valueSizeBytes: 2_000, watcherCount: 0, weights: {...NO_WEIGHTS, put: 3, get: 1}},

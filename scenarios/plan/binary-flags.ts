@@ -42,9 +42,13 @@ export function withoutLackedFlags(plan: Plan, needed: Flags, builds: Builds | u
       const own = Object.entries(commandLineOf(release, {[key]: text}));
       return build === undefined || own.every(([name]) => takesFlag(name, text, release, build));
     });
-  const kept = (given: Flags): Flags => Object.fromEntries(Object.entries(given).filter(([key, text]) => key in needed || isTaken(key, text)));
+  const kept = (given: Flags): Flags =>
+    Object.fromEntries(Object.entries(given).filter(([key, text]) => key in needed || isTaken(key, text)));
   const {flags, binaryFlags} = plan.cluster;
-  return {...plan, cluster: {...plan.cluster, flags: kept(flags), ...(binaryFlags && {binaryFlags: kept(binaryFlags)})}};
+  return {
+    ...plan,
+    cluster: {...plan.cluster, flags: kept(flags), ...(binaryFlags && {binaryFlags: kept(binaryFlags)})},
+  };
 }
 
 /** Throws SetupProblem if a binary of the plan lacks one of its flags. */

@@ -1,16 +1,17 @@
 // tools/bench/main.ts: `npm run bench`: the figures of speed and memory in docs/accuracy.md. They need an idle Linux machine.
-import {parseArgs} from 'node:util';
+
 import {join, resolve} from 'node:path';
-import {parseCount} from '../../cli/options/values.ts';
-import {ROOT} from '../source-files.ts';
-import {binaryBugBenches} from './bugs/binaries.ts';
-import {modelBugBenches} from './bugs/model.ts';
+import {parseArgs} from 'node:util';
 import {InputError} from '../../base/input-error.ts';
 import {EXIT_OK} from '../../cli/exit-code.ts';
+import {parseCount} from '../../cli/options/values.ts';
 import {tableLines} from '../../cli/output/table.ts';
 import {runTool} from '../run-tool.ts';
+import {ROOT} from '../source-files.ts';
 import {againstReal} from './against-real.ts';
 import {binaryBenches} from './binaries.ts';
+import {binaryBugBenches} from './bugs/binaries.ts';
+import {modelBugBenches} from './bugs/model.ts';
 import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
@@ -63,7 +64,10 @@ async function bugBenches({builds, cpu, id, quick, against}: ReturnType<typeof p
   const common = {id, cpuSeconds, out: join(ROOT, 'etcdsim-out', 'bench-bugs')};
   if (builds === undefined) return modelBugBenches({...common, against, trialCount: quick ? 1 : 3});
   const own = await binaryBugBenches({...common, list: builds, checkout: ROOT});
-  const other = against === undefined ? [] : await binaryBugBenches({...common, list: builds, checkout: resolve(against), out: join(common.out, 'against')});
+  const other =
+    against === undefined
+      ? []
+      : await binaryBugBenches({...common, list: builds, checkout: resolve(against), out: join(common.out, 'against')});
   return [...own, ...other.map((figure) => ({...figure, name: `other version: ${figure.name}`}))];
 }
 

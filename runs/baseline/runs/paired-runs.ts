@@ -1,6 +1,5 @@
 // runs/baseline/runs/paired-runs.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../../base/input-error.ts';
-import {withoutLackedFlags} from '../../../scenarios/plan/binary-flags.ts';
 import {locateBuild} from '../../../cluster/binary/build-file.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
 import {functionSpecOf, functionsOf} from '../../../cluster/binary/etcd-functions.ts';
@@ -15,6 +14,7 @@ import {type Build, buildsIn} from '../../../history/overrides.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {runCaseAgain} from '../../../library/file/run-file.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
+import {withoutLackedFlags} from '../../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {withCorrespondingStalls} from './corresponding-stalls.ts';

@@ -1,6 +1,7 @@
 // scenarios/search/space/habits.ts: what any client can do with any request. A run has a few of these habits, and shows them in many of its
 // requests, because an option that is in one request of twenty rarely meets a second one, or a fault.
 import type {Random} from '../../../base/random.ts';
+import {reference} from '../../../cluster/generator/arbitraries.ts';
 import {type Fields, fieldsOf} from '../../../cluster/generator/bindings.ts';
 import type {Caller} from '../../../cluster/generator/call-sequence.ts';
 import {type Plain, sharedCodec} from '../../../cluster/generator/codec.ts';
@@ -96,10 +97,14 @@ function otherCallers(random: Random, {hasUsers}: Clients): Change {
 }
 
 /** The outcome of a cancelled write is unknown, and many of those make the history hard to check, so mostly reads are cancelled. */
-export const impatient = (random: Random): Change => (call) => {
-  const writes = /Put|Delete|Revoke|Lock|Election|request_put|request_delete/.test(JSON.stringify(call));
-  return call.op === 'call' && (!writes || oneIn(random, 8)) ? {...call, timeoutUs: anyScale(random, 200, 51_200)} : call;
-};
+export const impatient =
+  (random: Random): Change =>
+  (call) => {
+    const writes = /Put|Delete|Revoke|Lock|Election|request_put|request_delete/.test(JSON.stringify(call));
+    return call.op === 'call' && (!writes || oneIn(random, 8))
+      ? {...call, timeoutUs: anyScale(random, 200, 51_200)}
+      : call;
+  };
 
 /** In the order in which they change a request. */
 const HABITS: Readonly<Record<string, Habit>> = {
@@ -111,10 +116,23 @@ const HABITS: Readonly<Record<string, Habit>> = {
         /^[c-k]\d?$/.test(`${request['key']}`) ? {...request, key: random.pick(['a', 'b'])} : request,
       ),
   },
+  'long values': {
+    percent: 10,
+    oneIn: 2,
+    draw: (random) =>
+      inRequest((request) =>
+        'value' in request
+          ? {...request, value: reference({$: 'repeat', text: 'l', count: anyScale(random, 500, 16_000)})}
+          : request,
+      ),
+  },
   'open ranges': {
     percent: 20,
     oneIn: 3,
-    draw: () => inRequest((request, type) => (sharedCodec().fieldsOf(type).has('range_end') ? {...request, range_end: '\0'} : request)),
+    draw: () =>
+      inRequest((request, type) =>
+        sharedCodec().fieldsOf(type).has('range_end') ? {...request, range_end: '\0'} : request,
+      ),
   },
   'few leases': {percent: 80, oneIn: 1, draw: fewLeases},
   'short leases': {

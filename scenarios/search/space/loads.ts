@@ -4,12 +4,12 @@ import {LEASE_SLOT_COUNT} from '../../../cluster/generator/lease.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {
   burst,
-  read,
   call,
   edgeRevision,
   endWatches,
   numbered,
   put,
+  read,
   renewal,
   revisionAt,
   sleep,
@@ -107,10 +107,7 @@ export function shortLease(scene: Scene, renewalCount = scene.random.pick([0, 0,
   const lease = reference({$: 'lease', slot});
   const attach = (): PlannedCall => call('KV/Put', {...put(random).request, lease});
   const grant = {...call('Lease/LeaseGrant', {TTL: random.pick([1, 2, 3])}), bind: {kind: 'lease', slot}} as const;
-  const renewals = Array.from({length: renewalCount}, (): PlannedCall[] => [
-    sleep(RENEWAL_US),
-    renewal(lease),
-  ]);
+  const renewals = Array.from({length: renewalCount}, (): PlannedCall[] => [sleep(RENEWAL_US), renewal(lease)]);
   const moves = [
     sent(0, anyMember(scene), [grant, attach(), attach(), ...scene.calls(random.below(6))]),
     ...(renewals.length === 0 ? [] : [sent(0, ALL, renewals.flat())]),

@@ -110,7 +110,11 @@ function ofLogins(random: Random): PlannedCall[] {
 function ofLearners(random: Random): PlannedCall[] {
   const ID = reference({$: 'added', slot: 0});
   const at = (): Fields => ({peerURLs: [`http://127.0.0.1:${random.between(7, 11)}`]});
-  const changes = [call('Cluster/MemberPromote', {ID}), call('Cluster/MemberUpdate', {ID, ...at()}), call('Cluster/MemberList')];
+  const changes = [
+    call('Cluster/MemberPromote', {ID}),
+    call('Cluster/MemberUpdate', {ID, ...at()}),
+    call('Cluster/MemberList'),
+  ];
   return [
     {...call('Cluster/MemberAdd', {...at(), isLearner: true}), bind: {kind: 'member', slot: 0}},
     ...random.shuffle(changes).slice(0, 2),
@@ -133,7 +137,7 @@ export const TOPICS = {
   logins: {percent: 0, make: () => (_, random) => ofLogins(random)},
   permissions: ofOps(0, (features) => odds([1, permissionOp(features)], [3, kvOp(features)])),
   'large values': {
-    ...ofOps(3, (features) => odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)])),
+    ...ofOps(1, (features) => odds([100, kvOp({...features, largeValues: true})], [1, largeResponseOp(features)])),
     needs: ['room'],
   },
   schema: ofSchema(30, false),

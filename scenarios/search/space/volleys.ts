@@ -1,9 +1,9 @@
 // scenarios/search/space/volleys.ts: what a run does in any situation. Its own few kinds of requests and faults hit a member
 // within microseconds or milliseconds of each other, so any request can meet any fault in any state.
 import type {Fault, Target} from '../../../cluster/faults/fault-schema.ts';
-import {impatient} from './habits.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {burst, read, sleep, write} from './calls.ts';
+import {impatient} from './habits.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {anyMember, type Episode, type Scene} from './scene.ts';
 import {later, onState, SAME, sent, type Timed} from './targets.ts';
@@ -51,7 +51,13 @@ export function sessions(scene: Scene, countMax = 40): Episode {
 export function crowd(scene: Scene, target: Target): Timed[] {
   const {random} = scene;
   const calls = scene.calls(8).map((one) => (one.op === 'call' && oneIn(random, 2) ? impatient(random)(one) : one));
-  return [sent(anyScale(random, 2_000, 128_000), target, calls.map((one) => (one.op === 'call' ? {...one, detached: true} : one)))];
+  return [
+    sent(
+      anyScale(random, 2_000, 128_000),
+      target,
+      calls.map((one) => (one.op === 'call' ? {...one, detached: true} : one)),
+    ),
+  ];
 }
 
 const isStall = (fault: Fault): boolean =>
@@ -60,7 +66,9 @@ const isStall = (fault: Fault): boolean =>
 /** The moves, and a volley during each stall that they lead to. */
 export const withAftermath = (scene: Scene, moves: readonly Timed[]): Timed[] =>
   moves.flatMap((move) =>
-    'kind' in move && isStall(move) ? [move, ...later(move.atUs, onState('stalled', scene.random.pick([volley, volley, crowd])(scene, SAME)))] : [move],
+    'kind' in move && isStall(move)
+      ? [move, ...later(move.atUs, onState('stalled', scene.random.pick([volley, volley, crowd])(scene, SAME)))]
+      : [move],
   );
 
 export function writeEpisode(scene: Scene, {moves, lengthUs}: Episode): void {

@@ -9,7 +9,10 @@ import type {Cast, Situation} from './scene.ts';
 const WATCH_STREAM = 15;
 const LEASE = reference({$: 'lease', slot: 0});
 
-const put = (key: string): PlannedCall => call('KV/Put', {key, value: numbered('w')});
+/** A power cut can tear a record only if it has several sectors. */
+const LONG_VALUE = reference({$: 'repeat', text: 'w', count: 9_000});
+
+const put = (key: string, value = numbered('w')): PlannedCall => call('KV/Put', {key, value});
 const puts = (): Move[] => [requests('some puts', {...call('KV/Put', {key: 'a', value: numbered('w')}), times: 12})];
 
 /** The work follows a write at once, so that this is neither committed nor followed by another one. */
@@ -21,7 +24,14 @@ export const WORKS = {
   write: {
     percent: 25,
     enter: () => [],
-    leave: ({choose}) => [requests('writes', put('a'), put('b'), ...choose([call('Maintenance/Hash')], [], []))],
+    leave: ({choose}) => [
+      requests(
+        'writes',
+        put('a'),
+        choose(put('b'), put('b', LONG_VALUE)),
+        ...choose([call('Maintenance/Hash')], [], []),
+      ),
+    ],
     failpoints: /^raft.*(Send|Save|Advance)$|^wal|EntryNormal|DBTxn|CommitHook|^(before|after)Commit|WritebackBuf/,
   },
   'raft snapshot': {

@@ -29,12 +29,16 @@ const load = (checkout: string, path: string) => import(pathToFileURL(join(check
 
 /** The default releases are the maintained ones. The scenarios that run on them get the oldest minor of the benchmark too. */
 async function specOf(checkout: string, id: string, names: readonly string[]): Promise<CampaignSpec> {
-  const {targetsOf}: typeof import('../../../cli/campaign/campaign-targets.ts') = await load(checkout, 'cli/campaign/campaign-targets.ts');
+  const {targetsOf}: typeof import('../../../cli/campaign/campaign-targets.ts') = await load(
+    checkout,
+    'cli/campaign/campaign-targets.ts',
+  );
   const {firstSeedOf}: typeof import('../../../runs/spec.ts') = await load(checkout, 'runs/spec.ts');
   const overrides = [NO_EXEMPTIONS_OVERRIDE];
   const {targets: usual} = await targetsOf(names, {releases: [], overrides});
   const {targets: oldest} = await targetsOf(names, {releases: [newestOf(FIRST_MINOR)], overrides});
-  const hasReleases = (name: string): boolean => usual.some(({scenario, release}) => scenario === name && release !== undefined);
+  const hasReleases = (name: string): boolean =>
+    usual.some(({scenario, release}) => scenario === name && release !== undefined);
   return {
     id,
     code: '',
@@ -52,10 +56,18 @@ async function specOf(checkout: string, id: string, names: readonly string[]): P
 export async function campaignRuns(checkout: string, id: string, names: readonly string[]): Promise<() => CampaignRun> {
   const {RunOrder}: typeof import('../../../runs/spec.ts') = await load(checkout, 'runs/spec.ts');
   const {runJobOf}: typeof import('../../../runs/local-files.ts') = await load(checkout, 'runs/local-files.ts');
-  const {planOf}: typeof import('../../../scenarios/run-scenario.ts') = await load(checkout, 'scenarios/run-scenario.ts');
-  const {runPlan}: typeof import('../../../scenarios/plan/run-plan.ts') = await load(checkout, 'scenarios/plan/run-plan.ts');
+  const {planOf}: typeof import('../../../scenarios/run-scenario.ts') = await load(
+    checkout,
+    'scenarios/run-scenario.ts',
+  );
+  const {runPlan}: typeof import('../../../scenarios/plan/run-plan.ts') = await load(
+    checkout,
+    'scenarios/plan/run-plan.ts',
+  );
   // 0.6.0 makes the runs of the model in the order of their numbers.
-  const scheduling: typeof import('../../../runs/schedule/scheduler.ts') | undefined = existsSync(join(checkout, SCHEDULER))
+  const scheduling: typeof import('../../../runs/schedule/scheduler.ts') | undefined = existsSync(
+    join(checkout, SCHEDULER),
+  )
     ? await load(checkout, SCHEDULER)
     : undefined;
   const spec = await specOf(checkout, id, names);

@@ -23,15 +23,24 @@ export interface ModelBenchOptions extends Pick<TrialTask, 'id' | 'cpuSeconds'> 
 
 /** The ledger must be changed before it is loaded, so each trial has a process. */
 export async function trialInProcess(task: TrialTask): Promise<Trial> {
-  const child = spawn(process.execPath, [join(import.meta.dirname, 'trial-main.ts'), JSON.stringify(task)], {stdio: ['ignore', 'pipe', 'inherit']});
+  const child = spawn(process.execPath, [join(import.meta.dirname, 'trial-main.ts'), JSON.stringify(task)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const [output, [code]] = await Promise.all([text(child.stdout), once(child, 'exit')]);
   assert(code === 0, 'the trial has ended in order', {code});
   return JSON.parse(output);
 }
 
-const versionIn = (checkout: string): string => `etcdsim ${JSON.parse(readText(join(checkout, 'package.json'))).version}`;
+const versionIn = (checkout: string): string =>
+  `etcdsim ${JSON.parse(readText(join(checkout, 'package.json'))).version}`;
 
-export async function modelBugBenches({id, cpuSeconds, trialCount, against, out}: ModelBenchOptions): Promise<Figure[]> {
+export async function modelBugBenches({
+  id,
+  cpuSeconds,
+  trialCount,
+  against,
+  out,
+}: ModelBenchOptions): Promise<Figure[]> {
   const saved = new SavedAnswers<Trial>('bench-bugs');
   const measure = async (checkout: string): Promise<{name: string; trials: Trial[]}> => {
     const name = versionIn(checkout);
@@ -45,12 +54,25 @@ export async function modelBugBenches({id, cpuSeconds, trialCount, against, out}
     }
     return {name, trials};
   };
-  const [other, own] = await Promise.all([against === undefined ? undefined : measure(resolve(against)), measure(ROOT)]);
+  const [other, own] = await Promise.all([
+    against === undefined ? undefined : measure(resolve(against)),
+    measure(ROOT),
+  ]);
   const versions = other === undefined ? [own] : [own, other];
-  for (const {name, trials} of versions) console.error(['', name, ...tableLines(BUG_COLUMNS, bugRows(trials))].join('\n'));
+  for (const {name, trials} of versions)
+    console.error(['', name, ...tableLines(BUG_COLUMNS, bugRows(trials))].join('\n'));
   console.error(['', ...tableLines(['no campaign could show', 'because'], Object.entries(NOT_SHOWABLE))].join('\n'));
   const plot = join(out, 'bugs.svg');
-  writeText(plot, plotOf(versions.map(({name, trials}) => curveOf(name, trials)), SUBJECTS.length));
+  writeText(
+    plot,
+    plotOf(
+      versions.map(({name, trials}) => curveOf(name, trials)),
+      SUBJECTS.length,
+    ),
+  );
   console.error(`\nThe plot is in ${plot}.\n`);
-  return [...versions.flatMap((one) => totalsOf(one.name, one.trials, one === own)), ...(other === undefined ? [] : comparisonOf(own.trials, other.trials))];
+  return [
+    ...versions.flatMap((one) => totalsOf(one.name, one.trials, one === own)),
+    ...(other === undefined ? [] : comparisonOf(own.trials, other.trials)),
+  ];
 }

@@ -16,7 +16,12 @@ const text = (x: number, y: number, anchor: string, words: string | number, fill
 export function plotOf(curves: readonly Curve[], bugCount: number): string {
   const x = scaleLinear([0, Math.max(...curves.map(({endSeconds}) => endSeconds))], [MARGIN, WIDTH - MARGIN / 2]);
   const y = scaleLinear([0, bugCount], [HEIGHT - MARGIN, MARGIN]);
-  const pathOf = line(([seconds]) => x(seconds), ([, count]) => y(count)).curve(curveStepAfter).digits(1);
+  const pathOf = line(
+    ([seconds]) => x(seconds),
+    ([, count]) => y(count),
+  )
+    .curve(curveStepAfter)
+    .digits(1);
   const drawn = curves.flatMap(({name, seconds, endSeconds}, index) => {
     const points = [0, ...seconds].map((at, count): [number, number] => [at, count]);
     const colour = schemeTableau10[index];

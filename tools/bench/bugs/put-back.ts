@@ -2,9 +2,9 @@
 // SIGMETRICS 2021). Only the members get them. Generators and checks see the plain release, so they cannot know of a bug.
 // This file must be loaded before the model, so it imports nothing of it that reads the ledger.
 import module from 'node:module';
+import {assert} from '../../../base/assert.ts';
 import {groupBy} from '../../../base/group-by.ts';
 import {remembered} from '../../../base/remembered.ts';
-import {assert} from '../../../base/assert.ts';
 import {buildOf, fixesOf, minorOf, releaseOf, versionOf} from '../../../server-core/release/release.ts';
 import {mutated, type Replacement} from '../../mutants/mutant.ts';
 
@@ -15,7 +15,12 @@ export const asIn = (id: string, patch: string): string => `${id}:as-in:${patch}
 export const fixedUpTo = (id: string, patch: string): string => `${id}:up-to:${patch}`;
 
 /** A build names hundreds of fixes, and the ledger asks for each of its changes. */
-const fixesById = remembered((build) => groupBy(fixesOf(build).map((fix) => fix.split(':')), ([id]) => id));
+const fixesById = remembered((build) =>
+  groupBy(
+    fixesOf(build).map((fix) => fix.split(':')),
+    ([id]) => id,
+  ),
+);
 
 /** The build that decides whether `build` has the change with these ids. */
 export function decidingRelease(ids: readonly string[], build: string): string {

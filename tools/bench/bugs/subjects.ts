@@ -2,8 +2,8 @@
 import {createHash} from 'node:crypto';
 import {releasesIn} from '../../../library/file/release-range.ts';
 import {KNOWN_BUGS} from '../../../scenarios/known-bugs/catalogue.ts';
-import {isSince, minorOf} from '../../../server-core/release/release.ts';
 import {idsOf} from '../../../server-core/release/ledger/change.ts';
+import {isSince, minorOf} from '../../../server-core/release/release.ts';
 import {ALL_CHANGES, isFixable} from '../../../server-core/release/released.ts';
 import {asIn, fixedUpTo} from './put-back.ts';
 
@@ -42,7 +42,9 @@ export const SUBJECTS: readonly Subject[] = [...KNOWN_BUGS].flatMap(([id, {relea
 /** Defects that only the ledger has. Without exemptions they would end many runs early, so members never have them. */
 const OTHER_DEFECTS: readonly Subject[] = ALL_CHANGES.flatMap((change) => {
   const ids = idsOf(change);
-  return change.bugIn === undefined || ids.some((id) => KNOWN_BUGS.has(id)) ? [] : subjectOf(ids[0] ?? '', change.bugIn);
+  return change.bugIn === undefined || ids.some((id) => KNOWN_BUGS.has(id))
+    ? []
+    : subjectOf(ids[0] ?? '', change.bugIn);
 });
 
 /** Only the total of this third is ever printed, so that nobody tunes the search to its bugs. */
@@ -50,4 +52,6 @@ export const isSetAside = (id: string): boolean => createHash('sha256').update(i
 
 /** The `fixes` of a run whose members have exactly these of the benchmark's bugs. */
 export const withOnly = (ids: readonly string[]): string[] =>
-  [...SUBJECTS, ...OTHER_DEFECTS].flatMap(({id, patches}) => patches.map((patch) => (ids.includes(id) ? asIn : fixedUpTo)(id, patch)));
+  [...SUBJECTS, ...OTHER_DEFECTS].flatMap(({id, patches}) =>
+    patches.map((patch) => (ids.includes(id) ? asIn : fixedUpTo)(id, patch)),
+  );

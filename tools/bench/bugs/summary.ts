@@ -14,8 +14,17 @@ const findTimes = ({found}: Trial, clock: keyof Moment): number[] =>
   IDS.flatMap((id) => found[id]?.[clock] ?? []).sort((a, b) => a - b);
 
 export function curveOf(name: string, trials: readonly Trial[], clock: keyof Moment = 'seconds'): Curve {
-  const seconds = IDS.map((_, index) => medianOf(trials, (trial) => findTimes(trial, clock)[index])).filter(Number.isFinite);
-  return {name, seconds, endSeconds: Math.max(...seconds, medianOf(trials, ({end}) => end[clock]))};
+  const seconds = IDS.map((_, index) => medianOf(trials, (trial) => findTimes(trial, clock)[index])).filter(
+    Number.isFinite,
+  );
+  return {
+    name,
+    seconds,
+    endSeconds: Math.max(
+      ...seconds,
+      medianOf(trials, ({end}) => end[clock]),
+    ),
+  };
 }
 
 export const BUG_COLUMNS = ['bug', 'reached, CPU s', 'found, CPU s', 'found, work', 'by'];
@@ -43,12 +52,19 @@ export function totalsOf(name: string, trials: readonly Trial[], hasGoals: boole
     better: 'higher',
     goal: hasGoals && goalPart !== undefined ? Math.ceil(goalPart * ids.length) : undefined,
   });
-  return [total('reached', IDS, ''), total('found', IDS, '', 0.9), total('found', IDS.filter(isSetAside), ' set aside', 0.8)];
+  return [
+    total('reached', IDS, ''),
+    total('found', IDS, '', 0.9),
+    total('found', IDS.filter(isSetAside), ' set aside', 0.8),
+  ];
 }
 
 /** How soon `own` has as many bugs as a whole trial of `other`. */
 export function comparisonOf(own: readonly Trial[], other: readonly Trial[]): Figure[] {
-  const clocks = [['seconds', ''], ['allSeconds', ', with confirmations']] as const;
+  const clocks = [
+    ['seconds', ''],
+    ['allSeconds', ', with confirmations'],
+  ] as const;
   return clocks.map(([clock, words]) => {
     const {seconds, endSeconds} = curveOf('', other, clock);
     return {

@@ -6,7 +6,10 @@ enablePuttingBack();
 const {makeTrial} = await import('./trial.ts');
 const {isSetAside} = await import('./subjects.ts');
 
-const trial = await makeTrial(JSON.parse(must(process.argv[2], 'the task is given')), (bug, {seconds, symptom, run}) => {
-  if (!isSetAside(bug)) console.error(`${seconds.toFixed(0).padStart(5)} s  ${bug}  ${symptom}  (${run})`);
-});
+const trial = await makeTrial(
+  JSON.parse(must(process.argv[2], 'the task is given')),
+  (bug, {seconds, symptom, run}) => {
+    if (!isSetAside(bug)) console.error(`${seconds.toFixed(0).padStart(5)} s  ${bug}  ${symptom}  (${run})`);
+  },
+);
 console.log(JSON.stringify(trial));
