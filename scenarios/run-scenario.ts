@@ -73,7 +73,11 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const given = new Set(overrides.map(({path}) => path));
     const isFixed = (path: string) => given.has(path) || given.has(path.split('.')[0] ?? path);
     const rare = withSituations(changed, seedOfPlan, {isFixed});
-    return withoutLackedFlags(withFlags(rare, seedOfPlan, fixed), changed.cluster.flags, builds);
+    return withoutLackedFlags(
+      withFlags(rare, seedOfPlan, fixed),
+      {...changed.cluster.flags, ...changed.cluster.binaryFlags},
+      builds,
+    );
   };
   const plan = draw(choice);
   const hasBinaries = binaries.length === 0 || releasesOf(plan).every((release) => binaries.includes(release));

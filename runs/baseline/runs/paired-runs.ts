@@ -71,7 +71,7 @@ export class PairedRuns {
     const plan = release === replaces ? own : movedPlan(own, {from: replaces, to: release});
     if (plan === undefined) throw new InputError(`etcd ${release} cannot run its plan`);
     // The search also draws the flags that the change has added.
-    const taken = withoutLackedFlags(plan, plan.cluster.flags, {[release]: baseline.build});
+    const taken = plan.subset === undefined ? plan : withoutLackedFlags(plan, {}, {[release]: baseline.build});
     return viewed(options, async () => runPlan(taken, {engine, seed: record.seed}).record);
   }
 }

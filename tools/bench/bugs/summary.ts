@@ -7,8 +7,8 @@ import type {Moment, Trial} from './trial.ts';
 const NEVER = Number.POSITIVE_INFINITY;
 const IDS = SUBJECTS.map(({id}) => id);
 
-const medianOf = (trials: readonly Trial[], valueOf: (trial: Trial) => number | undefined): number =>
-  ofTurns(trials.map((trial) => valueOf(trial) ?? NEVER)).value;
+const medianOf = (trials: readonly Trial[], measure: (trial: Trial) => number | undefined): number =>
+  ofTurns(trials.map((trial) => measure(trial) ?? NEVER)).value;
 
 const findTimes = ({found}: Trial, clock: keyof Moment): number[] =>
   IDS.flatMap((id) => found[id]?.[clock] ?? []).sort((a, b) => a - b);
@@ -31,8 +31,8 @@ export const BUG_COLUMNS = ['bug', 'reached, CPU s', 'found, CPU s', 'found, wor
 
 /** Without the bugs that are set aside. */
 export function bugRows(trials: readonly Trial[]): string[][] {
-  const cell = (valueOf: (trial: Trial) => number | undefined): string => {
-    const median = medianOf(trials, valueOf);
+  const cell = (measure: (trial: Trial) => number | undefined): string => {
+    const median = medianOf(trials, measure);
     return median === NEVER ? 'no' : median.toFixed(0);
   };
   return IDS.filter((id) => !isSetAside(id)).map((id) => [
