@@ -144,3 +144,8 @@ describe('constraints', () => {
     expect(JSON.stringify(unsynced.map(({faults}) => faults))).not.toContain('power-off');
   });
 });
+
+test('a run of an hour has a plan within the limits, also with an operator', () => {
+  const long = plansOf(6, [{path: 'safetyUs', value: 3_600_000_000}]).map((plan) => parsePlan(plan, 'long'));
+  expect(new Set(long.map(({steps}) => steps.length > 0)).size).toBe(2);
+});

@@ -50,6 +50,8 @@ export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
 const FEW = {topics: 3, faults: 2, situations: 3, procedures: 2} as const;
 /** Requests and starts are what a run costs, and not its virtual time. */
 const SITUATION_COUNT = 7;
+/** In a long run, so that its plan stays within the limits of requests. Steps allow only a tenth of them. */
+const SITUATIONS_MAX = 400;
 const CRASHES: readonly DrawnFaultKind[] = ['kill', 'power-off', 'power-off-before-fsync'];
 const USERS_PERCENT = 40;
 /** Of a lease that lasts for most of a run. */
@@ -151,7 +153,8 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
       explore(scene, PROCEDURES.restore);
       upgrade(scene, release);
     }
-    if (frame.hasFixedLength) scene.until(script.nowUs + partUs);
+    if (frame.hasFixedLength)
+      scene.until(script.nowUs + partUs, (script.hasOperator ? SITUATIONS_MAX / 10 : SITUATIONS_MAX) / partCount);
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
   if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return;

@@ -11,7 +11,7 @@ import {checkUpgradePath} from '../operations/paths.ts';
 import type {Plan} from '../plan/plan-schema.ts';
 import {type DrawChoice, type Scenario, scenario} from '../scenario.ts';
 import {between, type Named, planArbitrary, withinMemory} from './draw.ts';
-import {generatePlan, type ListedMix} from './generate.ts';
+import {type Frame, generatePlan, type ListedMix} from './generate.ts';
 import type {Mix} from './sample.ts';
 import {steadyFaults} from './steady-faults.ts';
 
@@ -43,38 +43,34 @@ function pathOf({name, steps}: Preset, {release, path}: DrawChoice): readonly st
   return releases;
 }
 
-/** Most upgrades have one hop, and some have two. */
-function drawReleases(path: readonly string[], upgradePercent: number, random: Random): readonly string[] {
-  if (path.length === 1 || random.below(100) >= upgradePercent) return path.slice(-1);
-  const from = random.below(path.length - 1);
-  return path.slice(from, from + 3);
+/** An upgrade has one hop or two. */
+function drawFrame({steps}: Preset, path: readonly string[], choice: DrawChoice, random: Random): Frame {
+  const {engine = MODEL, safetyUs, memberCount} = choice;
+  const operable = path.filter((release) => isSince(release, FIRST_WITH_STEPS));
+  const upgrades = operable.length > 1 && random.below(100) < (steps?.upgradePercent ?? 0);
+  const releases = upgrades ? operable.slice(random.below(operable.length - 1)).slice(0, 3) : path.slice(-1);
+  return {
+    releases,
+    engine,
+    hasOperator: upgrades || (random.below(100) < (steps?.percent ?? 0) && operable.length > 0),
+    origin: upgrades && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined,
+    hasFixedLength: safetyUs !== undefined,
+    hasFixedSize: memberCount !== undefined,
+  };
 }
 
 export function presetScenario(preset: Preset): Scenario {
   const {name, summary, promise, share, memberCounts} = preset;
   const parts = {scenario: name, memberCounts, safetyUs: SAFETY_US, faults: fc.constant<Plan['faults']>([])};
   const plansFor = (choice: DrawChoice): fc.Arbitrary<Plan> => {
-    const {engine = MODEL, exemptions} = choice;
+    const {exemptions} = choice;
     const path = pathOf(preset, choice);
     const bases = planArbitrary(parts, {...choice, release: path.at(-1), path: undefined});
     return fc.tuple(fc.noBias(bases), between(0, 1_000_000_000)).map(([drawn, lot]) => {
       const eventsMax = Math.ceil((EVENTS_PER_SECOND_MAX * Math.max(SAFETY_US, drawn.safetyUs)) / SECOND_US);
       // A campaign has each seed on several paths, where the same plan would mostly find the same.
       const random = Random.fromSeed(lot).stream(choice.path?.slice(0, -1).join() ?? '');
-      const {percent = 0, upgradePercent = 0} =
-        (path.every((release) => isSince(release, FIRST_WITH_STEPS)) && preset.steps) || {};
-      const releases = drawReleases(path, upgradePercent, random);
-      const hasOperator = releases.length > 1 || random.below(100) < percent;
-      const origin =
-        releases.length > 1 && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined;
-      const frame = {
-        releases,
-        origin,
-        engine,
-        hasOperator,
-        hasFixedLength: choice.safetyUs !== undefined,
-        hasFixedSize: choice.memberCount !== undefined,
-      };
+      const frame = drawFrame(preset, path, choice, random);
       return generatePlan({...drawn, eventsMax, ...(exemptions === false && {exemptions})}, preset, frame, random);
     });
   };

@@ -80,8 +80,15 @@ export class Sampler implements Scene {
     this.admitted.pop();
   }
 
-  until(endUs: number): void {
-    while (this.script.nowUs < endUs) this.next();
+  /** Pauses between the situations keep them to `countMax`. */
+  until(endUs: number, countMax = Number.POSITIVE_INFINITY): void {
+    const {script} = this;
+    const everyUs = Math.ceil((endUs - script.nowUs) / countMax);
+    while (script.nowUs < endUs) {
+      const nextUs = script.nowUs + everyUs;
+      this.next();
+      if (script.nowUs < nextUs) script.wait(nextUs - script.nowUs);
+    }
   }
 
   next(): void {
