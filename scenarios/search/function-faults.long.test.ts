@@ -26,12 +26,12 @@ function runWith(rules, release, known, ...settings) {
 
 describe.runIf(real.size > 0)('without its case', () => {
   test('#14370: after a crash at a function, a single member of 3.3.25 lacks an entry that it had committed', () => {
-    const {timeline} = runWith(/write-lost|two-writes|other-entry-committed/, '3.3.25', 26);
+    const {timeline} = runWith(/write-lost|two-writes|other-entry-committed/, '3.3.25', 88);
     expect(timeline.some(({about}) => about?.kind === 'function-hit' && about.how !== 'stall')).toBe(true);
   });
 
   test('#15220: a progress notification of 3.4.23 overtakes events', () => {
-    const {verdict} = runWith(/event-after-progress/, '3.4.23', 6, NO_EXEMPTIONS_OVERRIDE);
+    const {verdict} = runWith(/event-after-progress/, '3.4.23', 2, NO_EXEMPTIONS_OVERRIDE);
     expect(verdict).toBe('violation');
   });
 });

@@ -39,13 +39,17 @@ const inAnswer =
 const responseOf = ({outcome}: Call): Readonly<Record<string, unknown>> =>
   outcome.kind === 'ok' ? outcome.response : {};
 
-/** A read fails for want of space. */
-const rejectRead = (subject: Subject): boolean =>
-  changeOne(subject.random, answeredIn(subject), ({operation}) => {
-    if (operation.request.kind !== 'range') return false;
-    operation.outcome = {kind: 'error', error: NO_SPACE, effect: 'none'};
-    return true;
-  });
+/** Such a request fails for want of space. It takes the place of a read, so that nothing else changes. */
+const reject =
+  (kind: 'put' | 'range', {hasAlarm}: {readonly hasAlarm: boolean}) =>
+  (subject: Subject): boolean =>
+    changeOne(subject.random, answeredIn(subject), ({operation}) => {
+      if (operation.request.kind !== 'range') return false;
+      if (kind === 'put') operation.request = {kind, key: operation.request.key, value: 'rejected'};
+      if (hasAlarm) subject.record.alarmChanges = [{memberId: '0000000000000001', isRaised: true, atUs: 0}];
+      operation.outcome = {kind: 'error', error: NO_SPACE, effect: 'none'};
+      return true;
+    });
 
 export const MAINTENANCE_MUTATIONS: readonly Mutation[] = [
   illegal(
@@ -82,10 +86,7 @@ export const MAINTENANCE_MUTATIONS: readonly Mutation[] = [
       return true;
     }),
   ),
-  illegal('space: a request is rejected without reason', rejectRead),
-  legal('space: a request is rejected during the alarm', (subject) => {
-    const raised = {memberId: '0000000000000001', isRaised: true, atUs: 0};
-    subject.record.alarmChanges = [raised];
-    return rejectRead(subject);
-  }),
+  illegal('space: a read is rejected without reason', reject('range', {hasAlarm: false})),
+  illegal('space: a read is rejected during the alarm', reject('range', {hasAlarm: true})),
+  legal('space: a put is rejected during the alarm', reject('put', {hasAlarm: true})),
 ];
