@@ -10,6 +10,8 @@ export interface TrialTask {
   /** It chooses the seeds. */
   readonly id: string;
   readonly scenarios: readonly string[];
+  /** Absent: all of the benchmark. */
+  readonly bugs?: readonly string[];
   /** With the runs that confirm a find. */
   readonly cpuSeconds: number;
 }
@@ -41,14 +43,14 @@ function cpuSecondsNow(): number {
 }
 
 export async function makeTrial(
-  {checkout, id, scenarios, cpuSeconds}: TrialTask,
+  {checkout, id, scenarios, cpuSeconds, bugs = SUBJECTS.map((bug) => bug.id)}: TrialTask,
   onFind: (bug: string, find: Find) => void,
 ): Promise<Trial> {
   const nextRun = await campaignRuns(checkout, id, scenarios);
   const confirmation = new Confirmation();
   const reached: Record<string, Moment> = {};
   const found: Record<string, Find> = {};
-  const openBugs = (): string[] => SUBJECTS.flatMap((bug) => (bug.id in found ? [] : [bug.id]));
+  const openBugs = (): string[] => bugs.filter((bug) => !(bug in found));
   const startSeconds = cpuSecondsNow();
   const used = {work: 0, seconds: 0};
   const now = (): Moment => ({...used, allSeconds: cpuSecondsNow() - startSeconds});
