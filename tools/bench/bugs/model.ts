@@ -41,6 +41,8 @@ export async function modelBugBenches({
   against,
   out,
 }: ModelBenchOptions): Promise<Figure[]> {
+  // A wrong folder must end the command before a trial has started.
+  if (against !== undefined) versionIn(against);
   const saved = new SavedAnswers<Trial>('bench-bugs');
   const measure = async (checkout: string): Promise<{name: string; trials: Trial[]}> => {
     const name = versionIn(checkout);
