@@ -1,6 +1,4 @@
-// runs/all.ts: what `all` means for `run` and `campaign`, in the order of the runs: what finds the most
-// defects for its CPU time comes first. The order follows from the mutants that each scenario finds (tools/mutants/),
-// divided by the time of one of its runs. A campaign chooses its own order (schedule/).
+// runs/all.ts: what `all` means for `run` and `campaign`.
 
 import {basename} from 'node:path';
 import {type Engine, MODEL} from '../history/engine.ts';
@@ -12,47 +10,13 @@ import {scenariosOfAll} from '../scenarios/catalog.ts';
 import {modelOf} from '../server-core/release/released.ts';
 import {usualWorkOf} from './baseline/change/rare-functions.ts';
 import {shippedCaseFiles} from './shipped-cases.ts';
-
-/** About a second each. Most shipped cases need a tenth of that, and follow them: the rest is ordered by its work. */
-const FIRST: readonly string[] = [
-  'search',
-  'audit-keys',
-  'audit-watches',
-  'audit-users',
-  'audit-leases',
-  'audit-members',
-  'partition-leader',
-  'swarm',
-  'crash-restart',
-  'chain-snapshots',
-  'audit-clients',
-  'audit-http',
-  'audit-locks',
-  'audit-maintenance',
-  'chain-races',
-  'chain-members',
-  'chain-shapes',
-  'chain-regrowth',
-  'chain-downgrade',
-  'power-loss',
-  'pause-leader',
-  'chain-losses',
-  'chain-overlaps',
-  'chain-crashes',
-  'chain-restore',
-  'chain-upgrade',
-  'rare-elections',
-  'rare-faults',
-  'failpoints',
-  'disaster-recovery',
-];
+import {SEARCH} from './spec.ts';
 
 const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
 
-/** The scenarios of `all` and these shipped cases. */
+/** The scenarios of `all` and these shipped cases. The search finds the most, and after it the cheapest comes first. */
 export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL): string[] {
-  const rankOf = (name: string): number =>
-    FIRST.includes(name) ? FIRST.indexOf(name) - FIRST.length : usualWorkOf('scenarios', name);
+  const rankOf = (name: string): number => (name === SEARCH ? 0 : usualWorkOf('scenarios', name));
   return [...cases, ...scenariosOfAll(engine).map(({name}) => name)].sort((a, b) => rankOf(a) - rankOf(b));
 }
 

@@ -10,6 +10,7 @@ import {moveLeaderRequest} from '../../server-core/etcdserverpb/maintenance-mess
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {MEMBERSHIP_CHANGES} from '../../server-core/release/ledger/membership.ts';
 import {
+  ERR_BAD_LEADER_TRANSFEREE,
   ERR_LEARNER_NOT_READY,
   ERR_MEMBER_BAD_URLS,
   ERR_MEMBER_NOT_FOUND,
@@ -187,6 +188,7 @@ export class MemberAudit implements Audit {
       yield* auditor.call('Cluster/MemberPromote', {id: member?.id}, ERR_LEARNER_NOT_READY.message, leader);
       for (const end of work) yield* end();
       yield* auditor.sleep(SECOND_US);
+      yield* auditor.call('Maintenance/MoveLeader', {targetId: member?.id}, ERR_BAD_LEADER_TRANSFEREE.message, leader);
       yield* auditor.ask('Cluster/MemberRemove', {id: member?.id}, leader);
       yield* auditor.sleep(SECOND_US);
     }

@@ -194,7 +194,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, random.stream('calls'));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', random.stream('moves'));
-  write(new Sampler(script, {faults, situations, canInject, calls}), plan, frame, hasUsers);
+  write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {...plan, safetyUs, subset: [...new Set([...topics, ...faults, ...situations])]},

@@ -1,18 +1,15 @@
 // scenarios/search/sample.ts: strings drawn situations together. Each run takes only a few entries of each table, and uses them again and
 // again, so that they meet each other (swarm testing: Groce and others, ISSTA 2012).
 import type {Fault, Target} from '../../cluster/faults/fault-schema.ts';
-import type {PlannedCall} from '../../cluster/requests/request-schema.ts';
 import {isSince} from '../../server-core/release/release.ts';
-import {explore, variationOf} from './space/explore.ts';
-import {type DrawnFaultKind, faultDrawer} from './space/faults.ts';
-import {namesOf, oneIn, type Percents} from './space/odds.ts';
+import {explore} from './space/explore.ts';
+import {type DrawnFaultKind, drawFault} from './space/faults.ts';
+import {oneIn, type Percents} from './space/odds.ts';
 import type {Need, Scene, Situation} from './space/scene.ts';
 import type {Script} from './space/script.ts';
 import {SITUATIONS, type SituationName} from './space/situations.ts';
 import {ANY_TARGETS} from './space/targets.ts';
-import {castOf} from './space/visit.ts';
 import {sessions, writeEpisode} from './space/volleys.ts';
-import {WORKS} from './space/works.ts';
 
 /** How a scenario differs from the percentages of the tables. */
 export interface Mix {
@@ -27,8 +24,6 @@ export interface Swarm {
   readonly faults: readonly DrawnFaultKind[];
   readonly situations: readonly SituationName[];
   readonly targets?: readonly Target[] | undefined;
-  /** Absent: all kinds. */
-  readonly canInject?: (kind: Fault['kind']) => boolean;
   /** Absent: steady clients send all requests. */
   readonly calls?: Scene['calls'];
 }
@@ -41,7 +36,6 @@ export class Sampler implements Scene {
   readonly random: Scene['random'];
   readonly electionUs: number;
   readonly targets: readonly Target[];
-  readonly fault: Scene['fault'];
   readonly calls: Scene['calls'];
   private readonly swarm: Swarm;
   /** Those that last, and those that come only once and are over. */
@@ -55,7 +49,6 @@ export class Sampler implements Scene {
     this.random = script.random;
     this.electionUs = script.cluster.tickMs * script.cluster.electionTicks * 1_000;
     this.targets = swarm.targets ?? ANY_TARGETS;
-    this.fault = faultDrawer(swarm.faults, swarm.canInject ?? (() => true), this);
     this.calls = swarm.calls ?? (() => []);
     this.swarm = swarm;
     this.favourite = script.leader;
@@ -66,12 +59,9 @@ export class Sampler implements Scene {
     return this.favourite;
   }
 
-  work(): PlannedCall[] {
-    const own = namesOf(WORKS).filter((name) => this.swarm.situations.includes(name));
-    const {leave}: Situation =
-      WORKS[this.random.pick(own.length > 0 ? own : (['compaction', 'defragmentation'] as const))];
-    const moves = leave(castOf(this.script, this.favourite, variationOf(this)));
-    return moves.flatMap((move) => (move.do === 'requests' ? move.calls.slice(-1) : []));
+  fault(target: Fault['target'], durationUs?: number): Fault | undefined {
+    const {faults} = this.swarm;
+    return faults.length === 0 ? undefined : drawFault(this.random.pick(faults), target, this, durationUs);
   }
 
   within(admitted: NonNullable<Situation['admits']>): void {

@@ -1,6 +1,7 @@
 // tools/bench/phases.ts: where the CPU time of a run of `search` goes, as a campaign's job makes it. The virtual time is cut
 // into slices, and each is charged to its phase, with what the members of a binary have used in it.
 import {readFileSync} from 'node:fs';
+import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {cpuTicksOf} from '../../base/host/process-usage.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
@@ -22,11 +23,6 @@ const SLICE_US = 50_000;
 const RUN_COUNTS = {model: {unmeasured: 40, measured: 500}, binary: {unmeasured: 2, measured: 50}};
 const QUICK_DIVISOR = 5;
 
-function ownSeconds(): number {
-  const {user, system} = process.cpuUsage();
-  return (user + system) / SECOND_US;
-}
-
 /** A tick is longer than most slices, but it falls into each phase in proportion. */
 function membersSeconds(): number {
   const pids = readFileSync(`/proc/self/task/${process.pid}/children`, 'latin1').split(' ').filter(Boolean);
@@ -41,16 +37,16 @@ class PhaseClock {
 
   constructor(hasMembers: boolean) {
     this.ofMembers = hasMembers ? membersSeconds : () => 0;
-    this.last = this.ofMembers() + ownSeconds();
+    this.last = this.ofMembers() + cpuSeconds();
   }
 
   /** Charges the time since the last call, without the time that reading /proc takes. */
   charge(phase: Phase, virtualUs = 0): void {
-    const own = ownSeconds();
+    const own = cpuSeconds();
     const members = this.ofMembers();
     this.seconds.set(phase, (this.seconds.get(phase) ?? 0) + own + members - this.last);
     this.virtualUs.set(phase, (this.virtualUs.get(phase) ?? 0) + virtualUs);
-    this.last = ownSeconds() + members;
+    this.last = cpuSeconds() + members;
   }
 }
 

@@ -54,6 +54,6 @@ export const MAINTENANCE_MUTANTS: readonly Mutant[] = [
     after: 'target === undefined',
     rule: 'the leadership cannot be transferred to a learner',
     source: 'etcd API: Maintenance.MoveLeader; etcd documentation: Learner',
-    scenario: 'grow-with-learners',
+    scenario: 'audit-members',
   },
 ];

@@ -6,7 +6,7 @@ import {read, write} from './calls.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {anyMember, type Episode, type Scene} from './scene.ts';
-import {ALL, LEADER, later, named, onState, SAME, sent, type Timed} from './targets.ts';
+import {ALL, LEADER, later, named, SAME, sent} from './targets.ts';
 import {volley} from './volleys.ts';
 
 const NEXT_LEADER: Target = {who: 'next-leader'};
@@ -19,17 +19,6 @@ const isolation = (target: Target, atUs: number, durationUs: number): Fault => (
   shape: 'isolate',
   clientsToo: false,
 });
-
-/** Reads wait in every member while something changes, and writes give them something to miss. */
-function withRequests({random, script}: Scene, moves: readonly Timed[], lengthUs: number): Episode {
-  if (script.contents === 'faults') return {moves, lengthUs};
-  const times = [100, ...Array.from({length: random.between(2, 5)}, () => random.below(lengthUs))];
-  const requests = times.flatMap((atUs) => [
-    sent(atUs, named(script.other()), [write(random)]),
-    sent(atUs + anyScale(random, 500, 64_000), ALL, [read()]),
-  ]);
-  return {moves: [...moves, ...requests, ...onState('elected', [sent(0, ALL, [read()])])], lengthUs};
-}
 
 /** From a blink to longer than the five seconds after which peers give up a stream. etcd: ConnReadTimeout. */
 export function anyDuration({random}: Pick<Scene, 'random'>): number {
@@ -44,7 +33,7 @@ export function anyDuration({random}: Pick<Scene, 'random'>): number {
 /** The next fault often begins before this one has ended. */
 export function oneFault(scene: Scene): Episode {
   const {random, electionUs} = scene;
-  const fault = scene.fault(random.pick(scene.targets), undefined, anyDuration(scene));
+  const fault = scene.fault(random.pick(scene.targets), anyDuration(scene));
   const atUs = random.below(2 * electionUs);
   return {moves: fault === undefined ? [] : [{...fault, atUs}], lengthUs: atUs + random.below(2 * electionUs)};
 }
@@ -70,17 +59,15 @@ export function faultInState(scene: Scene): Episode {
  * The leader is cut off with the writes that it still accepts, until before, during or after an election. Its successor
  * is killed soon after that. The old leader returns, and competes with members whose logs are shorter but newer.
  */
-export function lostSuccessor(scene: Scene): Episode {
-  const {random, electionUs} = scene;
+export function lostSuccessor({random, electionUs}: Scene): Episode {
   const lasting = (): number => random.between(electionUs, 3 * electionUs);
   const atUs = random.below(electionUs);
   const kill: Fault = {kind: 'kill', atUs: atUs + 1_000, durationUs: lasting(), target: NEXT_LEADER};
-  return withRequests(scene, [isolation(LEADER, atUs, lasting()), kill], 4 * electionUs);
+  return {moves: [isolation(LEADER, atUs, lasting()), kill], lengthUs: 4 * electionUs};
 }
 
 /** The leader and then its successor fail so briefly that each returns while the others are electing, or soon after. */
-export function quickElections(scene: Scene): Episode {
-  const {random, electionUs} = scene;
+export function quickElections({random, electionUs}: Scene): Episode {
   const unseat = (target: Target, atUs: number): Fault => {
     const durationUs = random.between(electionUs / 2, (13 * electionUs) / 10);
     const lasting = {atUs, durationUs, target};
@@ -91,18 +78,17 @@ export function quickElections(scene: Scene): Episode {
       {kind: 'pause', ...lasting},
     ]);
   };
-  return withRequests(scene, [unseat(LEADER, electionUs), unseat(NEXT_LEADER, electionUs + 1_000)], 2 * electionUs);
+  return {moves: [unseat(LEADER, electionUs), unseat(NEXT_LEADER, electionUs + 1_000)], lengthUs: 2 * electionUs};
 }
 
 /**
  * No member reaches another one for about an election timeout. The leader still accepts writes. If it is elected again,
  * it replicates them in its new term: only an entry of that term may commit them.
  */
-export function totalPartition(scene: Scene): Episode {
-  const {random, electionUs} = scene;
+export function totalPartition({random, electionUs}: Scene): Episode {
   const atUs = random.between(electionUs / 2, 2 * electionUs);
   const durationUs = random.between((3 * electionUs) / 10, (25 * electionUs) / 10);
-  return withRequests(scene, [isolation(ALL, atUs, durationUs)], atUs + durationUs);
+  return {moves: [isolation(ALL, atUs, durationUs)], lengthUs: atUs + durationUs};
 }
 
 /** One raft message is late, by less or more than the times after which members repeat or give up. */
@@ -110,15 +96,21 @@ export function lateMessage(scene: Scene): Episode {
   const {random, electionUs} = scene;
   const durationUs = anyScale(random, electionUs / 4, 4 * electionUs);
   const held = drawFault('hold-message', oneIn(random, 2) ? ALL : anyMember(scene), scene, durationUs);
-  return withRequests(scene, [held, ...later(random.below(durationUs), volley(scene, anyMember(scene)))], durationUs);
+  const during = later(random.below(durationUs), volley(scene, anyMember(scene)));
+  // Reads wait in every member meanwhile, and writes give them something to miss.
+  const times = [100, ...Array.from({length: random.between(2, 5)}, () => random.below(durationUs))];
+  const requests = times.flatMap((atUs) => [
+    sent(atUs, named(scene.script.other()), [write(random)]),
+    sent(atUs + anyScale(random, 500, 64_000), ALL, [read()]),
+  ]);
+  return {moves: [held, ...during, ...requests], lengthUs: durationUs};
 }
 
 /**
  * Followers miss the last entries of a leader, and slow links let several members campaign in one term. A member learns the term from a
  * candidate that it rejects, and then votes for another one: its vote changes, but its term does not. Raft thesis 3.8.
  */
-export function lateVotes(scene: Scene): Episode {
-  const {random, electionUs} = scene;
+export function lateVotes({random, electionUs}: Scene): Episode {
   const [atUs, durationUs] = [2 * electionUs, 4 * electionUs];
   const latencyUs = random.between(electionUs / 5, (3 * electionUs) / 5);
   const faults: Fault[] = [
@@ -126,7 +118,7 @@ export function lateVotes(scene: Scene): Episode {
     {kind: 'kill', atUs: atUs + 90_000, durationUs, target: LEADER},
     {kind: 'bad-link', atUs: atUs + 100_000, durationUs, target: ALL, latencyUs, lossOneIn: 0},
   ];
-  return withRequests(scene, faults, 2 * durationUs);
+  return {moves: faults, lengthUs: 2 * durationUs};
 }
 
 /**

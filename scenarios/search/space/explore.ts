@@ -17,7 +17,7 @@ const SESSION_MAX = 8;
 const NOT_IN_BACKLOG =
   /Range(?<!DeleteRange)|Txn|TimeToLive|Leases|^(Cluster|Lock|Election|Health)\/|^Maintenance\/(?!Alarm)/;
 
-export function variationOf(scene: Scene): Variation {
+function variationOf(scene: Scene): Variation {
   const {random} = scene;
   // The last entries before a snapshot can be any, also rejected ones.
   const own = scene.calls(4).find((one): one is CallOf<'call'> => one.op === 'call' && !NOT_IN_BACKLOG.test(one.rpc));
@@ -38,7 +38,7 @@ function strike(scene: Scene, {failpoints, moments = []}: Situation, member: str
     return timed([{...fault, atUs: waits && oneIn(random, 2) ? 0 : anyScale(random, 1_000, 128_000)}]);
   };
   const target = oneIn(random, 8) ? anyMember(scene) : named(member);
-  const fault = oneIn(random, 6) ? undefined : scene.fault(target, undefined, anyScale(random, 20_000, 320_000));
+  const fault = oneIn(random, 6) ? undefined : scene.fault(target, anyScale(random, 20_000, 320_000));
   // Later requests can repair or hide what a fault has left, so some faults come alone.
   const company = random.pick([
     () => [],

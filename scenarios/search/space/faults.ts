@@ -10,7 +10,7 @@ import {DATA_ROLES} from '../../../cluster/faults/file-roles.ts';
 import {FAILPOINTS_WITH_ERROR, type FailpointName} from '../../../server-core/release/failpoints.ts';
 import {DISK_MOMENTS, LOG_MOMENT} from '../../../sim/function-traps.ts';
 import {anyScale, type Drawn, oneIn} from './odds.ts';
-import type {FaultSetting, Scene} from './scene.ts';
+import type {FaultSetting} from './scene.ts';
 
 type Kind = Exclude<Fault['kind'], ClientFaultKind>;
 type Settings<K extends Kind> = Omit<Extract<Fault, {kind: K}>, 'kind' | 'atUs' | 'durationUs' | 'target'> & {
@@ -180,17 +180,4 @@ export function drawFault(
   durationUs = anyScale(setting.random, setting.electionUs / 8, 4 * setting.electionUs),
 ): Fault {
   return {kind, atUs: 0, durationUs, target, ...FAULTS[kind].draw(setting)} as Fault;
-}
-
-/** For a run that uses these kinds. */
-export function faultDrawer(
-  kinds: readonly DrawnFaultKind[],
-  isPossible: (kind: Fault['kind']) => boolean,
-  setting: FaultSetting,
-): Scene['fault'] {
-  return (target, wanted, durationUs) => {
-    const used = kinds.filter((kind) => wanted?.includes(kind) !== false);
-    const choice = used.length > 0 ? used : (wanted ?? []).filter(isPossible).filter(isDrawnKind);
-    return choice.length === 0 ? undefined : drawFault(setting.random.pick(choice), target, setting, durationUs);
-  };
 }

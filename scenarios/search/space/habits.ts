@@ -74,18 +74,6 @@ const inTxn: Change = (call) => {
   return field === undefined ? call : {...call, rpc: 'KV/Txn', request: {success: [{[field]: call.request ?? {}}]}};
 };
 
-/** A request gets the one before it for company, so that both concern the same keys. */
-function inPairs(): Change {
-  let earlier: Plain[] = [];
-  return (call) => {
-    const field = IN_TXN[call.rpc];
-    if (field === undefined) return call;
-    const success = [...earlier, {[field]: call.request ?? {}}];
-    earlier = success.slice(-1);
-    return {...call, rpc: 'KV/Txn', request: {success}};
-  };
-}
-
 /** The services that users without the role root can use. */
 const FOR_USERS = /^(KV|Watch|Lease)\//;
 const STRANGERS: readonly Caller[] = ['dave', 'dave', 'nobody', 'stale', 'forged', 'nameless'];
@@ -108,14 +96,6 @@ export const impatient =
 
 /** In the order in which they change a request. */
 const HABITS: Readonly<Record<string, Habit>> = {
-  'few keys': {
-    percent: 50,
-    oneIn: 1,
-    draw: (random) =>
-      inRequest((request) =>
-        /^[c-k]\d?$/.test(`${request['key']}`) ? {...request, key: random.pick(['a', 'b'])} : request,
-      ),
-  },
   'long values': {
     percent: 10,
     oneIn: 2,
@@ -135,13 +115,7 @@ const HABITS: Readonly<Record<string, Habit>> = {
       ),
   },
   'few leases': {percent: 80, oneIn: 1, draw: fewLeases},
-  'short leases': {
-    percent: 25,
-    oneIn: 2,
-    draw: (random) => inRequest((request) => ('TTL' in request ? {...request, TTL: random.between(1, 2)} : request)),
-  },
   'favourite options': {percent: 60, oneIn: 2, draw: favouriteOptions},
-  pairs: {percent: 20, oneIn: 2, draw: inPairs},
   transactions: {percent: 35, oneIn: 2, draw: () => inTxn},
   'nested transactions': {percent: 30, oneIn: 3, draw: () => inTxn},
   'streamed ranges': {

@@ -25,9 +25,7 @@ import {sessions, volley} from './volleys.ts';
 export function busyClients(scene: Scene): Episode {
   const {random} = scene;
   const {moves, lengthUs} = sessions(scene);
-  const fault = oneIn(random, 3)
-    ? undefined
-    : scene.fault(anyMember(scene), undefined, anyScale(random, 20_000, 320_000));
+  const fault = oneIn(random, 3) ? undefined : scene.fault(anyMember(scene), anyScale(random, 20_000, 320_000));
   const during = later(random.below(lengthUs >> 1), [
     ...volley(scene, anyMember(scene)),
     ...(fault === undefined ? [] : [fault]),

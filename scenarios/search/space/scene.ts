@@ -83,12 +83,10 @@ export interface Scene extends FaultSetting {
   readonly targets: readonly Target[];
   /** Most situations of a run are about one member, so that each meets what the others have left. */
   member(): string;
-  /** A fault of a kind that this run uses, or else of one of `kinds`. Undefined: there is none. */
-  fault(target: Fault['target'], kinds?: readonly Fault['kind'][], durationUs?: number): Fault | undefined;
+  /** A fault of a kind that this run uses. Undefined: there is none. */
+  fault(target: Fault['target'], durationUs?: number): Fault | undefined;
   /** So many requests of the kinds that this run uses. Some belong together, so there can be more. */
   calls(count: number): PlannedCall[];
-  /** The requests of one of this run's situations that make a member work for a while. */
-  work(): PlannedCall[];
   /** Writes another situation of this run, within one that lasts. */
   within(admitted: NonNullable<Situation['admits']>): void;
 }

@@ -57,15 +57,14 @@ const TIMED = {
   'slow reader': {percent: 12, comesOnce: true, draw: slowReader},
   'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
-  // Only for steady clients: the search aims its faults at situations.
+  'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
+  // These need steady clients, or the cluster of their story.
   'one fault': {percent: 0, draw: oneFault},
   'fault in a state': {percent: 0, isRare: true, draw: faultInState},
-  'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
-  'lost successor': {percent: 4, needs: ['peers'], draw: lostSuccessor},
-  'quick elections': {percent: 4, needs: ['peers'], draw: quickElections},
-  'total partition': {percent: 2, needs: ['peers'], draw: totalPartition},
-  'late votes': {percent: 2, needs: ['peers'], draw: lateVotes},
-  // These need steady clients, or the cluster of their story.
+  'lost successor': {percent: 0, needs: ['peers'], draw: lostSuccessor},
+  'quick elections': {percent: 0, needs: ['peers'], draw: quickElections},
+  'total partition': {percent: 0, needs: ['peers'], draw: totalPartition},
+  'late votes': {percent: 0, needs: ['peers'], draw: lateVotes},
   'any failpoint': {percent: 0, draw: anyFailpoint},
   'repeated appends': {percent: 0, draw: repeatedAppends},
   'long partition': {percent: 0, comesOnce: true, draw: longPartition},

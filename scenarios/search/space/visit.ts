@@ -29,7 +29,7 @@ export interface Variation {
 
 const USUAL: Variation = {choose: (usual) => usual, entry: EMPTY_ENTRY};
 
-export function castOf(script: Script, member: string, {choose, entry}: Variation = USUAL): Cast {
+function castOf(script: Script, member: string, {choose, entry}: Variation = USUAL): Cast {
   const {cluster, leader, up, newName, release, hasOperator} = script;
   const times = Math.min(BACKLOG_MAX, cluster.snapshotCount + cluster.snapshotCatchUpEntries + 2);
   const backlog = requestsAt(up.includes(leader) ? leader : script.other(), 'a backlog', {...entry, times});

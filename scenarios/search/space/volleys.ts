@@ -20,7 +20,6 @@ function oneMove(scene: Scene, target: Target): Timed {
     () => scene.calls(1),
     () => scene.calls(random.between(2, 6)),
     () => (oneIn(random, 2) ? [burst(random, anyScale(random, 2, 16))] : [write(random), read()]),
-    () => scene.work(),
   ]);
   return sent(0, target, draw());
 }

@@ -1,5 +1,6 @@
 // tools/bench/bugs/trial.ts: one campaign on members that have all bugs of the benchmark. Each is taken out when it is found.
 import {must} from '../../../base/assert.ts';
+import {cpuSeconds as cpuSecondsNow} from '../../../base/host/cpu-time.ts';
 import {campaignRuns} from './campaign-runs.ts';
 import {Confirmation} from './confirmation.ts';
 import {SUBJECTS, withOnly} from './subjects.ts';
@@ -35,11 +36,6 @@ export interface Trial {
   readonly found: Readonly<Record<string, Find>>;
   readonly end: Moment;
   readonly runCount: number;
-}
-
-function cpuSecondsNow(): number {
-  const {user, system} = process.cpuUsage();
-  return (user + system) / 1e6;
 }
 
 export async function makeTrial(
