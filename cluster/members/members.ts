@@ -10,7 +10,7 @@ import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/faulted-members.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
-import {isFailedJoin, isPanicOfRemovedMember} from './process-failure.ts';
+import {isFailedJoin, isPanicOfRemovedMember, isStopBeforeReady} from './process-failure.ts';
 
 /** How long the supervisor waits before it restarts a crashed member. */
 const RESTART_US = 500_000;
@@ -272,7 +272,8 @@ export class Members implements FaultedMembers {
       port.recorder.hasExemptions &&
       !member.isWanted &&
       isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
-    ended(member, end, isPlanned || isRemoved || isTooEarly || cause === 'disk' || cause === 'tester');
+    const isExcused = cause === 'disk' || (!member.isInitial && isStopBeforeReady(end));
+    ended(member, end, isPlanned || isRemoved || isTooEarly || isExcused || cause === 'tester');
     if (isRemoved) {
       port.recorder.leftOut.add('panic-after-removal');
       const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
@@ -290,7 +291,7 @@ export class Members implements FaultedMembers {
       this.restartLater(member);
       return;
     }
-    if (end.finding !== undefined && cause !== 'disk') {
+    if (end.finding !== undefined && !isExcused) {
       this.findings.push(end.finding);
       return;
     }

@@ -16,7 +16,16 @@ export const REMOVED_DURING_STATUS = 'failed to find local ID';
  * etcd: GetClusterFromRemotePeers, ValidateClusterAndAssignIDs.
  */
 export const isFailedJoin = (message: string): boolean =>
-  message.includes('error validating peerURLs') || message.includes('cannot fetch cluster info from peer urls');
+  message.includes('error validating peerURLs') ||
+  message.includes('cannot fetch cluster info from peer urls') ||
+  // With ETCD_VERIFY, Etcd.Close examines the WAL that such a member has not made yet, and exits before the error is printed.
+  /\[readWALNames\] .*: no such file or directory/.test(message);
+
+/**
+ * A member that learns of its removal before it is ready stops as any other does. But its listeners then return this error, and chance
+ * decides whether the process exits with it. etcd: serveCtx.serve, and the last select of startEtcdOrProxyV2.
+ */
+export const isStopBeforeReady = ({message}: MemberEnd): boolean => message === 'server is stopping';
 
 /**
  * Is this the panic of etcd #21966? In the second between its removal and its exit, a member since 3.4 panics at a

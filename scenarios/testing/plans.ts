@@ -57,20 +57,25 @@ export const runStored = (plan: StoredPlan, options: RunOptions): RunRecord =>
   runPlan(parsePlan({planVersion: PLAN_VERSION, ...plan}, 'the stored plan'), options).record;
 
 /** Returns the first run of the plan in which the situation occurs. The test fails if there is none. `first`: a seed that is known to reach it. */
-export function runUntil(plan: StoredPlan, occurred: Situation, first = 1): RunRecord {
+export function runUntil(plan: StoredPlan, occurred: Situation, first = 1, engine?: RunOptions['engine']): RunRecord {
   for (let seed = first; seed < first + SEEDS_MAX; seed++) {
-    const record = runStored(plan, {seed});
+    const record = runStored(plan, {seed, ...(engine && {engine})});
     if (occurred(record)) return record;
   }
   return expect.fail(`the situation does not occur with ${SEEDS_MAX} seeds from ${first} on: change the plan`);
 }
 
 /** As runUntil(), and no run may have a finding: a finding can end a run before its record shows the situation. */
-export const passUntil = (plan: StoredPlan, occurred: Situation): RunRecord =>
-  runUntil(plan, (record) => {
-    expect(record.findings, `seed ${record.seed}`).toEqual([]);
-    return occurred(record);
-  });
+export const passUntil = (plan: StoredPlan, occurred: Situation, engine?: RunOptions['engine']): RunRecord =>
+  runUntil(
+    plan,
+    (record) => {
+      expect(record.findings, `seed ${record.seed}`).toEqual([]);
+      return occurred(record);
+    },
+    1,
+    engine,
+  );
 
 /** How often the run has reached the mark. */
 export const countOf = ({statistics}: RunRecord, mark: string): number => statistics.marks[mark] ?? 0;
