@@ -33,7 +33,10 @@ export function quorumIsStopped(initialMembers: readonly string[], steps: readon
 export const runningVoters = (initialMembers: readonly string[], steps: readonly Step[]): string[] =>
   votersAfter(initialMembers, steps).flatMap(([name, now]) => (now === 'up' ? [name] : []));
 
-function votersAfter(initialMembers: readonly string[], steps: readonly Step[]): (readonly [string, ProcessState])[] {
+export function votersAfter(
+  initialMembers: readonly string[],
+  steps: readonly Step[],
+): (readonly [string, ProcessState])[] {
   const learners = new Set<string>();
   for (const step of steps) {
     if (step.kind === 'add' && step.learner) learners.add(step.member);

@@ -1,5 +1,6 @@
 // What the generator draws. Nothing runs here.
 import {describe, expect, test} from 'vitest';
+import {Random} from '../../base/random.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {sharedCodec} from '../../cluster/generator/codec.ts';
 import {apiCallsOf} from '../../cluster/requests/request-schema.ts';
@@ -9,7 +10,9 @@ import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {parsePlan} from '../plan/plan.ts';
 import {planOf} from '../run-scenario.ts';
 import {avoidedTraffic, constrained} from './constraints.ts';
+import {Sampler} from './sample.ts';
 import {FAULTS} from './space/faults.ts';
+import {Script} from './space/script.ts';
 import {SITUATIONS} from './space/situations.ts';
 import {TOPICS} from './space/topics.ts';
 
@@ -148,4 +151,18 @@ describe('constraints', () => {
 test('a run of an hour has a plan within the limits, also with an operator', () => {
   const long = plansOf(6, [{path: 'safetyUs', value: 3_600_000_000}]).map((plan) => parsePlan(plan, 'long'));
   expect(new Set(long.map(({steps}) => steps.length > 0)).size).toBe(2);
+});
+
+test('no member is added while two of four voters are down', () => {
+  const plan = parsePlan(
+    {planVersion: 1, cluster: {memberCount: 4, release: '3.7.5', flags: {'strict-reconfig-check': 'false'}}},
+    'test',
+  );
+  const quorums = Array.from({length: 200}, (_, seed) => {
+    const script = new Script(plan, 'all', Random.fromSeed(seed));
+    new Sampler(script, {faults: [], situations: ['shutdown', 'restart', 'learner']}).next();
+    const at = script.steps.findIndex(({kind}) => kind === 'add');
+    return at < 0 ? [] : new Script({...plan, steps: script.steps.slice(0, at)}, 'all', script.random).up.length;
+  });
+  expect(new Set(quorums.flat())).toEqual(new Set([3, 4]));
 });

@@ -62,7 +62,7 @@ export function explore(scene: Scene, situation: Situation): void {
   if (needs.includes('operator') && oneIn(random, 3)) script.add(...strike(scene, situation, member));
   const visit = new Visit(script, situation, member, variationOf(scene)).enter();
   const {up} = script;
-  const hasQuorum = 2 * up.length > upBefore;
+  const hasQuorum = 2 * up.length > Math.max(upBefore, script.voterCount);
   const needsElection = upBefore > 1 && (!hasQuorum || (role === undefined && !up.includes(script.leader)));
   if (up.length > 0 && !oneIn(random, 5)) writeEpisode(scene, sessions(scene, SESSION_MAX));
   if (script.newName !== visit.cast.newName) script.add(sent(RETURN_US, named(visit.cast.newName), scene.calls(8)));

@@ -5,7 +5,7 @@ import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
 import type {RequestGroup} from '../../../cluster/requests/request-schema.ts';
 import {joiningNames, type Step} from '../../../cluster/steps/steps.ts';
-import {runningVoters} from '../../operations/step-problems.ts';
+import {runningVoters, votersAfter} from '../../operations/step-problems.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {call} from './calls.ts';
 import {isFault, LEADER, named, sent, type Timed} from './targets.ts';
@@ -54,6 +54,11 @@ export class Script {
   /** The voters that run and reach each other. */
   get up(): string[] {
     return runningVoters(initialNames(this), this.steps).filter((name) => !this.away.has(name));
+  }
+
+  /** With those that are down. */
+  get voterCount(): number {
+    return votersAfter(initialNames(this), this.steps).length;
   }
 
   /** A name that no member has had. */
