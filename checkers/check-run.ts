@@ -24,7 +24,7 @@ import {
 import {checkHashAnswers} from './kv/hash-answers.ts';
 import {withLeaseEnds} from './kv/lease-ends.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
-import {withSessionWrites} from './kv/session-writes.ts';
+import {mayLackSessionWrite, withSessionWrites} from './kv/session-writes.ts';
 import {checkRequestsWithoutPut, checkSpace} from './kv/space.ts';
 import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
@@ -84,6 +84,7 @@ function checkGenerations(
   for (const name of checked.at(-1)?.skipped ?? []) {
     if ((name !== 'watches' && name !== 'leases') || checked.every(({skipped}) => skipped.has(name))) leftOut.add(name);
   }
+  if (checked.some(({skipped}) => skipped.has('session-writes'))) leftOut.add('session-writes');
   const findings: Finding[] = [];
   for (const one of checked.flatMap(({found}) => found)) {
     const exemption = exemptionFor(one, evidence);
@@ -106,13 +107,16 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   const history = {operations, timeline, finals, initial};
   const result =
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
+  const isIncomplete =
+    result.findings.length > 0 &&
+    result.findings.every(({kind, atUs}) => kind === 'violation' && mayLackSessionWrite(evidence, atUs));
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
   if (beganWithData(evidence) && hasUsers(evidence)) skip('users-of-old-data');
   if ((evidence.leases ?? []).length === 0) skip('leases');
   const findings = [
     ...checkLeases(evidence),
-    ...result.findings,
+    ...(isIncomplete ? skip('session-writes') : result.findings),
     ...checkPermissions(evidence),
     ...checkAuthAnswers(evidence),
     ...checkRejections(evidence.operations),

@@ -33,6 +33,14 @@ export function withSessionWrites({operations, calls = [], applied = []}: RunEvi
   return [...operations, ...added];
 }
 
+/** Without the log, can the history lack such a write before that time? Then no order needs to fit it. */
+export const mayLackSessionWrite = ({calls = [], applied}: RunEvidence, untilUs = Number.POSITIVE_INFINITY): boolean =>
+  applied === undefined &&
+  calls.some((call) => call.callUs <= untilUs && prefixOf(call) !== undefined && !isRefused(call));
+
+const isRefused = ({outcome}: LoggedCall): boolean =>
+  outcome.kind === 'error' && (outcome.effect === 'none' || outcome.error.endsWith('election: not leader'));
+
 /** How the keys begin that the call writes with a lease that the history lacks; undefined: there are none. */
 function prefixOf({method, request, outcome}: LoggedCall): string | undefined {
   if (method === 'Election/Proclaim') return proclaiming.safeParse(request).data?.leader.key;
