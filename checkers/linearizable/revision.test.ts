@@ -365,3 +365,15 @@ test('out of budget is unknown', () => {
   expect(checkByRevision(operations, {stepsMax: 1e6}).kind).toBe('violation');
   expect(checkByRevision(operations, {stepsMax: 3}).kind).toBe('unknown');
 });
+
+test('two puts without a response leave the past of their key uncertain, even if no response tells them apart', () => {
+  const open = (id, value) => ({
+    id,
+    client: id,
+    request: {kind: 'put', key: 'a', value},
+    callUs: 1,
+    outcome: {kind: 'open'},
+  });
+  const last = {...open(2, 'z'), callUs: 2, returnUs: 3, outcome: {kind: 'ok', response: {kind: 'put', revision: 4}}};
+  expect(checkByRevision([open(0, 'x'), open(1, 'y'), last], {stepsMax: 1_000}).uncertainKeys).toEqual(new Set(['a']));
+});

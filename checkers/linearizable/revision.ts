@@ -88,6 +88,8 @@ class Sweep {
   /** Offsets of unanswered writes as the replay stands, certain or chosen. */
   private readonly used = new Map<Operation, number>();
   private readonly filledBy: (Operation | undefined)[] = [];
+  /** No response tells twins apart, but the events of a watch have their values. */
+  private readonly keysOfTwins = new Set<ByteString>();
   private steps = 0;
   /** The offset of the first choice; 0 while none was made. */
   private firstChoice = 0;
@@ -152,7 +154,7 @@ class Sweep {
       steps,
       store,
       filled,
-      uncertainKeys: taint.ever,
+      uncertainKeys: new Set([...taint.ever, ...this.keysOfTwins]),
       mayContinue: filled.size < index.unknowns.length,
     };
   }
@@ -223,6 +225,7 @@ class Sweep {
     }
     if (elsewhere.length === 0 && (fitting.length === 1 || areTwins(evidence, fitting))) {
       certain.set(first.operation, offset);
+      if (fitting.length > 1) for (const {key} of first.changes) this.keysOfTwins.add(key);
       // Who it was is certain; what it changed is not where it depends on what is not.
       if (taint.touches(first.operation.request)) taint.add(first.operation.request, store.keys);
       this.apply(first.operation, first.changes, offset);
