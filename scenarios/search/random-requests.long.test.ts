@@ -13,8 +13,14 @@ test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forget
   const builds = overridesFor(onBuilds(findBuilds([{path: join(real.get('3.5.16'), 'etcd'), place: 'the test'}])));
   const overrides = [...builds, {path: 'cluster.memberCount', value: 1}];
   const run = (seed: number) => runScenario('random-requests', {seed, overrides});
-  const revokes = (seed: number) => JSON.stringify(planOf('random-requests', {seed, overrides})).includes('"leases"');
-  const seeds = [1, 2, 3, 4, 5, 6, 7, 8].filter(revokes).slice(0, 3);
+  // With users, a run can find that this release does not check the permissions of a nested transaction.
+  const revokes = (seed: number) => {
+    const text = JSON.stringify(planOf('random-requests', {seed, overrides}));
+    return text.includes('"leases"') && !text.includes('AuthEnable');
+  };
+  const seeds = Array.from({length: 16}, (_, at) => at + 1)
+    .filter(revokes)
+    .slice(0, 3);
   const records = seeds.map(run);
   for (const {verdict, differences, leftOut} of records) {
     expect([verdict, differences]).toEqual(['ok', undefined]);
