@@ -48,3 +48,15 @@ test('after a change, every second run of the search stalls in it, also on a wor
   expect(plans.map(withoutChangeStalls).flatMap(linesOf)).toEqual([]);
   expect(jobOf(runs[0]).counted).toEqual(['wal.changed']);
 });
+
+test('an aimed run has the smallest batches in the changed package', () => {
+  const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
+  const spec = fakeSpec({
+    overrides,
+    nightlyChange: {changed: ['backend.defragdb'], stallLines: ['storage/backend/backend.go:7']},
+  });
+  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
+  const limitOf = (seed) =>
+    planOf('search', jobOf({scenario: 'search', seed})).cluster.goVariables?.['backend.defragLimit'];
+  expect([2, 4, 6].map(limitOf)).toEqual([10, 10, 10]);
+});

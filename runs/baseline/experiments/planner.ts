@@ -149,8 +149,8 @@ export class Planner {
   }
 
   /**
-   * Without a baseline, nothing judges the batches of the differential test. So each request that executes the change is made once
-   * for the checks and the model, and each call on a file below the change fails once, which must not crash the member.
+   * Without a baseline, nothing judges the batches of the differential test. So each RPC that executes the change is made once in
+   * each form, for the checks and the model, and each call on a file below the change fails once, which must not crash the member.
    */
   private setsOfScripts(candidates: readonly Candidate[], traces: readonly Trace[]): ExperimentSet[] {
     const setOf = (script: Script, distance: number): ExperimentSet => ({
@@ -163,10 +163,15 @@ export class Planner {
       .failedCallsOf(traces)
       .map((script) => setOf(script, 1));
     for (const {site, action: executed} of candidates) {
-      const action = this.catalog.at(site).find(({name}) => name === executed.name);
-      if (action === undefined || isEvent(action) || site.setting.length > 0 || this.checked.has(action.name)) continue;
-      this.checked.add(action.name);
-      sets.push(setOf({site, actions: [action]}, Math.min(action.rank, 1)));
+      // All forms of an RPC cost less than the batch that would show which of them execute the change.
+      const forms = this.catalog
+        .at(site)
+        .filter(({name, kind}) => name === executed.name || (kind === executed.kind && site.memberCount === 1));
+      for (const action of forms) {
+        if (isEvent(action) || site.setting.length > 0 || this.checked.has(action.name)) continue;
+        this.checked.add(action.name);
+        sets.push(setOf({site, actions: [action]}, 0));
+      }
     }
     return sets;
   }
