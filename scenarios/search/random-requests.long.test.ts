@@ -16,11 +16,13 @@ test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forget
   // With users, a run can find that this release does not check the permissions of a nested transaction.
   const revokes = (seed: number) => {
     const text = JSON.stringify(planOf('random-requests', {seed, overrides}));
-    return text.includes('"leases"') && !text.includes('AuthEnable');
+    return text.split('LeaseRevoke').length > 4 && !text.includes('AuthEnable');
   };
-  const seeds = Array.from({length: 16}, (_, at) => at + 1)
+  const seeds = Array.from({length: 100}, (_, at) => at + 20)
+    .values()
     .filter(revokes)
-    .slice(0, 3);
+    .take(2)
+    .toArray();
   const records = seeds.map(run);
   for (const {verdict, differences, leftOut} of records) {
     expect([verdict, differences]).toEqual(['ok', undefined]);
