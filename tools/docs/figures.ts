@@ -16,8 +16,8 @@ export function figureSections(read: (path: string) => string): Sections {
   return {
     'blind-count': figure(/^\| blind \| (\d+) real fixes/m),
     'blind-found-count': figure(/\*\*(\d+) were shown/),
-    'track-record-count': figure(/^\| known bugs \| the (\d+) rows/m),
-    'track-record-found-count': figure(/^\| known bugs \|.*\| (\d+) found/m),
+    'track-record-count': figure(/\*\*found \d+ of the (\d+)/),
+    'track-record-found-count': figure(/\*\*found (\d+) of the/),
     'night-failed-count': figure(/\*\*(\d+) of its [\d,]+ runs failed/),
     'night-run-count': figure(/\*\*\d+ of its ([\d,]+) runs failed/),
     'swarm-speed': figure(/\*\*(\d+) times real time/),
