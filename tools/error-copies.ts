@@ -17,7 +17,7 @@ const CODES_MAX = 10;
  * with it.
  */
 const QUOTING =
-  /^(?:tools\/|scenarios\/known-bugs\/|checkers\/auth\/check-answers|checkers\/kv\/(?:check-rejections|request-mistakes))/;
+  /^(?:tools\/|scenarios\/known-bugs\/|checkers\/auth\/check-answers|checkers\/kv\/(?:check-rejections|request-mistakes|session-writes))/;
 
 const TEXTS: readonly string[] = [...Object.values(errors), ...Object.values(grpcErrors)]
   .filter((value) => typeof value === 'object' && isRpcError(value))

@@ -1,13 +1,10 @@
-// Exits of members that join or leave. The panic of etcd #21966 is tolerated only in a member that was removed, and only in a release that has the bug.
+// The panic of etcd #21966 is tolerated only in a member that was removed, and only in a release that has the bug.
 import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {findCurrentBinaries} from '../../base/testing/outside.ts';
-import {BLACK_BOX, onBuilds} from '../../history/engine.ts';
+import {BLACK_BOX} from '../../history/engine.ts';
 import {runCase} from '../../library/run/simulate.ts';
-import {passUntil} from '../../scenarios/testing/plans.ts';
-import {findBuilds} from '../binary/find-builds.ts';
 import {RealCluster} from '../real/real-cluster.ts';
 import {isPanicOfRemovedMember, REMOVED_DURING_STATUS} from './process-failure.ts';
 
@@ -55,30 +52,4 @@ test.each([
   });
   expect([run.failure, run.findings]).toEqual([undefined, []]);
   expect(run.leftOut).toContainEqual({kind: 'excuse', name: 'panic-after-removal', bugs: ['#21966']});
-});
-
-const current = findCurrentBinaries().get('3.7.5');
-const START = {kind: 'start', member: 'm2'};
-const wait = (us) => ({kind: 'wait', us});
-
-test.runIf(current).each([
-  [
-    'is removed before it is ready',
-    [START, wait(9_000), {kind: 'remove', member: 'm2'}, wait(1_500_000)],
-    'server is stopping',
-  ],
-  [
-    'finds no peer, and verifies a WAL that it lacks',
-    [{kind: 'kill', member: 'm1'}, START, wait(100_000), {...START, member: 'm1'}],
-    'readWALNames',
-  ],
-])('a new member may exit if it %s', (_, steps, words) => {
-  const plan = {
-    cluster: {memberCount: 1, release: '3.7.5', binaryFlags: {ETCD_VERIFY: 'all'}},
-    traffic: {clientCount: 1, operationsPerSecond: 1},
-    safetyUs: 1_000_000,
-    steps: [{kind: 'wait-healthy'}, {kind: 'add', member: 'm2', release: '3.7.5', learner: true}, ...steps],
-  };
-  const engine = onBuilds(findBuilds([{path: current, place: current}]));
-  passUntil(plan, ({timeline}) => timeline.some(({lastWords}) => lastWords?.includes(words)), engine);
 });

@@ -1,6 +1,7 @@
 // A member grants a lease for a call that brings none, and without the log nobody knows what it has written with it.
 import {expect, test} from 'vitest';
-import {checkRunWithGaps} from '../check-run.ts';
+import {checkRunWithGaps} from '../../checkers/check-run.ts';
+import {ERR_ELECTION_NOT_LEADER} from '../../server-core/rpctypes/errors.ts';
 
 const read = {
   id: 0,
@@ -24,7 +25,7 @@ test.each([
   ['a later call', {calls: [proclaim(30)]}, true],
   [
     'a refused call',
-    {calls: [proclaim(1, {kind: 'error', error: 'Unknown: election: not leader', effect: 'unknown'})]},
+    {calls: [proclaim(1, {kind: 'error', error: `Unknown: ${ERR_ELECTION_NOT_LEADER.message}`, effect: 'unknown'})]},
     true,
   ],
   ['a log without that write', {calls: [proclaim(1)], applied: []}, true],
