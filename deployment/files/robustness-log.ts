@@ -97,7 +97,7 @@ function mergedEntries(logs: readonly MemberLog[]): Entry[] {
 }
 
 /** The ids of the voters after these entries. */
-export function votersAfter(entries: readonly Entry[]): Set<string> {
+function votersAfter(entries: readonly Entry[]): Set<string> {
   const voters = new Set<string>();
   for (const entry of entries) {
     const change = decoded(entry.index, () => confChangeOfEntry(entry));
