@@ -37,7 +37,14 @@ test('it has the downgrade and the cases that the release must pass; cheap runs 
     expect.stringMatching(/because they cannot run on 3\.6\.14: .*created-on-0\.4/),
   ]);
   const names = scenarioNames(['all'], on('3.6.14'), cases).map((name) => basename(name));
-  const some = ['search', 'listed-alarms-14382.case.ts', 'rolling-downgrade', 'etcd-operator.case.ts'];
+  const some = [
+    'search',
+    'listed-alarms-14382.case.ts',
+    'rolling-downgrade',
+    'chain-downgrade',
+    'audit-keys',
+    'etcd-operator.case.ts',
+  ];
   expect(names.filter((name) => some.includes(name))).toEqual(some);
   expect(names.join()).not.toMatch(/18667|created-on/);
 });

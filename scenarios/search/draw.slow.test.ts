@@ -66,10 +66,13 @@ test('large values lower the rate of operations, unless the user fixed it', () =
 
 test('what few runs have is not added to what the user fixed', () => {
   const keyCount = {path: 'traffic.keyCount', value: 5};
+  const steps = {path: 'steps', value: [{kind: 'wait-healthy'}]};
   const seeds = Array.from({length: 100}, (_, seed) => seed);
   const plans = (overrides: PlanOverride[]) => seeds.map((seed) => planOf('grow-with-learners', {seed, overrides}));
   expect(plans([]).some(({traffic}) => traffic.keyCount > 12)).toBe(true);
-  for (const plan of plans([keyCount])) expect(plan.traffic.keyCount).toBe(keyCount.value);
+  for (const plan of plans([keyCount, steps])) {
+    expect([plan.traffic.keyCount, plan.steps]).toEqual([keyCount.value, steps.value]);
+  }
 });
 
 test('other steps are not those of the history that was drawn', () => {
