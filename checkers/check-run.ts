@@ -3,6 +3,7 @@
 // A run that has just ended and a run record from a file are judged by this one function, so they get the same findings.
 
 import {assert} from '../base/assert.ts';
+import {excused} from '../history/findings/excuse.ts';
 import type {Finding} from '../history/findings/finding.ts';
 import type {LeftOutName} from '../history/left-out.ts';
 import type {WatchLog} from '../history/watch-log.ts';
@@ -24,7 +25,7 @@ import {
 import {checkHashAnswers} from './kv/hash-answers.ts';
 import {withLeaseEnds} from './kv/lease-ends.ts';
 import {checkReceivedSnapshots} from './kv/received-snapshots.ts';
-import {mayLackSessionWrite, withSessionWrites} from './kv/session-writes.ts';
+import {lackedSessionWrite, withSessionWrites} from './kv/session-writes.ts';
 import {checkRequestsWithoutPut, checkSpace} from './kv/space.ts';
 import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
@@ -84,7 +85,6 @@ function checkGenerations(
   for (const name of checked.at(-1)?.skipped ?? []) {
     if ((name !== 'watches' && name !== 'leases') || checked.every(({skipped}) => skipped.has(name))) leftOut.add(name);
   }
-  if (checked.some(({skipped}) => skipped.has('session-writes'))) leftOut.add('session-writes');
   const findings: Finding[] = [];
   for (const one of checked.flatMap(({found}) => found)) {
     const exemption = exemptionFor(one, evidence);
@@ -107,16 +107,13 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   const history = {operations, timeline, finals, initial};
   const result =
     applied === undefined ? checkEtcdHistory(history, stepsMax) : checkEtcdHistoryWithLog(history, applied, stepsMax);
-  const isIncomplete =
-    result.findings.length > 0 &&
-    result.findings.every(({kind, atUs}) => kind === 'violation' && mayLackSessionWrite(evidence, atUs));
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
   if (beganWithData(evidence) && hasUsers(evidence)) skip('users-of-old-data');
   if ((evidence.leases ?? []).length === 0) skip('leases');
   const findings = [
     ...checkLeases(evidence),
-    ...(isIncomplete ? skip('session-writes') : result.findings),
+    ...result.findings.map((one) => excused(one, lackedSessionWrite(evidence, one.atUs))),
     ...checkPermissions(evidence),
     ...checkAuthAnswers(evidence),
     ...checkRejections(evidence.operations),

@@ -44,7 +44,6 @@ const CHECKS = {
   space: check('the quota', NOT_SEEN),
   'space-of-old-data': check('the quota', 'the members began with data'),
   locks: check('locks', NOT_SEEN),
-  'session-writes': check('linearizability', 'a member has written with a lease of its own, and its log is not known'),
   'rebuilt-state': check('a part of the rebuilt state', 'it differs, and the release has a known bug in it'),
   'final-states': check('final states', NOT_IDLE),
   'last-events': check('the last events of watches', NOT_IDLE),

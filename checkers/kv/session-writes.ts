@@ -2,6 +2,7 @@
 // names the key after it. A client that gives up never learns either, so only the log has these writes. etcd: concurrency.NewSession.
 import {z} from 'zod';
 import type {LoggedCall} from '../../history/call-log.ts';
+import type {Excuse} from '../../history/findings/excuse.ts';
 import type {KvStep, Operation} from '../../history/operation.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import {partsOf} from './check-rejections.ts';
@@ -33,10 +34,15 @@ export function withSessionWrites({operations, calls = [], applied = []}: RunEvi
   return [...operations, ...added];
 }
 
-/** Without the log, can the history lack such a write before that time? Then no order needs to fit it. */
-export const mayLackSessionWrite = ({calls = [], applied}: RunEvidence, untilUs = Number.POSITIVE_INFINITY): boolean =>
-  applied === undefined &&
-  calls.some((call) => call.callUs <= untilUs && prefixOf(call) !== undefined && !isRefused(call));
+/** Without the log, the history can lack such a write before that time. Then it proves nothing that no order fits it. */
+export function lackedSessionWrite(
+  {calls = [], applied}: RunEvidence,
+  untilUs = Number.POSITIVE_INFINITY,
+): Excuse | undefined {
+  if (applied !== undefined) return undefined;
+  const call = calls.find((one) => one.callUs <= untilUs && prefixOf(one) !== undefined && !isRefused(one));
+  return call && {name: 'session-write', method: call.method};
+}
 
 const isRefused = ({outcome}: LoggedCall): boolean =>
   outcome.kind === 'error' && (outcome.effect === 'none' || outcome.error.endsWith('election: not leader'));

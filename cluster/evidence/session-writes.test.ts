@@ -1,6 +1,6 @@
 // A member grants a lease for a call that brings none, and without the log nobody knows what it has written with it.
 import {expect, test} from 'vitest';
-import {checkRunWithGaps} from '../../checkers/check-run.ts';
+import {checkRun} from '../../checkers/check-run.ts';
 import {ERR_ELECTION_NOT_LEADER} from '../../server-core/rpctypes/errors.ts';
 
 const read = {
@@ -30,7 +30,6 @@ test.each([
   ],
   ['a log without that write', {calls: [proclaim(1)], applied: []}, true],
 ])('a revision that no client has made, with %s', (_, more, isViolation) => {
-  const skipped = new Set();
-  const findings = checkRunWithGaps({operations: [read], timeline: [], ...more}, skipped);
-  expect([findings.length > 0, skipped.has('session-writes')]).toEqual([isViolation, !isViolation]);
+  const findings = checkRun({operations: [read], timeline: [], ...more});
+  expect(findings.map(({kind}) => kind)).toEqual([isViolation ? 'violation' : 'unknown']);
 });

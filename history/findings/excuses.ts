@@ -16,6 +16,8 @@ export const EXCUSES = {
   'slow-setting': ({description}: Described) => description,
   'slow-logins': ({release}: {readonly release: string}) =>
     `etcd ${release} has no --bcrypt-cost, so the logins of this plan may need more CPU time than this computer has`,
+  'session-write': ({method}: {readonly method: string}) =>
+    `a call of ${method} without a lease can have written a key that the history lacks, and the members' log is not known`,
   'busy-computer': ({description}: Described) => description,
 };
 
