@@ -272,7 +272,7 @@ export class Members implements FaultedMembers {
       port.recorder.hasExemptions &&
       !member.isWanted &&
       isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
-    const isExcused = cause === 'disk' || (!member.isInitial && isStopBeforeReady(end));
+    const isExcused = cause === 'disk' || (!member.isWanted && isStopBeforeReady(end));
     ended(member, end, isPlanned || isRemoved || isTooEarly || isExcused || cause === 'tester');
     if (isRemoved) {
       port.recorder.leftOut.add('panic-after-removal');
