@@ -18,6 +18,7 @@ import {type RecordedMember, withNotes, withReason} from '../evidence/cluster-re
 import {findLostWrites} from '../evidence/lost-writes.ts';
 import type {Fault} from '../faults/fault-schema.ts';
 import type {ClusterPort} from '../port.ts';
+import {OTHER_REVISION} from '../specification/compare-responses.ts';
 import type {JudgedParts} from './judged-parts.ts';
 import {notApplicable} from './not-applicable.ts';
 import type {RunEnd} from './run-end.ts';
@@ -60,9 +61,11 @@ export function judgeRun(run: FinishedRun): Judgement {
   const {engine, recorder} = run.port;
   for (const name of notApplicable(engine, run.faults)) recorder.leftOut.add(name);
   const {warnings, failed} = ofProgramTraffic(run);
-  const evidence = {...evidenceIn(run), ...(warnings.length === 0 ? {} : {warnings})};
   // What a history shows after a failure of the simulator proves nothing.
   const failures = run.watched.filter(({kind, rule}) => kind === 'error' || rule === 'thread-spins');
+  const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
+  const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
+  const evidence = {...withTrustedLog(evidenceIn(run), differences), ...(warnings.length === 0 ? {} : {warnings})};
   const excuse = damagedQuorum(run);
   const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed]).map((one) =>
     excused(one, excuse),
@@ -70,8 +73,6 @@ export function judgeRun(run: FinishedRun): Judgement {
   const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine : undefined;
   // A race is one whatever else has happened in its run.
   const findings = withRaces(inDoubt(found, run.port.unsupported ?? []), run.port.races?.() ?? [], counted?.race);
-  const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
-  const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
   const leftOut = leftOutOf(recorder.leftOut);
   if (differences.length > 0)
     return {
@@ -85,6 +86,12 @@ export function judgeRun(run: FinishedRun): Judgement {
     findings: findings.map((finding) => withReason(finding, cluster)),
     evidence: {...evidence, cluster, timeline: withNotes(evidence.timeline, cluster)},
   };
+}
+
+/** The model tells which entries of a binary's log are writes, so it must not be believed once their revisions have differed. */
+function withTrustedLog(evidence: JudgedRecord, differences: readonly Finding[]): JudgedRecord {
+  const {applied: _, ...withoutLog} = evidence;
+  return differences.some(({expectation}) => expectation === OTHER_REVISION) ? withoutLog : evidence;
 }
 
 /** The mistakes in the requests of the user's program, as the user wants to have them. */

@@ -1,6 +1,6 @@
 // cluster/specification/committed-writes.ts: which entries of a binary's log changed its store. A log also has the
 // requests that etcd rejected, and nothing outside says which. So the model's state machine executes them. The result
-// counts only if it ends in the state that a member has shown, so an error of the model is a finding only if it ends there too.
+// counts only if it ends in the state that a member has shown, and no response had another revision (withTrustedLog).
 import type {KvStep} from '../../history/operation.ts';
 import type {StoreState} from '../../history/run-record.ts';
 import {decodeEntryRequest} from '../../server-core/etcdserverpb/v2-request.ts';

@@ -18,12 +18,8 @@ test.runIf(real.has('3.5.16'))('3.5.16 equals the model, but not one that forget
     const text = JSON.stringify(planOf('random-requests', {seed, overrides}));
     return text.split('LeaseRevoke').length > 4 && !text.includes('AuthEnable');
   };
-  // This leaves out seed 11, which shows a gap in writesUpTo(): the broken model ends in the right state, and causes a violation.
-  const seeds = Array.from({length: 100}, (_, at) => at + 20)
-    .values()
-    .filter(revokes)
-    .take(2)
-    .toArray();
+  // With seed 11, the broken model ends in the right state, although its writes are wrong.
+  const seeds = [11, Array.from({length: 100}, (_, at) => at + 20).find(revokes)];
   const records = seeds.map(run);
   for (const {verdict, differences, leftOut} of records) {
     expect([verdict, differences]).toEqual(['ok', undefined]);
