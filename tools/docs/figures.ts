@@ -18,8 +18,6 @@ export function figureSections(read: (path: string) => string): Sections {
     'blind-found-count': figure(/\*\*(\d+) were shown/),
     'track-record-count': figure(/\*\*found \d+ of the (\d+)/),
     'track-record-found-count': figure(/\*\*found (\d+) of the/),
-    'night-failed-count': figure(/\*\*(\d+) of its [\d,]+ runs failed/),
-    'night-run-count': figure(/\*\*\d+ of its ([\d,]+) runs failed/),
     'swarm-speed': figure(/\*\*(\d+) times real time/),
     'compared-call-count': calls.reduce((sum, count) => sum + count),
     'explained-count': explained.length,
