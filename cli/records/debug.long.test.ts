@@ -114,7 +114,10 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
   });
 
   test('a program stops at its panic, and restart goes back to trace and to watch', async () => {
-    writeFileSync(join(cwd, 'my commands'), 'print index\nset index = 0\ncall add(nil, 0)\nprint index\n');
+    writeFileSync(
+      join(cwd, 'my commands'),
+      'print index\nset index = 0\ncall add(nil, 0)\njump main.add\nprint index\n',
+    );
     const add = `main.go:${lineOf('total +=')}`;
     const {code, stdout} = await debug(
       ['panic.json', '--', '--init', 'my commands'],
@@ -127,7 +130,7 @@ describe.runIf([go, delve, current, stripped].every(Boolean))('debug', () => {
     );
     expect(stdout).toMatch(/^program is stopped at [\d.]+s, where it fails\./);
     expect(stdout).toMatch(
-      /=> *\d+:\t\ttotal \+= amounts\[index\]\n[\s\S]*\n3\n(A recorded run cannot be changed.*\n){2}3\n/,
+      /=> *\d+:\t\ttotal \+= amounts\[index\]\n[\s\S]*\n3\n(A recorded run cannot be changed.*\n){3}3\n/,
     );
     expect(stdout).toMatch(
       /restart: --at 3600\.000000s: program is down at that time; it runs from .*\n.*where it fails/,

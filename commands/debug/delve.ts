@@ -10,7 +10,7 @@ import type {SourceRule} from './sources.ts';
 const LOOPBACK = /^(?:(?:127(?:\.\d+){3}|localhost|\[::1\]):\d+|unix:.+)$/;
 
 /**
- * The server refuses both commands too, but by then Delve has changed its own copy of the registers.
+ * The server refuses these commands too, but by then Delve has changed its own copy of the registers.
  * A panic is shown where it began, and not in the deferred function or the logger that has passed it on.
  */
 const SCRIPT = `
@@ -22,6 +22,10 @@ def command_set(args):
     refuse()
 
 def command_call(args):
+    "Not available: a recorded run cannot be changed."
+    refuse()
+
+def command_jump(args):
     "Not available: a recorded run cannot be changed."
     refuse()
 

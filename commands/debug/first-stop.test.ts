@@ -35,6 +35,15 @@ test.each([
     {...stale, timeline: [stalls(100, 300, 700)]},
     {at: 'fault', machines: ['m1'], fromUs: 101},
   ],
+  [
+    'the failing step of a case, although another member was held',
+    {
+      findings: [violation({check: 'expectation', rule: 'expectation-failed', atUs: 600})],
+      operations: [read],
+      timeline: [stalls(100)],
+    },
+    {at: 'call', machines: ['m2'], fromUs: 400},
+  ],
   ['the request among many holds', {...stale, timeline: [stalls(1, 2, 3, 4)]}, {at: 'call', machines: ['m2']}],
   [
     'the call in flight whose method the finding names',

@@ -79,7 +79,9 @@ function usualStop(record: RunRecord): FirstStop {
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
   if (isRace(found)) return atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);
-  return atHold(record, atUs) ?? atRequest(record, found, members) ?? atLastRequest(record, atFinding);
+  const [hold, request] = [atHold(record, atUs), atRequest(record, found, members)];
+  // The author of a case has placed its holds, and asks why a step has failed.
+  return (found.check === 'expectation' ? (request ?? hold) : (hold ?? request)) ?? atLastRequest(record, atFinding);
 }
 
 const atCall = ({place: {machines}, momentUs}: FirstStop, functions: string, fromUs: number): FirstStop => ({
@@ -167,12 +169,15 @@ function failedRequest({operations, calls = []}: RunRecord, found: Finding): Req
 
 /** A wrong event of a watch, for example, is found when the member has long made it. */
 function atLastRequest({operations, calls = [], watches = []}: RunRecord, atFinding: FirstStop): FirstStop {
-  const {place, momentUs} = atFinding;
+  const {momentUs} = atFinding;
+  // If nothing names a member, it is the one whose watch has just delivered something.
+  const {endpoint = ''} = watches.findLast(({entries = []}) => entries.some(({atUs}) => atUs === momentUs + 1)) ?? {};
+  const machines = atFinding.place.machines.includes(endpoint) ? [endpoint] : atFinding.place.machines;
   const times = [...[...operations, ...calls].map(({callUs}) => callUs), ...watches.map(({openedUs}) => openedUs)];
   const lastUs = times.reduce((last, us) => (us <= momentUs ? Math.max(last, us) : last), Number.NEGATIVE_INFINITY);
   return momentUs - lastUs > RECENT_US
-    ? atFinding
-    : stopAtTime(place.machines, lastUs, 'when the last request before the finding is sent');
+    ? stopAtTime(machines, momentUs, atFinding.why)
+    : stopAtTime(machines, lastUs, 'when the last request before the finding is sent');
 }
 
 function atRequest(record: RunRecord, found: Finding, members: readonly string[]): FirstStop | undefined {

@@ -21,6 +21,7 @@ export function clientLines(rules: readonly SourceRule[], commands: string): str
     ...(paths.length === 0
       ? []
       : [`In the launch configuration of an editor: "substitutePath": ${JSON.stringify(paths)}`]),
+    "An editor's Restart ends the session. To go back in time, run this command again with --at TIME.",
   ];
 }
 
