@@ -8,7 +8,7 @@ import {assert} from '../base/assert.ts';
 import {DiskFault} from '../base/env/disk.ts';
 import {remembered} from '../base/remembered.ts';
 import type {FileContent} from './disk-content.ts';
-import type {PowerCut} from './disk-power-cut.ts';
+import type {LostChange, PowerCut} from './disk-power-cut.ts';
 
 export class FileNode {
   readonly kind = 'file';
@@ -54,7 +54,10 @@ export interface NameCounts {
   lostNames: number;
   lostRenames: number;
   lostRemovals: number;
+  readonly lost: LostChange[];
 }
+
+const COUNTED_AS = {creation: 'lostNames', rename: 'lostRenames', removal: 'lostRemovals'} as const;
 
 export class NameTree {
   readonly root = new DirectoryNode();
@@ -183,21 +186,28 @@ export class NameTree {
   }
 
   /** Afterwards processes see what the medium holds. */
-  cutPower(cut: PowerCut, reordered: boolean): NameCounts {
-    const counts: NameCounts = {kept: 0, lostNames: 0, lostRenames: 0, lostRemovals: 0};
-    const survives = reordered && cut.mode === 'subset' ? undefined : prefixes(this.pending, cut);
+  cutPower(cut: PowerCut, reordered: boolean, loses?: (path: string) => boolean): NameCounts {
+    const counts: NameCounts = {kept: 0, lostNames: 0, lostRenames: 0, lostRemovals: 0, lost: []};
+    const drawn = reordered && cut.mode === 'subset' ? () => cut.random.below(2) === 0 : prefixes(this.pending, cut);
+    const survives = loses === undefined ? drawn : untilFirstLoss((change) => loses(this.pathIn(change)));
     for (const change of this.pending) {
-      const survived = survives === undefined ? cut.random.below(2) === 0 : survives(change);
-      if (survived) {
+      if (survives(change)) {
         applyDurably(change);
         counts.kept++;
-      } else if (change.to === undefined) counts.lostRemovals++;
-      else if (change.from === undefined) counts.lostNames++;
-      else counts.lostRenames++;
+        continue;
+      }
+      const kind = change.to === undefined ? 'removal' : change.from === undefined ? 'creation' : 'rename';
+      counts[COUNTED_AS[kind]]++;
+      counts.lost.push({path: this.pathIn(change), change: kind});
     }
     this.pending = [];
     showDurable(this.root);
     return counts;
+  }
+
+  private pathIn({from, to = from}: NameChange): string {
+    assert(to !== undefined, 'a change has a place');
+    return `${this.pathOf(to.directory)?.replace(/^\/$/, '') ?? ''}/${to.name}`;
   }
 
   private placeOf(path: string, operation: string): Place {
@@ -260,6 +270,17 @@ export class NameTree {
 function isIn(node: DiskNode, ancestor: DiskNode): boolean {
   for (let at: DiskNode | undefined = node; at !== undefined; at = at.parent) if (at === ancestor) return true;
   return false;
+}
+
+/** A journal cannot omit an entry, so the later changes in the directory of a lost one are lost too. */
+function untilFirstLoss(isLost: (change: NameChange) => boolean): (change: NameChange) => boolean {
+  const ended = new Set<DirectoryNode>();
+  return (change) => {
+    const directories = [change.from, change.to].flatMap((place) => place?.directory ?? []);
+    if (!isLost(change) && !directories.some((one) => ended.has(one))) return true;
+    for (const one of directories) ended.add(one);
+    return false;
+  };
 }
 
 /** In each directory a prefix of its changes: that of one instant, or drawn for each. */

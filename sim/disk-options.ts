@@ -41,6 +41,8 @@ export interface DiskOptions {
    * parent directories become durable too.
    */
   readonly nameDurability: 'directory-only' | 'file-too';
+  /** A power cut loses all unsynced changes of these files, and keeps those of the others. Absent: it draws what it loses. */
+  readonly losesAtPowerCut?: (path: string) => boolean;
 }
 
 const DISK_DEFAULTS: DiskOptions = {

@@ -189,3 +189,18 @@ test('a lost write whose page is written again is durable only after the next fs
   }
   expect([...values].sort()).toEqual([1, 2]);
 });
+
+test('with losesAtPowerCut, every seed loses the changes of those files, and no others', () => {
+  function* program(disk) {
+    const file = yield* durableFile(disk, 512);
+    yield* file.write(0, filled(512, 2));
+    yield* disk.open('/new', {create: true});
+  }
+  const losing = (lost) =>
+    outcomes(
+      {losesAtPowerCut: (path) => path === lost},
+      program,
+      (bench) => `${fileOf(bench)[0]} ${bench.disk.peek('/new') !== undefined}`,
+    );
+  expect([losing('/f'), losing('/new')]).toEqual([['1 true'], ['2 false']]);
+});

@@ -22,6 +22,12 @@ export interface PowerCut {
   readonly random: Random;
 }
 
+/** A change of one file that a power cut has undone. `path`: its name after that change, or before a removal. */
+export interface LostChange {
+  readonly path: string;
+  readonly change: 'write' | 'creation' | 'rename' | 'removal';
+}
+
 /** Dirty sectors that show their last version afterwards, those that do not, and writes of which only a part is there. */
 export interface CutCounts {
   kept: number;

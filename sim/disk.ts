@@ -20,7 +20,7 @@ import type {DiskNode, FileNode, NameCounts} from './disk-names.ts';
 import type {DiskOptions} from './disk-options.ts';
 import {qualifyDisk} from './disk-options.ts';
 import {PAGE_SIZE} from './disk-page.ts';
-import type {CutCounts, PowerCut} from './disk-power-cut.ts';
+import type {CutCounts, LostChange, PowerCut} from './disk-power-cut.ts';
 import {cutPower} from './disk-power-cut.ts';
 import {OpenFile, ProcessDisk} from './disk-view.ts';
 import type {Kernel} from './kernel.ts';
@@ -42,6 +42,8 @@ export interface SimDiskParts {
 export class SimDisk {
   readonly host: string;
   readonly options: DiskOptions;
+  /** For an observer: a power cut has undone these changes. */
+  onLoss: ((lost: readonly LostChange[]) => void) | undefined;
   private readonly device: DiskDevice;
   private readonly random: Random;
   private views: ProcessDisk[] = [];
@@ -85,10 +87,17 @@ export class SimDisk {
     assert(device.inFlight.length === 0, 'the power fails under a live process: end it first', {host: this.host});
     const cut = this.drawCut();
     const counts: CutCounts = {kept: 0, lost: 0, torn: 0};
-    const names = device.names.cutPower(cut, options.metadataReordered);
-    for (const {node} of device.names.files()) cutPower(node.content, cut, counts);
+    const {losesAtPowerCut: loses} = options;
+    const names = device.names.cutPower(cut, options.metadataReordered, loses);
+    const lost = [...names.lost];
+    for (const {path, node} of device.names.files()) {
+      const lostBefore = counts.lost;
+      cutPower(node.content, loses === undefined ? cut : {...cut, mode: loses(path) ? 'lost' : 'kept'}, counts);
+      if (counts.lost > lostBefore) lost.push({path, change: 'write'});
+    }
     device.clearQueue();
     this.tell(cut, counts, names);
+    if (lost.length > 0) this.onLoss?.(lost);
   }
 
   /**
@@ -268,7 +277,8 @@ export class SimDisk {
 
   private tell(cut: PowerCut, {kept, lost, torn}: CutCounts, names: NameCounts): void {
     const {trace} = this.device;
-    trace.mark(`disk: power cut, ${cut.mode}`);
+    const mode = this.options.losesAtPowerCut === undefined ? cut.mode : 'subset';
+    trace.mark(`disk: power cut, ${mode}`);
     if (kept > 0) trace.mark('disk: unsynced write kept');
     if (lost > 0) trace.mark('disk: unsynced write lost');
     if (torn > 0) trace.mark('disk: write torn');
@@ -279,8 +289,6 @@ export class SimDisk {
     if (!trace.enabled) return;
     const {kept: keptNames, lostNames, lostRenames, lostRemovals} = names;
     const lostNamesText = `${lostNames} names, ${lostRenames} renames and ${lostRemovals} removals lost`;
-    trace.event(
-      `disk power cut (${cut.mode}): sectors ${kept} kept, ${lost} lost; ${keptNames} kept, ${lostNamesText}`,
-    );
+    trace.event(`disk power cut (${mode}): sectors ${kept} kept, ${lost} lost; ${keptNames} kept, ${lostNamesText}`);
   }
 }
