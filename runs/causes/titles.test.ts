@@ -14,6 +14,7 @@ test.each([
     undefined,
     'Panic in shelf.lender.Renew: nil pointer dereference',
   ],
+  [{check: 'watch-reliable', rule: 'event-missed'}, 'A member exited on its own', 'A watch missed an event'],
   [{check: 'data-race', rule: 'data-race', expectation: 'a.F and a.G'}, undefined, 'Data race: a.F and a.G'],
   [{check: 'expectation', rule: 'case-failed', message: 'no\nkey'}, undefined, 'The case a.case.ts failed: no key'],
 ])('%j, told as %s', (finding, told, title) => {

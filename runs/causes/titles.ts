@@ -26,7 +26,10 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   if (isDifference(finding)) return withFact('The binary differs from the model', expectation);
   if (rule === 'member-exited' && error && (told ?? general).startsWith(general))
     return withFact(detail === undefined ? 'A member exited' : `Panic in ${detail}`, error);
-  return withFact(told ?? general, rule === 'member-exited' ? error : (detail ?? error));
+  if (rule === 'member-exited') return withFact(told ?? general, error);
+  // The story of a run with several findings can be about its exit.
+  const isOfExit = told === guaranteeOf({...finding, check: 'panic', rule: 'member-exited'}).title;
+  return withFact(told === undefined || isOfExit ? general : told, detail ?? error);
 }
 
 /** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */
