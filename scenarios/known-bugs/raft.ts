@@ -110,6 +110,20 @@ export const RAFT_BUGS = {
     sources: '#10219 #8935 #5664 #11888; etcdserver/raft.go: start',
     case: 'crash-while-receiving-snapshot-10219',
   },
+  '22314': {
+    title: 'A member that loses power after it has received a snapshot may not find its file',
+    releases: '3.2-3.4, 3.5.0-3.5.34, 3.6.0-3.6.14, 3.7.0-3.7.1',
+    affects:
+      'Members that lose power while they install a snapshot of the leader. At the next start they panic with "failed to find database snapshot file".',
+    workaround: copyFirst(
+      'Upgrade to 3.5.35, 3.6.15, 3.7.2 or newer. Replace the member: remove it, delete its data, add it again.',
+    ),
+    story:
+      'The received database was renamed, but its folder was not synced. So a power cut could keep the record of the snapshot in the WAL, and undo the rename. The fix syncs the folder.',
+    sources: '#22314 #22340 #22401; etcdserver/api/snap/db.go: SaveDBFrom',
+    notShown:
+      'Releases sync a new .snap file in the same folder first, which on the simulated disk, as on ext4, stores the rename too. Builds of main before the fix write no such file, and the search finds it there.',
+  },
   '11918': {
     title: 'After a patch upgrade, a member does not start: "walpb: crc mismatch"',
     releases: '3.3.21, 3.4.8',
