@@ -44,3 +44,13 @@ export const verdictOfOutcome = (outcome: Outcome): VerdictKind => VERDICT_OF_OU
 
 /** runs/results/outcome.ts has concluded it. */
 export const exitCodeOfOutcome = (outcome: Outcome): number => CODES[verdictOfOutcome(outcome)];
+
+/** `git bisect run` takes every other exit code from 1 to 127 for a bad commit. */
+const EXIT_SKIP = 125;
+
+/** For `--bisect`. It also covers an error that ends the process from elsewhere. */
+export function skipCommitsWithoutResult(): void {
+  process.on('exit', (code) => {
+    if (code !== EXIT_OK && code !== EXIT_VIOLATION && code < EXIT_SKIP) process.exitCode = EXIT_SKIP;
+  });
+}

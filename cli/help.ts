@@ -54,7 +54,7 @@ const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefin
   'Test your program:': {serve: 'serve a cluster with faults to real clients'},
   'Understand a run:': {
     explain: 'find the root cause of a failed run, and shrink it',
-    replay: 'repeat a recorded run exactly',
+    replay: 'repeat a recorded run exactly, or try a fix',
     debug: 'open a recorded run of a binary in Delve',
     'bug-report': 'write a failure as a report for etcd',
     logs: undefined,

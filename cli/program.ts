@@ -9,6 +9,7 @@ import {addCases} from './case/case-program.ts';
 import {addReal} from './compat/real-program.ts';
 import {addDataDir} from './data-dir/data-dir-program.ts';
 import {addDiagnose} from './diagnose/diagnose-program.ts';
+import {skipCommitsWithoutResult} from './exit-code.ts';
 import {addShortHelp} from './help.ts';
 import {addKnownBugs} from './known-bugs/known-bugs-program.ts';
 import {FORMATS, MODELS} from './options/check-names.ts';
@@ -117,7 +118,9 @@ function addFilesOfRecords(program: Command): void {
         });
     }
     if (!OF_BINARIES.includes(name)) continue;
-    const option = binaryOption('a binary or Go program of the record, which may then be executed');
+    const option = binaryOption(
+      `a binary or Go program of the record, which may then be executed${name === 'replay' ? '; with another etcd: is the failure fixed there?' : ''}`,
+    );
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
       if (binary === undefined) return;
@@ -125,7 +128,8 @@ function addFilesOfRecords(program: Command): void {
       const [given = ''] = command.args;
       const path = recordIn(given, name === 'bug-report' ? OF_BUG_REPORT : OF_RUN) ?? given;
       // `check` takes many files, and journals that are too large to be read whole.
-      await (name === 'check' ? useBinaries(binary) : useBinariesFor(path, binary));
+      if (name === 'check') await useBinaries(binary);
+      else command.setOptionValue('otherBuilds', await useBinariesFor(path, binary, {triesFix: name === 'replay'}));
     });
   }
 }
@@ -185,17 +189,20 @@ function addScenarios(program: Command): void {
 function addReplay(program: Command): void {
   program
     .command('replay')
-    .description('replay a recorded run')
+    .description('replay a recorded run, or tell whether its failure is fixed in another binary')
     .addArgument(recordArgument())
     .option('--until-event <n>', 'stop after this event number')
     .option('--trace', 'print every event')
     .option('--member <name>', 'with --trace: only what this member did, sent and received, as in m2')
     .option('--kind <text>', 'with --trace: only lines that have these words, as in MsgApp or "disk sync"')
     .option('--last <n>', 'with --trace: only the last n of these lines')
+    .option('--bisect', 'for `git bisect run`: exit with 125 if there is no result, or another failure')
+    .on('option:bisect', skipCommitsWithoutResult)
     .option('--json', 'print one JSON document')
     .addHelpText(
       'after',
-      '\nExample: etcdsim replay etcdsim-out/swarm-7/run.json --until-event 120345 --trace --member m2 --last 50',
+      '\nExample: etcdsim replay etcdsim-out/swarm-7/run.json --until-event 120345 --trace --member m2 --last 50\n' +
+        'Example: etcdsim replay etcdsim-out/search-7/small.json --binary bin/etcd',
     )
     .action(
       exits(async (path: string, given) => (await import('./records/replay-command.ts')).replayCommand(path, given)),

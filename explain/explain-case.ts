@@ -13,14 +13,22 @@ import type {RunRecord} from '../history/run-record.ts';
 import {isNamedCase} from '../library/file/named-case.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
-import {debugLineFor, optionsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
+import {reproductionTitle} from '../reports/format.ts';
+import {
+  type BinaryCommands,
+  binaryCommandsFor,
+  optionsFor,
+  repeatLine,
+  replayLine,
+  shellWord,
+} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {shrinkText, storyLines} from '../reports/story/story-text.ts';
-import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
+import {rateOfBinary, saveLogs, withBinaryParts, withRate} from './binary-story.ts';
 import {diagnose} from './cause/diagnose.ts';
 import type {Diagnosis} from './cause/failure.ts';
-import type {Sample, Verdict} from './cause/proof.ts';
+import type {Verdict} from './cause/proof.ts';
 import {repeatableOf} from './cause/record-repeatable.ts';
 import {without} from './cause/repeatable.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
@@ -39,6 +47,15 @@ const SMALL_CASE = 'small.case.yaml';
 /** `file` is absent if an assertion has failed: the user's own file remains the way to reproduce that. */
 type Small = Pick<SmallCase, 'record' | 'tries' | 'isEarly'> & Partial<Pick<SmallCase, 'file'>>;
 
+interface ExplainedCase extends BinaryCommands {
+  readonly story: Story;
+  readonly failure: Diagnosis;
+  /** Of the case itself, which is what a later campaign runs. */
+  readonly rate: RunRecord['rate'];
+  readonly lines: readonly string[];
+  readonly page: string;
+}
+
 /** Writes `small.case.yaml`, `small.json` and `index.html` to the folder that `folderFor` chooses. */
 export async function explainCase(
   record: RunRecord,
@@ -46,18 +63,7 @@ export async function explainCase(
   folderFor: (failure: Diagnosis) => string,
   {program, progress}: UserOutput,
   changed?: readonly string[],
-): Promise<
-  | {
-      readonly story: Story;
-      readonly failure: Diagnosis;
-      readonly sample: Sample | undefined;
-      readonly lines: readonly string[];
-      readonly page: string;
-      readonly debug: string | undefined;
-      readonly bisect: string | undefined;
-    }
-  | undefined
-> {
+): Promise<ExplainedCase | undefined> {
   progress.show('looking for the cause');
   // A record from another machine has no code, but its journal can be made smaller.
   const source = record.scenario.replace(/#\d+$/, '');
@@ -84,7 +90,14 @@ export async function explainCase(
   const run =
     typeof small === 'string' ? record : isVerified ? await smallRunOf(file, record) : withCommit(small.record);
   const runPath = join(folder, SMALL_FILE);
-  writeText(runPath, encodeRunRecord(run));
+  // The first run of a sample is the one that has failed.
+  const ofCase = known && {
+    runCount: known.sample.runs - 1,
+    failedCount: known.sample.failing.length - 1,
+    situation: [],
+  };
+  const rate = isVerified || ofCase === undefined ? await rateOfBinary(run, runPath) : ofCase;
+  writeText(runPath, encodeRunRecord({...run, rate}));
   const command = repeatLine(record, {program, record: path});
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;
@@ -100,29 +113,22 @@ export async function explainCase(
     place: runPath,
   });
   if (told === undefined) return undefined;
-  const binary = {original: record, small: run, sample: known?.sample, changed};
-  const parts = await withBinaryParts(told, binary);
+  const parts = await withBinaryParts(withRate(told, rate), {original: record, small: run, changed});
   const {story} = parts;
-  // The sample is that of the case itself.
-  const bisect = isServed ? undefined : bisectLine(program, [record.scenario], binary);
   const {paths: logs, shown} = saveLogs(parts, folder);
   const page = join(folder, 'index.html');
   const replay = replayLine({program, record: runPath});
-  const debug = debugLineFor(run, {program, record: runPath});
-  const places = isVerified ? [{label: 'minimal reproduction', href: SMALL_CASE}] : [];
-  writeText(
-    page,
-    await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, debug, bisect, logs: shown}),
-  );
+  const commands = binaryCommandsFor(run, {program, record: runPath});
+  const places = isVerified ? [{label: reproductionTitle(!isMinimal).toLowerCase(), href: SMALL_CASE}] : [];
+  writeText(page, await renderStoryPage(story, {replay, places, trace: `${replay} --trace`, ...commands, logs: shown}));
   const reproduce = isVerified ? [`${program} run ${shellWord(file)}`, ...optionsFor(run)].join(' ') : replay;
   return {
     story,
     failure,
-    sample: known?.sample,
+    rate: ofCase,
     page,
-    debug,
-    bisect,
-    lines: [...storyLines(story, {page, reproduce, debug, bisect, logs}), ...noteOn(small, file)],
+    ...commands,
+    lines: [...storyLines(story, {page, reproduce, ...commands, logs}), ...noteOn(small, file)],
   };
 }
 

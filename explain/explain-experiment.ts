@@ -64,7 +64,7 @@ export function explainExperiment(
       command,
       transcript,
       original: sizeOf(given.plan, original),
-      small: {...size, trials, cpuSeconds: 0, isUnfinished: isEarly && best.plan === given.plan},
+      small: {...size, trials, cpuSeconds: 0, isUnfinished: isEarly},
     },
   );
   const [stack] = heldStacksOf(record);
@@ -79,5 +79,5 @@ export function explainExperiment(
     unexpected?.rule === finding.rule ? [`${unexpected.what} ${unexpected.otherwise}`] : [],
   );
   const why = [...(comments.length === 0 ? story.why : [`${comments.join(' ')} ${COUNTED}`]), ...note];
-  return {story: {...story, why, events}, failure, small: record, sample: {runs: 1, failing: [0]}};
+  return {story: {...story, why, events}, failure, small: record};
 }

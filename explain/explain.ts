@@ -16,20 +16,27 @@ import {diagnose, findSuspect, suspectedDefect} from './cause/diagnose.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {findingLike, isHidden, mainFinding, withFirstFinding} from './cause/failure.ts';
 import {neededFlags} from './cause/needed-flags.ts';
-import {findingsSoon, hasSameCause, isEnoughFor, isExplainedBy, isNew, planRepeatable} from './cause/plan-runs.ts';
+import {
+  findingsSoon,
+  hasSameCause,
+  isEnoughFor,
+  isExplainedBy,
+  isNew,
+  planRepeatable,
+  rateOf,
+} from './cause/plan-runs.ts';
 import type {Sample} from './cause/proof.ts';
 import {without} from './cause/repeatable.ts';
 import {candidatesIn} from './cause/suspects.ts';
 import {planVariants, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
-import type {Budget} from './repeat/budget.ts';
-import {costOf, EVENTS_PER_SECOND} from './repeat/budget.ts';
+import {Budget, costOf, EVENTS_PER_SECOND, RATE_EVENTS} from './repeat/budget.ts';
 import {transcriptOf} from './script/transcript-of.ts';
 import type {ShrinkLimits} from './shrink/best-plan.ts';
 import type {Demands} from './shrink/failure-trials.ts';
 import {FailureTrials, isRegressionTest, sameFinding} from './shrink/failure-trials.ts';
 import {findHarm, withLaterHarm, withMissedRead} from './shrink/harm.ts';
 import type {ShrunkPlan} from './shrink/shrink-plan.ts';
-import {isStillLarge, shrinkPlan} from './shrink/shrink-plan.ts';
+import {shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
 import {causeOf} from './story/cause-of.ts';
 import {lostWriteIn} from './story/lost-write.ts';
@@ -51,8 +58,8 @@ export interface Explanation {
   readonly failure: Diagnosis;
   /** The small run; replaying it shows the failure. */
   readonly small: RunRecord;
-  /** Its other seeds. */
-  readonly sample: Sample;
+  /** Absent: no other seeds were tried. */
+  readonly rate?: RunRecord['rate'];
 }
 
 /** Each phase ends when this share of the budget is used, so what one phase does not need is left for the next. */
@@ -63,8 +70,10 @@ const SHRINKING = 0.5;
 const MISSED_READ = 0.7;
 const REPAIR = 0.95;
 /** Binaries need no runs for a proof. */
-const SHRINKING_OF_BINARIES = 0.7;
-const MISSED_READ_OF_BINARIES = 0.8;
+const SHRINKING_OF_BINARIES = 0.85;
+const MISSED_READ_OF_BINARIES = 0.9;
+
+const OTHER_SEEDS_MIN = 10;
 
 /** A run with so few events is repeated in about a fifth of a second. */
 const CHEAP_EVENT_COUNT = 8_000;
@@ -95,15 +104,15 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
     isEnough,
     isBinary: run.engine.program === 'binary',
     hasCause: trials.hasCause,
-    transcribe: transcriptOf,
+    transcribe: (record, moments) => transcriptOf(record, 'the record', moments),
     onProgress: (count, {plan, record}) => onProgress?.(shrinkText(tried + count, trialsMax, sizeOf(record, plan))),
   });
   const found = small && trials.failedRun(small.plan, small.record);
   return small && found && {...small, ...found, trials: tried + small.trials};
 }
 
-/** The runs of the shrinker for one failure. */
-export const TRIALS_MAX = 300;
+/** The runs of the shrinker for one failure. Binaries confirm each change with further seeds. */
+export const trialsMaxOf = ({engine}: FailedRun): number => (engine.program === 'model' ? 300 : 600);
 
 /** A run of binaries with so few events takes about a second. */
 const CHEAP_ON_BINARIES = 12_000;
@@ -114,7 +123,7 @@ const CHEAP_ON_BINARIES = 12_000;
  */
 export function reducedRun(run: FailedRun, budget: Budget): FailedRun | undefined {
   const isEnough = (record: RunRecord): boolean => record !== run.record && costOf(record) < CHEAP_ON_BINARIES;
-  const search = {trialsMax: TRIALS_MAX, budget, made: undefined};
+  const search = {trialsMax: trialsMaxOf(run), budget, made: undefined};
   return shrunk(run, {cure: undefined, certainty: 'unknown'}, search, {share: 1, isEnough});
 }
 
@@ -291,6 +300,7 @@ export async function explainRun(
   const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
   const finding = sameFinding(shown.finding, record);
   if (finding === undefined) return undefined;
+  const rate = rateOf(shown, Math.max(sample.runs - 1, OTHER_SEEDS_MIN), new Budget(RATE_EVENTS));
   const flags = shown.isEarly ? {} : neededFlags(shown, budget);
   onProgress?.('writing the story');
   const story = storyOf(
@@ -311,11 +321,11 @@ export async function explainRun(
         ...sizeOf(record, shown.plan),
         trials: shown.trials,
         cpuSeconds: Math.round(shrinkEvents / EVENTS_PER_SECOND),
-        isUnfinished: shown.isEarly && isStillLarge(sizeOf(record, shown.plan), sizeOf(run.record, run.plan)),
+        isUnfinished: shown.isEarly,
       },
     },
   );
-  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, sample};
+  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, rate};
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {

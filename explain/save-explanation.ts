@@ -15,16 +15,15 @@ import type {RunRecord} from '../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../library/journal/record.ts';
 import {linkExplanation, renderRunPage} from '../reports/bundle.ts';
 import {reproductionTitle} from '../reports/format.ts';
-import {debugLineFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
+import {type BinaryCommands, binaryCommandsFor, repeatLine, replayLine, shellWord} from '../reports/reproduce.ts';
 import type {Story} from '../reports/story/story.ts';
 import {renderStoryPage} from '../reports/story/story-page.ts';
 import {storyLines} from '../reports/story/story-text.ts';
 import {parseRecordedPlan} from '../scenarios/plan/plan.ts';
-import {bisectLine, saveLogs, withBinaryParts} from './binary-story.ts';
+import {rateOfBinary, saveLogs, withBinaryParts, withRate} from './binary-story.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
 import {failedRunIn, mainFinding} from './cause/failure.ts';
-import type {Sample} from './cause/proof.ts';
-import {type ExplainLimits, explainRun, TRIALS_MAX} from './explain.ts';
+import {type ExplainLimits, explainRun, trialsMaxOf} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {explainExperiment} from './explain-experiment.ts';
 import {explainServedProgram} from './explain-served-program.ts';
@@ -49,17 +48,14 @@ export interface ExplainedDiagnosis extends Diagnosis {
   readonly bugsOnModel?: readonly string[] | undefined;
 }
 
-export interface ExplainedRun {
+export interface ExplainedRun extends BinaryCommands {
   readonly story: Story;
   readonly failure: ExplainedDiagnosis;
   readonly lines: readonly string[];
   /** Other seeds of the reproduction. */
-  readonly sample?: Sample | undefined;
+  readonly rate?: RunRecord['rate'];
   /** The page of the failure; undefined: it could not be written. */
   readonly page?: string | undefined;
-  /** Of binaries: the commands for Delve and for `git bisect run`. */
-  readonly debug?: string | undefined;
-  readonly bisect?: string | undefined;
 }
 
 /** What a campaign with a baseline knows already. */
@@ -84,7 +80,7 @@ async function explainPlanRun(
     const events = explanationEvents(run.engine);
     // A pull request waits for this, and its author already has both builds side by side.
     const budget = new Budget(reduced === undefined && changed === undefined ? events : events / 2);
-    const limits = {trialsMax: TRIALS_MAX, budget, onProgress: progress.show, reduced};
+    const limits = {trialsMax: trialsMaxOf(run), budget, onProgress: progress.show, reduced};
     const experiment = [{...run, ...reduced}, run].find(({plan}) => plan.experiments !== undefined);
     const explained =
       experiment === undefined
@@ -96,9 +92,9 @@ async function explainPlanRun(
       warn(warning);
     }
     if (explained === undefined) return undefined;
-    const {failure, small, sample} = explained;
-    const binary = {original: run.record, small, sample, changed};
-    const parts = await withBinaryParts(explained.story, binary);
+    const {failure, small} = explained;
+    const rate = explained.rate ?? (await rateOfBinary(small, path));
+    const parts = await withBinaryParts(withRate(explained.story, rate), {original: run.record, small, changed});
     const {story} = parts;
     try {
       const folder = claimFolder(folderFor(failure), run.record);
@@ -107,15 +103,14 @@ async function explainPlanRun(
       const reproduce = replayLine({program, record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
       const own = planFileOverride(record, small.plan);
-      writeText(record, encodeRunRecord(withCommit({...small, overrides: [own, ...overridesFor(run.engine)]})));
+      writeText(record, encodeRunRecord(withCommit({...small, rate, overrides: [own, ...overridesFor(run.engine)]})));
       const places = [
         {label: reproductionTitle(story.small.isUnfinished).toLowerCase(), href: SMALL_FILE},
         {label: 'original run', href: RUN_PAGE_FILE},
       ];
-      const bisect = bisectLine(program, ['--plan', record], binary);
-      const debug = debugLineFor(run.record, {program, record});
+      const commands = binaryCommandsFor(small, {program, record});
       const {paths: logs, shown} = saveLogs(parts, folder);
-      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, debug, bisect, logs: shown};
+      const links = {replay: reproduce, places, trace: `${reproduce} --trace`, ...commands, logs: shown};
       writeText(page, await renderStoryPage(story, links));
       await writeRunPage(run.record, folder, program);
       const shrink = `${program} explain ${shellWord(record)} --out ${shellWord(join(folder, 'smaller'))}`;
@@ -123,11 +118,10 @@ async function explainPlanRun(
       return {
         story,
         failure: onModel?.kind === 'known-bug' ? {...failure, bugsOnModel: onModel.ids} : failure,
-        sample,
-        lines: storyLines(story, {page, reproduce, shrink, debug, bisect, logs}),
+        rate,
+        lines: storyLines(story, {page, reproduce, shrink, ...commands, logs}),
         page,
-        debug,
-        bisect,
+        ...commands,
       };
     } catch (error) {
       progress.clear();

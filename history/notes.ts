@@ -1,10 +1,18 @@
 // history/notes.ts: notes of the timeline that code reads. A writer gives the data, and the text for people is made here.
 import {describeStep, type OperatorStep, recordedStep} from './operator-step.ts';
-import type {Note, NoteAbout, TimelineEvent} from './timeline.ts';
+import type {LostFileChange, Note, NoteAbout, TimelineEvent} from './timeline.ts';
 
 /** The notes that are about no member have one of these names. */
 const OPERATOR = 'operator';
 export const NEMESIS = 'nemesis';
+
+const LOST: Readonly<Record<LostFileChange['change'], string>> = {
+  write: 'a write to',
+  creation: 'the creation of',
+  rename: 'the rename to',
+  removal: 'the removal of',
+};
+const LOST_SHOWN = 4;
 
 function textOf(about: NoteAbout): string {
   switch (about.kind) {
@@ -12,6 +20,11 @@ function textOf(about: NoteAbout): string {
       return `${about.isInner === true ? 'within the step: ' : ''}${describeStep(about.step)}`;
     case 'snapshot-installed':
       return `installed a snapshot at index ${about.index}`;
+    case 'lost-changes': {
+      const {lost} = about;
+      const shown = lost.slice(-LOST_SHOWN).map(({path, change}) => `${LOST[change]} ${path}`);
+      return `not synced, and lost: ${shown.join(', ')}${lost.length > LOST_SHOWN ? `, and ${lost.length - LOST_SHOWN} more` : ''}`;
+    }
     case 'function-hit': {
       const stall = about.delayUs === 0 ? [] : [`stalls for ${about.delayUs / 1_000} ms`];
       const crash = about.how === 'stall' ? [] : [about.how === 'kill' ? 'is killed' : 'loses power'];

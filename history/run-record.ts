@@ -288,6 +288,8 @@ export const runRecordSchema = z.strictObject({
   seal: optional(z.string()),
   /** The computer that ran the binaries, for the message if a replay differs. Not in the digest or the seal. Absent for the model, and in older records. */
   machine: optional(machineFacts),
+  /** Of a reproduction: how many other seeds have run, how many of them fail in the same way, and what the faults achieve in all of those. */
+  rate: optional(z.strictObject({runCount: count, failedCount: count, situation: z.array(z.string())})),
   /** Absent: the run repeats no record, or is the same as its record. */
   repeated: optional(repeated),
 });

@@ -26,6 +26,10 @@ const noteAbout = z.discriminatedUnion('kind', [
     stalls: z.array(z.tuple([atUs, count, count])),
   }),
   z.strictObject({kind: z.literal('go-variables'), set: z.array(z.string()), missing: z.array(z.string())}),
+  z.strictObject({
+    kind: z.literal('lost-changes'),
+    lost: z.array(z.strictObject({path: z.string(), change: z.enum(['write', 'creation', 'rename', 'removal'])})),
+  }),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
 ]);
@@ -48,6 +52,7 @@ export const timelineEventSchema = z.discriminatedUnion('kind', [
     fault: z.string(),
     members: z.array(member),
     detail: z.string(),
+    awaited: z.strictObject({state: z.string(), member, atUs}).optional(),
     failpoint: z.strictObject({name: z.string(), how: z.string(), afterHits: count}).optional(),
     partition: z.strictObject({shape: z.string(), clientsToo: z.boolean()}).optional(),
     clock: z.strictObject({stepUs: z.int()}).optional(),

@@ -76,10 +76,14 @@ export type TimelineEvent =
       readonly fault: string;
       /** Empty: it hits the user's program. */
       readonly members: readonly string[];
+      /** The state of a member for which it has waited, and when that was reached. */
+      readonly awaited?: {readonly state: string; readonly member: string; readonly atUs: number} | undefined;
     })
   /** A phase of the run begins: safety (faults on), heal, liveness. */
   | {readonly kind: 'phase'; readonly atUs: number; readonly phase: 'safety' | 'heal' | 'liveness'}
   | Note;
+
+export type FaultEvent = Extract<TimelineEvent, {kind: 'fault'}>;
 
 /** Something else worth a line. Only people read `text`. */
 export interface Note {
@@ -109,11 +113,18 @@ export interface StalledPlace {
 /** `place`: an index into the places of the same note. */
 export type Stall = readonly [atUs: number, delayUs: number, place: number];
 
+export interface LostFileChange {
+  readonly path: string;
+  readonly change: 'write' | 'creation' | 'rename' | 'removal';
+}
+
 export type NoteAbout =
   /** A step of the operator begins. `isInner`: it is a part of another step, and so not in the plan. */
   | {readonly kind: 'step'; readonly step: OperatorStep; readonly isInner?: boolean | undefined}
   /** The member has replaced its data by a snapshot of the leader. */
   | {readonly kind: 'snapshot-installed'; readonly index: number}
+  /** A power cut has undone these changes, which were not synced. Paths are relative to the data directory. */
+  | {readonly kind: 'lost-changes'; readonly lost: readonly LostFileChange[]}
   /** A fault at a Go function acts. `hits`: the calls of that function since the fault began, with this one. */
   | {
       readonly kind: 'function-hit';

@@ -1,6 +1,7 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
 import {CODE_VERSION} from '../base/code-version.ts';
 import {RECORD_FILE} from '../base/run-files.ts';
+import {isRaceOfProgram} from '../history/counted-race.ts';
 import {engineOf, offers} from '../history/engine.ts';
 import type {GoProgram} from '../history/go-program.ts';
 import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
@@ -120,6 +121,33 @@ export const debugLine = ({program, record}: CommandPlace): string => `${program
 /** Undefined: the run has no Go code that can be replayed. */
 export const debugLineFor = (run: Parameters<typeof engineOf>[0], place: CommandPlace): string | undefined =>
   offers(engineOf(run), 'functions') ? debugLine(place) : undefined;
+
+/** What to do next with the failure of a binary. */
+export interface BinaryCommands {
+  readonly debug?: string | undefined;
+  readonly report?: string | undefined;
+  /** Both are for the same path, after another build has been put there. */
+  readonly fix?: string | undefined;
+  readonly bisect?: string | undefined;
+}
+
+export const reportLine = ({program, record}: CommandPlace): string => `${program} bug-report ${shellWord(record)}`;
+
+/** None for the model, and only `debug` if it is the user's program that has failed. */
+export function binaryCommandsFor(run: RunRecord, place: CommandPlace): BinaryCommands {
+  const debug = debugLineFor(run, place);
+  const newest = (run.overrides ?? [])
+    .map(choiceOf)
+    .findLast((one) => one.kind === 'build' && run.releases.includes(one.release));
+  if (
+    debug === undefined ||
+    newest === undefined ||
+    run.findings.some((one) => one.check === 'program' || isRaceOfProgram(one, run))
+  )
+    return {debug};
+  const fix = `${replayLine(place)} ${optionFor(newest)}`;
+  return {debug, report: reportLine(place), fix, bisect: `${fix} --bisect`};
+}
 
 /** The command that lets real clients read the members at a moment of the run, without that moment. */
 export const serveLine = ({program, record}: CommandPlace): string => `${program} serve ${shellWord(record)} --at`;

@@ -100,6 +100,12 @@ export function findCompiler(environment: Environment = process.env): string | u
   return found({what: 'a C compiler', paths, remedy: 'install gcc'}, environment);
 }
 
+/** The scripts of bug reports need it. */
+export function findJq(environment: Environment = process.env): string | undefined {
+  const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'jq'));
+  return found({what: 'jq', paths, remedy: 'install the package jq'}, environment);
+}
+
 /** Delve's program. */
 export function findDelve(environment: Environment = process.env): string | undefined {
   const folder = environment['ETCDSIM_DELVE'] ?? join(homedir(), '.cache/etcdsim-delve');

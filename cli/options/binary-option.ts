@@ -20,6 +20,7 @@ import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} fro
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {differenceOption, shellWord} from '../../reports/reproduce.ts';
+import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
@@ -71,25 +72,34 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
 
 /**
  * For a command that repeats the record at `path`: names its binaries and Go programs. Throws InputError if the record
- * does not have one of them.
+ * does not have one of them. With `triesFix`, such builds are returned instead, if the record is a failure of binaries.
  */
-export async function useBinariesFor(path: string, paths: readonly string[]): Promise<void> {
+export async function useBinariesFor(
+  path: string,
+  paths: readonly string[],
+  {triesFix = false} = {},
+): Promise<Record<string, Build>> {
   // The command itself says what is wrong with its argument.
   const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
   const record = decodedRecord(text ?? '');
+  const isOfBinaries =
+    record?.verdict === 'violation' && buildsIn(record.overrides ?? []) !== undefined && !isTestPlan(record.plan);
   if (record !== undefined) requireSameProcessor(record, path);
   const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
   const exact = paths.filter((one) => isRecorded(sha256Of(one)));
   const files = exact.map((one) => requireGoProgram(resolve(one), `--binary ${one}`));
   for (const file of files) rememberProgram(file);
   announce(files);
-  const others = Object.values(buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {});
-  const other = others.find(({sha256}) => text !== undefined && !isRecorded(sha256));
-  if (other === undefined) return;
+  const builds = buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {};
+  const others = Object.entries(builds).filter(([, {sha256}]) => text !== undefined && !isRecorded(sha256));
+  const [[, other] = []] = others;
+  if (other === undefined || (triesFix && isOfBinaries)) return Object.fromEntries(others);
   const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(record ?? {})];
   throw new InputError(
     `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
-      `To try its plan on this one: run ${options.join(' ')} --seeds 1..20`,
+      (isOfBinaries
+        ? `To see whether it has the failure: replay ${shellWord(path)} --binary ${shellWord(other.file)}`
+        : `To try its plan on this one: run ${options.join(' ')} --seeds 1..20`),
   );
 }
 

@@ -8,6 +8,7 @@ import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {conclude} from '../../history/conclusion.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
+import type {Build} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
@@ -26,6 +27,9 @@ import {printTraceLines, traceFilter} from './trace-filter.ts';
 export interface ReplayArguments extends TraceArguments {
   readonly untilEvent?: string;
   readonly json?: boolean;
+  readonly bisect?: boolean;
+  /** Those of --binary with which the record was not made. */
+  readonly otherBuilds?: Readonly<Record<string, Build>>;
 }
 
 /** Replays a record and compares the digest with the recorded one. Returns the exit code. `runsCode`: the file of a case may be loaded. */
@@ -34,6 +38,20 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
   if (traced && json) throw new InputError('--trace and --json cannot be combined: the trace is text, not JSON');
   const recorded = decodeRunRecord(readText(path), path);
   const select = traceFilter(given, recorded.members);
+  const {otherBuilds: others = {}} = given;
+  if (Object.keys(others).length > 0) {
+    if (traced || given.untilEvent !== undefined)
+      throw new InputError(
+        `${traced ? '--trace' : '--until-event'}: another binary gets many runs; use it with the record of one that fails`,
+      );
+    return (await import('./replay-fix.ts')).replayOnOther({
+      recorded,
+      path,
+      others,
+      json,
+      isBisecting: given.bisect === true,
+    });
+  }
   const lastEvent = isCasePlan(recorded.plan) ? readCasePlan(recorded.plan, path).eventCount : undefined;
   const untilEvent =
     given.untilEvent === undefined || lastEvent === 0

@@ -166,8 +166,8 @@ describe.runIf(current !== undefined)('a campaign whose builds cannot start ever
     const counted = ['--fail-on-difference', 'start', '--no-explain', '--out', 'hang-out'];
     const {status, stdout} = etcdsim('run', 'healthy', ...SHORT, '--seed', '1', '--binary', folder, ...counted);
     expect([status, stdout]).toEqual([1, expect.stringContaining('m1 hangs at its start')]);
-    const {stderr} = etcdsim('replay', 'hang-out/healthy-1/run.json', '--binary', current);
-    expect(stderr).toMatch(/To try its plan on this one: .* --fail-on difference=start /);
+    const {stderr} = etcdsim('logs', 'hang-out/healthy-1/run.json', '--binary', current);
+    expect(stderr).toMatch(/To see whether it has the failure: replay /);
   });
 
   test('a scenario that fails at its start on both builds is not tested, and the panic is shown', () => {

@@ -12,7 +12,7 @@ import type {VerdictKind} from '../../history/verdict.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {availabilityText, counted, longDuration} from '../../reports/format.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
-import {debugLineFor, shellWord} from '../../reports/reproduce.ts';
+import {debugLineFor, reportLine, shellWord} from '../../reports/reproduce.ts';
 import {skippedLines} from '../../runs/all.ts';
 import {inOrder} from '../../runs/causes/describe.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
@@ -124,6 +124,9 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
         ? undefined
         : debugLineFor(job, {program: programName(), record: saved.record});
     if (verdict === 'violation' && debug !== undefined) lines.push(`debug:     ${debug}`);
+    const isOfEtcd = result.findings.some(({kind, check}) => kind === 'violation' && check !== 'program');
+    if (isOfEtcd && debug !== undefined && saved?.record !== undefined)
+      lines.push(`report:    ${reportLine({program: programName(), record: saved.record})}`);
     const atEvent = result.findings[0]?.atEvent;
     if (saved?.record !== undefined && atEvent !== undefined) {
       lines.push(`           ${replayLine(saved.record, atEvent)}`);

@@ -21,6 +21,7 @@ import type {LinuxSpec} from '../../sim/linux/supervision.ts';
 import {ThreadSpins} from '../../sim/linux/tracing/thread.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
+import {STARTING} from '../evidence/activities.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {testerFailure} from '../members/process-failure.ts';
@@ -123,11 +124,13 @@ export class BinaryProgram implements MemberProgram {
       watchRaces?.(line);
       cluster.historyOf(name).recorder.roles.logged(name, line);
       this.noteSituation(name, line);
+      options.steps?.activities.printed({member: name, atUs: cluster.nowUs(), text: line});
       log?.({member: name, release, flags, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
     });
     const accepting = new Set<number>();
     const servesPeers = new Promised<void>();
     const {args, variables, files} = this.launchOf(name, given);
+    options.steps?.activities.begin(name, STARTING, cluster.nowUs());
     this.noteVariables(name, path);
     this.noteUnrecognised(name, path, `etcd ${release}`);
     const spec: LinuxSpec = {
@@ -152,6 +155,7 @@ export class BinaryProgram implements MemberProgram {
       },
       accepts: (port) => {
         accepting.add(port);
+        if (port === CLIENT_PORT) options.steps?.activities.end(name, STARTING, cluster.nowUs());
         if (port === PEER_PORT) servesPeers.resolve();
       },
       unsupported: (what) => this.lacks(name, what),

@@ -129,7 +129,7 @@ export function locateBuild(build: Build): string {
     printable(
       `this run needs the binary of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ` +
         `${whyNotUsed(file, sha256)}${given}. ` +
-        'Give that binary with --binary PATH, or try the plan on another one: run --plan RECORD --binary PATH',
+        'Give that binary with --binary PATH, or try a failure on another one: replay RECORD --binary PATH',
     ),
   );
 }

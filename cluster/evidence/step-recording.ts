@@ -7,6 +7,7 @@ import type {MemberRole} from '../../history/timeline.ts';
 import type {RawNode} from '../../server-core/raft/raw-node.ts';
 import type {Message, MessageType} from '../../server-core/raftpb/types.ts';
 import type {ObservedStore, ServerObserver} from '../../server-core/server/observer.ts';
+import {Activities} from './activities.ts';
 import {ChangeRecording, type Followed} from './change-recording.ts';
 import {ClientExchanges} from './client-exchanges.ts';
 import {memberListsOf} from './cluster-recording.ts';
@@ -82,6 +83,7 @@ export class StepRecording {
   readonly calls = new ClientExchanges();
   readonly changes = new ChangeRecording();
   readonly outside = new OutsideSteps();
+  readonly activities = new Activities();
   private now: () => number = () => 0;
   private readonly names = new Map<MemberId, string>();
   /** The network carries the object itself, so a lost message is not taken for an equal one that was sent later. */

@@ -122,6 +122,8 @@ export const FAULT_SETTINGS = {
     at: setting(z.enum(['locks', 'lines']), 'locks'),
     /** Only for `lines`. A file is named by the end of its path. */
     lines: setting(z.array(sourceLine).min(1).max(10_000).readonly().optional(), undefined),
+    /** Only at these of the places, as a record names them, and there each time and for the whole delay. */
+    places: setting(z.array(z.string().min(1).max(1_000)).min(1).max(1_000).readonly().optional(), undefined),
     /** The longest stall. */
     delayUs: setting(whole(STALL_US_MIN, DRAWN_US_MAX), 20_000),
     oneIn: odds,

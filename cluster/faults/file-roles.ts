@@ -48,3 +48,6 @@ export function roleOf(path: string): FileRole {
   if (name.startsWith('db')) return 'db';
   return name.startsWith('tmp') || name.includes('.snap.db') ? 'snap.db' : 'snap';
 }
+
+/** No start reads these: the probe of IsDirWriteable, and the spare segment of the WAL's filePipeline. */
+export const isScratchFile = (path: string): boolean => /\/(?:\.touch|wal\/\d\.tmp)$/.test(path);

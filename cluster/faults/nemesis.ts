@@ -4,6 +4,7 @@
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
+import type {StateMoment} from '../evidence/moments.ts';
 import type {FaultScene} from './fault-effects.ts';
 import {applyFault} from './fault-effects.ts';
 import {obstacleTo} from './fault-needs.ts';
@@ -28,6 +29,7 @@ export class Nemesis {
   readonly situations = new Set<string>();
   readonly schedule: FaultSchedule;
   private readonly active = new Map<Lift, TimelineEvent>();
+  private readonly awaited = new Map<Fault, StateMoment>();
 
   constructor(options: NemesisOptions) {
     this.options = options;
@@ -39,7 +41,11 @@ export class Nemesis {
       leader: () => port.leader(),
       replica: (target) => replicaFor(target, port),
       candidates: () => members.names,
-      awaitState: (state, proceed) => must(port.states, 'the fault can act').once(state, proceed),
+      awaitState: (state, proceed, _ofStep, fault) =>
+        must(port.states, 'the fault can act').once(state, (member) => {
+          this.awaited.set(fault, {state, member, atUs: port.nowUs()});
+          proceed(member);
+        }),
       begin: (fault, targets) => this.begin(fault, targets),
     });
   }
@@ -93,7 +99,15 @@ export class Nemesis {
     const {lift: liftEffect, ...settings} = applyFault(fault, targets, this.options);
     const atUs = port.nowUs();
     trace.event('nemesis', `${fault.kind} ${targets.join(',')} ${settings.detail}`);
-    const event = {kind: 'fault' as const, atUs, fault: fault.kind, members: [...targets], ...settings};
+    const awaited = this.awaited.get(fault);
+    const event = {
+      kind: 'fault' as const,
+      atUs,
+      fault: fault.kind,
+      members: [...targets],
+      ...settings,
+      ...(awaited && {awaited}),
+    };
     const lift: Lift = () => {
       if (!this.active.delete(lift)) return;
       liftEffect();

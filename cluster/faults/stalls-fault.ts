@@ -22,7 +22,8 @@ const FIRST_INDEX = 1_000;
 /** Enough to find the place in another build. A record has the stacks of hundreds of places. */
 const FRAMES_KEPT = 6;
 
-export const detailOfStalls = ({at, delayUs}: StallsFault): string => `up to ${delayUs / 1_000} ms at ${at}`;
+export const detailOfStalls = ({at, delayUs, places}: StallsFault): string =>
+  places === undefined ? `up to ${delayUs / 1_000} ms at ${at}` : `${delayUs / 1_000} ms at ${places.join(', ')}`;
 
 /** A number that depends only on a name, so a plan means the same places in another build. */
 function lotsOf(pick: number, purpose: string): (name: string) => number {
@@ -60,7 +61,8 @@ class Stalls implements StallTrap {
 
   constructor(fault: StallsFault, machine: Machine, port: ClusterPort) {
     this.at = fault.at === 'locks' ? 'locks' : (fault.lines ?? []);
-    this.matches = pickerOf(fault);
+    const {places} = fault;
+    this.matches = places === undefined ? pickerOf(fault) : (name) => places.includes(name);
     this.firstRestOf = lotsOf(fault.pick, 'rest');
     this.fault = fault;
     this.machine = machine;
@@ -76,7 +78,8 @@ class Stalls implements StallTrap {
 
   /** Locks begin with a rest. Otherwise the first request would stall at all of them. */
   restsUntilUs(name: string): number {
-    const firstRestUs = this.at === 'locks' ? this.firstRestOf(name) % this.restUsMax : 0;
+    const firstRestUs =
+      this.at === 'locks' && this.fault.places === undefined ? this.firstRestOf(name) % this.restUsMax : 0;
     return this.hit.get(name)?.restsUntilUs ?? this.beginUs + firstRestUs;
   }
 
@@ -84,9 +87,13 @@ class Stalls implements StallTrap {
     const {fault, machine, places, port, stalls} = this;
     const atUs = port.nowUs();
     const scales = Math.floor(fault.delayUs / STALL_US_MIN).toString(2).length;
-    const delayUs = Math.floor(fault.delayUs / 2 ** this.draw(scales));
+    const isDrawn = fault.places === undefined;
+    const delayUs = isDrawn ? Math.floor(fault.delayUs / 2 ** this.draw(scales)) : fault.delayUs;
     const index = this.hit.get(name)?.index ?? places.push({name, stack: stack().slice(0, FRAMES_KEPT)}) - 1;
-    this.hit.set(name, {index, restsUntilUs: atUs + delayUs + STALL_US_MIN + this.draw(this.restUsMax)});
+    this.hit.set(name, {
+      index,
+      restsUntilUs: atUs + delayUs + STALL_US_MIN + (isDrawn ? this.draw(this.restUsMax) : 0),
+    });
     if (stalls.push([atUs, delayUs, index]) === 1)
       port.recorder.event(noteOf(atUs, machine.name, {kind: 'stalls', at: fault.at, places, stalls}));
     port.states?.reached('stalled', machine.name);

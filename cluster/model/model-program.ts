@@ -3,8 +3,10 @@
 import {must} from '../../base/assert.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {versionOf} from '../../server-core/release/release.ts';
+import {isV2Only} from '../../server-core/release/released.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
+import {STARTING} from '../evidence/activities.ts';
 import {withDiscovery} from '../members/discovery-flag.ts';
 import {CLIENT_PORT, DATA_DIR, type MemberProgram, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {openOldPorts, recordRoles} from '../members/start-of-0-4.ts';
@@ -60,13 +62,24 @@ export class ModelProgram implements MemberProgram, ModelControls {
       name,
       urls: cluster.urls(name),
       clientUrls: spec.clientUrls ?? cluster.clientUrls(name),
-      log: member.log(spec, this.options.log, nowUs),
+      log: member.log(spec, this.logOf(name, spec), nowUs),
       notSimulated: (request, part) => this.notSimulated(name, request, part),
       roles: () => (inside === undefined ? () => undefined : recordRoles(recorder, nowUs, name)),
       observer: () => (isOther ? undefined : inside?.observer(member, spec)),
     });
     member.etcd.start(config);
     inside?.states.reached('started', name);
+  }
+
+  /** For a story, the log also tells when the member serves. Releases before 3.0 have no such line. */
+  private logOf(name: string, {release}: StartSpec): SimulatedOptions['log'] {
+    const {log, steps} = this.options;
+    if (steps === undefined || isV2Only(release)) return log;
+    steps.activities.begin(name, STARTING, this.cluster.nowUs());
+    return (line) => {
+      if (this.isServing(name)) steps.activities.end(name, STARTING, line.atUs);
+      log?.(line);
+    };
   }
 
   terminate(name: string): void {

@@ -7,6 +7,7 @@ import type {ServerConfig, ServerDefects} from '../../server-core/server/config.
 import type {LogLine} from '../../server-core/server/member-log.ts';
 import type {DiskOptions} from '../../sim/disk.ts';
 import type {WorldOptions} from '../../sim/world.ts';
+import type {Moments} from '../evidence/moments.ts';
 import type {StepRecording} from '../evidence/step-recording.ts';
 import type {Transcript} from '../members/transcript.ts';
 import type {MemberAddresses} from '../port.ts';
@@ -56,6 +57,7 @@ export interface SimulatedOptions extends WorldOptions {
   readonly keepsAllCores?: boolean;
   /** Records each step of the members. The run is the same with and without it. */
   readonly steps?: StepRecording | undefined;
+  readonly moments?: Moments | undefined;
   /** Receives the starts of members and the calls of clients. Not together with `steps`. */
   readonly transcript?: Transcript | undefined;
   /** For binaries: it keeps what a comparison with another build needs. */

@@ -12,6 +12,7 @@ import type {Random} from '../../base/random.ts';
 import type {BugAct} from '../../history/acts.ts';
 import {MODEL, type VirtualEngine} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {noteOf} from '../../history/notes.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import {clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
@@ -27,6 +28,7 @@ import {takeView} from '../binary/current-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
 import {RaftMessages} from '../evidence/raft-messages.ts';
+import {isScratchFile} from '../faults/file-roles.ts';
 import {
   CLIENT_PORT,
   DATA_DIR,
@@ -134,6 +136,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
             readsEverySync: options.readsEverySync,
             raftMessages: this.machines.raftMessages,
           });
+    if (this.states !== undefined) options.moments?.followStates(this.states, this.nowUs);
     this.sim.onProcessEnd((machine, _process, end) => this.processEnded(machine, end));
   }
 
@@ -268,6 +271,14 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     const machine = this.sim.addMachine(name, this.options.disk ?? {});
     this.members.set(name, machine);
     this.etcd.add(machine);
+    this.options.moments?.followCalls(machine);
+    machine.disk.onLoss = (changes) => {
+      const lost = changes
+        .filter(({path}) => !isScratchFile(path))
+        .map(({path, change}) => ({path: path.replace(`${DATA_DIR}/`, ''), change}));
+      if (lost.length > 0)
+        this.historyOf(name).recorder.event(noteOf(this.nowUs(), name, {kind: 'lost-changes', lost}));
+    };
     machine.clock.stepWall(this.options.wallOffsetUs ?? 0);
     const {peerUrls = [], clientUrls = []} = this.addresses.get(name) ?? {};
     for (const url of [...peerUrls, this.otherPeerUrl(name)])
@@ -292,6 +303,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
       if (this.binaries?.otherEnded(name, end) === true) return;
       return this.programEnded(name, end.how === 'panic' ? testerFailure(name, end, this.place()) : undefined);
     }
+    this.options.steps?.activities.processEnded(name, this.nowUs());
     const told = this.etcd.ended(name, end);
     if (told !== undefined) this.memberEnded(name, told);
   }

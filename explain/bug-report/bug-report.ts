@@ -1,6 +1,7 @@
 // explain/bug-report/bug-report.ts: the minimal reproduction of a failure as a report for etcd's maintainers: Markdown
 // with commands, and a Go test. If neither can show the failure, the report says why and gives the replay.
 
+import {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {heldStacksOf} from '../../cluster/experiments/line-traps.ts';
 import {Transcript} from '../../cluster/members/transcript.ts';
@@ -10,10 +11,16 @@ import {isRace} from '../../history/findings/same-failure.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {counted, listed} from '../../reports/format.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
 import {replayLine} from '../../reports/reproduce.ts';
+import type {Story} from '../../reports/story/story.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
-import {transcriptOf} from '../script/transcript-of.ts';
+import {withRate} from '../binary-story.ts';
+import {playRecord} from '../repeat/repeat-record.ts';
+import {withShownFrames} from '../story/go-stack.ts';
+import type {Seen} from '../story/seen.ts';
+import {storyOf} from '../story/tell.ts';
 import {faultWords} from '../story/words.ts';
 import {failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
@@ -37,11 +44,23 @@ export interface BugReport {
 
 /** `record`: a run that this version repeats. `recordName`: its file, as the reader gets it. Throws InputError. */
 export function bugReportOf(record: RunRecord, finding: Finding, recordName: string): BugReport {
-  const transcript = record.excerpt === undefined ? transcriptOf(record, recordName) : new Transcript();
+  const [steps, transcript] = [new StepRecording(), new Transcript()];
+  // The steps of a long run do not fit into memory.
+  const isWhole = record.excerpt === undefined;
+  if (isWhole) playRecord(record, recordName, {transcript});
+  // On the model, both listen to the clients' connections in the same place.
+  if (isWhole) playRecord(record, recordName, {steps});
+  const story = isWhole ? storyIn({record, steps, finding}, transcript) : undefined;
   const engine = virtualEngineOf(record);
   const title = titleOf(finding);
   const environment = environmentOf(record, transcript, engine);
-  const parts = {finding, environment, recordName, replay: replayLine({program: 'npx etcdsim', record: recordName})};
+  const parts = {
+    finding,
+    story,
+    environment,
+    recordName,
+    replay: replayLine({program: 'npx etcdsim', record: recordName}),
+  };
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
   if (experiments !== undefined) {
     const [stack = []] = heldStacksOf(record);
@@ -57,7 +76,11 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   const suffix = record.digest.slice(0, 8).toUpperCase();
   const words = finding.rule.replaceAll(/\W/g, '_');
   const name = `Test${goName(words)}${suffix}`;
-  const comment = [`${name} was written by etcdsim for this failure: ${title}.`, '', ...environment];
+  const comment = [
+    `${name} was written by etcdsim for this failure: ${guaranteeOf(finding).title}.`,
+    '',
+    ...environment,
+  ];
   const count = script.failedCount === script.runCount ? '' : ` -count ${TEST_COUNT} -failfast`;
   const test = {
     file: `${words}_${suffix.toLowerCase()}_test.go`,
@@ -66,6 +89,23 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
   };
   const reproduction = {script, shell: shellScript(script, engine), testFile: test.file, testCommand: test.command};
   return {title, test, markdown: markdownReport({...parts, reproduction})};
+}
+
+function storyIn(seen: Seen, transcript: Transcript): Story {
+  const {record} = seen;
+  const size = {faults: 0, steps: 0, members: record.members.length, operations: record.statistics.operationCount};
+  const story = storyOf(seen, {
+    cause: {kind: 'undecided', certainty: 'unknown'},
+    variants: [],
+    harmsClients: true,
+    originalRun: record,
+    needed: {flags: {}, steps: false},
+    command: '',
+    transcript,
+    original: size,
+    small: {...size, trials: 0, cpuSeconds: 0},
+  });
+  return withRate({...story, events: withShownFrames(story.events)}, record.rate);
 }
 
 function environmentOf(record: RunRecord, {starts}: Transcript, engine: VirtualEngine): string[] {

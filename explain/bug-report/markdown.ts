@@ -6,6 +6,8 @@ import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
+import type {Story} from '../../reports/story/story.ts';
+import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
 import {type Action, variableOf} from '../script/script.ts';
@@ -17,13 +19,19 @@ import {factLike} from './wrong-result.ts';
 
 export interface ReportParts {
   readonly finding: Finding;
+  readonly story: Story | undefined;
   /** Lines of plain text: the versions, and the flags of the members. */
   readonly environment: readonly string[];
   /** The command that replays the minimal reproduction, and the name of its record. */
   readonly replay: string;
   readonly recordName: string;
   readonly reproduction:
-    | {readonly script: FailingScript; readonly shell: string; readonly testFile: string; readonly testCommand: string}
+    | {
+        readonly script: FailingScript;
+        readonly shell: string | undefined;
+        readonly testFile: string;
+        readonly testCommand: string;
+      }
     /** `stack`: of the goroutine that is held. */
     | {readonly experiments: Experiments; readonly stack: readonly GoFrame[]}
     /** Why there are no commands, as a sentence of our own. */
@@ -31,6 +39,7 @@ export interface ReportParts {
 }
 
 const VALUE_LENGTH_MAX = 200;
+const TITLE_LENGTH_MAX = 100;
 
 const fenceFor = (text: string, least: number): string =>
   '`'.repeat(Math.max(least, ...[...text.matchAll(/`+/g)].map(([run]) => run.length + 1)));
@@ -74,10 +83,33 @@ function subjectOf(action: Action | undefined): string {
 }
 
 /** etcd's maintainers do not know our model, so the title of a difference from it names what differs. */
-export const titleOf = (finding: Finding): string =>
-  finding.check === 'model' && finding.expectation !== undefined
-    ? `Unexpected result in ${finding.expectation.replaceAll(/[^\w/. ]/g, ' ')}`
-    : guaranteeOf(finding).title;
+export function titleOf(finding: Finding): string {
+  const {check, expectation} = finding;
+  if (check === 'model' && expectation !== undefined)
+    return `Unexpected result in ${expectation.replaceAll(/[^\w/. ]/g, ' ')}`;
+  const said = (finding.error ?? finding.brief ?? finding.message).replaceAll(/[\p{Cc}\s]+/gu, ' ');
+  return `${guaranteeOf(finding).title}: ${said.length > TITLE_LENGTH_MAX ? `${said.slice(0, TITLE_LENGTH_MAX)}…` : said}`;
+}
+
+/** The message follows the first colon. */
+const headingOf = (title: string): string =>
+  title.replace(
+    /: (.*)/,
+    (_, said: string) => `: ${[fenceFor(said, 1), said, fenceFor(said, 1)].join(said.includes('`') ? ' ' : '')}`,
+  );
+
+/** The events, the whole stack of a panic, and the end of the log. */
+function evidenceOf({stack, ...finding}: Finding, story: Story | undefined): string[] {
+  // The stack of the model is ours, and says nothing about etcd.
+  const panic = stack !== undefined && !isRace(finding) && story?.lastLines !== undefined ? stack.split('\n') : [];
+  return [
+    ...(story === undefined ? [] : ['These events led to it:', block(eventLines(story))]),
+    ...(panic.length === 0 ? [] : ['The stack:', block(panic.map((line) => line.replace('\t', '    ')))]),
+    ...(story?.lastLines === undefined
+      ? []
+      : [`${lastLinesTitle('that member')}:`, block([`${story.lastLines.member}:`, ...story.lastLines.lines])]),
+  ];
+}
 
 function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): string[] {
   const steps = ['Do this on a new cluster, one step after the other:', block(listedMoves(experiments))];
@@ -90,23 +122,34 @@ function experimentSteps(experiments: Experiments, stack: readonly GoFrame[]): s
   ];
 }
 
-export function markdownReport({finding, environment, replay, recordName, reproduction}: ReportParts): string {
+export function markdownReport({finding, story, environment, replay, recordName, reproduction}: ReportParts): string {
   const {rule, source} = guaranteeOf(finding);
   const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
   const guarantee = isPromised ? [`${promiseOf(finding.check)}: ${rule} (${source}).`] : [];
   const report = isRace(finding) ? ['', ...(finding.stack ?? '').split('\n')] : [];
-  const found = ['etcdsim has found it in this form:', block([finding.message, ...report])];
+  const found = [
+    'etcdsim has found it in this form:',
+    block([finding.message, ...report]),
+    ...evidenceOf(finding, story),
+  ];
   const replayed = [`The attached \`${recordName}\` repeats the run exactly, with etcdsim:`, block([replay], 'sh')];
   const sections = (happened: readonly string[], expected: readonly string[], steps: readonly string[]): string =>
     `${[
-      `# ${titleOf(finding)}`,
+      `# ${headingOf(titleOf(finding))}`,
       ...['## What happened', ...happened, ...found],
       ...['## What was expected', ...expected],
       ...['## How to reproduce it', ...steps, ...replayed],
       ...['## Version and configuration', block(environment)],
     ].join('\n\n')}\n`;
   const promise = isPromised ? guarantee : [`Expected, although etcd does not promise it: ${rule}.`];
-  if ('obstacle' in reproduction) return sections([], promise, [reproduction.obstacle]);
+  if ('obstacle' in reproduction) {
+    const {actions, rate} = story ?? {};
+    const often = rate === undefined ? '' : `, which ${rateText(rate)}`;
+    return sections([], promise, [
+      reproduction.obstacle,
+      ...(actions === undefined ? [] : [`These are the steps of the simulated run${often}:`, block(actions)]),
+    ]);
+  }
   if ('experiments' in reproduction) {
     const {experiments, stack} = reproduction;
     const comments = experiments.list.flatMap(({unexpected}) => unexpected?.what ?? []);
@@ -126,9 +169,13 @@ export function markdownReport({finding, environment, replay, recordName, reprod
     [`${subject} gives:`, block(resultLines(got, asserted))],
     [`${subject} should give what it does on ${model}:`, block(resultLines(expected, asserted)), ...guarantee],
     [
-      `Run this with bash, with \`etcd\` and \`etcdctl\` on the \`PATH\`. In the simulation, these steps fail in ${failedCount} of ${runCount} runs.${rate}`,
-      block([shell], 'bash'),
-      `The attached \`${testFile}\` has the same steps. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run there:`,
+      ...(shell === undefined
+        ? ['There is no script for bash, because `etcdctl` and `curl` cannot show this difference.']
+        : [
+            'Run this with bash, with `etcd` and `etcdctl` on the `PATH`. It exits with 1 if the failure shows, with 0 if it does not, and with 2 if it cannot run.',
+            block([shell], 'bash'),
+          ]),
+      `In the simulation, the steps fail in ${failedCount} of ${runCount} runs.${rate} The attached \`${testFile}\` has them as a test. Put it into \`tests/e2e\` of etcd 3.6 or newer, and run there:`,
       block([testCommand], 'sh'),
     ],
   );

@@ -1,5 +1,7 @@
 // explain/bug-report/shell-script.ts: a failing script for bash, with etcd and etcdctl on loopback.
+// It exits with 1 if the failure shows, with 0 if it does not, and with 2 if a program is missing or the cluster does not start.
 
+import {must} from '../../base/assert.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {textOf} from '../../cluster/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
@@ -13,10 +15,11 @@ import {
   PATIENCE_US,
   type Request,
 } from '../script/script.ts';
-import {etcdctlCommand, interactiveLine} from './etcdctl.ts';
+import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
 import type {FailingScript} from './failing-script.ts';
 import {gatewayBody, gatewayPath} from './gateway.ts';
 import {initialClusterOf, machinesOf, memberFlags} from './member-flags.ts';
+import {EVENTS_FUNCTION, HOLDS_FUNCTION, printedEvents, responseCheck} from './shell-checks.ts';
 import {textWord} from './shell-words.ts';
 
 /** Not etcd's own ports, on which the reader may have a cluster. */
@@ -24,6 +27,7 @@ const FIRST_PORT = 23_790;
 const TRIES = PATIENCE_US / SECOND_US;
 
 const START = `start() { # member, state, initial cluster
+  runs "$1" && return
   etcd --name "$1" --data-dir "$1.etcd" --initial-cluster-state "$2" --initial-cluster "$3" \\
     --listen-client-urls "$(client "$1")" --advertise-client-urls "$(client "$1")" \\
     --listen-peer-urls "$(peer "$1")" --initial-advertise-peer-urls "$(peer "$1")" "\${@:4}" >>"$1.log" 2>&1 &
@@ -34,6 +38,10 @@ const START = `start() { # member, state, initial cluster
 const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
   ['start', START],
   ['stop', 'stop() { kill -"$2" "$(cat "$1.pid")"; wait "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['alive', 'alive() { runs "$1" || { echo "$1 has exited:"; tail -n 30 "$1.log"; false; }; }'],
+  ['runs', 'runs() { kill -0 "$(cat "$1.pid")"; } 2>/dev/null'],
+  ['events', EVENTS_FUNCTION],
+  ['holds', HOLDS_FUNCTION],
   ['serves', 'serves() { curl -s --max-time 1 -o /dev/null "$(client "$1")/version"; }'],
   ['healthy', 'healthy() { curl -sf --max-time 5 -o /dev/null "$(client "$1")/health?exclude=NOSPACE"; }'],
   ['retry', `retry() { for _ in $(seq ${TRIES}); do "$@" && return; sleep 1; done; false; }`],
@@ -47,13 +55,17 @@ const FUNCTIONS: readonly (readonly [name: string, code: string])[] = [
   ['repeat', 'repeat() { head -c "$2" /dev/zero | tr \'\\0\' "$1"; }'],
 ];
 
-export function shellScript(script: FailingScript, engine: VirtualEngine): string {
+/** Undefined: etcdctl and curl print the same for the wrong result as for the right one. */
+export function shellScript(script: FailingScript, engine: VirtualEngine): string | undefined {
   const {actions} = script;
   const writer = new ShellWriter(script, engine);
-  const body = actions.flatMap((action, at) => [
+  const steps = actions.flatMap((action, at) => [
     ...(at === actions.length - 1 ? ['', '# This is what fails.'] : []),
     ...writer.linesOf(action, at === actions.length - 1),
   ]);
+  const check = writer.check();
+  if (check === undefined) return undefined;
+  const body = [...steps, `${check} || { echo 'The failure shows.'; exit 1; }`, "echo 'The failure does not show.'"];
   let used = body.join('\n');
   const functions = FUNCTIONS.flatMap(([name, code]) => {
     if (!new RegExp(`(?:^|[ (])${name} `, 'm').test(used)) return [];
@@ -69,7 +81,7 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
       return [`${name}) echo http://127.0.0.1:${port};;`, ...moved];
     });
   return [
-    'cd "$(mktemp -d)" || exit',
+    `hash etcd etcdctl curl${/\bjq /.test(used) ? ' jq' : ''} && cd "$(mktemp -d)" || exit 2`,
     "trap 'kill -KILL $(jobs -p) 2>/dev/null' EXIT",
     `client() { case $1 in ${cases(0, false).join(' ')} esac; }`,
     `peer() { case $1 in ${cases(1, true).join(' ')} esac; }`,
@@ -80,14 +92,45 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
 }
 
 class ShellWriter {
+  private readonly script: FailingScript;
   private readonly actions: readonly Action[];
+  private readonly last: Action;
   private readonly engine: VirtualEngine;
   private readonly streams = new Set<number>();
   private flags = '';
+  /** False: only the Go test can send some message of a stream. */
+  private isWhole = true;
 
-  constructor({actions}: FailingScript, engine: VirtualEngine) {
-    this.actions = actions;
+  constructor(script: FailingScript, engine: VirtualEngine) {
+    this.script = script;
+    this.actions = script.actions;
+    this.last = must(script.actions.at(-1), 'a script has an action');
     this.engine = engine;
+  }
+
+  /** The command that succeeds if the last action has had the right result. */
+  check(): string | undefined {
+    const {last, actions} = this;
+    const {expected, got} = this.script;
+    const stream = actions.filter(
+      (one): one is ActionOf<'watch'> => one.do === 'watch' && 'stream' in last && one.stream === last.stream,
+    );
+    const members = (last.do === 'start' ? last.starts : 'member' in last ? [last] : stream.slice(0, 1)).map(
+      ({member}) => member,
+    );
+    if (got.kind === 'exited') return `sleep 1; ${members.map((member) => `alive ${member}`).join(' && ')}`;
+    if (last.do === 'call' && expected.kind === 'rejected')
+      return `grep -qF -- ${textWord(expected.error.replace(/".*/s, ''))} response`;
+    const facts = expected.kind === 'ok' ? expected.facts : [];
+    if (last.do === 'call')
+      return facts.length === 0 ? '[ "$status" = 0 ]' : `[ "$status" = 0 ] && holds ${responseCheck(facts)}`;
+    if (last.do === 'await') return `healthy ${last.member}`;
+    const [right, wrong] = [facts[0], got.kind === 'ok' ? got.facts[0] : undefined];
+    if (last.do !== 'events' || right === undefined || wrong === undefined || !this.isWhole) return undefined;
+    const isSorted = stream.filter(({request}) => request['create_request'] !== undefined).length > 1;
+    const [lines = '', wrongLines] = [right, wrong].map((fact) => printedEvents(fact, isSorted).join('\n'));
+    const printed = `events watch${last.stream}.out${isSorted ? ' | LC_ALL=C sort' : ''}`;
+    return lines === wrongLines ? undefined : `[ "$(${printed})" = ${textWord(lines)} ]`;
   }
 
   linesOf(action: Action, isLast: boolean): string[] {
@@ -105,21 +148,26 @@ class ShellWriter {
       case 'sleep':
         return [`sleep ${action.us / SECOND_US}`];
       case 'await':
-        return [`retry healthy ${action.member}${isLast ? ` || echo '${action.member} does not serve'` : ''}`];
+        return [`retry healthy ${action.member}`];
       case 'call':
-        return this.call(action, isLast);
+        return isLast
+          ? this.call({...action, binds: undefined}, this.commandOf(action)).map(
+              (line) => `${line} >response 2>&1; status=$?; cat response`,
+            )
+          : this.call(action, this.commandOf(action));
       case 'watch':
         return this.watch(action);
       case 'events':
-        return [`sleep ${EVENTS_US / SECOND_US}; cat watch${action.stream}.out`];
+        return [`sleep ${EVENTS_US / SECOND_US}; events watch${action.stream}.out`];
       case 'close':
         return [`kill $(cat watch${action.stream}.pids)`];
       case 'is-running':
-        return [exitLine(action.member)];
+        return [];
     }
   }
 
-  private start({starts}: ActionOf<'start'>, isLast: boolean): string[] {
+  private start(action: ActionOf<'start'>, isLast: boolean): string[] {
+    const {starts} = action;
     const started = starts.flatMap(({member, spec}) => {
       const {args, variables} = memberFlags(spec, this.engine);
       const flags = `flags=(${args.map(textWord).join(' ')})`;
@@ -132,13 +180,14 @@ class ShellWriter {
       const line = `${environment.join('')}start ${member} ${spec.initialClusterState} "${peers.join(',')}" "\${flags[@]}"`;
       return isNew ? [flags, line] : [line];
     });
-    const members = starts.map(({member}) => member);
-    return [...started, ...members.map((member) => `retry serves ${member}`), ...(isLast ? members.map(exitLine) : [])];
+    // If a port is in use, the member exits, and another program may answer there.
+    const check = (member: string): string =>
+      action === this.actions[0] && !isLast ? `; alive ${member} || exit 2` : '';
+    return [...started, ...starts.map(({member}) => `retry serves ${member}${check(member)}`)];
   }
 
-  private call(action: ActionOf<'call'>, isLast: boolean): string[] {
+  private call(action: ActionOf<'call'>, command: EtcdctlCommand | undefined): string[] {
     const {member, binds} = action;
-    const command = this.commandOf(action);
     const retry = isRepeated(action) ? 'retry ' : '';
     if (command === undefined) {
       const sent = `${retry}${this.post(action)}`;
@@ -151,9 +200,7 @@ class ShellWriter {
       return [`${variable.name}=$(${isId ? `printf %x "$(${value})"` : value})`];
     }
     const {words, lines} = command;
-    // The usual output has no revisions, leases or members.
-    const showsAll = isLast && /^(?:KV|Cluster)\//.test(action.rpc) && !words.includes('--write-out=fields');
-    const sent = [`${retry}ctl ${member}`, ...this.userOf(action), ...words, ...(showsAll ? ['--write-out=json'] : [])];
+    const sent = [`${retry}ctl ${member}`, ...this.userOf(action), ...words];
     const line = `${lines === undefined ? '' : `printf '%s\\n' ${lines.join(' ')} | `}${sent.join(' ')}`;
     return [binds === undefined ? line : `${binds.variable.name}=$(${line} | awk 'NR == 1 {print $2}')`];
   }
@@ -171,20 +218,29 @@ class ShellWriter {
       own.some((one) => one.request['progress_request'] !== undefined) &&
       own.every((one) => interactiveLine(one.request))
     ) {
-      const opened = `exec {watch${stream}}> >(exec ${etcdctl} watch --interactive ${output}); ${remember}; sleep 0.5`;
+      const opened = `exec {watch${stream}}> >(exec ${etcdctl} watch --interactive --write-out=json ${output}); ${remember}; sleep 0.5`;
       return [...(isOpen ? [] : [opened]), `echo ${interactiveLine(request)} >&"$watch${stream}"; sleep 0.02`];
     }
+    this.isWhole &&= request['create_request'] !== undefined;
     if (request['create_request'] === undefined)
       return [`# Only the Go test can send this on the stream of watch${stream}: ${gatewayBody(action.rpc, request)}`];
     const command = this.commandOf(action);
-    const sent = command === undefined ? this.post(action, ' --max-time 30') : `${etcdctl} ${command.words.join(' ')}`;
+    const sent =
+      command === undefined
+        ? this.post(action, ' --max-time 30')
+        : `${etcdctl} ${command.words.join(' ')} --write-out=json`;
     return [`${sent} ${output} &`, `${remember}; sleep 0.5`];
   }
 
   /** Undefined: the request needs the gateway. */
   private commandOf(action: Request): ReturnType<typeof etcdctlCommand> {
     const hasOwnToken = action.token !== undefined && this.userOf(action).length === 0;
-    return hasOwnToken || action.requiresLeader === true ? undefined : etcdctlCommand(action.rpc, action.request);
+    // Only the gateway writes every response in the same way, with the names of the API.
+    const {expected} = this.script;
+    const isExamined = Object.is(action, this.last) && expected.kind === 'ok' && expected.facts.length > 0;
+    return isExamined || hasOwnToken || action.requiresLeader === true
+      ? undefined
+      : etcdctlCommand(action.rpc, action.request);
   }
 
   private needsToken(name: string): boolean {
@@ -212,5 +268,3 @@ class ShellWriter {
     return `post ${member} ${gatewayPath(rpc)} ${gatewayBody(rpc, request)}${headers.join('')}${limit}`;
   }
 }
-
-const exitLine = (member: string): string => `kill -0 "$(cat ${member}.pid)" || tail ${member}.log`;

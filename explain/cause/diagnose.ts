@@ -48,7 +48,7 @@ export async function diagnose(run: Repeatable, budget: Budget, suspected?: Diag
 async function search(run: Repeatable, budget: Budget, suspected?: Diagnosis): Promise<Verdict> {
   const suspect = suspected ?? (await findSuspect(run, budget));
   const triesReleases = run.releases.length > 0;
-  // How often a binary fails decides how many seeds `git bisect run` needs.
+  // How often a binary fails decides how many seeds the test of a fix needs.
   if (suspect.cure === undefined && !triesReleases && run.isOpaque !== true)
     return {diagnosis: suspect, sample: {runs: 1, failing: [0]}};
   const sample = await sampleOf(run, budget.shareOfRest(SAMPLE_SHARE));

@@ -2,10 +2,11 @@
 
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {commonSituation, situationIn} from '../../history/situation.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
-import {costOf} from '../repeat/budget.ts';
+import {type Budget, costOf} from '../repeat/budget.ts';
 import type {Experiment, Observed} from '../repeat/experiments.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import type {Diagnosis, FailedRun} from './failure.ts';
@@ -79,13 +80,29 @@ function conditionIn(run: FailedRun, ids: readonly string[]): OwnCondition {
   return isHarm && conditionOfAll(ids, kept, observed).kind === 'occurred' ? {...own, kind: 'occurred'} : own;
 }
 
+/** The other variations count from seed 1, and skip the seed of the run. */
+const seedOf = ({seed}: FailedRun, variation: number): number =>
+  variation === 0 ? seed : variation + Number(variation >= seed);
+
+/** Of so many other seeds, as far as the budget allows. Those of a proof have run already, and cost nothing. */
+export function rateOf(run: FailedRun, seedCount: number, budget: Budget): NonNullable<RunRecord['rate']> {
+  const {record, finding} = run;
+  const results: Result[] = [];
+  while (results.length < seedCount && !budget.isSpent)
+    results.push(findingsOf({...run, seed: seedOf(run, results.length + 1)}));
+  const failed = results.filter((result) => findingLike(finding, result) !== undefined);
+  const own = situationIn(record, finding);
+  return {
+    runCount: results.length,
+    failedCount: failed.length,
+    situation: commonSituation([own, ...failed.map(({situation}) => situation)]),
+  };
+}
+
 export function planRepeatable(run: FailedRun, isLike?: Likeness): Repeatable {
   const {plan, plant, finding, record} = run;
   const releases = releasesOf(plan);
   const needs = needsOf(finding, record);
-  // The other variations count from seed 1, and skip the seed of the run.
-  const seedOf = (variation: number): number =>
-    variation === 0 ? run.seed : variation + Number(variation >= run.seed);
   const digestBefore = (difference: Difference): string =>
     runExperiment({...experimentOf(run, difference), untilEvent: record.statistics.eventCount - 1}).record.digest;
   let ownDigest: string | undefined;
@@ -98,7 +115,7 @@ export function planRepeatable(run: FailedRun, isLike?: Likeness): Repeatable {
     conditionOf: (ids) => conditionIn(run, ids),
     endingOf: async (difference, variation, mayStopEarly = false) => {
       if (difference.move !== undefined && movedPlan(plan, difference.move) === undefined) return 'impossible';
-      const seed = seedOf(variation);
+      const seed = seedOf(run, variation);
       const found = mayStopEarly ? findingsSoon(run, difference, seed) : findingsOf({...run, seed}, difference);
       return endingIn(finding, found, needs, isLike);
     },

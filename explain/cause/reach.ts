@@ -6,12 +6,15 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {situationIn} from '../../history/situation.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
 import type {Ending} from './repeatable.ts';
 
 /** What is kept of an experiment. `reached`: the services that have served a request, and the failpoints that have had their effect. */
 export interface Result extends Pick<RunRecord, 'findings'> {
   readonly reached: readonly string[];
+  /** See history/situation.ts. */
+  readonly situation: readonly string[];
 }
 
 const FAILPOINT = 'a failpoint';
@@ -30,7 +33,7 @@ export function resultOf({findings, calls = [], watches = [], timeline}: RunReco
     const isHit = (name: string) => !idle.some(({member, atUs}) => member === name && atUs === event.untilUs);
     if (event.members.some(isHit)) reached.add(FAILPOINT);
   }
-  return {findings, reached: [...reached]};
+  return {findings, reached: [...reached], situation: situationIn({timeline})};
 }
 
 /** What the failed run has reached, as far as its failure depends on it. */

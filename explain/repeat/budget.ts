@@ -119,3 +119,6 @@ export const explanationEvents = ({program}: Pick<Engine, 'program'>): number =>
 
 /** To try the failure of a binary on the model. */
 export const MODEL_CAUSE_EVENTS: number = 10 * EVENTS_PER_SECOND;
+
+/** To count how many other seeds of a reproduction fail, whatever the search before it has used. */
+export const RATE_EVENTS = 120_000;

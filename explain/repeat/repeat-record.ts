@@ -32,7 +32,7 @@ const EVENT_COUNT_MAX = 1_000_000;
 
 /** What a command wants to see of a run. */
 export type Observers = Pick<ReplayOptions, 'traced' | 'log' | 'stacks' | 'steps' | 'transcript'> &
-  Pick<RunOptions, 'untilEvent' | 'inspect'>;
+  Pick<RunOptions, 'untilEvent' | 'inspect' | 'moments'>;
 
 export interface Played {
   /** Of a case: the record as it is, because the code of the case does not run. */
@@ -109,11 +109,14 @@ export async function repeatRecord(recorded: RunRecord, place: string, given: Re
   if (played.digest === recorded.digest && recorded.repeated?.failure === 'not-found')
     return {record: recorded, repeated: recorded.repeated};
   if (isAsRecorded(recorded, played))
-    return {record: isCase ? recorded : withCommit(played.record), repeated: undefined};
+    return {
+      record: isCase ? recorded : withCommit({...played.record, ...(recorded.rate && {rate: recorded.rate})}),
+      repeated: undefined,
+    };
   const reason = reasonOf(recorded);
   if (reason === 'not-deterministic')
     return repetitionOf(recorded, {...played.record, digest: played.digest ?? recorded.digest}, {seedsTried: 0});
-  const runner = isCase ? await caseRunner(recorded, place, given) : planRunner(recorded, place);
+  const runner = await runnerOf(recorded, place, given);
   const first = isCase ? await runner.run(recorded.seed) : withPlanFile(played.record, place);
   const note = runner.note;
   if (recorded.verdict !== 'violation' || !searches)
@@ -128,7 +131,7 @@ export async function repeatRecord(recorded: RunRecord, place: string, given: Re
 }
 
 /** Makes the runs of a record with any seed. */
-interface Runner {
+export interface Runner {
   /** Undefined: this seed gives no run. */
   readonly run: (seed: number) => Promise<RunRecord | undefined>;
   /** False: no seed can show the recorded failure. */
@@ -136,6 +139,9 @@ interface Runner {
   /** For the user: what these runs are. */
   readonly note?: string;
 }
+
+export const runnerOf = async (recorded: RunRecord, place: string, given: RepeatOptions): Promise<Runner> =>
+  isCasePlan(recorded.plan) ? caseRunner(recorded, place, given) : planRunner(recorded, place);
 
 const planRunner = (recorded: RunRecord, place: string): Runner => ({
   run: async (seed) => withPlanFile(playRecord({...recorded, seed}, place).record, place),

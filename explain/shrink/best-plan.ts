@@ -3,8 +3,9 @@
 // fail. A changed plan runs with them first, then with new seeds, and needs new witnesses. The less its runs cost, the more seeds it gets.
 
 import {InputError} from '../../base/input-error.ts';
+import {Moments} from '../../cluster/evidence/moments.ts';
 import type {Transcript} from '../../cluster/members/transcript.ts';
-import {requestCountOf} from '../../cluster/requests/request-schema.ts';
+import {apiCallsOf, requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
@@ -30,8 +31,8 @@ export interface ShrinkLimits {
   readonly hasCause?: ((plan: Plan, record: RunRecord) => boolean) | undefined;
   /** The members are binaries. Even their shortest runs have many events, and a comparison needs a frequent failure. */
   readonly isBinary?: boolean | undefined;
-  /** Repeats a run, to learn what exactly it has sent. */
-  readonly transcribe?: ((record: RunRecord) => Transcript) | undefined;
+  /** Repeats a run, to learn what exactly it has sent, and for which moments its faults could wait. */
+  readonly transcribe?: ((record: RunRecord, moments: Moments) => Transcript) | undefined;
   /** True ends the search: the run is small enough. */
   readonly isEnough?: ((best: RunRecord) => boolean) | undefined;
 }
@@ -64,10 +65,18 @@ const PASSES_MAX: Readonly<Record<Effort, number>> = {once: 5, usual: 5, much: 7
 const PASSES_MIN = 3;
 const PASSES_COST = 14_000;
 
+const SAMPLE_SIZE = 6;
+const RELIABLE_RATE = 0.8;
+const FREQUENT_RATE = 0.6;
+
 const WITNESSES = 3;
+const WITNESSES_FOR_LEADER = 9;
 /** A run that costs SMALL_COST or more needs one witness less; from MEDIUM_COST on, a single one is enough. */
 const SMALL_COST = 4_000;
 const MEDIUM_COST = 10_000;
+
+/** With which seeds a changed plan runs. */
+type Seeds = 'witnesses' | 'one' | 'new';
 
 interface Found {
   readonly witnesses: readonly Witness[];
@@ -94,6 +103,10 @@ const RETRY_SHARE = 0.5;
 const FEW_OPERATIONS = 20;
 
 const operationsOf = ({record}: Witness): number => record.statistics.operationCount;
+const shortestFirst = (runs: readonly Witness[]): Witness[] =>
+  runs.toSorted((a, b) => operationsOf(a) - operationsOf(b));
+const choosesLeader = ({cluster, requests}: Plan): boolean =>
+  cluster.memberCount > 1 && apiCallsOf(requests).some(({rpc}) => rpc === 'Maintenance/MoveLeader');
 const partsOf = ({faults, steps, requests}: Plan): number => faults.length + steps.length + requestCountOf(requests);
 
 export class BestPlan {
@@ -106,7 +119,10 @@ export class BestPlan {
   isEarly = false;
   private frequency: Frequency = 'unknown';
   private newSeed = FIRST_NEW_SEED;
-  private hasOneSeed = false;
+  private seeds: Seeds = 'witnesses';
+  private share = 1;
+  private spareCost = 0;
+  private readonly rates = new WeakMap<Plan, number>();
   private readonly tried = new Set<string>();
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
@@ -123,7 +139,9 @@ export class BestPlan {
     this.limits = limits;
     this.scale = limits.isBinary === true ? SCALE_OF_BINARIES : 1;
     this.hasProgram = first.record.program !== undefined;
-    this.operationsMax = this.hasProgram ? Number.POSITIVE_INFINITY : Math.max(FEW_OPERATIONS, operationsOf(first));
+    // A crash ends a run of binaries, and one that comes a moment later lets more requests in.
+    const operationCount = operationsOf(first) * (this.isBinary ? GROWTH_MAX : 1);
+    this.operationsMax = this.hasProgram ? Number.POSITIVE_INFINITY : Math.max(FEW_OPERATIONS, operationCount);
   }
 
   /** Runs the changed plan. True: it is the best one now. */
@@ -131,10 +149,15 @@ export class BestPlan {
     const candidate = this.candidateOf(change, effort);
     if (candidate === undefined || this.isOver()) return false;
     const {plan, text, difference} = candidate;
-    if (!this.hasOneSeed) this.measureFrequency();
+    if (this.seeds === 'witnesses') this.measureFrequency();
     this.tried.add(text);
     this.rejected.set(difference, {cost: this.cost, parts: partsOf(this.best.plan)});
-    const found = this.hasOneSeed ? this.runOnce(plan) : this.search(plan, effort);
+    const found =
+      this.seeds === 'witnesses'
+        ? this.search(plan, effort)
+        : this.seeds === 'one'
+          ? this.runOnce(plan)
+          : this.runNewSeeds(plan);
     const [best, ...others] = found?.witnesses ?? [];
     if (found === undefined || best === undefined || operationsOf(best) > this.operationsMax) return false;
     if (this.limits.hasCause?.(plan, best.record) === false) return false;
@@ -147,26 +170,123 @@ export class BestPlan {
 
   /** Each attempt of `work` takes a single run, with the seed of the best plan. Nothing is known of other seeds afterwards. */
   withOneSeed(work: () => void): void {
-    const before = this.hasOneSeed;
-    this.hasOneSeed = true;
+    this.withSeeds('one', work);
+  }
+
+  /** For a plan that fails with most seeds: each attempt of `work` must fail with new ones, so that it stays so. */
+  withNewSeeds(work: () => void): void {
+    this.withSeeds('new', work);
+  }
+
+  private withSeeds(seeds: Seeds, work: () => void): void {
+    const before = this.seeds;
+    this.seeds = seeds;
     work();
-    this.hasOneSeed = before;
+    this.seeds = before;
+  }
+
+  /** The first seed must fail, and at most one of the next may pass. */
+  private runNewSeeds(plan: Plan): Found | undefined {
+    const witnesses: Witness[] = [];
+    // Two of three seeds have a fitting leader by chance, which a few runs do not tell from all.
+    const wanted = choosesLeader(this.best.plan) && !choosesLeader(plan) ? WITNESSES_FOR_LEADER : WITNESSES;
+    for (let passes = 0; witnesses.length < wanted; ) {
+      const run = this.run(plan, this.newSeed++, 'once');
+      if (run !== undefined) witnesses.push(run);
+      else if (witnesses.length === 0 || ++passes > 1) return undefined;
+    }
+    return {witnesses: shortestFirst(witnesses), frequency: 'unknown'};
+  }
+
+  /** Within withOneSeed(): the change gets further seeds, as long as they cost less than a run of the best plan. */
+  attemptLargeCut(change: Change): boolean {
+    this.spareCost = this.cost;
+    const isKept = this.attempt(change);
+    this.spareCost = 0;
+    return isKept;
   }
 
   private runOnce(plan: Plan): Found | undefined {
-    const run = this.run(plan, this.best.seed, 'once');
+    const spare = new Budget(this.spareCost);
+    let run = this.run(plan, this.best.seed, 'once');
+    for (let count = 1; run === undefined && count < WITNESSES && !spare.isSpent; count++)
+      run = this.run(plan, this.newSeed++, 'once');
     return run && {witnesses: [run], frequency: 'unknown'};
   }
 
-  /** Does the best plan fail with every seed that was tried? */
-  get isCertain(): boolean {
-    this.measureFrequency();
-    return this.frequency === 'certain';
+  /** Of the best run; undefined: there is no way or no budget to repeat it. */
+  observe(): {readonly transcript: Transcript; readonly moments: Moments} | undefined {
+    const moments = new Moments();
+    const transcript = this.isOver() ? undefined : this.limits.transcribe?.(this.best.record, moments);
+    return transcript && {transcript, moments};
   }
 
-  /** Of the best run; undefined: there is no way or no budget to repeat it. */
-  transcript(): Transcript | undefined {
-    return this.isOver() ? undefined : this.limits.transcribe?.(this.best.record);
+  /** Do most seeds of the best plan fail? */
+  get isReliable(): boolean {
+    return this.rate >= RELIABLE_RATE;
+  }
+
+  /** Do so many fail that a single new seed says something? */
+  get isFrequent(): boolean {
+    return !this.isCostly && this.rate >= FREQUENT_RATE;
+  }
+
+  /** A few samples of its seeds would use up the budget. */
+  get isCostly(): boolean {
+    return this.cost > MEDIUM_COST;
+  }
+
+  /** The changed plan becomes the best one if more of its seeds fail. */
+  attemptMoreOften(change: Change): void {
+    const {rate} = this;
+    const plan = this.candidateOf(change, 'firmer')?.plan;
+    const sample = plan && this.sampleOf(plan, rate);
+    const [best] = sample?.witnesses ?? [];
+    if (
+      sample === undefined ||
+      best === undefined ||
+      sample.rate <= rate ||
+      this.limits.hasCause?.(best.plan, best.record) === false
+    )
+      return;
+    this.best = best;
+    this.witnesses = sample.witnesses;
+    this.frequency = 'unknown';
+    this.rates.set(best.plan, sample.rate);
+  }
+
+  private get rate(): number {
+    const {plan} = this.best;
+    const rate = this.rates.get(plan) ?? this.sampleOf(plan, 0).rate;
+    if (!this.isEarly) this.rates.set(plan, rate);
+    return rate;
+  }
+
+  /** It ends early if the first seeds agree, or if the rate cannot exceed `rateMin` any more. */
+  private sampleOf(plan: Plan, rateMin: number): {readonly witnesses: Witness[]; readonly rate: number} {
+    const witnesses: Witness[] = [];
+    let count = 0;
+    const isCertain = (): boolean => count > WITNESSES && witnesses.length === count;
+    const isDecided = (): boolean =>
+      (count >= WITNESSES && witnesses.length === 0) ||
+      isCertain() ||
+      witnesses.length + SAMPLE_SIZE - count <= rateMin * SAMPLE_SIZE;
+    for (; count < SAMPLE_SIZE && !isDecided() && !this.isOver(); count++) {
+      const run = this.run(plan, this.newSeed++, 'firmer');
+      if (run !== undefined) witnesses.push(run);
+    }
+    return {witnesses: shortestFirst(witnesses), rate: isCertain() ? 1 : witnesses.length / SAMPLE_SIZE};
+  }
+
+  /** `work` ends when that share of the limits is used, and the search then goes on. False: it has not come to its end. */
+  within(share: number, work: () => void): boolean {
+    this.share = share;
+    work();
+    const isFinished = !this.isEarly;
+    this.share = 1;
+    this.isEarly = false;
+    this.isOver();
+    return isFinished;
   }
 
   get isBinary(): boolean {
@@ -182,7 +302,7 @@ export class BestPlan {
     const changed = change(this.best.plan);
     if (changed === undefined) return undefined;
     const set = differenceOf(this.best.plan, changed);
-    const how = this.hasOneSeed ? 'one seed' : effort;
+    const how = this.seeds === 'witnesses' ? effort : this.seeds;
     const text = `${how} ${JSON.stringify(changed)}`;
     const difference = `${how} ${set}`;
     const before = this.rejected.get(difference);
@@ -222,7 +342,7 @@ export class BestPlan {
     const mustBeFirm = frequency === 'firm' || frequency === 'certain' || effort === 'firmer';
     // One failure among many seeds can be luck.
     if (found.frequency === 'rare' && (mustBeFirm || (before > 0 && found.witnesses.length === 1))) return undefined;
-    return {...found, witnesses: found.witnesses.toSorted((a, b) => operationsOf(a) - operationsOf(b))};
+    return {...found, witnesses: shortestFirst(found.witnesses)};
   }
 
   private firstFailure(plan: Plan, seeds: readonly number[], effort: Effort) {
@@ -270,7 +390,10 @@ export class BestPlan {
 
   private isOver(): boolean {
     const {budget, trialsMax, isEnough} = this.limits;
-    this.isEarly ||= this.trials >= trialsMax || budget.isSpent || isEnough?.(this.best.record) === true;
+    this.isEarly ||=
+      this.trials >= trialsMax * this.share ||
+      budget.until(this.share).isSpent ||
+      isEnough?.(this.best.record) === true;
     return this.isEarly;
   }
 

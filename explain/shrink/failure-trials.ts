@@ -117,7 +117,11 @@ export class FailureTrials {
     if (plan === original.plan && seed === original.seed) return original.record;
     // With too little time to recover, a cluster fails without any bug.
     if (this.isUnexplained && plan.livenessUs < original.plan.livenessUs) return undefined;
-    if (plan.world.fsyncUsMin > original.plan.world.fsyncUsMin && !this.allowsSlowDisk(plan)) return undefined;
+    if (
+      plan.world.fsyncUsMin > original.plan.world.fsyncUsMin + original.plan.world.fsyncUsSpread / 2 &&
+      !this.allowsSlowDisk(plan)
+    )
+      return undefined;
     const key = JSON.stringify([seed, eventCountMax, plan]);
     const {made} = this.demands;
     const {engine, plant} = original;
@@ -151,6 +155,8 @@ export class FailureTrials {
     // Which rule between members stops a run with wrong data depends on timing. The experiment with the cause shows that it is the same failure.
     const isAnyRule = this.failure?.cure !== undefined && isWrongData(original.finding) && original.kept === undefined;
     const known = violationsIn(original.record);
+    // A run of binaries goes on with a wrong store, which can break any check.
+    if (original.engine.program === 'binary' && known.some(isWrongData) && known.length > 1) return false;
     return violationsIn(record).some(
       (one) =>
         !isRace(one) &&

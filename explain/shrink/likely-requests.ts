@@ -31,8 +31,9 @@ export function touches(request: Plain | undefined, key: string): boolean {
 export interface Guesses {
   /** It changes no state, so it is nearly always right. */
   readonly isNoRead: Guess;
-  /** Each is tried on what those before it have left. */
-  readonly all: readonly Guess[];
+  readonly isOfKey: Guess;
+  /** Those that the finding is about. */
+  readonly services: ReadonlySet<string>;
 }
 
 /** For a difference from the model, by the call or the part of the database that its `expectation` names. */
@@ -61,7 +62,6 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
     ...(found.some(isAboutUsers) ? ['Auth'] : []),
   ]);
   const [key] = [...found.flatMap((one) => one.key ?? []), ...shown.flatMap((one) => ('key' in one ? one.key : []))];
-  const isOfService: Guess = (call) => services.has(serviceOf(rpcOf(call)));
   const isNeededRead = (rpc: string): boolean =>
     answered.includes(rpc) || expectations.includes(rpc) || (rpc === 'KV/Range' && shown.some(isReadOnly));
   const isNoRead: Guess = (call) =>
@@ -72,7 +72,5 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
     serviceOf(call.rpc) !== 'KV' ||
     call.rpc === 'KV/Compact' ||
     touches(call.request, key);
-  // Many failures that are not about leases need one, so the others go without them if the first guess fails.
-  const isOfServiceOrLease: Guess = (call) => isOfService(call) || serviceOf(rpcOf(call)) === 'Lease';
-  return {isNoRead, all: [isNoRead, isOfService, isOfServiceOrLease, isOfKey]};
+  return {isNoRead, isOfKey, services};
 }

@@ -75,13 +75,13 @@ const weights =
 
 /** The first flags are tried one by one. */
 const withoutFlag =
-  (index: number): Change =>
+  (field: 'flags' | 'binaryFlags' | 'goVariables', index: number): Change =>
   (plan) => {
-    const {flags} = plan.cluster;
+    const flags = plan.cluster[field] ?? {};
     const name = Object.keys(flags)[index];
     if (name === undefined) return undefined;
     const {[name]: _flag, ...rest} = flags;
-    return {...plan, cluster: {...plan.cluster, flags: rest}};
+    return {...plan, cluster: {...plan.cluster, [field]: rest}};
   };
 
 /** The plan with at most two clients, which read and write one key. */
@@ -101,10 +101,13 @@ export const withSlowFsync: Change = (plan) =>
     : undefined;
 
 /** kill -9 in place of each power cut. It is the simpler fault: the page cache stays, so bugs that need a missing fsync cannot show. */
-export const withKills: Change = (plan) =>
-  plan.faults.some(({kind}) => kind === 'power-off')
-    ? {...plan, faults: plan.faults.map((fault) => (fault.kind === 'power-off' ? {...fault, kind: 'kill'} : fault))}
-    : undefined;
+export const withKills: Change = (plan) => ({
+  ...plan,
+  faults: plan.faults.map((fault): Fault => {
+    if (fault.kind === 'function' && fault.how === 'power-off') return {...fault, how: 'kill'};
+    return fault.kind === 'power-off' ? {...fault, kind: 'kill'} : fault;
+  }),
+});
 
 /** Clients of a cluster that does not recover repeat their requests until the time is over. */
 export const LESS_PATIENT: readonly Change[] = [5_000_000, 10_000_000].map(
@@ -157,9 +160,29 @@ export const SIMPLER: readonly (readonly Change[])[] = [
   [allOf(SETTINGS.flatMap((choices) => choices.slice(0, 1)))],
   ...SETTINGS,
   // The last one first, because a removal moves the later ones.
-  ...Array.from({length: 10}, (_, index): Change[] => [withoutFlag(9 - index)]),
+  ...(['flags', 'binaryFlags', 'goVariables'] as const).flatMap((field) =>
+    Array.from({length: 10}, (_, index): Change[] => [withoutFlag(field, 9 - index)]),
+  ),
   [defaultsOf('walSegmentBytes')],
 ];
+
+export const electionUsOf = ({cluster}: Plan): number => cluster.tickMs * cluster.electionTicks * 1_000;
+
+/** A reproduction on a binary must also fail on builds with other timing. So its faults keep their events, and its times their spread. */
+export const forAnyTiming =
+  (change: Change): Change =>
+  (plan) => {
+    const changed = change(plan);
+    if (
+      changed === undefined ||
+      changed.faults.some(({kind, when}, at) => kind !== 'function' && when?.state !== plan.faults[at]?.when?.state)
+    )
+      return undefined;
+    const {linkLatencyUsSpread, fsyncUsSpread} = plan.world;
+    // With a longer timeout, some seeds would have no leader yet at the first move.
+    const laterUs = plan.steps.length > 0 ? 0 : Math.max(0, electionUsOf(changed) - electionUsOf(plan));
+    return allOf([set('world', {linkLatencyUsSpread, fsyncUsSpread})])(shifted(changed, 0, -laterUs));
+  };
 
 /** A few writes then give a snapshot, and a member that has missed them needs it. */
 export const withEarlySnapshots: Change = allOf([
@@ -247,6 +270,14 @@ export const simplerFault = (index: number): Change[][] => [
   ],
   [nearerToEarlier(index)],
 ];
+
+/** A fault at the tenth call of a function needs the requests that make the other nine. */
+export const atEarlierHit = (index: number): Change[] =>
+  [0, 0.5, 0.75].map((share) =>
+    ofFault(index, (fault) =>
+      fault.kind === 'function' ? {...fault, afterHits: Math.max(1, Math.floor(share * fault.afterHits))} : undefined,
+    ),
+  );
 
 const SHORT_FAULT_US = 100_000;
 

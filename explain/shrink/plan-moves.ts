@@ -11,7 +11,7 @@ export type Move = Fault | RequestGroup;
 export const movesOf = ({faults, requests = []}: Plan): Move[] => [...faults, ...requests];
 
 /** `change` returns undefined for a move that is removed. */
-function withEachMove(plan: Plan, change: <One extends Move>(move: One) => One | undefined): Plan {
+export function withEachMove(plan: Plan, change: <One extends Move>(move: One) => One | undefined): Plan {
   const changed = <One extends Move>(moves: readonly One[]): One[] => moves.flatMap((move) => change(move) ?? []);
   return {...plan, faults: changed(plan.faults), ...(plan.requests && {requests: changed(plan.requests)})};
 }

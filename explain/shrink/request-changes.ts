@@ -40,6 +40,7 @@ export const withoutOptions: Change = withEachCall((call) => {
   return plain;
 });
 
+const FEW_TIMES = 6;
 const OPTIONS: readonly string[] = ['times', 'timeoutUs', 'detached', 'requireLeader', 'as', 'windowBytes'];
 
 /** Each has one change, except the first ones, which try to do without most of the call. */
@@ -52,7 +53,10 @@ export function simplerCalls(call: PlannedCall): PlannedCall[] {
     (name) => Object.fromEntries(entries.filter(([other]) => other !== name)) as PlannedCall,
   );
   const times = call.op === 'call' ? (call.times ?? 1) : 1;
-  const fewer = [2, Math.ceil(times / 2), times - 1].filter((count) => count > 1 && count < times);
+  // The least number that fills a log or a batch with one seed is too small for others.
+  const fewer = [2, Math.ceil(times / 2), ...(times <= FEW_TIMES ? [times - 1] : [])].filter(
+    (count) => count > 1 && count < times,
+  );
   const bare = bareMessage(request);
   const isWorthBare = Object.keys(request).length > Object.keys(bare).length + 1 && rpc !== 'KV/Txn';
   return [

@@ -42,7 +42,7 @@ const withMembers =
     memberCount < plan.cluster.memberCount ? {...plan, cluster: {...plan.cluster, memberCount}} : undefined;
 
 export function shrinkAudits(search: BestPlan): void {
-  const made = search.transcript()?.audits;
+  const made = search.observe()?.transcript?.audits;
   if (made === undefined) return;
   search.withOneSeed(() => {
     search.attempt(withParts((_, place) => made[place] ?? {}));

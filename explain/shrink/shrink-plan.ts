@@ -8,18 +8,20 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import type {RunSize} from '../../reports/story/story.ts';
-import {isReduced} from '../../reports/story/story.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
 import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
 import {BestPlan} from './best-plan.ts';
+import {makeReliable, narrowStalls, untilFailure} from './make-reliable.ts';
 import {withPinnedFunctions} from './pin-functions.ts';
 import type {Change} from './plan-changes.ts';
 import {
   allOf,
+  atEarlierHit,
   EARLIER,
+  electionUsOf,
+  forAnyTiming,
   LESS_PATIENT,
   LESS_TRAFFIC,
   lower,
@@ -42,9 +44,10 @@ import {
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
-import {callsOf, withSilentClients} from './request-changes.ts';
+import {withSilentClients} from './request-changes.ts';
 import {shrinkAudits} from './shrink-audit.ts';
 import {RequestShrinker} from './shrink-requests.ts';
+import {withNextCrash} from './without-chance.ts';
 
 export interface ShrunkPlan extends Witness {
   readonly trials: number;
@@ -55,6 +58,12 @@ export interface ShrunkPlan extends Witness {
 }
 
 const ROUNDS_MAX = 4;
+/** The shares of the limits at which the phases of a listed plan end. */
+const LARGE_PARTS_SHARE = 0.4;
+const TURNS = [
+  {reliable: 0.45, removal: 0.7},
+  {reliable: 0.8, removal: 0.92},
+] as const;
 /** Each cut loses the seeds that would fail later, so it must be worth it. */
 const CUT_SHARE = 0.85;
 const SHORT_GAP_US = 100_000;
@@ -63,14 +72,6 @@ const RATES = [1, 2, 5, 10, 20, 50, 100];
 const RATES_OF_LONG = [0.01, 0.1];
 /** A case with more operations is too long to read. */
 export const MANY_OPERATIONS = 50;
-/** The same for faults and steps together. */
-const MANY_STEPS = 10;
-
-/** Would a reader want more, if a limit has ended the search at this size? */
-export const isStillLarge = (small: RunSize, original: RunSize): boolean =>
-  (small.requests ?? small.operations) > MANY_OPERATIONS ||
-  small.faults + small.steps > MANY_STEPS ||
-  !isReduced({small, original});
 
 /** Shrinks the plan; undefined: the run no longer fails. */
 export function shrinkPlan(plan: Plan, seed: number, trial: Trial, limits: ShrinkLimits): ShrunkPlan | undefined {
@@ -123,19 +124,37 @@ class Shrinker {
     const isStored = this.record.findings.some(({rule}) => rule === 'stored-state-differs');
     const reading = isStored ? [set('cluster', {readsEverySync: true})] : [];
     // None of these touches the past of the failure, so they need no trial of their own.
-    const safe = allOf([...reading, withPinnedFunctions(this.record), (plan) => this.untilFailure(plan)]);
-    search.withOneSeed(() => {
-      requests.guess(safe, () => this.endUs);
+    const safe = allOf([...reading, withPinnedFunctions(this.record), (plan) => untilFailure(plan, this.endUs)]);
+    const cutLargeParts = (): void => {
+      requests.removeCluster(safe, () => this.endUs);
       this.removeLastSteps();
-      if (search.isBinary) this.roundsOfListed(requests);
-    });
-    const {faults, steps} = this.plan;
-    const isLeast = faults.length + steps.length + callsOf(this.plan).length <= 1;
-    if (!search.isBinary || !(isLeast || search.isCertain)) this.roundsOfListed(requests);
+      narrowStalls(search, this.endUs);
+      requests.removeBeginning();
+      requests.removeSubjects();
+    };
+    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(cutLargeParts));
+    if (search.isBinary) {
+      this.finishOnBinary(requests);
+      return;
+    }
+    if (this.plan.faults.length > 0) makeReliable(search, this.endUs);
+    this.roundsOfListed(requests);
   }
 
-  private untilFailure(plan: Plan): Plan | undefined {
-    return withoutTheRest(plan, this.endUs + 1);
+  /** A reliable failure shrinks in fewer runs, and a small one is easier to make reliable. So the two take turns. */
+  private finishOnBinary(requests: RequestShrinker): void {
+    const {search} = this;
+    const rounds = (): void => this.roundsOfListed(requests);
+    let finished: Plan | undefined;
+    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => this.removeFrom('faults')));
+    for (const shares of TURNS) {
+      search.within(shares.reliable, () => makeReliable(search, this.endUs));
+      if (this.plan === finished) return;
+      const work = (): void => (search.isFrequent ? search.withNewSeeds(rounds) : search.withOneSeed(rounds));
+      finished = search.within(shares.removal, work) ? this.plan : undefined;
+    }
+    makeReliable(search, this.endUs);
+    search.isEarly = finished === undefined;
   }
 
   private roundsOfListed(requests: RequestShrinker): void {
@@ -148,6 +167,7 @@ class Shrinker {
       this.hasNeededSteps ||= !search.isEarly;
       this.removeFrom('faults');
       this.firstOf([1, 3].map((count) => (plan) => withMemberCount(plan, count)));
+      this.each(this.plan.faults.map((_, index) => atEarlierHit(index)));
       this.removeGaps();
       requests.remove();
       search.attempt(withSilentClients);
@@ -155,9 +175,10 @@ class Shrinker {
       search.attempt(withKills);
       this.removeGaps();
       requests.simplify();
-      this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
+      const simpler = [...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER];
+      this.each(search.isBinary ? simpler.map((choices) => choices.map(forAnyTiming)) : simpler);
       if (this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
-        search.attempt((plan) => this.untilFailure(plan), 'once');
+        search.attempt((plan) => untilFailure(plan, this.endUs), 'once');
       if (this.plan === before) break;
     }
   }
@@ -165,8 +186,7 @@ class Shrinker {
   /** Between two moves, a failure needs no time, the time for a restart, or that for an election. */
   private removeGaps(): void {
     if (this.plan.steps.length > 0) return;
-    const {tickMs, electionTicks} = this.plan.cluster;
-    const gaps = [SHORT_GAP_US, 3 * tickMs * electionTicks * 1_000];
+    const gaps = [SHORT_GAP_US, 3 * electionUsOf(this.plan)];
     this.firstOf(
       gaps.map((gapUs) => (plan) => {
         const short = withShortGaps(plan, this.endUs, gapUs);
@@ -219,6 +239,7 @@ class Shrinker {
       this.each([...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER]);
       if (this.plan === before) break;
     }
+    if (search.isBinary && !search.isEarly) makeReliable(search, this.endUs);
   }
 
   private get plan(): Plan {
@@ -240,10 +261,12 @@ class Shrinker {
 
   /** When the failure has shown with each witness. */
   private get endUs(): number {
-    const endOf = ({plan, record: {findings, statistics}}: Witness): number => {
+    const endOf = ({plan, record}: Witness): number => {
+      const {findings, statistics} = record;
       const times = findings.map(({atUs}) => atUs ?? statistics.simulatedUs);
       // A run that continues is about what follows its first finding.
-      return plan.continues === true ? Math.max(...times) : Math.min(...times);
+      if (plan.continues === true) return Math.max(...times);
+      return plan.requests === undefined ? Math.min(...times) : withNextCrash(record, Math.min(...times));
     };
     return Math.max(...this.search.witnesses.map(endOf));
   }

@@ -1,10 +1,12 @@
 // explain/shrink/shrink-requests.ts: the part of shrinking a plan that is about the requests which it lists.
 // Removals go from the end to the beginning: the same seed gives the same run up to the first move that is removed.
 
+import {isDeepStrictEqual} from 'node:util';
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {BestPlan} from './best-plan.ts';
 import {guessesFor} from './likely-requests.ts';
+import {tieEarly} from './make-reliable.ts';
 import {allOf, type Change} from './plan-changes.ts';
 import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount} from './plan-moves.ts';
@@ -19,6 +21,9 @@ import {
   withoutOptions,
   withSilentClients,
 } from './request-changes.ts';
+import {SUBJECTS, withoutFlags, withPlainPuts} from './subjects.ts';
+import {fromTime, quietTimes} from './without-beginning.ts';
+import {withoutIdleFaults} from './without-chance.ts';
 
 /** With more calls, single fields are not worth their trials. */
 const FEW_CALLS = 25;
@@ -38,20 +43,51 @@ export class RequestShrinker {
     return this.search.best.plan;
   }
 
-  /** Few trials that can remove much, each together with `safe`. One member costs a fraction of three, so it comes first. */
-  guess(safe: Change, endUs: () => number): void {
+  /** Most failures need no fault and no peer, and one member costs a fraction of three. Each trial is made together with `safe`. */
+  removeCluster(safe: Change, endUs: () => number): void {
     const {search} = this;
     const attempt = (...changes: readonly Change[]): boolean => search.attempt(allOf([safe, ...changes]));
     const calm = [withoutFaults, withoutSteps];
-    const {isNoRead, all} = guessesFor(search.best.record);
-    const guesses = [withSilentClients, ...all.map(onlyCalls), withoutOptions];
-    if (!attempt(...calm, alone, ...guesses)) attempt(...calm, alone, onlyCalls(isNoRead));
-    const transcript = search.transcript();
-    const sequences = transcript === undefined ? [] : plansInSequence(search.best.record, transcript, endUs());
-    const guessed = sequences.slice(0, 1).map((sequence) => allOf([sequence, onlyCalls(isNoRead)]));
-    if (![...guessed, ...sequences].some((change) => search.attempt(allOf([safe, change]))))
-      [[withoutSteps, alone], calm].some((changes) => attempt(...changes));
-    if (!attempt(...guesses)) for (const guess of guesses) attempt(guess);
+    const noReads = onlyCalls(guessesFor(search.best.record).isNoRead);
+    if (!attempt(...calm, alone, ...this.unlikelySubjects(), withoutOptions)) attempt(...calm, alone, noReads);
+    if (!attempt(withoutIdleFaults(search.best.record, endUs()))) attempt();
+    const {record} = search.best;
+    const {transcript, moments} = search.observe() ?? {};
+    const sequences = transcript === undefined ? [] : plansInSequence(record, transcript, endUs());
+    const guessed = sequences.slice(0, 1).map((sequence) => allOf([sequence, noReads]));
+    if ([...guessed, ...sequences].some((change) => attempt(change))) return;
+    if (moments !== undefined) tieEarly(search, {record, moments, untilUs: endUs()});
+    if (!search.attemptLargeCut(allOf([withoutSteps, alone]))) attempt(...calm);
+  }
+
+  removeBeginning(): void {
+    const times = this.plan.steps.length > 0 ? [] : quietTimes(this.search.best);
+    const lastFaultUs = Math.max(...this.plan.faults.map(({atUs}) => atUs));
+    const before = times.filter((us) => us <= lastFaultUs || this.plan.faults.length === 0);
+    [1, 3, 7, 15]
+      .flatMap((at) => before[at] ?? [])
+      .some((us) => this.search.attemptLargeCut(fromTime(this.search.best, us)));
+  }
+
+  /** All that the finding is not about at once, or else by halves. */
+  removeSubjects(): void {
+    const {search} = this;
+    const remove = (all: readonly Change[]): void => {
+      const changes = all.filter((change) => !isDeepStrictEqual(change(this.plan), this.plan));
+      if (changes.length === 0 || search.attempt(allOf(changes)) || changes.length === 1) return;
+      const half = Math.ceil(changes.length / 2);
+      remove(changes.slice(0, half));
+      remove(changes.slice(half));
+    };
+    remove(this.unlikelySubjects());
+    if (!search.attempt(withPlainPuts)) search.attempt(onlyCalls(guessesFor(search.best.record).isOfKey));
+    search.attempt(withoutFlags);
+  }
+
+  private unlikelySubjects(): Change[] {
+    const {isNoRead, services} = guessesFor(this.search.best.record);
+    const others = Object.entries(SUBJECTS).flatMap(([service, change]) => (services.has(service) ? [] : [change]));
+    return [...others, onlyCalls(isNoRead), withSilentClients];
   }
 
   /** Whole groups, and then their calls. */

@@ -11,7 +11,6 @@ import {mainFinding} from '../cause/failure.ts';
 import type {Verdict} from '../cause/proof.ts';
 import {variantsOf} from '../cause/variants.ts';
 import {transcriptOf} from '../script/transcript-of.ts';
-import {isStillLarge} from '../shrink/shrink-plan.ts';
 import {causeOf} from './cause-of.ts';
 import {storyOf} from './tell.ts';
 
@@ -71,7 +70,7 @@ export function caseStory(given: CaseToExplain): Story | undefined {
         ...sizeOf(small),
         trials,
         cpuSeconds: 0,
-        isUnfinished: trials > 0 && !isMinimal && isStillLarge(sizeOf(small), sizeOf(original)),
+        isUnfinished: trials > 0 && !isMinimal,
       },
     },
   );

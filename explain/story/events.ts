@@ -12,6 +12,7 @@ import {functionHappenings, stallHappenings, writtenHappenings} from './causalit
 import {type Blamed, blamedChanges} from './causality/differences.ts';
 import {failureNeeds, findingHappening} from './causality/failure.ts';
 import {followBack, Thing, withoutEchoes} from './causality/happening.ts';
+import {awaitedHappenings, snapshotHappenings, unfinishedHappenings} from './causality/interrupted.ts';
 import {expiryHappenings, tokenHappenings} from './causality/leases-and-tokens.ts';
 import {type AppliedEntry, appliedEntries, entryHappenings} from './causality/log.ts';
 import {shortened} from './causality/phrases.ts';
@@ -70,12 +71,15 @@ export function eventsOf(seen: Seen, hasAllTouching = false): StoryEvent[] {
     (seen.finding.check === 'state-agreement' && blamed.size > 0);
   const acted = actsOf(seen, written);
   const twice = appliedTwice(seen, subject);
+  const storage = storageHappenings(seen, subject, blamed);
+  const isOutage = checkNamed(seen.finding.check).harm === 'outage';
   const all = [
     ...beginningOf(seen),
     ...steps,
+    ...awaitedHappenings(seen),
     ...faultHappenings(seen, subject),
     ...functionHappenings(seen),
-    ...stallHappenings(seen),
+    ...stallHappenings(seen, subject),
     ...writtenHappenings(seen),
     ...electionHappenings(seen, subject),
     ...appendHappenings(seen, subject),
@@ -85,8 +89,15 @@ export function eventsOf(seen: Seen, hasAllTouching = false): StoryEvent[] {
     ...early,
     ...reads,
     ...acted.map(({event}) => event),
-    ...restartHappenings(restarts, subject, {blamed, lostIndex: isOutOfLog ? written.index : undefined, isStep}),
-    ...storageHappenings(seen, subject, blamed),
+    ...restartHappenings(restarts, subject, {
+      blamed,
+      lostIndex: isOutOfLog ? written.index : undefined,
+      isStep,
+      isOutage,
+    }),
+    ...storage,
+    ...snapshotHappenings(seen, storage),
+    ...unfinishedHappenings(seen, subject),
     ...entryHappenings(entries, blamed),
     ...(twice === undefined ? [] : [secondApplication(twice)]),
     ...operationHappenings(

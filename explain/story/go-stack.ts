@@ -1,10 +1,15 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
-import type {StoryFrame} from '../../reports/story/story.ts';
+import type {StoryEvent, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
 
-/** Frames in which nothing is decided: they raise or log a panic, or start a goroutine. */
-const PLUMBING = /^(?:panic$|runtime\.(?:goexit|gopanic)|zap(?:core)?\.|capnslog\.|log\.)/;
+/** Frames in which nothing is decided: they raise or log a panic, make a system call, or start a goroutine. */
+const PLUMBING = /^(?:panic$|runtime\.(?:goexit|gopanic)|zap(?:core)?\.|capnslog\.|log\.|syscall\.|linux\.|poll\.)/;
+/** Go's library and the helpers through which every write, sync and line of the log goes. */
+const HELPERS =
+  /^(?:runtime|syscall|linux|unix|os|poll|io|ioutil|bufio|sync|fileutil|bbolt|zap|zapcore|capnslog)\.|\(\*zapRaftLogger\)/;
 const FRAMES_SHOWN = 8;
+
+export const isOfEtcd = ({name}: Pick<StoryFrame, 'name'>): boolean => !HELPERS.test(name);
 
 /** Go prints two lines for each frame: the call with its arguments, and the place. */
 export function framesIn(text: string): StoryFrame[] {
@@ -27,3 +32,6 @@ export function shownFrames(frames: readonly StoryFrame[], changed: readonly str
     }))
     .filter(({isChanged}, depth) => depth < FRAMES_SHOWN || isChanged === true);
 }
+
+export const withShownFrames = (events: readonly StoryEvent[], changed: readonly string[] = []): StoryEvent[] =>
+  events.map(({stack, ...event}) => ({...event, ...(stack && {stack: shownFrames(stack, changed)})}));

@@ -1,5 +1,6 @@
 // explain/story/picture.ts: the part of a run that its story is about, as data for a drawing.
 
+import {STARTING} from '../../cluster/evidence/activities.ts';
 import {INSTANT_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
@@ -51,7 +52,7 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
     ...(named.includes('operator') ? [{name: 'operator', kind: 'operator' as const, spans: [], releases: []}] : []),
     ...clients.map((name) => ({name, kind: kindOf(name), spans: [], releases: []})),
     ...record.members
-      .map((name) => laneOf(name, ordered, {record, ...window}))
+      .map((name) => untilServing(laneOf(name, ordered, {record, ...window}), seen))
       .filter(
         ({name, spans}) =>
           spans.some(isRunning) ||
@@ -77,6 +78,23 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
     ...statesIn(seen, events, window),
     entry: entryOfStory(seen),
   };
+}
+
+/** Raft has a role long before the member serves clients. Only a part in an election says more than that it is starting. */
+function untilServing(lane: Lane, {steps}: Seen): Lane {
+  const starts = steps.activities.all.filter(({member, what}) => member === lane.name && what === STARTING);
+  const spans: RoleSpan[] = [];
+  for (const span of lane.spans) {
+    const start = starts.findLast(({fromUs}) => fromUs <= span.fromUs);
+    const isPassive = ['starting', 'follower', 'pre-candidate', 'learner'].includes(span.role);
+    const servesUs = start === undefined || !isPassive ? span.fromUs : Math.min(span.toUs, start.untilUs ?? span.toUs);
+    if (servesUs > span.fromUs) {
+      const before = spans.at(-1)?.role === 'starting' ? spans.pop() : undefined;
+      spans.push({fromUs: (before ?? span).fromUs, toUs: servesUs, role: 'starting', term: 0});
+      if (servesUs < span.toUs) spans.push({...span, fromUs: servesUs});
+    } else spans.push(span);
+  }
+  return {...lane, spans};
 }
 
 export const around = (times: readonly number[]): Window => ({

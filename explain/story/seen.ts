@@ -10,7 +10,10 @@ const PADDING = /\.{4,}$/;
 
 export interface Seen {
   readonly record: RunRecord;
-  readonly steps: Pick<StepRecording, 'messages' | 'states' | 'parts' | 'calls' | 'changes' | 'outside' | 'nameOf'>;
+  readonly steps: Pick<
+    StepRecording,
+    'messages' | 'states' | 'parts' | 'calls' | 'changes' | 'outside' | 'activities' | 'nameOf'
+  >;
   readonly finding: Finding;
   /** The known bugs that are its cause. */
   readonly bugIds?: readonly string[];

@@ -13,6 +13,7 @@ import {appliedTwice} from './causality/applied-twice.ts';
 import {shortened} from './causality/phrases.ts';
 import {subjectOf} from './causality/subject.ts';
 import {eventsOf, startFailure} from './events.ts';
+import {lastLinesOf} from './last-lines.ts';
 import {isOutdated, lostWriteIn} from './lost-write.ts';
 import {pictureOf} from './picture.ts';
 import {programStory} from './program-story.ts';
@@ -57,7 +58,8 @@ export function storyOf(found: Seen, {originalRun, command, title: given, needed
     why: whyOf(rest.cause, found),
     run: {scenario, seed, releases, command, codeVersion, digest},
     events,
-    ...(actions && {actions: actions.lines, small: counted(rest.small, actions)}),
+    ...(actions && {actions: actions.lines, timedActions: actions.timed, small: counted(rest.small, actions)}),
+    lastLines: lastLinesOf(found),
     guarantee: {text: rule, source, check: found.finding.check},
     ...(isRaceOfProgram(finding, record) && {isInProgram: true}),
     picture: pictureOf(seen, events),

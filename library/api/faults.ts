@@ -226,6 +226,8 @@ export interface StallsFault {
   readonly at?: 'locks' | 'lines';
   /** For `lines`: each with the end of its file's path, as in `mvcc/kvstore.go:210`. */
   readonly lines?: readonly string[];
+  /** Only at these places, as a record names them, and there each time and for the whole delay. */
+  readonly places?: readonly string[];
   /** The longest stall. The shortest takes 0.6 ms. Default: 20 ms. */
   readonly delay?: Duration;
   /** Only one in this number of the places counts. Default: 1, each. */

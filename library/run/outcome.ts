@@ -35,13 +35,18 @@ export const voidsFailure = (findings: readonly Finding[]): boolean =>
 
 /** The outcome, with the findings that the case accepts taken out. */
 export function outcomeOf(
-  run: Pick<CaseRun, 'failure' | 'virtualUs'> & {readonly findings: readonly Finding[]; readonly excuse?: Excuse},
+  run: Pick<CaseRun, 'failure' | 'virtualUs'> & {
+    readonly findings: readonly Finding[];
+    readonly excuse?: Excuse;
+    readonly endOfCodeUs?: number;
+  },
   {accept = []}: CaseOptions,
 ): CaseOutcome {
   const {findings: counted, accepted} = withoutAccepted(run.findings, accept);
   // After a failure of the simulator, the code of the case may have thrown anything.
   const hasFailed = run.findings.some(({rule}) => rule === 'simulator-failed');
-  const thrown = hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.virtualUs);
+  const thrown =
+    hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.endOfCodeUs ?? run.virtualUs);
   const own = thrown && excused(thrown, run.excuse);
   const causes = isWithoutAnswer(run.failure) ? counted.filter(({check}) => check === 'panic') : [];
   const others = counted.filter((finding) => !causes.includes(finding));

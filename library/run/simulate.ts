@@ -82,6 +82,8 @@ export interface CaseRun extends api.CaseRun {
   readonly findings: readonly Finding[];
   /** Why the `failure` may say nothing about etcd. */
   readonly excuse?: Excuse;
+  /** When the code of the case has returned or thrown. The cluster runs on, for the checks. */
+  readonly endOfCodeUs?: number;
   /** What the findings were made from. */
   readonly evidence: JudgedRecord;
   /** What they do not cover. */
@@ -222,6 +224,7 @@ async function runIn(
   } catch (error) {
     failure = error;
   }
+  const endOfCodeUs = port.nowUs();
   await stage.time.real(rejectionsReported);
   // A mistake in the case says nothing about etcd.
   const {missing, programs} = cluster.driver;
@@ -263,6 +266,7 @@ async function runIn(
     members: cluster.named,
     releases,
     virtualUs: port.nowUs(),
+    endOfCodeUs,
     journal: cluster.driver.journal,
     calls: cluster.driver.log.calls,
     urls: Object.fromEntries(cluster.named.map((name) => [name, port.urls(name)])),

@@ -123,6 +123,9 @@ export interface ReportedCause extends Named {
         readonly events: readonly string[];
         readonly debug?: string | undefined;
         readonly bisect?: string | undefined;
+        /** The command that writes a bug report. `isNew`: no known bug explains the failure. */
+        readonly report?: string | undefined;
+        readonly isNew?: boolean | undefined;
       }
     | undefined;
   /** The explanation as the terminal prints it, for JUnit. */

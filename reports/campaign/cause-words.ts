@@ -4,6 +4,7 @@
 import {idOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
+import {REPORT_PRIVATELY} from '../story/cause-text.ts';
 import type {CampaignReport, Night, ReportedCause} from './campaign-report.ts';
 import {nameText} from './named.ts';
 import {dayText, fewOf, runCountOf, tagOf} from './words.ts';
@@ -114,6 +115,7 @@ export function notesText(cause: ReportedCause): string {
   return sentences(
     experiment?.text ?? (comparison && comparisonText(comparison)),
     detail,
+    cause.binary?.isNew === true && tagOf(cause) === 'new' && REPORT_PRIVATELY,
     isReal === true &&
       ['new', 'open'].includes(tagOf(cause)) &&
       'The run was in real time, so it cannot be replayed and explained',
@@ -150,4 +152,4 @@ export function smallText({small}: ReportedCause): string {
 
 /** The one that replays it comes first. */
 export const commandsOf = ({command, explain, binary}: ReportedCause): string[] =>
-  [command, explain, binary?.debug, binary?.bisect].filter((one) => one !== undefined);
+  [command, explain, binary?.debug, binary?.report, binary?.bisect].filter((one) => one !== undefined);

@@ -7,6 +7,15 @@ export const THE_CAUSE = 'the cause';
 
 export const REPORT_PRIVATELY = 'If it could harm a cluster, report it to etcd privately: see its security policy.';
 
+/** Only a failure of one of our own checks is a reason to write to etcd, and only if neither a known bug nor the user's change explains it. */
+export const isNewInBinary = ({cause, binary, guarantee, isInProgram}: Story): boolean =>
+  cause.kind === 'new' &&
+  binary !== undefined &&
+  binary.changed === undefined &&
+  guarantee.check !== 'expectation' &&
+  isInProgram !== true &&
+  !['known-bug', 'later-release'].includes(binary.model?.cause?.kind ?? '');
+
 /** The lines below the title. */
 export function causeLines(cause: Cause, variants: readonly Variant[]): string[] {
   const isProven = cause.certainty === 'proven';

@@ -62,6 +62,21 @@ inChromium((browser) => {
     expect(complaints).toEqual([]);
   });
 
+  test('an action moves the cursor, an event marks its action, and the last lines of the log are text', async () => {
+    const timedActions = [4, 6].map((at) => ({
+      fromUs: lostWrite.events[at].atUs,
+      toUs: lostWrite.events[at].atUs,
+      kind: 'fault',
+    }));
+    const lastLines = {member: 'm1', lines: ['panic: <b>no file</b>']};
+    await open('actions', {...lostWrite, actions: ['cluster', 'first', 'second'], timedActions, lastLines});
+    await find('.actions button').first().click();
+    await expect.poll(cursor).toBe('1.4500 s');
+    await find('.point').filter({hasText: '7'}).click();
+    await expect.poll(() => find('.actions [aria-current=true]').textContent()).toBe('second\n');
+    expect(await browser.page.getByText(lastLines.lines[0]).isVisible()).toBe(true);
+  });
+
   test('the cursor follows the mouse, and so do the events and the members', async () => {
     await open('mouse', lostWrite);
     const box = await find('.plot').boundingBox();

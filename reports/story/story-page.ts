@@ -1,21 +1,19 @@
 // reports/story/story-page.ts: the page of a failure: one HTML file with its data and code inside.
 import {template} from '../bundle.ts';
 import {fillTemplate} from '../page-template.ts';
+import type {BinaryCommands} from '../reproduce.ts';
 import {type PackedStory, packStory} from './picture/packed-story.ts';
 import {plain, type Story} from './story.ts';
 import {actionLines} from './story-text.ts';
 
 /** What the page leads to. Addresses are relative to its folder. */
-export interface StoryLinks {
+export interface StoryLinks extends BinaryCommands {
   /** The command that runs the small case again. Absent: the page shows that of the original run. */
   readonly replay?: string | undefined;
   /** Files next to the page, in this order: 'original run', 'plan'. */
   readonly places: readonly {readonly label: string; readonly href: string}[];
   /** The command that prints the trace of the small case. */
   readonly trace?: string | undefined;
-  /** Of binaries: the commands for Delve and for `git bisect run`. */
-  readonly debug?: string | undefined;
-  readonly bisect?: string | undefined;
   /** Of binaries in the small case: the last lines, and the file with all. */
   readonly logs?:
     | readonly {

@@ -3,21 +3,19 @@
 
 import {counted, reproductionTitle} from '../format.ts';
 import {isOnlyExpected, promiseOf} from '../guarantees.ts';
-import {shellWord} from '../reproduce.ts';
-import {causeLines, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
+import {type BinaryCommands, shellWord} from '../reproduce.ts';
+import {causeLines, isNewInBinary, modelLines, REPORT_PRIVATELY, secondNote, unknownText} from './cause-text.ts';
 import type {RunSize, Story, StoryFrame, Variant} from './story.ts';
 import {isReduced, plain} from './story.ts';
 
 /** Where the files of the story are, as the user's shell takes them. */
-export interface StoryPlaces {
+export interface StoryPlaces extends BinaryCommands {
   readonly page?: string | undefined;
   /** The command that replays the small run. */
   readonly reproduce: string;
   /** The command that explains the small run, and so makes it smaller. */
   readonly shrink?: string | undefined;
-  /** Of binaries: the commands for Delve and for `git bisect run`, and the logs of the small run. */
-  readonly debug?: string | undefined;
-  readonly bisect?: string | undefined;
+  /** Of binaries in the small run. */
   readonly logs?: readonly string[] | undefined;
 }
 
@@ -72,6 +70,11 @@ export const ACTIONS_TITLE = 'The actions of the reproduction';
 export const actionLines = ({actions}: Story): string[] =>
   actions === undefined ? [] : ['', `${ACTIONS_TITLE}:`, ...actions.map((line) => `  ${line}`)];
 
+export const lastLinesTitle = (member: string): string => `The last lines in the log of ${member}`;
+
+export const rateText = ({failedCount, runCount}: NonNullable<Story['rate']>): string =>
+  `fails with ${failedCount} of ${counted(runCount, 'other seed')}`;
+
 export const WARNING_TITLE = 'A mistake in its requests';
 export const OUTPUT_TITLE = 'The last output of your program';
 const OUTPUT_SHOWN = 10;
@@ -85,7 +88,10 @@ export function programLines(story: Story): string[] {
 }
 
 /** The story in lines without line ends. */
-export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect, logs = []}: StoryPlaces): string[] {
+export function storyLines(
+  story: Story,
+  {page, reproduce, shrink, debug, report, fix, bisect, logs = []}: StoryPlaces,
+): string[] {
   const {guarantee, variants, cause, harmsClients, original, small, run} = story;
   const lines =
     cause.kind === 'program'
@@ -114,6 +120,7 @@ export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect
     '',
     `${isSmall ? reproductionTitle(small.isUnfinished) : 'Not reduced'}: ${sizeText(small)}${originalText(original, small)}`,
   );
+  if (story.rate !== undefined && variants.length <= 1) lines.push(`It ${rateText(story.rate)}.`);
   if (page !== undefined) lines.push(`  open       ${shellWord(page)}`);
   lines.push(
     `  reproduce  ${reproduce}`,
@@ -122,22 +129,19 @@ export function storyLines(story: Story, {page, reproduce, shrink, debug, bisect
   );
   if (logs.length > 0) lines.push(`  logs       ${logs.map((path) => shellWord(path)).join(' ')}`);
   if (debug !== undefined) lines.push(`  debug      ${debug}`);
+  if (report !== undefined) lines.push(`  report     ${report}`);
+  if (fix !== undefined) lines.push(`  try a fix  ${fix}`);
   if (bisect !== undefined) lines.push(`  bisect     ${bisect}`);
   if (small.isUnfinished === true)
     lines.push(`Shrinking stopped at its limit.${shrink === undefined ? '' : ` To continue: ${shrink}`}`);
   return lines;
 }
 
-/** The cause. Only a failure of one of our own checks is a reason to write to etcd. */
 function verdictLines(story: Story): string[] {
   const {cause, variants, binary, guarantee} = story;
   if (cause.kind !== 'new') return causeLines(cause, variants);
   const isOwnAssertion = guarantee.check === 'expectation';
-  if (binary !== undefined) {
-    const isPublic = ['known-bug', 'later-release'].includes(binary.model?.cause?.kind ?? '');
-    const isForEtcd = binary.changed === undefined && !isOwnAssertion && !isPublic && story.isInProgram !== true;
-    return [...modelLines(story), ...(isForEtcd ? [REPORT_PRIVATELY] : [])];
-  }
+  if (binary !== undefined) return [...modelLines(story), ...(isNewInBinary(story) ? [REPORT_PRIVATELY] : [])];
   return isOwnAssertion ? [`${unknownText(cause)} Check what the case expects.`] : causeLines(cause, variants);
 }
 

@@ -91,6 +91,12 @@ export interface StoryEvent {
   readonly messages?: 'snapshot' | 'heartbeat-response' | 'sent' | undefined;
 }
 
+export interface TimedAction {
+  readonly fromUs: number;
+  readonly toUs: number;
+  readonly kind: 'request' | 'fault' | 'step' | 'remark' | 'failure';
+}
+
 /** The same run with one change. */
 export interface Variant {
   /** 'kill -9 instead of the power cut'; 'unchanged' for the first one. */
@@ -152,11 +158,17 @@ export interface Story {
   readonly original: RunSize;
   /**
    * The smallest run that fails in the same way, and what it cost to find; `cpuSeconds` is estimated from simulated
-   * events. `isUnfinished`: it is still large or not reduced at all, because a limit ended the search.
+   * events. `isUnfinished`: a limit ended the search.
    */
   readonly small: RunSize & {readonly trials: number; readonly cpuSeconds: number; readonly isUnfinished?: boolean};
   /** The cluster of the small run, and its requests, faults and steps in the order of time, in lines. */
   readonly actions?: readonly string[] | undefined;
+  /** One for each of those lines that has a time. They are the last ones. */
+  readonly timedActions?: readonly TimedAction[] | undefined;
+  /** How many other seeds of the small run were tried, and how many of them fail in the same way. */
+  readonly rate?: {readonly runCount: number; readonly failedCount: number} | undefined;
+  /** The end of the log of the binary that has failed. */
+  readonly lastLines?: {readonly member: string; readonly lines: readonly string[]} | undefined;
   readonly picture: Picture;
   /** The mistakes that the requests of the user's program show, if it is what failed. */
   readonly warnings?: readonly {readonly rule: string; readonly message: string}[] | undefined;
@@ -198,7 +210,7 @@ export interface Lane {
   readonly releases: readonly {readonly fromUs: number; readonly toUs: number; readonly release: string}[];
 }
 
-/** `down`: stopped or without power; `exited`: it exited on its own; `starting`: no raft state yet. */
+/** `down`: stopped or without power; `exited`: it exited on its own; `starting`: it does not serve clients yet. */
 export interface RoleSpan {
   readonly fromUs: number;
   readonly toUs: number;

@@ -91,6 +91,9 @@ export const explanationSchema = z.object({
       events: z.array(z.string()),
       debug: z.string().optional(),
       bisect: z.string().optional(),
+      report: z.string().optional(),
+      /** No known bug explains it. */
+      isNew: z.boolean().optional(),
     })
     .optional(),
 });
@@ -112,6 +115,8 @@ export const smallCaseSchema = z.object({
   /** False: it is a whole failed run, because there was no explanation. */
   isSmall: z.boolean(),
   trials: trials.optional(),
+  /** See history/situation.ts. Absent: a run passes whatever its faults achieve. */
+  situation: z.array(z.string()).optional(),
 });
 
 const comparison = z.object({

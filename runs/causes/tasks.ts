@@ -18,7 +18,7 @@ import {signatureOf} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
-import {modelLines} from '../../reports/story/cause-text.ts';
+import {isNewInBinary, modelLines} from '../../reports/story/cause-text.ts';
 import {isReduced} from '../../reports/story/story.ts';
 import {actionLines, eventLines} from '../../reports/story/story-text.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
@@ -181,7 +181,9 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
     model: modelLines(told.story),
     events: [...eventLines(told.story), ...actionLines(told.story)],
     debug: told.debug,
+    report: told.report,
     bisect: told.bisect,
+    isNew: isNewInBinary(told.story),
   };
   const answer = {
     kind: 'explain',
@@ -194,10 +196,8 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
     lines: told.lines,
     binary,
   } as const;
-  // The first run of a sample is the reproduction itself.
-  const {runs = 1, failing = [0]} = told.sample ?? {};
-  const trials = {runCount: runs - 1, failedCount: failing.length - 1, passedCount: 0};
-  const whole = {...smallCaseOf(record, run.scenario), trials};
+  const {runCount = 0, failedCount = 0, situation} = told.rate ?? {};
+  const whole = {...smallCaseOf(record, run.scenario), trials: {runCount, failedCount, passedCount: 0}, situation};
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};
   const path = join(folder, SMALL_FILE);

@@ -59,6 +59,8 @@ export interface RunJobResult extends BasicResult, Documents, Covered {
   readonly availability?: Availability | undefined;
   /** What faults met. */
   readonly situations?: readonly string[] | undefined;
+  /** What they have achieved: see history/situation.ts. */
+  readonly situation?: readonly string[] | undefined;
   /** What the verdict does not cover. */
   readonly leftOut?: readonly LeftOut[] | undefined;
   /** The digest of the second run, if it was requested and differs. */

@@ -19,6 +19,7 @@ import {type Finding, finding} from '../../history/findings/finding.ts';
 import {binariesIn} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {situationIn} from '../../history/situation.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {failureLines as linesOfFailure, PlacedMistake} from '../../library/file/failure-lines.ts';
 import {isShippedCase} from '../../library/file/named-case.ts';
@@ -116,6 +117,7 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     ...covered,
     availability,
     situations,
+    situation: situationIn(run),
     pairs: pairsOf(run),
     met: job.measuresMet === true ? metIn(run) : undefined,
     counts: situationCountsOf(run),

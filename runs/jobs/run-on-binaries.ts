@@ -40,7 +40,7 @@ async function runIn(
 ): Promise<Omit<RunOutcome, 'trace' | 'acts'>> {
   const port = await RealCluster.open(etcd, {seed: origin.seed, directory});
   try {
-    const run = new Run(plan, port, origin.comparison);
+    const run = new Run(plan, port, {comparison: origin.comparison});
     await playReal(run.phases(), port, () => !run.hasFinding());
     await playReal(run.end.read(), port, () => true);
     const record = recordOf(run, plan, origin, {

@@ -38,7 +38,8 @@ export function movedExplanation({lines, binary, ...rest}: SavedExplanation, new
   const moved = (line: string): string => movedLine(line, newPath);
   const bisect = binary?.bisect === undefined ? {} : {bisect: moved(binary.bisect)};
   const debug = binary?.debug === undefined ? {} : {debug: moved(binary.debug)};
-  return {...rest, lines: lines.map(moved), ...(binary && {binary: {...binary, ...debug, ...bisect}})};
+  const report = binary?.report === undefined ? {} : {report: moved(binary.report)};
+  return {...rest, lines: lines.map(moved), ...(binary && {binary: {...binary, ...debug, ...report, ...bisect}})};
 }
 
 const unquoted = (word: string): string =>

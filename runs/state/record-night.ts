@@ -3,6 +3,7 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
+import {withCauseSeen} from '../../explain/fix/rate.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
 import {factsOf} from '../causes/describe.ts';
@@ -18,7 +19,6 @@ import type {Tally} from '../results/tally.ts';
 import {changeKeyOf, lastBuildOf} from '../spec.ts';
 import {withoutOldNights} from './forget.ts';
 import {recordLastBuild} from './last-build.ts';
-import {withCauseSeen} from './resolved.ts';
 import type {EarlierCause, State, StoredNight} from './state.ts';
 import {changeState} from './state.ts';
 import {storePlans} from './stored-plans.ts';

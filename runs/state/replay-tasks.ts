@@ -1,11 +1,11 @@
 // runs/state/replay-tasks.ts: which earlier failures a campaign replays, and in which order.
 import {join} from 'node:path';
+import type {Rate} from '../../explain/fix/rate.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
 import type {CampaignSpec} from '../spec.ts';
 import type {ReplayTask} from './replay.ts';
-import type {Rate} from './resolved.ts';
 import {nightsBefore, pastOf, type State, type StoredNight} from './state.ts';
 
 interface Campaign {

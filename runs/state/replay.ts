@@ -1,5 +1,5 @@
-// runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. It passes only if so many seeds do that
-// luck is ruled out (resolved.ts). A night that has too little time leaves its count to the next.
+// runs/state/replay.ts: runs the small case of an earlier failure on tonight's releases or binaries. explain/fix/ decides whether it is
+// fixed. A night that has too little time leaves its count to the next.
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
@@ -7,16 +7,19 @@ import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
+import {planForBuilds, withShiftedMoves} from '../../explain/fix/other-build.ts';
+import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
+import {withoutOtherRaces} from '../../explain/fix/recorded-failure.ts';
+import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
-import {isRace, symptomOf} from '../../history/findings/same-failure.ts';
-import {binariesIn, buildOverridesIn, buildsIn, planFileOverride} from '../../history/overrides.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {symptomOf} from '../../history/findings/same-failure.ts';
+import {binariesIn, buildOverridesIn, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {verdictOf} from '../../history/verdict.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
-import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
-import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase, Trials} from '../causes/found.ts';
@@ -27,7 +30,6 @@ import {runJob} from '../jobs/run-job.ts';
 import type {LocalFiles} from '../local-files.ts';
 import {runJobOf} from '../local-files.ts';
 import {type CampaignSpec, SEARCH} from '../spec.ts';
-import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, triedCountOf, withCauseSeen} from './resolved.ts';
 
 export interface ReplayTask {
   readonly kind: 'replay';
@@ -59,17 +61,11 @@ type ReplayResult =
   | {readonly result: 'fails'; readonly run: JobResult; readonly job: RunJob; readonly release: string | undefined}
   | {readonly result: 'not-run'; readonly why: string; readonly neededCount?: number};
 
-/** A seed without a verdict says nothing about the cause, so any other seed's result takes its place. */
-type SeedResult = ReplayResult | {readonly result: 'no-verdict'; readonly why: string};
-const PRECEDENCE: readonly SeedResult['result'][] = ['no-verdict', 'passes', 'not-run', 'fails'];
-
 /** Even a failure that seemed certain gets so many seeds, if the limit allows. */
 const SEEDS = 10;
 /** For a resolved cause, and for real members if no time limits them. */
 const FEW_SEEDS = 3;
 const EVENT_COUNT_MAX = 200_000;
-/** A replay that fails goes on until its rate is known by so many failures, or so many runs. */
-const RATE_KNOWN: Rate = {failedCount: 5, runCount: 40};
 
 /** What is kept of a failed run. `scenario`: its name in the campaign. */
 export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
@@ -133,15 +129,17 @@ function variantsOf(task: ReplayTask): Variant[] {
   }
   const job = runJobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
-    const moved: unknown = JSON.parse(JSON.stringify(plan), (_, value) => replaced.get(value) ?? value);
-    // A later build can have dropped a flag that was only drawn, and the cause would then stay open for ever.
-    const changed = withoutLackedFlags(parseRecordedPlan(moved, 'its plan'), {}, buildsIn(job.overrides));
-    const overrides = [planFileOverride(join(folder, RECORD_FILE), changed), ...job.overrides];
+    const changed = planForBuilds(plan, replaced, buildsIn(job.overrides));
     return {
-      job: {...job, overrides, plan: changed},
+      job: withPlan(job, changed, folder),
       release: [...replaced.values()].at(-1),
     };
   });
+}
+
+function withPlan(job: RunJob, plan: Plan, folder: string): RunJob {
+  const others = job.overrides.filter((one) => choiceOf(one).kind !== 'plan-file');
+  return {...job, plan, overrides: [planFileOverride(join(folder, RECORD_FILE), plan), ...others]};
 }
 
 function findsRaces({overrides}: RunJob): boolean {
@@ -149,95 +147,103 @@ function findsRaces({overrides}: RunJob): boolean {
   return [...supervised, ...Object.values(binariesIn(overrides) ?? {})].some(hasRaceDetector);
 }
 
-/** A race that the build has always had would keep every cause open. */
-function withoutOtherRaces(run: JobResult, {symptom}: SmallCase): JobResult {
-  const findings = run.findings.filter((one) => !isRace(one) || symptomOf(one) === symptom);
-  return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
-}
-
 /** Throws InputError if this campaign cannot run the case. */
 export async function replayEarlier(task: ReplayTask): Promise<Replayed> {
-  const {small, isResolved} = task;
+  const {small, isResolved, bugs} = task;
   const replay = new SeedsOfReplay(task);
-  // Its own seed was chosen because it fails, so it says nothing about the rate.
-  let result = await replay.run(small.seed);
-  const trials = {runCount: 0, failedCount: 0, passedCount: 0, ...small.trials};
-  const isKnownGone = isResolved || task.lacksDefect || replay.lacksBugs;
+  const fix = new FixTrials(replay, small.trials);
+  const {trials} = fix;
   // A failure that is frequent on the model can be rare on a binary with the same bug.
   const hasOtherRate = !small.isReal && buildsIn(task.spec.overrides) !== undefined;
-  const forItsRate = (): number =>
-    hasOtherRate ? PASSES_MAX : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
-  const neededCount = isKnownGone ? 0 : forItsRate();
-  const isSame = (one: SeedResult): boolean =>
-    one.result === 'fails' && one.run.findings.some((finding) => symptomOf(finding) === small.symptom);
-  const wantsMore = (): boolean => {
-    if (result.result === 'passes')
-      return replay.seedCount < (isResolved ? FEW_SEEDS : SEEDS) || trials.passedCount < neededCount;
-    if (result.result !== 'fails') return replay.seedCount < SEEDS && !isResolved;
-    // The model knows whether a release has a known bug, so that needs no rate.
-    const needsRate = isSame(result) && task.bugs.length === 0 && !isResolved;
-    return needsRate && trials.failedCount < RATE_KNOWN.failedCount && triedCountOf(trials) < RATE_KNOWN.runCount;
-  };
-  while (wantsMore() && !replay.isOver) {
-    const next = await replay.run((small.seed + 1 + triedCountOf(trials)) % Number.MAX_SAFE_INTEGER);
-    trials[next.result === 'passes' ? 'passedCount' : 'runCount']++;
-    if (isSame(next)) trials.failedCount++;
-    if (PRECEDENCE.indexOf(next.result) > PRECEDENCE.indexOf(result.result)) result = next;
-  }
-  if (result.result === 'no-verdict') result = {result: 'not-run', why: result.why};
-  if (result.result === 'passes' && trials.passedCount < neededCount)
-    return {result: 'not-run', why: 'too few seeds have passed', neededCount, trials};
-  if (result.result === 'passes' && neededCount === PASSES_MAX && task.quietNightCount < QUIET_NIGHTS_MIN)
-    return {result: 'not-run', why: `so rare a failure must stay away for ${QUIET_NIGHTS_MIN} nights`, trials};
+  const forItsRate =
+    isResolved || hasOtherRate ? PASSES_MAX : Math.min(passesNeeded(trials), passesNeeded(task.inNights));
+  const neededCount = (): number =>
+    isResolved || task.lacksDefect || replay.lacksBugs || replay.doubt !== undefined ? 0 : forItsRate;
+  const answer = await fix.decide(neededCount, isResolved ? FEW_SEEDS : SEEDS);
   // The passes of a fixed build must not lower the rate of a bug that comes back.
-  if (isResolved || result.result === 'passes')
-    return {...result, ...(small.trials && {trials: {...small.trials, passedCount: 0}})};
-  return {...result, trials: isSame(result) ? withCauseSeen(trials) : trials};
+  const earlier = small.trials && {trials: {...small.trials, passedCount: 0}};
+  if ('run' in answer) {
+    const {result: run, job, release} = answer.run;
+    if (isResolved) return {result: 'fails', run, job, release, ...earlier};
+    const isSame = answer.verdict === 'still-fails';
+    // The model knows whether a release has a known bug, so that needs no rate.
+    if (isSame && bugs.length === 0) await fix.measureRate();
+    return {result: 'fails', run, job, release, trials: isSame ? withCauseSeen(trials) : trials};
+  }
+  const why = replay.doubt ?? (answer.verdict === 'undecided' ? answer.why : undefined);
+  if (why !== undefined)
+    return {result: 'not-run', why, ...(isResolved || replay.doubt !== undefined ? earlier : {trials})};
+  if (answer.verdict === 'undecided')
+    return {result: 'not-run', why: 'too few seeds have passed', neededCount: neededCount(), trials};
+  if (neededCount() === PASSES_MAX && task.quietNightCount < QUIET_NIGHTS_MIN)
+    return {result: 'not-run', why: `so rare a failure must stay away for ${QUIET_NIGHTS_MIN} nights`, trials};
+  return {result: 'passes', ...earlier};
 }
 
-class SeedsOfReplay {
-  seedCount = 0;
+interface ReplayedRun extends TriedRun, Variant {
+  readonly result: JobResult;
+}
+
+class SeedsOfReplay implements Reproduction<ReplayedRun> {
+  readonly seed: number;
+  readonly situation: readonly string[];
   /** Its cause is known bugs, and the model of tonight's releases does not have them. */
   lacksBugs = false;
+  /** Why runs that pass prove nothing. */
+  doubt: string | undefined;
   private readonly task: ReplayTask;
   private readonly variants: readonly Variant[];
   private readonly startedMs = performance.now();
+  private seedCount = 0;
   private eventCount = 0;
 
   /** Throws InputError. */
   constructor(task: ReplayTask) {
+    const {small, isResolved, quietNightCount} = task;
     this.task = task;
+    this.seed = small.seed;
+    // A fix can remove the situation itself, and its cause must not stay open for ever.
+    this.situation = isResolved || quietNightCount >= QUIET_NIGHTS_MIN ? [] : (small.situation ?? []);
     this.variants = variantsOf(task);
     if (shortNameOf(task.name) === 'data-race' && !this.variants.every(({job}) => findsRaces(job)))
       throw new InputError('it is a data race, and no binary of this campaign was built with -race');
   }
 
-  get isOver(): boolean {
+  isSame(finding: Finding): boolean {
+    return symptomOf(finding) === this.task.small.symptom;
+  }
+
+  isOver(): boolean {
     const {secondsMax, spec} = this.task;
     if (secondsMax !== undefined) return performance.now() - this.startedMs >= secondsMax * 1000;
     return this.eventCount >= EVENT_COUNT_MAX || (spec.binaries.length > 0 && this.seedCount >= FEW_SEEDS);
   }
 
-  /** On each of tonight's releases. */
-  async run(seed: number): Promise<SeedResult> {
-    const {small, spec, bugs} = this.task;
-    let why: string | undefined;
-    let passed: SeedResult = {result: 'passes'};
+  async run(seed: number, isShifted: boolean): Promise<ReplayedRun[]> {
+    const {small, folder} = this.task;
+    const runs: ReplayedRun[] = [];
     this.seedCount++;
-    for (const {job, release} of this.variants) {
-      const run = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small);
-      this.eventCount += run.work ?? run.eventCount;
-      if (run.verdict === 'violation') return {result: 'fails', run, job: {...job, seed: run.seed}, release};
-      if (run.verdict !== 'ok') passed = {result: 'no-verdict', why: `seed ${run.seed} has the verdict ${run.verdict}`};
-      if (spec.binaries.length > 0 && !small.isReal && (run.idleFaults ?? []).length > 0)
-        why ??= 'some of its faults do nothing to real members';
-      if (bugs.length === 0 || engineOf(job).program === 'binary') continue;
-      // The model of a release has all its known bugs, so such a case has only lost its timing.
-      const present = fixableBugsIn(run.releases ?? []);
-      if (bugs.every((id) => present.includes(id)))
-        why ??= `it passes, but etcd ${listed(run.releases ?? [])} has this bug`;
-      this.lacksBugs = why === undefined;
+    for (const {job: usual, release} of this.variants) {
+      const job =
+        isShifted && usual.plan !== undefined ? withPlan(usual, withShiftedMoves(usual.plan, seed), folder) : usual;
+      const result = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const {verdict, findings, situation} = result;
+      this.eventCount += result.work ?? result.eventCount;
+      runs.push({seed, verdict, findings, situation, result, job: {...job, seed: result.seed}, release});
+      if (verdict === 'violation') break;
+      this.learn(result, job);
     }
-    return why === undefined ? passed : {result: 'not-run', why};
+    return runs;
+  }
+
+  private learn({idleFaults = [], releases = []}: JobResult, job: RunJob): void {
+    const {small, spec, bugs} = this.task;
+    if (spec.binaries.length > 0 && !small.isReal && idleFaults.length > 0)
+      this.doubt ??= 'some of its faults do nothing to real members';
+    if (bugs.length === 0 || engineOf(job).program === 'binary') return;
+    // The model of a release has all its known bugs, so such a case has only lost its timing.
+    const present = fixableBugsIn(releases);
+    if (bugs.every((id) => present.includes(id))) this.doubt ??= `it passes, but etcd ${listed(releases)} has this bug`;
+    this.lacksBugs = this.doubt === undefined;
   }
 }

@@ -8,6 +8,7 @@ import {DEFAULTS} from '../../base/defaults.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {experimentsSchema, stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
+import {FILE_ROLES} from '../../cluster/faults/file-roles.ts';
 import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
@@ -81,6 +82,12 @@ const world = z.strictObject({
   fsyncUsSpread: whole(0, DRAWN_US_MAX)
     .default(ofWorld.fsyncUsSpread)
     .describe('an fsync takes up to this much longer'),
+  powerCutLoses: z
+    .array(z.enum(FILE_ROLES))
+    .optional()
+    .describe(
+      'a power cut loses all unsynced changes of these kinds of files, and keeps the others; by default, each one draws what it loses',
+    ),
 });
 
 export const planSchema = z.strictObject({

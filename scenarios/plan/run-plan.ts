@@ -6,9 +6,11 @@ import {CODE_VERSION} from '../../base/code-version.ts';
 import {Digest} from '../../base/digest.ts';
 import {judgeRun, lostWritesNow} from '../../cluster/end/judge.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
+import type {Moments} from '../../cluster/evidence/moments.ts';
 import type {StepRecording} from '../../cluster/evidence/step-recording.ts';
 import {allMovesOf, isUnseen} from '../../cluster/experiments/experiment-schema.ts';
 import type {ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
+import {roleOf} from '../../cluster/faults/file-roles.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {LoggedLine, SimulatedOptions, StacksRequest} from '../../cluster/model/simulated-options.ts';
@@ -61,6 +63,7 @@ export interface RunOptions extends RunOrigin {
   /** Records each step of the members, for a picture. */
   readonly steps?: StepRecording;
   readonly transcript?: Transcript;
+  readonly moments?: Moments;
   readonly experiments?: ExperimentsObserver;
   /** Receives the world at the end of the run, and may keep it. Without it, the next run uses the pages of the disks. */
   readonly inspect?: (world: World) => void;
@@ -129,7 +132,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
 }
 
 function begin(port: SimulatedCluster, plan: Plan, options: RunOptions) {
-  const run = new Run(plan, port, options.comparison, options.experiments, options.transcript);
+  const run = new Run(plan, port, options);
   // The discovery service is a member of the model, which a binary cannot reach.
   const bootstrap = port.model === undefined ? 'static' : plan.cluster.bootstrap;
   if (bootstrap !== 'static') runDiscoveryCluster(port.sim, plan);
@@ -182,10 +185,11 @@ function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () 
 /** The simulated world of a plan. */
 function simulatedClusterOf(
   {cluster, world, faults, experiments}: Plan,
-  {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, engine, overrides}: RunOptions,
+  {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, moments, engine, overrides}: RunOptions,
   more: Pick<SimulatedOptions, 'isMetered' | 'isObserved'> = {},
 ): SimulatedCluster {
   const syncUsMax = world.fsyncUsMin + world.fsyncUsSpread;
+  const {powerCutLoses} = world;
   const chosen = engine ?? virtualEngineOf({overrides});
   const programTls = clientOf(chosen)?.tls;
   return new SimulatedCluster({
@@ -205,7 +209,12 @@ function simulatedClusterOf(
       latencyUsSpread: world.linkLatencyUsSpread,
       lossOneIn: world.linkLossOneIn,
     },
-    disk: {syncUsMin: world.fsyncUsMin, syncUsMax, slowSyncUsMax: Math.max(50_000, syncUsMax)},
+    disk: {
+      syncUsMin: world.fsyncUsMin,
+      syncUsMax,
+      slowSyncUsMax: Math.max(50_000, syncUsMax),
+      ...(powerCutLoses && {losesAtPowerCut: (path) => powerCutLoses.includes(roleOf(path))}),
+    },
     walSegmentBytes: cluster.walSegmentBytes,
     goVariables: cluster.goVariables,
     // Stored records of other plans must keep their digests.
@@ -217,6 +226,7 @@ function simulatedClusterOf(
     stacks,
     steps,
     transcript,
+    moments,
     ...more,
     ...(plant === undefined ? {} : {defects: findPlant(plant).defects}),
   });

@@ -8,6 +8,7 @@ import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
 import {type EndingRun, IDLE_US_MAX, type ProgressDemand, RunEnd} from '../../cluster/end/run-end.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
+import type {Moments} from '../../cluster/evidence/moments.ts';
 import {stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import {Experimenter, type ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import {Nemesis} from '../../cluster/faults/nemesis.ts';
@@ -45,6 +46,13 @@ type Mode = 'draw' | 'probe' | 'stop';
 /** Once the cluster is idle, open watches receive the last events within this time. A watcher needs less to notice a dead connection. */
 const WATCHES_US = 30_000_000;
 
+interface RunObservers {
+  readonly comparison?: StepComparison | undefined;
+  readonly experiments?: ExperimentsObserver | undefined;
+  readonly transcript?: Transcript | undefined;
+  readonly moments?: Moments | undefined;
+}
+
 export class Run implements EndingRun {
   readonly port: ClusterPort;
   readonly members: Members;
@@ -66,9 +74,7 @@ export class Run implements EndingRun {
   constructor(
     plan: Plan,
     port: ClusterPort,
-    comparison?: StepComparison,
-    observer?: ExperimentsObserver,
-    transcript?: Transcript,
+    {comparison, experiments: observer, transcript, moments: noted}: RunObservers = {},
   ) {
     this.plan = plan;
     this.isPaused = plan.experiments !== undefined;
@@ -139,6 +145,7 @@ export class Run implements EndingRun {
         isQuiet: () => port.recorder.operations.every(({outcome}) => outcome.kind !== 'open'),
       },
       onStep: (step) => {
+        if (step !== undefined) noted?.steps.push({...step, atUs: port.nowUs()});
         this.nemesis.schedule.stepChanged(step);
         this.requests?.stepChanged(step);
       },

@@ -78,5 +78,8 @@ test('a crash is said once, and the exit that is the failure is left to the last
     ...['m1', 'm2'].map((member) => ({kind: 'stop', atUs: 2, member, how: 'panic', message: 'bad crc'})),
   ];
   const seen = {record: {plan: {}, members: [], timeline}, finding: {rule: 'member-exited', member: 'm2', atUs: 2}};
-  expect(clusterActions(seen, {remarks: []}).map(({text}) => text)).toEqual(['m1 loses power', 'm1 exits: bad crc']);
+  expect(clusterActions({...seen, steps: {messages: []}}, {remarks: []}).map(({text}) => text)).toEqual([
+    'm1 loses power',
+    'm1 exits: bad crc',
+  ]);
 });

@@ -6,6 +6,7 @@ import {printable} from '../../../base/printable.ts';
 import type {Transcript} from '../../../cluster/members/transcript.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {counted, listed} from '../../../reports/format.ts';
+import type {TimedAction} from '../../../reports/story/story.ts';
 import {parseRecordedPlan} from '../../../scenarios/plan/plan.ts';
 import {shortened} from '../causality/phrases.ts';
 import {subjectOf} from '../causality/subject.ts';
@@ -23,6 +24,7 @@ const PAUSE_US_MIN = 1_000_000;
 
 export interface ActionList {
   readonly lines: readonly string[];
+  readonly timed: readonly TimedAction[];
   readonly requestCount: number;
 }
 
@@ -40,12 +42,14 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
     one === requests.at(-1) ||
     named.some(({callUs, returnUs = 0}) => callUs <= one.atUs && (one.endUs ?? Number.POSITIVE_INFINITY) <= returnUs);
   const told = withPauses(withoutRepeats(all)).map((one) => ({...one, isNamed: isNamed(one)}));
-  const rows = withFewerRequests(told).map(({atUs, text, result, isNamed: isFull}) => ({
+  const rows = withFewerRequests(told).map(({atUs, endUs = atUs, kind, text, result, isNamed: isFull}) => ({
     atUs,
+    endUs,
+    kind,
     text: result === undefined ? text : `${text} -> ${isFull ? result.full : result.short}`,
   }));
   const [failure] = shortened([`FAILURE: ${finding.brief ?? finding.message}`], seen.steps);
-  const timed = [...rows, {atUs: untilUs, text: String(failure)}];
+  const timed = [...rows, {atUs: untilUs, endUs: untilUs, kind: 'failure', text: String(failure)} as const];
   const width = secondsText(untilUs).length;
   return {
     lines: [
@@ -53,6 +57,7 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
       ...(plan === undefined ? [] : timingLines(plan)),
       ...timed.map(({atUs, text}) => `${secondsText(atUs).padStart(width)}  ${text}`),
     ].map(printable),
+    timed: timed.map(({atUs, endUs, kind}) => ({fromUs: atUs, toUs: endUs, kind})),
     requestCount: requests.length,
   };
 }
@@ -76,6 +81,8 @@ function withoutRepeats(actions: readonly ListedAction[]): ListedAction[] {
   return runs.flatMap((run) => {
     const [first, last] = [run[0], run.at(-1)];
     if (first === undefined || last === undefined || run.length < 3) return run;
+    const areAllStored = first.rpc === 'KV/Put' && run.every(({result}) => result?.short.startsWith('revision'));
+    if (areAllStored) return [{...last, atUs: first.atUs, text: `${run.length} times ${first.text}`}];
     return [
       {...first, endUs: run.at(-2)?.endUs, result: run.at(-2)?.result, text: `${run.length - 1} times ${first.text}`},
       last,

@@ -2,6 +2,7 @@
 
 import {DEFAULTS} from '../../../base/defaults.ts';
 import {AWAITED_STATES} from '../../../cluster/evidence/awaited-states.ts';
+import {namesMoments} from '../../../cluster/faults/function-fault.ts';
 import type {Transcript} from '../../../cluster/members/transcript.ts';
 import {virtualEngineOf} from '../../../history/engine.ts';
 import {notesAbout} from '../../../history/notes.ts';
@@ -11,6 +12,8 @@ import type {Note, TimelineEvent} from '../../../history/timeline.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {memberFlags} from '../../bug-report/member-flags.ts';
+import {lossText} from '../causality/interrupted.ts';
+import {isOfEtcd} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {faultText, faultWords} from '../words.ts';
 import {durationText, type ListedAction} from './action.ts';
@@ -62,11 +65,11 @@ export function clusterLines(record: RunRecord, {starts}: Transcript, plan: Plan
 function settingsOf({world, cluster: {walSegmentBytes, bootstrap, goVariables = {}}}: Plan): string[] {
   const usual: Readonly<Record<string, unknown>> = {...DEFAULTS.world, ...DEFAULTS.cluster, bootstrap: 'static'};
   return Object.entries({...world, walSegmentBytes, bootstrap, ...goVariables})
-    .filter(([name, value]) => usual[name] !== value && !(name in world && value === 0))
+    .filter(([name, value]) => usual[name] !== value && name !== 'powerCutLoses' && !(name in world && value === 0))
     .map(([name, value]) => `${name}=${value}`);
 }
 
-export function clusterActions({record, finding}: Seen, {remarks}: Transcript): ListedAction[] {
+export function clusterActions({record, finding, steps}: Seen, {remarks}: Transcript): ListedAction[] {
   const isExperiment = record.plan['experiments'] !== undefined;
   // The last line of the list says that.
   const failure =
@@ -77,15 +80,19 @@ export function clusterActions({record, finding}: Seen, {remarks}: Transcript): 
         )
       : undefined;
   return [
-    ...record.timeline
-      .filter((event) => event !== failure)
-      .flatMap((event) => actionsOf(event, record.members.length > 1, isExperiment)),
+    ...record.timeline.filter((event) => event !== failure).flatMap((event) => actionsOf(event, record, isExperiment)),
     ...processActions(record),
+    ...steps.messages.flatMap(({type, to, receivedUs: atUs}): ListedAction[] =>
+      type === 'MsgSnap' && atUs !== undefined
+        ? [{atUs, kind: 'remark', text: `${steps.nameOf(to)} receives a snapshot`}]
+        : [],
+    ),
     ...remarks.map(({atUs, text}): ListedAction => ({atUs, kind: 'step', text})),
   ];
 }
 
-function actionsOf(event: TimelineEvent, hasPeers: boolean, isExperiment: boolean): ListedAction[] {
+function actionsOf(event: TimelineEvent, record: RunRecord, isExperiment: boolean): ListedAction[] {
+  const hasPeers = record.members.length > 1;
   const {atUs} = event;
   if (event.kind === 'note') return noteActions(event, isExperiment);
   if (event.kind === 'role' && event.role === 'leader' && hasPeers)
@@ -94,17 +101,24 @@ function actionsOf(event: TimelineEvent, hasPeers: boolean, isExperiment: boolea
     return [{atUs, kind: 'remark', text: `${event.member} exits: ${event.lastWords ?? event.message ?? ''}`}];
   if (event.kind !== 'fault') return [];
   const {fault, members, detail, untilUs, failpoint} = event;
+  // Such a fault waits for its place, and the line of the stall or the crash names that.
+  if (fault === 'function') return [];
   const isArmed = failpoint !== undefined || fault === 'power-off-before-fsync';
   const what = isArmed ? `a fault is armed on ${listed(members)}` : faultText(fault, members);
   // The detail of a plain crash only repeats its kind.
   const isSaid = detail === '' || (!isArmed && (fault === 'kill' || fault === 'power-off'));
-  const begin = {atUs, kind: 'fault', text: isSaid ? what : `${what}: ${detail}`} as const;
+  const begin = {
+    atUs,
+    kind: 'fault',
+    text: isSaid ? `${what}${lossText({record}, members, atUs, atUs)}` : `${what}: ${detail}`,
+  } as const;
   if (untilUs === undefined || untilUs === atUs || CRASHES.test(fault)) return [begin];
   return [begin, {atUs: untilUs, kind: 'remark', text: `that fault ends: ${faultWords(fault)} of ${listed(members)}`}];
 }
 
 /** The crashes and starts that no step and no beginning of a fault shows. */
-function processActions({timeline}: RunRecord): ListedAction[] {
+function processActions(record: RunRecord): ListedAction[] {
+  const {timeline} = record;
   const steps = notesAbout(timeline, 'step');
   const isDown = new Set<string>();
   return timeline.flatMap((event): ListedAction[] => {
@@ -115,14 +129,28 @@ function processActions({timeline}: RunRecord): ListedAction[] {
       return isDown.delete(member) && !isStep ? [{atUs, kind: 'remark', text: `${member} is started again`}] : [];
     if (isStep || event.how === 'stop') return [];
     isDown.add(member);
-    const isShown = event.how === 'panic' || timeline.some((one) => one.kind === 'fault' && one.atUs === atUs);
-    return isShown ? [] : [{atUs, kind: 'remark', text: faultText(event.how, [member])}];
+    const isShown =
+      event.how === 'panic' ||
+      timeline.some((one) => one.kind === 'fault' && one.fault !== 'function' && one.atUs === atUs);
+    return isShown
+      ? []
+      : [{atUs, kind: 'fault', text: `${faultText(event.how, [member])}${lossText({record}, [member], atUs, atUs)}`}];
   });
 }
 
-function noteActions({atUs, member, about, text}: Note, isExperiment: boolean): ListedAction[] {
-  if (about?.kind === 'function-hit') return [{atUs, kind: 'remark', text: `${member} ${text}, at call ${about.hits}`}];
-  if (about?.kind === 'snapshot-installed') return [{atUs, kind: 'remark', text: `${member} has ${text}`}];
+function noteActions({atUs, member, about, stack = []}: Note, isExperiment: boolean): ListedAction[] {
+  if (about?.kind === 'function-hit') {
+    const {name, hits, delayUs} = about;
+    const caller = namesMoments(name) ? stack.find(isOfEtcd) : undefined;
+    const place = caller === undefined ? `${name}, at call ${hits}` : `${name} in ${caller.name}`;
+    return [
+      {
+        atUs,
+        kind: 'fault',
+        text: `${member} ${delayUs === 0 ? 'reaches' : `stalls for ${durationText(delayUs)} at`} ${place}`,
+      },
+    ];
+  }
   if (about?.kind === 'stalls')
     return about.stalls.slice(-STALLS_SHOWN).flatMap(([fromUs, delayUs, place]): ListedAction[] => {
       const {name = '', stack: [frame] = []} = about.places[place] ?? {};
@@ -147,10 +175,13 @@ function noteActions({atUs, member, about, text}: Note, isExperiment: boolean): 
 /** Faults and requests that wait for a state hit a moment that their times alone would miss in another run. */
 export function timingLines({faults, requests = []}: Plan): string[] {
   const moves = [
-    ...faults.map(({kind, when}) => ({what: `the ${faultWords(kind)} begins`, when})),
+    ...faults.map(({kind, when}) => ({
+      what: kind === 'stalls' ? 'goroutines begin to stall' : `the ${faultWords(kind)} begins`,
+      when,
+    })),
     ...requests.map(({calls, when}) => {
       const rpcs = new Set(calls.flatMap((call) => ('rpc' in call ? [call.rpc] : [])));
-      return {what: `${listed([...rpcs])} is sent`, when};
+      return {what: `${listed([...rpcs])} ${rpcs.size > 1 ? 'are' : 'is'} sent`, when};
     }),
   ];
   return moves.flatMap(({what, when: {state, afterUs = 0} = {}}) =>

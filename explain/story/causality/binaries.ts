@@ -5,6 +5,8 @@ import {innerStallsIn, type MemberStall} from '../../../history/stalls.ts';
 import type {Seen} from '../seen.ts';
 import {meaningOf} from './entry-meaning.ts';
 import {type Happening, happening, Thing} from './happening.ts';
+import {faultNeeds, lossText} from './interrupted.ts';
+import type {Subject} from './subject.ts';
 
 export function writtenHappenings({steps}: Seen): Happening[] {
   return steps.outside.entries.map(({atUs, member, entry}) => {
@@ -33,25 +35,44 @@ export function filesText({steps: {outside}}: Seen, member: string, atUs: number
 }
 
 /** Such a fault waits for its function, so the event is the call, not the beginning of the fault. */
-export const functionHappenings = ({record}: Seen): Happening[] =>
-  notesAbout(record.timeline, 'function-hit').map(({atUs, member, text, stack}) =>
-    happening({
+export function functionHappenings(seen: Seen): Happening[] {
+  const {timeline} = seen.record;
+  const faults = timeline.filter((event) => event.kind === 'fault');
+  return notesAbout(timeline, 'function-hit').map(({atUs, member, text, stack, about}) => {
+    const fault = faults.find(
+      (one) =>
+        one.fault === 'function' && one.members.includes(member) && one.atUs <= atUs && atUs <= (one.untilUs ?? atUs),
+    );
+    const crash = timeline.find(
+      (one) => about.how !== 'stall' && one.kind === 'stop' && one.member === member && one.atUs >= atUs,
+    );
+    return happening({
       atUs,
       lane: member,
-      text: [`${member} ${text}`],
+      text: [`${member} ${text}${crash === undefined ? '' : lossText(seen, [member], crash.atUs, crash.atUs)}`],
       isBad: true,
       touches: ['fault', Thing.fault(member)],
+      needs: faultNeeds(seen, {members: [member], awaited: fault?.awaited}, crash?.atUs ?? atUs),
       stack,
-    }),
-  );
+    });
+  });
+}
 
-/** A run has thousands of stalls inside functions. Those that a crash has cut short show what was left half done. */
-export function stallHappenings({record: {timeline}}: Pick<Seen, 'record'>): Happening[] {
+/** Among stalls at more places, none is special. */
+const PLACES_MAX = 2;
+
+/** A run can have thousands of stalls inside functions. Those that a crash has cut short show what was left half done. */
+export function stallHappenings(
+  {record: {timeline}}: Pick<Seen, 'record'>,
+  {untilUs}: Pick<Subject, 'untilUs'>,
+): Happening[] {
   const stops = timeline.filter((event) => event.kind === 'stop');
+  const stalls = innerStallsIn(timeline).toSorted((a, b) => a.atUs - b.atUs);
+  const lastByPlace = new Map(stalls.filter(({atUs}) => atUs <= untilUs).map((stall) => [stall.place.name, stall]));
   const meets = (stall: MemberStall): boolean =>
     stops.some(({member, atUs}) => member === stall.member && stall.atUs <= atUs && atUs <= stall.atUs + stall.delayUs);
-  return innerStallsIn(timeline)
-    .filter(meets)
+  return stalls
+    .filter((stall) => meets(stall) || (lastByPlace.size <= PLACES_MAX && lastByPlace.get(stall.place.name) === stall))
     .map(({atUs, member, delayUs, place: {name, stack}}) =>
       happening({
         atUs,

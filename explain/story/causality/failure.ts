@@ -17,6 +17,7 @@ import {
   need,
   Thing,
 } from './happening.ts';
+import {unfinishedNeed} from './interrupted.ts';
 import type {AppliedEntry} from './log.ts';
 import {permissionsText} from './permissions.ts';
 import {cutInside, isInRange, writtenKeys} from './phrases.ts';
@@ -108,6 +109,7 @@ export function failureNeeds(seen: Seen, subject: Subject, entries: readonly App
     ...(topic === 'cluster' ? [need(NEAR, 'members'), need(FAR, 'version', {fromUs: operatorStartUs(seen)})] : []),
     // What the member that answered holds comes from its last start or snapshot, and the entries since.
     ...members.flatMap((member) => [
+      unfinishedNeed(seen, member, untilUs),
       need(NEAR, Thing.start(member)),
       need(topic === 'raft' ? FAR : NEAR, Thing.receivedSnapshot(member)),
     ]),

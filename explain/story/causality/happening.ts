@@ -21,6 +21,10 @@ export const Thing = {
   login: (token: string) => `login ${token}` as const,
   /** The following ones belong to a member. */
   fault: (member: string) => `fault ${member}` as const,
+  /** A state for which a fault has waited. */
+  awaited: (member: string) => `awaited ${member}` as const,
+  /** Work that a crash or the failure has interrupted. */
+  unfinished: (member: string) => `unfinished ${member}` as const,
   start: (member: string) => `start ${member}` as const,
   exit: (member: string) => `exit ${member}` as const,
   ownSnapshot: (member: string) => `own snapshot ${member}` as const,

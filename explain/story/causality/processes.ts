@@ -9,9 +9,10 @@ import {code, strong, type Text} from '../../../reports/story/story.ts';
 import {framesIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {failpointText, faultText} from '../words.ts';
-import {filesText} from './binaries.ts';
+import {filesText, stallHappenings} from './binaries.ts';
 import {type Blamed, withBlame} from './differences.ts';
 import {DIRECT, ESSENTIAL, FAR, type Happening, happening, NEAR, type Need, need, Thing} from './happening.ts';
+import {faultNeeds, lossText, neverServes} from './interrupted.ts';
 import type {Subject} from './subject.ts';
 
 export const lastIndexOf = ({firstIndex, terms}: HeldState): number => firstIndex + terms.length - 1;
@@ -25,9 +26,12 @@ export function releaseAt({timeline}: Pick<RunRecord, 'timeline'>, member: strin
   return starts.findLast((event) => event.member === member && event.atUs <= atUs)?.release;
 }
 
-export function faultHappenings({record}: Seen, subject: Subject): Happening[] {
+export function faultHappenings(seen: Seen, subject: Subject): Happening[] {
+  const {record} = seen;
   return record.timeline.flatMap((event) => {
     if (event.kind !== 'fault' || event.fault === 'function') return [];
+    // The stalls themselves say more.
+    if (event.fault === 'stalls' && stallHappenings(seen, subject).length > 0) return [];
     const {fault, members, untilUs = subject.untilUs} = event;
     // These faults wait until the member reaches a certain place.
     const isArmed = fault === 'failpoint' || fault === 'power-off-before-fsync';
@@ -41,7 +45,19 @@ export function faultHappenings({record}: Seen, subject: Subject): Happening[] {
         : faultText(fault, members);
     const [lane = '', ...otherLanes] = members;
     const touches: Thing[] = ['fault', ...members.map(Thing.fault)];
-    return [happening({atUs: (crash ?? event).atUs, lane, otherLanes, text: [text], isBad: true, touches})];
+    const {atUs} = crash ?? event;
+    const loss = isArmed || fault === 'power-off' ? lossText(seen, members, atUs, isArmed ? untilUs : atUs) : '';
+    return [
+      happening({
+        atUs,
+        lane,
+        otherLanes,
+        text: [`${text}${loss}`],
+        isBad: true,
+        touches,
+        needs: faultNeeds(seen, event, atUs),
+      }),
+    ];
   });
 }
 
@@ -55,6 +71,7 @@ export interface Restart {
   readonly rebuilt: MemberChange | undefined;
   /** What a binary has found in its files, in words. */
   readonly files: string;
+  readonly isUnfinished: boolean;
 }
 
 export function restartsOf(seen: Seen): Restart[] {
@@ -75,6 +92,7 @@ export function restartsOf(seen: Seen): Restart[] {
         after,
         rebuilt,
         files: filesText(seen, member, atUs),
+        isUnfinished: neverServes(seen, member, atUs),
       },
     ];
   });
@@ -124,16 +142,27 @@ export function restartHappenings(
     blamed,
     lostIndex,
     isStep,
-  }: {readonly blamed: Blamed; readonly lostIndex: number | undefined; readonly isStep: (restart: Restart) => boolean},
+    isOutage,
+  }: {
+    readonly isOutage: boolean;
+    readonly blamed: Blamed;
+    readonly lostIndex: number | undefined;
+    readonly isStep: (restart: Restart) => boolean;
+  },
 ): Happening[] {
   const losing = restarts.filter((one) => losesEntry(one, lostIndex));
   const events = restarts.flatMap((restart) => {
     const {atUs, member, rebuilt} = restart;
     const isBlamed = rebuilt !== undefined && blamed.has(rebuilt);
     if (!isBlamed && (losing.includes(restart) || isStep(restart))) return [];
-    const text = [`${member} ${isStep(restart) ? 'starts' : 'restarts'}${rebuiltText(restart, subject)}`];
+    // A broken rule of raft ends the run, whether or not the member would have served.
+    const isStuck = restart.isUnfinished && (subject.topic === 'exit' || isOutage);
+    const text = [
+      `${member} ${isStep(restart) ? 'starts' : 'restarts'}${rebuiltText(restart, subject)}${isStuck ? '; this start does not finish' : ''}`,
+    ];
+    const touches = [Thing.start(member), ...(isStuck ? [Thing.unfinished(member)] : [])];
     const needs = [need(DIRECT, [Thing.fault(member), Thing.exit(member)]), need(FAR, Thing.files(member))];
-    return [withBlame(happening({atUs, lane: member, text, touches: [Thing.start(member)], needs}), rebuilt, blamed)];
+    return [withBlame(happening({atUs, lane: member, text, touches, needs}), rebuilt, blamed)];
   });
   const [first] = losing;
   if (first === undefined) return events;

@@ -1,4 +1,6 @@
 // explain/story/causality/steps.ts: what the operator did before a failure, in sentences. Steps that belong together are one event.
+
+import {isDeepStrictEqual} from 'node:util';
 import {describeStep, type OperatorStep, type OperatorStepKind} from '../../../history/operator-step.ts';
 import {operatorSteps} from '../../../reports/run/operator-steps.ts';
 import type {NotedStep} from '../../../reports/run/view-types.ts';
@@ -91,9 +93,12 @@ export function stepHappenings(seen: Seen): Happening[] {
 const REPEAT_US_MAX = 500_000;
 
 const isRepeat = (first: Happening | undefined, next: Happening | undefined): boolean =>
-  first !== undefined && next !== undefined && first.text[0] === next.text[0] && next.atUs - first.atUs < REPEAT_US_MAX;
+  first !== undefined &&
+  next !== undefined &&
+  isDeepStrictEqual(first.text, next.text) &&
+  next.atUs - first.atUs < REPEAT_US_MAX;
 
-function withoutRepeats(events: readonly Happening[]): Happening[] {
+export function withoutRepeats(events: readonly Happening[]): Happening[] {
   let count = 0;
   return events.flatMap((event, at) => {
     count = isRepeat(events[at - 1], event) ? count + 1 : 1;

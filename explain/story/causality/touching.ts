@@ -1,6 +1,7 @@
 // explain/story/causality/touching.ts: the requests that touch the key, lease, user or member of a finding. The way back
 // from the finding knows only how etcd should work, so it can miss the request that a bug needs.
 
+import {isDeepStrictEqual} from 'node:util';
 import type {LoggedCall} from '../../../history/call-log.ts';
 import {isDifference} from '../../../history/findings/same-failure.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
@@ -10,10 +11,12 @@ import {type Happening, Thing} from './happening.ts';
 import type {AppliedEntry} from './log.ts';
 import {isInRange, type KeyRange, leasesOf, rangesOf} from './phrases.ts';
 import {callHappening, watchOpening} from './requests.ts';
+import {withoutRepeats} from './steps.ts';
 import type {Subject} from './subject.ts';
 
 /** With more, the run is not minimal, and they would bury the story. Its list of actions has them. */
 const TOUCHING_MAX = 20;
+const ROW_LENGTH_MIN = 3;
 const CHANGES_MEMBERS = /^Cluster\/Member(?:Add|Remove|Update|Promote)$|^Maintenance\/(?:MoveLeader|Downgrade)$/;
 const CHANGES_USERS = /^Auth\/(?!.*(?:Get|List|Status)$)/;
 
@@ -69,6 +72,18 @@ function withEntry(event: Happening, {method, callUs}: LoggedCall, entries: read
   return {...event, text: [...event.text, ` (entry ${entry.change.index}: ${entry.text})`]};
 }
 
+/** Such puts only move the log on. Every other operation is a row of its own. */
+function rowsOfEqualPuts(operations: readonly Operation[]): Operation[][] {
+  const rows: Operation[][] = [];
+  for (const one of operations) {
+    const row = rows.at(-1);
+    if (one.request.kind === 'put' && row !== undefined && isDeepStrictEqual(row[0]?.request, one.request))
+      row.push(one);
+    else rows.push([one]);
+  }
+  return rows;
+}
+
 /** Those that `told` lacks. `all`: the events from which it was chosen. */
 export function touchingHappenings(
   seen: Seen,
@@ -99,10 +114,14 @@ export function touchingHappenings(
           isDuring(atUs, call) &&
           !calls.some((other) => other !== call && other.callUs < atUs && isDuring(atUs, other)),
     );
+  // A client lists the members only to learn the id for its next call.
   const ofCalls = calls
     .filter(
       (one) =>
-        isEarlier(one) && one !== subject.call && (isAboutAll || isTouchedByCall(subject, roles, one)) && !isTold(one),
+        isEarlier(one) &&
+        one !== subject.call &&
+        ((isAboutAll && one.method !== 'Cluster/MemberList') || isTouchedByCall(subject, roles, one)) &&
+        !isTold(one),
     )
     .map((one) => withEntry(callHappening(seen, subject, one), one, entries));
   const isOther = (watch: WatchLog): boolean => watch !== subject.watch && watch.openedUs <= subject.untilUs;
@@ -112,15 +131,24 @@ export function touchingHappenings(
         isOther(one) && (isAboutAll || touchesKeys(subject, [{key: one.request.key, end: one.request.rangeEnd}])),
     )
     .map((one) => watchOpening(seen, subject, one));
-  const eventsOf = (some: readonly Operation[]): Happening[] => {
-    const things = new Set<Thing>(some.map(({id}) => Thing.operation(id)));
-    return all.filter((one) => !told.includes(one) && one.touches.some((thing) => things.has(thing)));
-  };
+  const eventsOf = (some: readonly Operation[]): Happening[] =>
+    rowsOfEqualPuts(some).flatMap((row) => {
+      const things = new Set<Thing>(row.map(({id}) => Thing.operation(id)));
+      const events = all.filter((one) => !told.includes(one) && one.touches.some((thing) => things.has(thing)));
+      const last = events.at(-1);
+      return last === undefined || row.length < ROW_LENGTH_MIN
+        ? events
+        : [{...last, text: [...last.text, ` (one of ${row.length} such puts)`]}];
+    });
   // If a request without a response has changed something, the way back from the finding meets its entry.
   const touching = operations.filter(
     (one) => isEarlier(one) && !isUnanswered(one) && (isAboutAll || isTouchedBy(subject, one)),
   );
   const writes = touching.filter(({request}) => !isReadOnly(request));
-  const choices = [[...eventsOf(touching), ...ofWatches, ...ofCalls], [...eventsOf(writes), ...ofCalls], ofCalls];
+  const choices = [
+    [...eventsOf(touching), ...withoutRepeats(ofWatches), ...ofCalls],
+    [...eventsOf(writes), ...ofCalls],
+    ofCalls,
+  ];
   return choices.find(({length}) => length <= TOUCHING_MAX) ?? [];
 }

@@ -1,10 +1,17 @@
 // reports/page/story/explanation.ts: the rule that was broken, who is affected, what makes the run pass, and links.
 
 import {isOnlyExpected, promiseOf} from '../../guarantees.ts';
-import {changeText, modelLines, secondNote, unknownText} from '../../story/cause-text.ts';
+import {
+  changeText,
+  isNewInBinary,
+  modelLines,
+  REPORT_PRIVATELY,
+  secondNote,
+  unknownText,
+} from '../../story/cause-text.ts';
 import type {Story, Variant} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
-import {ACTIONS_TITLE, OUTPUT_TITLE, OWN_ASSERTION, WARNING_TITLE} from '../../story/story-text.ts';
+import {lastLinesTitle, OUTPUT_TITLE, OWN_ASSERTION, WARNING_TITLE} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {issueLink} from './header.ts';
 import {quotedNodes} from './text.ts';
@@ -25,6 +32,7 @@ export function guarantee(story: Story): HTMLElement | undefined {
   if (second !== undefined) notes.push(note(...secondNote(second)));
   const isProven = cause.certainty === 'proven';
   if (binary?.model !== undefined) notes.push(note('On the model', modelLines(story).join(' ')));
+  if (isNewInBinary(story)) notes.push(note('What to do', REPORT_PRIVATELY));
   if (cause.kind === 'new' && binary === undefined) notes.push(note('Root cause unknown', unknownText(cause)));
   if (cause.kind === 'later-release' && cause.change !== undefined)
     notes.push(note(`${isProven ? 'Fixed' : 'Possibly fixed'} in ${cause.release}`, `by ${changeText(cause.change)}`));
@@ -69,10 +77,14 @@ export function programOutput({output = []}: Story): HTMLElement | undefined {
   return h('section', {class: 'card logs'}, h('details', {open: ''}, h('summary', {}, OUTPUT_TITLE), text));
 }
 
-export function actionList({actions}: Story): HTMLElement | undefined {
-  if (actions === undefined) return undefined;
-  const text = h('pre', {}, ...actions.map((line) => h('span', {}, `${line}\n`)));
-  return h('section', {class: 'card logs actions'}, h('details', {open: ''}, h('summary', {}, ACTIONS_TITLE), text));
+export function lastLines({lastLines: log}: Story): HTMLElement | undefined {
+  if (log === undefined) return undefined;
+  const text = h('pre', {}, ...log.lines.map((line) => h('span', {}, `${line}\n`)));
+  return h(
+    'section',
+    {class: 'card logs last-lines'},
+    h('details', {open: ''}, h('summary', {}, lastLinesTitle(log.member)), text),
+  );
 }
 
 /** The same run with one change. */
@@ -114,7 +126,7 @@ function variantRow({change, failed, runs, note: proof}: Variant): HTMLElement {
   );
 }
 
-export function storyFooter({run}: Story, {places, trace, debug, bisect}: StoryLinks): HTMLElement {
+export function storyFooter({run}: Story, {places, trace, debug, report, fix, bisect}: StoryLinks): HTMLElement {
   return h(
     'footer',
     {},
@@ -122,6 +134,8 @@ export function storyFooter({run}: Story, {places, trace, debug, bisect}: StoryL
     h('div', {class: 'again'}, 'Original run:', commandLine(run.command)),
     trace !== undefined && h('div', {class: 'again'}, 'Trace of the reproduction:', commandLine(trace)),
     debug !== undefined && h('div', {class: 'again'}, 'Open it in Delve:', commandLine(debug)),
+    report !== undefined && h('div', {class: 'again'}, 'Write a report for etcd:', commandLine(report)),
+    fix !== undefined && h('div', {class: 'again'}, 'Try a fix:', commandLine(fix)),
     bisect !== undefined && h('div', {class: 'again'}, 'For git bisect run:', commandLine(bisect)),
     h('p', {}, 'etcdsim ', run.codeVersion, ' · digest of the original run ', h('code', {}, run.digest)),
   );

@@ -4,13 +4,14 @@ import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
 import type {Cause, RunSize, Story} from '../../story/story.ts';
 import {isReduced} from '../../story/story.ts';
 import type {StoryLinks} from '../../story/story-page.ts';
+import {rateText} from '../../story/story-text.ts';
 import {commandLine, h} from '../dom.ts';
 import {emphasized, textNodes} from './text.ts';
 
 type Fact = readonly (Node | string)[];
 
 export function storyHeader(
-  {title, emphasis, why, cause, run, original, small, binary}: Story,
+  {title, emphasis, why, cause, run, original, small, rate, binary}: Story,
   links: StoryLinks,
 ): HTMLElement {
   const facts: Fact[] = [
@@ -18,6 +19,7 @@ export function storyHeader(
     causeFact(cause),
     [strong(run.scenario), ` seed ${run.seed}`],
     sizeFact(original, small),
+    ...(rate === undefined ? [] : [[rateText(rate)]]),
   ];
   return h(
     'header',

@@ -3,9 +3,10 @@
 import {unpackStory} from '../../story/picture/packed-story.ts';
 import type {StoryPageData} from '../../story/story-page.ts';
 import {appElement, h, readData} from '../dom.ts';
+import {actionList} from './actions.ts';
 import {changedList, logList} from './binary.ts';
 import {eventList} from './events.ts';
-import {actionList, guarantee, programOutput, storyFooter, variantTable} from './explanation.ts';
+import {guarantee, lastLines, programOutput, storyFooter, variantTable} from './explanation.ts';
 import {storyHeader} from './header.ts';
 import {listenToKeys, spokenLook} from './keyboard.ts';
 import {memberTable} from './members.ts';
@@ -23,10 +24,15 @@ appElement().append(
     {},
     picture.element,
     h('div', {class: 'side'}, eventList(view), changedList(story), guarantee(story)),
-    programOutput(story),
-    actionList(story),
-    memberTable(view),
-    variantTable(story),
+    h(
+      'div',
+      {class: 'below'},
+      lastLines(story),
+      programOutput(story),
+      actionList(view),
+      memberTable(view),
+      variantTable(story),
+    ),
     logList(links),
   ),
   storyFooter(story, links),

@@ -147,9 +147,11 @@ export class Picture {
   }
 
   private show({atUs, event}: Look): void {
+    // An action can lie before the picture. The cursor then shows its time at the edge.
+    const shownUs = Math.max(atUs, this.view.story.picture.fromUs);
     for (const {ruler, cursor} of this.strips) {
       const x = ruler.x(atUs);
-      cursor.attr('display', isIn(ruler, atUs) ? null : 'none').attr('transform', `translate(${x} 0)`);
+      cursor.attr('display', isIn(ruler, shownUs) ? null : 'none').attr('transform', `translate(${x} 0)`);
       cursor.select('text').text(secondsText(atUs, this.decimals));
       // The time stays inside the picture when the line is at its edge.
       const inside = Math.min(ruler.width - TIME_WIDTH / 2, Math.max(TIME_WIDTH / 2, x));

@@ -73,13 +73,15 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
       'it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it',
     ),
     'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
-    'npx etcdsim run --plan': notExecuted(OF_PULL_REQUEST),
   },
   'docs/binaries.md': {
     CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
     'npx etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
   },
   'docs/explanations.md': {
+    'npx etcdsim replay': notExecuted(
+      'it needs two builds of main; cli/records/replay-fix.long.test.ts tests two releases',
+    ),
     'go install': notExecuted('.ci/install-delve does that'),
     'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
   },

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {passesNeeded} from './resolved.ts';
+import {passesNeeded} from './rate.ts';
 
 test.each([
   // 1 / C(9, 5) is the first below 1 %.

@@ -1,11 +1,17 @@
-// runs/state/resolved.ts: with how many seeds a reproduction must pass before its cause is called resolved. Any other build moves the
+// explain/fix/rate.ts: with how many seeds a reproduction must pass before its failure is called fixed. Any other build moves the
 // timing, so a rare failure passes many seeds although its bug is still there.
-import type {Trials} from '../causes/found.ts';
 
 /** How often it has failed while the bug was there. The run that was chosen because it fails does not count. */
 export interface Rate {
   readonly runCount: number;
   readonly failedCount: number;
+}
+
+/** Other seeds of a reproduction: up to the last time that its cause was seen, and those that have passed since then. */
+export interface Trials {
+  runCount: number;
+  failedCount: number;
+  passedCount: number;
 }
 
 const CHANCE_MAX = 0.01;

@@ -1,0 +1,85 @@
+// From a failure of a real binary to its fix: 3.4.23 does not deliver a compacted deletion (#18089), and 3.5.16 does.
+import {spawnSync} from 'node:child_process';
+import {appendFileSync, cpSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {delimiter, join} from 'node:path';
+import {afterAll, beforeAll, describe, expect, test} from 'vitest';
+import {findJq, findRealBinaries} from '../../base/testing/outside.ts';
+import {newFolder} from '../testing/campaigns.ts';
+import {etcdsim} from '../testing/stored.ts';
+
+const binaries = findRealBinaries();
+const [broken, fixed] = ['3.4.23', '3.5.16'].map((release) => binaries.get(release));
+const cwd = newFolder();
+process.chdir(cwd);
+afterAll(() => rmSync(cwd, {recursive: true, force: true}));
+
+const call = (rpc, request) => ({op: 'call', rpc, request});
+const revision = {$: 'rev', from: 'head', plus: 0};
+const calls = [
+  call('Auth/RoleAdd', {name: 'spare'}),
+  call('KV/Put', {key: 'a', value: '1'}),
+  call('KV/DeleteRange', {key: 'a'}),
+  call('KV/Compact', {revision, physical: true}),
+  {op: 'send', rpc: 'Watch/Watch', stream: 0, request: {create_request: {key: 'a', start_revision: revision}}},
+];
+const PLAN = {
+  planVersion: 1,
+  scenario: 'mine',
+  exemptions: false,
+  cluster: {memberCount: 1, release: '3.4.23'},
+  traffic: {clientCount: 1, operationsPerSecond: 0.001, watcherCount: 0, leaseHolderCount: 0},
+  safetyUs: 2_000_000,
+  requests: [{atUs: 1_500_000, target: {who: 'leader'}, calls}],
+};
+const SMALL = 'out/mine-1/small.json';
+const small = () => JSON.parse(readFileSync(SMALL, 'utf8'));
+
+describe.runIf(broken !== undefined && fixed !== undefined)('a failure of a binary', {timeout: 300_000}, () => {
+  let explained: Awaited<ReturnType<typeof etcdsim>>;
+  beforeAll(async () => {
+    writeFileSync('plan.json', JSON.stringify(PLAN));
+    explained = await etcdsim('run', '--plan', 'plan.json', '--seed', '1', '--binary', broken, '--out', 'out');
+  }, 300_000);
+
+  test('has its rate, and offers the report and the test of a fix', () => {
+    const {failedCount, runCount} = small().rate;
+    expect([explained.status, failedCount]).toEqual([1, runCount]);
+    for (const part of [`${runCount} of ${runCount} other seeds`, `bug-report ${SMALL}`, `replay ${SMALL} --binary`])
+      expect(explained.stdout).toContain(part);
+  });
+
+  test.each([SMALL, 'out/mine-1/run.json'])('is fixed in the later release, by %s', async (path) => {
+    const {status, stdout} = await etcdsim('replay', path, '--binary', fixed);
+    expect([status, stdout]).toEqual([
+      0,
+      expect.stringMatching(/^FIXED {2}0 of 20 runs fail; before, (\d+) of \1 did\./),
+    ]);
+  });
+
+  test('still shows in another file of its own release, with a record that replays', async () => {
+    cpSync(join(broken, 'etcd'), 'other/etcd', {dereference: true});
+    appendFileSync('other/etcd', '\0');
+    const {status, stdout} = await etcdsim('replay', SMALL, '--binary', 'other', '--json');
+    const {verdict, record} = JSON.parse(stdout);
+    expect([status, verdict]).toEqual([1, 'still-fails']);
+    expect(await etcdsim('replay', record)).toMatchObject({status: 1, stdout: expect.stringContaining('as recorded')});
+  });
+
+  test('is undecided if the runs miss its situation, and git bisect then skips the commit', () => {
+    writeFileSync(
+      'missed.json',
+      JSON.stringify({...small(), rate: {...small().rate, situation: ['the kill followed a compaction']}}),
+    );
+    const words = ['replay', 'missed.json', '--binary', fixed, '--bisect'];
+    const {status, stdout} = spawnSync(join(import.meta.dirname, '../../bin/etcdsim'), words, {encoding: 'utf8'});
+    expect([status, stdout]).toEqual([125, expect.stringMatching(/^UNDECIDED .* the kill followed a compaction/)]);
+  });
+
+  test.runIf(findJq())('becomes a script that tells the two releases apart in real time', async () => {
+    const {report} = JSON.parse((await etcdsim('bug-report', SMALL, '--json')).stdout);
+    const [, script] = /```bash\n(.*?)\n```/s.exec(readFileSync(report, 'utf8'));
+    const statusOn = (folder) =>
+      spawnSync('bash', ['-c', script], {env: {PATH: `${folder}${delimiter}${process.env.PATH}`}}).status;
+    expect([broken, fixed].map(statusOn)).toEqual([1, 0]);
+  });
+});

@@ -1,0 +1,40 @@
+// explain/fix/other-build.ts: the plan of a reproduction for another build than the one on which it has failed.
+import {Random} from '../../base/random.ts';
+import type {Build} from '../../history/overrides.ts';
+import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
+import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {anyScale} from '../../scenarios/search/space/odds.ts';
+import {withEachMove} from '../shrink/plan-moves.ts';
+
+/** The period of etcd's commits, and that in which it serves watchers that lag. */
+const TIMERS_US = 100_000;
+
+/** `replaced`: the new name of each release. */
+export const withReleases = <T>(value: T, replaced: ReadonlyMap<string, string>): T =>
+  JSON.parse(JSON.stringify(value), (_, part) => replaced.get(part) ?? part);
+
+/** A later build can have dropped a flag that was only drawn. Throws InputError. */
+export const planForBuilds = (
+  plan: Readonly<Record<string, unknown>>,
+  replaced: ReadonlyMap<string, string>,
+  builds: Readonly<Record<string, Build>> | undefined,
+): Plan => withoutLackedFlags(parseRecordedPlan(withReleases(plan, replaced), 'its plan'), {}, builds);
+
+/**
+ * A change that adds a sync or a pause moves the moment of a failure in the same direction with every seed. So the whole plan is moved
+ * against the timers of the members, and each fault by some milliseconds against the rest.
+ */
+export function withShiftedMoves(plan: Plan, seed: number): Plan {
+  const random = Random.fromSeed(seed).stream('shifts');
+  const laterUs = random.below(TIMERS_US);
+  const shifted = (us: number): number => Math.max(0, us + random.pick([-1, 0, 1, 1]) * anyScale(random, 500, 16_000));
+  const moved = withEachMove(plan, (move) => {
+    const {when} = move;
+    const atUs = move.atUs === 0 ? 0 : move.atUs + laterUs;
+    if (!('kind' in move)) return {...move, atUs};
+    return when === undefined
+      ? {...move, atUs: shifted(atUs)}
+      : {...move, atUs, when: {...when, afterUs: shifted(when.afterUs ?? 0)}};
+  });
+  return plan.experiments === undefined ? {...moved, safetyUs: plan.safetyUs + laterUs} : plan;
+}
