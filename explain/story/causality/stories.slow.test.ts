@@ -30,7 +30,8 @@ function told(seen) {
   expect(events.length).toBeGreaterThanOrEqual(EVENTS_MIN);
   expect(events.length).toBeLessThanOrEqual(EVENTS_MAX);
   const story = events.map(({text, isBad}) => `${isBad ? '! ' : ''}${plain(text)}`).join('\n');
-  expect(story).not.toMatch(/[0-9a-f]{16}/);
+  // Ids are replaced by names, but a lost file keeps its own.
+  expect(story.replaceAll(/ member\/\S+/g, '')).not.toMatch(/[0-9a-f]{16}/);
   return story;
 }
 
