@@ -7,7 +7,7 @@ import {runPlan} from '../../scenarios/plan/run-plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {UNLIMITED} from '../repeat/budget.ts';
 import type {ShrinkLimits} from './best-plan.ts';
-import {isStillLarge, shrinkPlan} from './shrink-plan.ts';
+import {shrinkPlan} from './shrink-plan.ts';
 
 const LIMITS: ShrinkLimits = {trialsMax: 100, budget: UNLIMITED};
 const SHORT = [
@@ -140,12 +140,4 @@ test('a restore that the failure does not need is removed, and its members becom
   ];
   const small = smallest({steps}, (plan) => plan.steps.some(({kind}) => kind === 'defragment'));
   expect([small?.cluster.memberCount, small?.steps]).toEqual([2, [{kind: 'defragment', member: 'm2'}]]);
-});
-
-test.each([
-  [{faults: 0, steps: 9, members: 3, operations: 7}, false],
-  [{faults: 0, steps: 15, members: 3, operations: 7}, true],
-  [{faults: 0, steps: 9, members: 3, operations: 700}, true],
-])('if a limit ends the search at %j, the output says so: %s', (small, isLarge) => {
-  expect(isStillLarge(small, {faults: 0, steps: 31, members: 5, operations: 1_355})).toBe(isLarge);
 });
