@@ -9,10 +9,11 @@ import {RECORD_FILE} from '../../base/run-files.ts';
 import {rememberProgram} from '../../cluster/binary/build-file.ts';
 import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {inspectProgram} from '../../cluster/binary/program-file.ts';
-import {patternFor, type TestArguments, testArgumentsOf} from '../../commands/stress/binary-arguments.ts';
+import {testArgumentsOf} from '../../commands/stress/binary-arguments.ts';
 import type {Flake, TestSearch} from '../../commands/stress/flake-search.ts';
+import {goResultLines, MARKER, NO_COVERAGE, NO_TESTS} from '../../commands/stress/go-results.ts';
 import {type StressRequest, stressTests} from '../../commands/stress/stress.ts';
-import {flakeLines, INDENT, summaryLines, untestedLines} from '../../commands/stress/wording.ts';
+import {failedName, flakeLines, INDENT, summaryLines, untestedLines} from '../../commands/stress/wording.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {claimFolder, runFolder} from '../../explain/repeat/run-folder.ts';
 import {conclude, type Evidence} from '../../history/conclusion.ts';
@@ -24,7 +25,7 @@ import {failureIn} from '../../scenarios/go-test/read-output.ts';
 import {isTestPlan, readTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {buildSetting, hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {hasDwarf, tableOf} from '../../sim/linux/executable/go-table.ts';
-import {tellExitCode} from '../exit-code.ts';
+import {EXIT_OK, tellExitCode} from '../exit-code.ts';
 import {isBuiltByGoTest, lastingPath} from '../options/go-test-exec.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {variableOf} from '../options/program-option.ts';
@@ -100,12 +101,7 @@ function buildFlagsOf(file: string): string {
 }
 
 /** Writes the record, and returns the commands for it. */
-function save(
-  test: string,
-  {trial}: Flake,
-  {program, args}: {program: GoProgram; args: TestArguments},
-  out: string,
-): string[] {
+function save(pattern: string, {trial}: Flake, program: GoProgram, out: string): string[] {
   const file = lastingPath(program.file, out);
   rememberProgram(file);
   const made = programIn(trial.record.overrides ?? []) ?? program;
@@ -116,7 +112,7 @@ function save(
   writeText(place.record, encodeRunRecord(record));
   const stress = `${place.program} stress --plan ${shellWord(place.record)}`;
   const byGo = (flags: string): string =>
-    `go test ${buildFlagsOf(file)}${flags}-run ${shellWord(patternFor(test, args))} -exec ${shellWord(stress)}`;
+    `go test ${buildFlagsOf(file)}${flags}-run ${shellWord(pattern)} -exec ${shellWord(stress)}`;
   const rebuilt = isBuiltByGoTest(program.file) ? byGo('-o /dev/null ') : `${stress} -- BUILD_WITH_DWARF`;
   return [
     `replay     ${replayLine(place)}`,
@@ -128,12 +124,13 @@ function save(
 function evidenceOf(
   searches: readonly TestSearch[],
   {args, recorded}: Pick<StressRequest, 'args' | 'recorded'>,
+  mayBeHidden: boolean,
 ): [Evidence, ...Evidence[]] {
   const countOf = (holds: (one: TestSearch) => boolean): number => searches.filter(holds).length;
   const isWaiting = ({calm, runCount}: TestSearch): boolean =>
     calm === undefined || (calm.kind === 'passed' && runCount === 0);
   return [
-    {count: searches.length, lack: `no test matches ${printable(args.tests || '.')}`, advice: 'check -run'},
+    {count: searches.length, lack: `no test matches ${printable(args.pattern || '.')}`, advice: 'check -run'},
     {
       count: Number(countOf(isWaiting) === 0),
       lack: 'the time ended before each test had run with delays',
@@ -143,6 +140,11 @@ function evidenceOf(
       count: countOf(({runCount}) => runCount > 0),
       lack: 'all tests were skipped, or could not be tested',
       advice: 'see above',
+    },
+    {
+      count: Number(!mayBeHidden || countOf(({calm}) => calm?.kind === 'not-tested') === 0),
+      lack: 'some tests could not be tested, and `go test` can hide that behind its "ok"',
+      advice: 'add -v to accept them, or leave them out with -skip',
     },
     {
       count: recorded === undefined ? 1 : countOf(({completeCount}) => completeCount > 0),
@@ -156,7 +158,11 @@ function evidenceOf(
 export async function stressCommand(given: StressArguments): Promise<number> {
   const {plan, out = 'etcdsim-out'} = given;
   const binary = testBinary(given);
-  const tests = plan === undefined ? {program: binary, args: testArgumentsOf(binary.args)} : withRecord(plan, binary);
+  const args = testArgumentsOf(binary.args);
+  const isOfGoTest = isBuiltByGoTest(binary.file);
+  const marker = args.verbosity === 'test2json' ? MARKER : '';
+  const said = new Map<string, readonly string[]>();
+  const tests = plan === undefined ? {program: binary, args} : withRecord(plan, binary);
   const limits = limitsOf(given, 'recorded' in tests ? tests.recorded?.seed : undefined);
   const threadCount = parseJobs(given.jobs);
   requireFolder(out, '--out');
@@ -173,11 +179,14 @@ export async function stressCommand(given: StressArguments): Promise<number> {
       progress.add(isFound);
       isFound = false;
     },
-    found(test, flake) {
+    found({test, pattern}, flake) {
       isFound = true;
       progress.clear();
-      const commands = save(test, flake, tests, out).map((line) => INDENT + line);
-      console.log([...flakeLines(test, flake), ...commands, ''].join('\n'));
+      const commands = save(pattern, flake, tests.program, out).map((line) => INDENT + line);
+      const [name, lines] = [failedName(test, flake), [...flakeLines(test, flake), ...commands]];
+      // In JSON, these lines must stand between the events of their test.
+      if (marker === '') console.log([...lines, ''].join('\n'));
+      else said.set(name, [...(said.get(name) ?? []), ...lines]);
     },
   }).finally(() => {
     progress.stop();
@@ -188,8 +197,22 @@ export async function stressCommand(given: StressArguments): Promise<number> {
       conclude('ok', {count: 0, lack: 'it ended before the tests were listed', advice: 'give it more time'}),
     );
   const hasFailed = searches.some(({failedCounts}) => failedCounts.size > 0);
-  const conclusion = conclude(hasFailed ? 'violation' : 'ok', ...evidenceOf(searches, tests));
+  const conclusion = conclude(
+    hasFailed ? 'violation' : 'ok',
+    ...evidenceOf(searches, tests, isOfGoTest && args.verbosity === 'quiet'),
+  );
   const summary = conclusion.verdict === 'unknown' ? [] : summaryLines(searches, plan !== undefined);
-  for (const line of [...untestedLines(searches), ...summary]) console.log(line);
-  return tellExitCode(conclusion);
+  // In a list of packages, most have no test that -run chooses.
+  const hasNoTests = isOfGoTest && plan === undefined && searches.every(({calm}) => calm?.kind === 'skipped');
+  const results = searches.flatMap((search) => goResultLines(search, said, marker));
+  const lines = [
+    ...(args.verbosity === 'quiet'
+      ? []
+      : [...results, `${marker}${hasNoTests || conclusion.verdict === 'ok' ? 'PASS' : 'FAIL'}`]),
+    ...untestedLines(searches),
+    ...(hasNoTests ? [NO_TESTS] : summary),
+    ...(args.wantsCoverage ? [NO_COVERAGE] : []),
+  ];
+  for (const line of lines) console.log(line);
+  return hasNoTests ? EXIT_OK : tellExitCode(conclusion);
 }

@@ -2,9 +2,11 @@
 import {spawnSync} from 'node:child_process';
 import {cpSync, existsSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {delimiter, dirname, join} from 'node:path';
+import fc from 'fast-check';
 import {afterAll, beforeAll, describe, expect, test, vi} from 'vitest';
 import {buildGo} from '../../base/testing/go-build.ts';
 import {findDelve, findGo} from '../../base/testing/outside.ts';
+import {chosenTests} from '../../commands/stress/chosen-tests.ts';
 import {programIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {runTest} from '../../scenarios/go-test/run-test.ts';
@@ -44,7 +46,7 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
 
   test('each test gets its own answer', () => {
     expect(printed).toMatch(
-      /^FLAKY {2}TestImpatient fails if one goroutine is 1[012] ms late at queue.go:9\n +queue_test.go:17: no answer$/m,
+      /^FLAKY {2}TestImpatient fails if one goroutine is 1[012] ms late at queue.go:9 \(\S*Double\S*\)\n +queue_test.go:17: no answer$/m,
     );
     expect(printed).toMatch(
       /^FAILS {2}TestPanics fails without any delay, .*\n +queue_test.go:\d+: panic: .* nil map$/m,
@@ -52,7 +54,7 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
     expect(printed).toContain(
       'NOT TESTED  it starts another process: TestProcess\nSKIPPED  needs a network: TestSkips\n',
     );
-    expect(printed).toMatch(/^FAILED {2}\d of 6 tests, in 96 runs with delays of at most 500 ms each/m);
+    expect(printed).toMatch(/^FAILED {2}\d of 6 tests, in 106 runs with delays of at most 500 ms each/m);
     expect(printed).not.toContain('TestPatient');
     expect(printed).toContain('exit status 1');
   });
@@ -105,6 +107,64 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
       0,
       expect.stringMatching(/^PASSED {2}1 test in 6 runs with the recorded delays/),
     ]);
+  });
+
+  const goTest = (...args) => run(go, ['test', '-exec', `${ETCDSIM} stress --seeds 1..2 --jobs 1`, ...args, '../...']);
+
+  test('with -json, each test and subtest of a list of packages ends as it does under go test', () => {
+    const args = ['-json', '-run', 'TestA$|TestB$/ok|Skips'];
+    const eventsOf = ({stdout}) =>
+      stdout
+        .trim()
+        .split('\n')
+        .map((line) => JSON.parse(line));
+    const stepsOf = (events) =>
+      events.flatMap(({Action, Package, Test}) => (Action === 'output' ? [] : `${Package} ${Test} ${Action}`)).sort();
+    const events = eventsOf(goTest(...args));
+    expect(stepsOf(events)).toEqual(stepsOf(eventsOf(run(go, ['test', ...args, '../...']))));
+    expect(events.find(({Output}) => Output?.includes('FAILS  TestA/bad '))?.Test).toBe('TestA/bad');
+  });
+
+  test('"ok" hides neither a package without tests, nor a test that cannot run', () => {
+    expect(goTest('-run', 'TestPatient')).toMatchObject({
+      status: 0,
+      stdout: expect.stringMatching(/names\t.*\[no tests to run\]/),
+    });
+    expect(goTest('-run', 'TestPatient|TestProcess')).toMatchObject({
+      status: 1,
+      stdout: expect.stringContaining('NOT TESTED'),
+    });
+  });
+
+  test('any pattern chooses the tests and subtests that it does under go test', async () => {
+    buildGo(go, cwd, ['test', '-c', '-vet=off', '-o', 'names.test', '../names']);
+    expect(run(ETCDSIM, ['stress', '--jobs', '1', '--', './names.test', '-test.run=TestB$/none']).status).toBe(3);
+    const linesOf = (...args) => run('./names.test', args).stdout.split('\n');
+    const namesOf = (pattern) =>
+      linesOf('-test.v', `-test.run=${pattern}`).filter((line) => line.startsWith('=== RUN'));
+    const part = fc.constantFrom(
+      '/',
+      '/',
+      '|',
+      '|',
+      'A',
+      'B$',
+      'ok',
+      'bad',
+      'A B',
+      '(A|ok)',
+      '[(/|A]',
+      '\\|',
+      ']',
+      '(?i)b',
+      '.*',
+    );
+    await fc.assert(
+      fc.asyncProperty(fc.array(part, {maxLength: 7}), async (parts) => {
+        const chosen = await chosenTests(parts.join(''), async (expression) => linesOf(`-test.list=${expression}`));
+        expect([...chosen.values()].flatMap(namesOf).sort()).toEqual(namesOf(parts.join('')).sort());
+      }),
+    );
   });
 
   test.each([

@@ -1,5 +1,6 @@
 import {expect, test} from 'vitest';
 import {runArguments, testArgumentsOf} from './binary-arguments.ts';
+import {chosenTests} from './chosen-tests.ts';
 import {ALL_DELAYS_US_MAX, DELAY_US_MAX, DelayDraws} from './draw-delays.ts';
 import {shrinkDelays} from './shrink-delays.ts';
 
@@ -55,15 +56,11 @@ test('shrinking keeps the two delays that matter, and nearly their shortest leng
 });
 
 test.each([
-  [
-    '-test.run=Test[/]A|B/sub/x -test.v=true -test.timeout=1m30s -test.short',
-    'Test[/]A|B',
-    '-test.run=^TestA$/sub/x',
-    90e6,
-  ],
-  ['--test.run A -test.v -test.short -test.timeout 0', 'A', '-test.run=^TestA$', 600e6],
-])('the arguments %s', (text, tests, first, timeoutUs) => {
+  ['-test.run=Test[/]A|B/sub/x -test.v=true -test.timeout=1m30s -test.short', '-test.run=^TestA$|^TestA$/sub/x', 90e6],
+  ['--test.run A -test.v -test.short -test.timeout 0', '-test.run=^TestA$', 600e6],
+])('the arguments %s', async (text, first, timeoutUs) => {
   const given = testArgumentsOf(text.split(' '));
-  expect(given).toMatchObject({tests, timeoutUs, others: ['-test.short']});
-  expect(runArguments('TestA', given, 1_000)[0]).toBe(first);
+  expect(given).toMatchObject({timeoutUs, others: ['-test.short']});
+  const chosen = await chosenTests(given.pattern, async () => ['TestA']);
+  expect(runArguments(chosen.get('TestA'), given, 1_000)[0]).toBe(first);
 });

@@ -1,14 +1,16 @@
 // commands/stress/flake-search.ts: the search for the failures of one test: a run without delays, a run that finds its places,
 // and then one run for each seed. Several threads can work on it at once.
+
+import {assert, must} from '../../base/assert.ts';
 import {NoAnswer} from '../../base/host/pool.ts';
-import {kindInAnyBuild, kindOf, type TestFailure} from '../../scenarios/go-test/read-output.ts';
+import {type GoResult, kindInAnyBuild, kindOf, type TestFailure} from '../../scenarios/go-test/read-output.ts';
 import {NOTHING_SLOW, type Slowness} from '../../scenarios/go-test/stress-plan.ts';
 import {DelayDraws, type Draws, RecordedDraws} from './draw-delays.ts';
 import {type Failing, shrinkDelays} from './shrink-delays.ts';
 import type {Trial, TrialTask} from './trial.ts';
 
 const CALM_SEED = 0;
-/** They tell a test that is broken from one that needs luck. */
+/** More runs without delays tell a test that is broken from one that needs luck. */
 const CALM_RETRIES = 4;
 /** A hang costs CPU time for as long as it lasts, so delays get less time than `go test` would wait. */
 const TIMEOUT = {factor: 3, addedUs: 45_000_000} as const;
@@ -35,13 +37,25 @@ export interface SearchContext {
   readonly seedsAfterFailure: number;
   readonly timeoutUs: number;
   readonly recorded: RecordedFailure | undefined;
-  run(test: string, slowness: Slowness, seed: number, timeoutUs: number, learns?: TrialTask['learns']): Promise<Trial>;
+  run(
+    search: TestSearch,
+    slowness: Slowness,
+    seed: number,
+    timeoutUs: number,
+    learns?: TrialTask['learns'],
+  ): Promise<Trial>;
   isShrinkingOver(): boolean;
-  found(test: string, flake: Flake): void;
+  found(search: TestSearch, flake: Flake): void;
 }
 
 export class TestSearch {
   readonly test: string;
+  /** The value of `-run` for this test alone. */
+  readonly pattern: string;
+  /** A subtest has failed if it has in any run. */
+  readonly subtests = new Map<string, GoResult>();
+  /** The runs of a test that fails without delays. */
+  calmCount = 0;
   /** Undefined: its run without delays has not ended. */
   calm: Trial['result'] | undefined;
   /** Runs with delays that have ended, and those of them in which every delay has acted. */
@@ -60,7 +74,8 @@ export class TestSearch {
   private nextSeed: number;
   private lastSeed: number;
 
-  constructor(test: string, context: SearchContext) {
+  constructor(test: string, pattern: string, context: SearchContext) {
+    this.pattern = pattern;
     this.test = test;
     this.context = context;
     this.nextSeed = context.seeds.first;
@@ -75,8 +90,8 @@ export class TestSearch {
     return this.isNew || this.state === 'has passed' || (this.state === 'draws' && this.nextSeed <= this.lastSeed);
   }
 
-  /** Only if it has work. */
   async work(): Promise<void> {
+    assert(this.hasWork, 'only a search with work gets a thread');
     const {state} = this;
     if (state === 'draws') return this.trySeed(this.nextSeed++);
     this.state = 'busy';
@@ -86,7 +101,7 @@ export class TestSearch {
   private run(slowness: Slowness, seed: number, learns?: TrialTask['learns']): Promise<Trial> {
     const {context, endUs} = this;
     const timeoutUs = endUs === 0 ? context.timeoutUs : endUs * TIMEOUT.factor + TIMEOUT.addedUs;
-    return context.run(this.test, slowness, seed, Math.min(timeoutUs, context.timeoutUs), learns);
+    return context.run(this, slowness, seed, Math.min(timeoutUs, context.timeoutUs), learns);
   }
 
   private async runCalm(): Promise<'has passed' | 'ended'> {
@@ -98,6 +113,7 @@ export class TestSearch {
       return 'ended';
     }
     this.calm = result;
+    for (const [name, own] of trial.subtests) this.subtests.set(name, own);
     if (result.kind === 'failed') await this.report({slowness: NOTHING_SLOW, seed: CALM_SEED, trial, ...result});
     if (result.kind !== 'passed') return 'ended';
     this.ran = ran;
@@ -118,7 +134,7 @@ export class TestSearch {
 
   private async trySeed(seed: number): Promise<void> {
     const {context, draws, unsupported} = this;
-    const slowness = (draws as Draws).slownessOf(seed);
+    const slowness = must(draws, 'the places are known').slownessOf(seed);
     const trial = await this.run(slowness, seed);
     const {result, record, made} = trial;
     // What follows from a call that is not emulated says nothing about the test.
@@ -140,6 +156,7 @@ export class TestSearch {
   private async report(failing: Failing): Promise<void> {
     const {context, failedCounts} = this;
     const kind = kindOf(failing.failure);
+    this.markFailedSubtests(failing.trial);
     const isKnown = failedCounts.has(kind);
     failedCounts.set(kind, (failedCounts.get(kind) ?? 0) + 1);
     if (isKnown || failedCounts.size > FAILURES_MAX) return;
@@ -153,7 +170,13 @@ export class TestSearch {
     const isShrunk = isSmall || !context.isShrinkingOver();
     this.draws?.explained(isShrunk ? small.slowness.delays : []);
     const calm = isCalm(small.slowness) ? {calm: await this.countCalm(small)} : {};
-    context.found(this.test, {...small, isShrunk, ...calm});
+    if (this.calm?.kind === 'failed') this.calmCount = calm.calm?.runCount ?? 1;
+    this.markFailedSubtests(small.trial);
+    context.found(this, {...small, isShrunk, ...calm});
+  }
+
+  private markFailedSubtests({subtests}: Trial): void {
+    for (const [name, result] of subtests) if (result === 'FAIL') this.subtests.set(name, result);
   }
 
   private async countCalm({seed}: Failing): Promise<NonNullable<Flake['calm']>> {

@@ -7,8 +7,9 @@ import {printable} from '../../base/printable.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
 import {NOTHING_SLOW, type TestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls/calls-paths.ts';
-import {listArguments, runArguments, type TestArguments, testsIn} from './binary-arguments.ts';
-import {type Flake, type RecordedFailure, type SearchContext, TestSearch, unlessEnding} from './flake-search.ts';
+import {runArguments, type TestArguments} from './binary-arguments.ts';
+import {chosenTests} from './chosen-tests.ts';
+import {type RecordedFailure, type SearchContext, TestSearch, unlessEnding} from './flake-search.ts';
 import type {Trial, TrialTask} from './trial.ts';
 
 const DAY_MS = 86_400_000;
@@ -16,7 +17,7 @@ const DAY_MS = 86_400_000;
 const OTHER_ROOT = '/checkout';
 const LAST_LINES = 3;
 
-export interface StressRequest extends Pick<SearchContext, 'seeds' | 'seedsAfterFailure'> {
+export interface StressRequest extends Pick<SearchContext, 'seeds' | 'seedsAfterFailure' | 'found'> {
   readonly program: GoProgram;
   readonly args: TestArguments;
   readonly directory: string;
@@ -27,7 +28,6 @@ export interface StressRequest extends Pick<SearchContext, 'seeds' | 'seedsAfter
   /** The user wants the results so far. */
   readonly signal: AbortSignal;
   ran(): void;
-  found(test: string, flake: Flake): void;
 }
 
 class Stress {
@@ -54,8 +54,8 @@ class Stress {
     const {seeds, seedsAfterFailure, args, recorded, found, signal} = request;
     const context: SearchContext = {
       ...{seeds, seedsAfterFailure, timeoutUs: args.timeoutUs, recorded, found},
-      run: (test, slowness, seed, timeoutUs, learns) =>
-        this.trial({goTest: test, ...slowness}, runArguments(test, args, timeoutUs), seed, learns),
+      run: ({test, pattern}, slowness, seed, timeoutUs, learns) =>
+        this.trial({goTest: test, ...slowness}, runArguments(pattern, args, timeoutUs), seed, learns),
       isShrinkingOver: () => this.isOver(2),
     };
     // A run that hangs can take minutes.
@@ -63,9 +63,9 @@ class Stress {
     const timer = Number.isFinite(request.timeMs) ? setTimeout(close, 2 * request.timeMs + 10_000) : undefined;
     signal.addEventListener('abort', close);
     try {
-      const tests = await this.listTests().catch(unlessEnding);
+      const tests = await chosenTests(args.pattern, (expression) => this.listTests(expression)).catch(unlessEnding);
       if (tests === undefined) return undefined;
-      const searches = tests.map((test) => new TestSearch(test, context));
+      const searches = [...tests].map(([test, pattern]) => new TestSearch(test, pattern, context));
       await Promise.all(Array.from({length: request.threadCount}, () => this.work(searches)));
       return searches;
     } finally {
@@ -92,10 +92,15 @@ class Stress {
   }
 
   /** Throws InputError. */
-  private async listTests(): Promise<string[]> {
+  private async listTests(expression: string): Promise<readonly string[]> {
     const {program, args} = this.request;
-    const {result, output} = await this.trial({goTest: '', ...NOTHING_SLOW}, listArguments(args), 0, 'output');
-    if (result.kind === 'skipped') return testsIn(output);
+    const {result, output} = await this.trial(
+      {goTest: '', ...NOTHING_SLOW},
+      [`-test.list=${expression}`, ...args.others],
+      0,
+      'output',
+    );
+    if (result.kind === 'skipped') return output;
     const last = output.filter(Boolean).slice(output.some((line) => line.startsWith('Usage')) ? 0 : -LAST_LINES);
     const why = result.kind === 'not-tested' ? result.why : last.slice(0, LAST_LINES).join(' ');
     throw new InputError(printable(`${nameOfProgram(program)} cannot list its tests on the virtual clock: ${why}`));

@@ -2,9 +2,7 @@
 
 import {filesOfComputer} from '../../cluster/binary/checkout-files.ts';
 import {locateProgram} from '../../cluster/binary/program-file.ts';
-import type {RunRecord} from '../../history/run-record.ts';
-import type {MadeDelay} from '../../scenarios/go-test/delay-traps.ts';
-import {runTest, type TestObservers, type TestResult, type TestRun} from '../../scenarios/go-test/run-test.ts';
+import {runTest, type TestObservers, type TestOutcome, type TestRun} from '../../scenarios/go-test/run-test.ts';
 import {type GoTable, tableOf} from '../../sim/linux/executable/go-table.ts';
 import {ownFunctionsOf, type ReachedPlace, watchPlaces} from './places.ts';
 
@@ -15,11 +13,9 @@ export interface TrialTask extends TestRun {
   readonly learns?: 'output' | 'functions' | {readonly placesIn: readonly number[]; readonly endUs: number};
 }
 
-export interface Trial {
-  readonly result: TestResult;
-  readonly record: RunRecord;
-  readonly made: readonly MadeDelay[];
+export interface Trial extends Pick<TestOutcome, 'result' | 'subtests' | 'record' | 'made'> {
   readonly output: readonly string[];
+  /** The addresses of the functions that have run. */
   readonly ran: readonly number[];
   readonly places: readonly ReachedPlace[];
 }
@@ -42,9 +38,9 @@ export function makeTrial(task: TrialTask): Trial {
     ...(learns === 'functions' && table !== undefined && {covered: ownFunctionsOf(table)}),
     ...(watch !== undefined && {watched: watch.watched}),
   };
-  const {result, record, made, ran} = runTest(task, observers);
+  const {result, subtests, record, made, ran} = runTest(task, observers);
   const places = [...(watch?.places.values() ?? [])];
-  return {result, record, made, output, ran: ran.map(({address}) => address), places};
+  return {result, subtests, record, made, output, ran: ran.map(({address}) => address), places};
 }
 
 function functionsAt(table: GoTable, addresses: readonly number[]): GoTable['functions'] {

@@ -16,7 +16,7 @@ const ms = (us: number): string => `${Number((us / 1_000).toPrecision(3))} ms`;
 
 function placeOf({stack, delay}: MadeDelay): string {
   const frame = stack.find(({name}) => !OF_GO.test(name));
-  return frame === undefined ? delay.place : `${posix.basename(frame.file)}:${frame.line}`;
+  return frame === undefined ? delay.place : `${posix.basename(frame.file)}:${frame.line} (${frame.name})`;
 }
 
 function conditionOf({slowness: {syncUs, socketUs}, trial: {made}}: Flake): string {
@@ -41,6 +41,13 @@ function headline(test: string, flake: Flake): string {
   return `${label}  ${test} fails without any delay, with ${failedCount} of ${counted(runCount, 'seed')}`;
 }
 
+/** The first subtest that has failed, and within that again the first; or else the test. */
+export const failedName = (test: string, {trial}: Flake): string =>
+  [...trial.subtests].reduce(
+    (outer, [name, result]) => (result === 'FAIL' && name.startsWith(`${outer}/`) ? name : outer),
+    test,
+  );
+
 export function flakeLines(test: string, flake: Flake): string[] {
   const {source, message} = flake.failure;
   const details = [
@@ -50,17 +57,22 @@ export function flakeLines(test: string, flake: Flake): string[] {
       : []),
     ...(flake.isShrunk ? [] : ['The time ended while its delays were being reduced. Give it more with --time.']),
   ];
-  return [headline(test, flake), ...details.map((line) => INDENT + line)].map(printable);
+  return [headline(failedName(test, flake), flake), ...details.map((line) => INDENT + line)].map(printable);
+}
+
+/** Undefined: the test has a result. */
+export function whyUntested({calm, runCount}: TestSearch): string | undefined {
+  if (calm === undefined) return 'NOT RUN  the time ended first';
+  if (calm.kind === 'passed')
+    return runCount > 0 ? undefined : 'NOT STRESSED  the time ended after a run without delays';
+  return calm.kind === 'failed' ? undefined : `${calm.kind === 'skipped' ? 'SKIPPED' : 'NOT TESTED'}  ${calm.why}`;
 }
 
 /** The tests that have no result, by the reason. */
 export function untestedLines(searches: readonly TestSearch[]): string[] {
-  const labelled = searches.flatMap(({test, calm, runCount}) => {
-    if (calm === undefined) return [{test, why: 'NOT RUN  the time ended first'}];
-    if (calm.kind === 'passed')
-      return runCount > 0 ? [] : [{test, why: 'NOT STRESSED  the time ended after a run without delays'}];
-    if (calm.kind === 'failed') return [];
-    return [{test, why: `${calm.kind === 'skipped' ? 'SKIPPED' : 'NOT TESTED'}  ${calm.why}`}];
+  const labelled = searches.flatMap((search) => {
+    const why = whyUntested(search);
+    return why === undefined ? [] : [{test: search.test, why}];
   });
   return [...groupBy(labelled, ({why}) => why)].map(([why, all]) => {
     const names = all.map(({test}) => test);
@@ -72,7 +84,7 @@ export function summaryLines(searches: readonly TestSearch[], isRecorded: boolea
   const tested = searches.filter(({runCount, failedCounts}) => runCount > 0 || failedCounts.size > 0);
   const failed = tested.filter(({failedCounts}) => failedCounts.size > 0);
   const sumOf = (counts: Iterable<number>): number => [...counts].reduce((sum, count) => sum + count, 0);
-  const runs = counted(sumOf(tested.map(({runCount}) => runCount)), 'run');
+  const runs = counted(sumOf(tested.map(({runCount, calmCount}) => runCount + calmCount)), 'run');
   const limits = isRecorded
     ? 'with the recorded delays, at their places and at the others of their functions'
     : `with delays of at most ${ms(DELAY_US_MAX)} each, and ${ALL_DELAYS_US_MAX / 1_000_000} s in one run`;

@@ -9,9 +9,14 @@ export interface TestFailure {
   readonly message: string;
 }
 
+export type GoResult = 'PASS' | 'FAIL' | 'SKIP';
+
+export const EXCLUDED = 'the arguments exclude it';
+
 const ENTRY = /^ +([^\s:]+\.go:\d+): ?(.*)/;
 const NEXT_LINE_OF_ENTRY = /^ {8}/;
-const RESULT = /^( *)--- (PASS|SKIP): /;
+const RESULT = /^( *)--- (PASS|SKIP|FAIL): (\S+)/;
+const SUBTEST_BEGINS = /^=== RUN +(\S+\/\S+)$/;
 const CRASH = /^(?:panic|fatal error): .*?(?= \[recovered.*\]$|$)/;
 const FRAME = /^\t(\S+\/)?([^\s/]+\.go:\d+)/;
 /** A panic passes through these on its way. */
@@ -53,19 +58,26 @@ export class TestOutput {
   private entry: {readonly source: string; readonly lines: string[]} | undefined;
   private failure: TestFailure | undefined;
   private crash: {readonly message: string; source: string; caller: string} | undefined;
-  private readonly results = {test: '', subtests: new Set<string>()};
+  private result = '';
+  /** Undefined: it has not ended. With `-count`, one failure decides. */
+  private readonly begun = new Map<string, GoResult | undefined>();
   private skipReason = '';
   /** What TestMain prints after the tests, such as goroutines that have leaked. */
   private afterTests: string[] | undefined;
 
   add(line: string): void {
     const [, source, text = ''] = ENTRY.exec(line) ?? [];
-    const [, indent, result] = RESULT.exec(line) ?? [];
+    const [, indent, result, name = ''] = RESULT.exec(line) ?? [];
     if (result === 'SKIP') this.skipReason ||= oneLine(this.entry?.lines ?? []);
     if (NEXT_LINE_OF_ENTRY.test(line) && this.entry !== undefined) this.entry.lines.push(line);
     else this.entry = source === undefined ? undefined : {source, lines: [text]};
-    if (result !== undefined && indent === '') this.results.test = result;
-    else if (result !== undefined) this.results.subtests.add(result);
+    if (result !== undefined && indent === '') this.result = result;
+    else if ((result === 'PASS' || result === 'FAIL' || result === 'SKIP') && this.begun.get(name) !== 'FAIL')
+      this.begun.set(name, result);
+    const [, subtest] = SUBTEST_BEGINS.exec(line) ?? [];
+    if (subtest !== undefined && !this.begun.has(subtest)) this.begun.set(subtest, undefined);
+    // Go runs a test to learn its subtests, and says this if the pattern has chosen none of them.
+    if (line === 'testing: warning: no tests to run') this.result = '';
     if (line === 'PASS') this.afterTests = [];
     else if (line !== '' && (this.afterTests?.length ?? 3) < 3) this.afterTests?.push(line);
     this.followCrash(line);
@@ -97,11 +109,19 @@ export class TestOutput {
     return {source: '', message: oneLine([`${end}${afterTests.length > 0 ? ' after the test:' : ''}`, ...afterTests])};
   }
 
+  /** Go prints these results when the test ends, so after a crash it may name none. The subtest that began last is then the failed one. */
+  get subtests(): Map<string, GoResult> {
+    const last = this.result === '' ? [...this.begun.keys()].at(-1) : undefined;
+    return new Map(
+      [...this.begun].map(([name, result]) => [name, result ?? (`${last}/`.startsWith(`${name}/`) ? 'FAIL' : 'SKIP')]),
+    );
+  }
+
   /** For a run with exit code 0: why it has tested nothing. */
   get whySkipped(): string | undefined {
-    const {test, subtests} = this.results;
-    if (test === '') return 'the arguments exclude it';
-    const isSkipped = test === 'SKIP' || (subtests.has('SKIP') && !subtests.has('PASS'));
+    if (this.result === '') return EXCLUDED;
+    const subtests = new Set(this.begun.values());
+    const isSkipped = this.result === 'SKIP' || (subtests.has('SKIP') && !subtests.has('PASS'));
     return isSkipped ? this.skipReason || 'it skips itself' : undefined;
   }
 }

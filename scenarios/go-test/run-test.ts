@@ -28,7 +28,7 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {armDelays, type MadeDelay} from './delay-traps.ts';
-import {failureIn, type TestFailure, TestOutput} from './read-output.ts';
+import {failureIn, type GoResult, type TestFailure, TestOutput} from './read-output.ts';
 import type {TestPlan} from './stress-plan.ts';
 
 /** `-test.timeout` ends a test much sooner. */
@@ -66,6 +66,7 @@ export type TestResult =
 
 export interface TestOutcome {
   readonly result: TestResult;
+  readonly subtests: ReadonlyMap<string, GoResult>;
   readonly record: RunRecord;
   /** The delays that have begun before the failure. */
   readonly made: readonly MadeDelay[];
@@ -279,6 +280,7 @@ export function runTest(run: TestRun, observers: TestObservers = {}): TestOutcom
   const {result, made, failedUs = Number.POSITIVE_INFINITY, coverage, world} = process;
   return {
     result,
+    subtests: process.said.subtests,
     record: recordOf(run, process, result),
     made: made.filter(({timesUs: [firstUs = 0]}) => firstUs <= failedUs),
     ran: [...coverage.ran],
