@@ -167,3 +167,14 @@ test('what a server no longer logs after its crash is no further change', () => 
   const start = {site: ONE, actions: [], server: {options: [], channel: 'in a file', release: '3.6.18'}};
   expect(examined(start, show).finder.causes).toMatchObject([{differences: [{source: 'response'}]}]);
 });
+
+test('a result that only a member of one build has is a difference', () => {
+  const runWith = (results) => {
+    const observed = new Map();
+    observe(observed, 'response', read.name, '', results);
+    return {observed, isWhole: true};
+  };
+  const [two, three] = [runWith({m1: 1, m2: 2}), runWith({m1: 1, m2: 2, m3: 3})];
+  expect(differencesOf(script, two, three)).toMatchObject([{build: undefined, baseline: 3}]);
+  expect(differencesOf(script, three, two)).toMatchObject([{build: 3, baseline: undefined}]);
+});

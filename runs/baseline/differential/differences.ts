@@ -1,5 +1,6 @@
 // runs/baseline/differential/differences.ts: in what two runs of one script differ.
 
+import {must} from '../../../base/assert.ts';
 import {allMovesOf, disturbs, type Move} from '../../../cluster/experiments/experiment-schema.ts';
 import {AFTER_SIGTERM} from '../../../cluster/experiments/moves.ts';
 import {type Observation, SOURCES, type Source} from '../../../cluster/experiments/observations.ts';
@@ -51,7 +52,7 @@ function* fieldsThatDiffer(build: unknown, baseline: unknown, field = ''): Gener
   if (JSON.stringify(build) === JSON.stringify(baseline)) return;
   if (isByMember(build) || isByMember(baseline)) {
     const ofMember = (value: unknown, member: string): unknown => (isByMember(value) ? value[member] : value);
-    for (const member of Object.keys(isByMember(build) ? build : (baseline as object)))
+    for (const member of new Set([build, baseline].filter(isByMember).flatMap(Object.keys)))
       yield* fieldsThatDiffer(ofMember(build, member), ofMember(baseline, member), field);
   } else if (!isObject(build) || !isObject(baseline) || (errorIn(build) ?? errorIn(baseline)) !== undefined) {
     yield {field, build, baseline};
@@ -120,7 +121,7 @@ export function differencesOf(script: Script, build: ScriptRun, baseline: Script
   const order = [...allMovesOf(experiment).map(({name}) => name), ...moves.keys()];
   const all = keys.flatMap((key): Difference[] => {
     const [own, other] = [build.observed.get(key), baseline.observed.get(key)];
-    const seen = (own ?? other) as Observation;
+    const seen = must(own ?? other, 'one of the runs has this key');
     const {source, place, subject} = seen;
     // What follows an exit is missing because of it.
     const isCutOff = (own === undefined && !build.isWhole) || (other === undefined && !baseline.isWhole);
