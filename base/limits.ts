@@ -15,10 +15,12 @@ export const LIMITS = {
   documentSize: {
     value: 400 * MIB,
     unit: 'bytes',
-    what: 'a run record, a plan in JSON, an accept file, or a file of a robustness report',
+    what: 'a run record, a plan in JSON, or a file of a robustness report',
   },
   // The parser needs about a hundred times as much memory.
   yamlSize: {value: 16 * MIB, unit: 'characters', what: 'a case in YAML or JSON, or a plan in YAML'},
+  // About 40,000 lines.
+  acceptSize: {value: 4 * MIB, unit: 'bytes', what: 'an accept file'},
   // The output of `helm template` has all objects of an application.
   configSize: {value: 4 * MIB, unit: 'bytes', what: 'a file of `--config`'},
   // Five members at etcd's largest quota, with their logs.
@@ -51,8 +53,8 @@ export const LIMITS = {
   yamlValues: {value: 5_000_000, unit: 'count', what: 'values in a YAML document, with all aliases expanded'},
   // etcd's default --max-txn-ops allows 128 nested transactions, and each takes up to four levels.
   nesting: {value: 600, unit: 'count', what: 'levels of lists and objects in YAML, JSON and EDN'},
-  historyLine: {value: 16 * MIB, unit: 'characters', what: 'one line or operation of a Jepsen or Porcupine history'},
-  historyOperations: {value: 3_000_000, unit: 'count', what: 'operations in a Jepsen or Porcupine history'},
+  historyLine: {value: 4 * MIB, unit: 'characters', what: 'one line or operation of a Jepsen or Porcupine history'},
+  historyOperations: {value: 1_000_000, unit: 'count', what: 'operations in a Jepsen or Porcupine history'},
   members: {value: 9, unit: 'count', what: 'initial members of a cluster'},
   planSteps: {value: 1_000, unit: 'count', what: 'steps of the operator in a plan'},
   planFaults: {value: 100_000, unit: 'count', what: 'faults in a plan'},

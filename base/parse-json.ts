@@ -3,6 +3,7 @@
 import {lineEndsIn} from './decode-text.ts';
 import {InputError} from './input-error.ts';
 import {LIMITS, limitText} from './limits.ts';
+import {requireMemoryFor} from './parse-memory.ts';
 import {printable} from './printable.ts';
 
 /** The reason for all formats. */
@@ -10,6 +11,7 @@ export const TOO_DEEP = `nested deeper than the limit of ${limitText('nesting')}
 
 /** `place` begins the message of an InputError; `firstLine`: where the text begins in its file. */
 export function parseJson(text: string, place: string, firstLine = 1): unknown {
+  requireMemoryFor(text, 'json', place);
   let value: unknown;
   try {
     value = JSON.parse(text);

@@ -53,3 +53,9 @@ test.each([
 ])('JSON names the line of an unexpected token: %j', (text, line) => {
   expect(() => parseJson(text, 'f')).toThrow(`f: not JSON: line ${line}: `);
 });
+
+test('a no-break space is named', () => {
+  expect(() => parseYaml('a: 1\nb:\u00a02\nc: 3\n', 'f')).toThrow(
+    'f: line 2: not YAML: this line has a no-break space (U+00A0)',
+  );
+});

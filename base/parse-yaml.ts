@@ -6,6 +6,7 @@ import {isAlias, isMap, isScalar, LineCounter, parseAllDocuments} from 'yaml';
 import {InputError} from './input-error.ts';
 import {LIMITS, limitText} from './limits.ts';
 import {TOO_DEEP} from './parse-json.ts';
+import {requireMemoryFor} from './parse-memory.ts';
 import {printable} from './printable.ts';
 
 /** A value, with its size when aliases are expanded. */
@@ -33,10 +34,20 @@ const LINES = new WeakMap<object, number>();
 export const lineOfObject = (value: unknown): number | undefined =>
   typeof value === 'object' && value !== null ? LINES.get(value) : undefined;
 
+/** Text that is copied from a web page can have spaces that are none for YAML. Undefined: the line at this offset has none. */
+export function oddSpaceAt(text: string, offset: number): string | undefined {
+  const [line = ''] = text.slice(text.lastIndexOf('\n', offset) + 1).split('\n', 1);
+  const code = /[^\S \t\r]|\u200b/.exec(line)?.[0].charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+  return (
+    code && `this line has a ${code === '00A0' ? 'no-break' : 'special'} space (U+${code}); replace it with a plain one`
+  );
+}
+
 /** The documents of a file, without empty ones. `place` begins the message of an InputError. */
 export function parseYamlDocuments(text: string, place: string): unknown[] {
   if (text.length > LIMITS.yamlSize.value)
     throw new InputError(`${place}: larger than the limit of ${limitText('yamlSize')}; use repeat, or a case in code`);
+  requireMemoryFor(text, 'yaml', place);
   const lineCounter = new LineCounter();
   const refuse = (offset: number, reason: string): InputError =>
     new InputError(`${place}: line ${lineCounter.linePos(offset).line}: ${printable(reason)}`);
@@ -44,7 +55,7 @@ export function parseYamlDocuments(text: string, place: string): unknown[] {
   const documents = parseAllDocuments(text, {lineCounter, prettyErrors: false, uniqueKeys: false});
   return documents.flatMap(({errors: [error], contents}) => {
     if (error?.code === 'RESOURCE_EXHAUSTION') throw refuse(error.pos[0], TOO_DEEP);
-    if (error !== undefined) throw refuse(error.pos[0], `not YAML: ${error.message}`);
+    if (error !== undefined) throw refuse(error.pos[0], `not YAML: ${oddSpaceAt(text, error.pos[0]) ?? error.message}`);
     const {value} = new Values(refuse, lineCounter).of(contents, 0);
     return value === null ? [] : [value];
   });

@@ -6,6 +6,7 @@
 
 import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
+import {joinedText} from '../base/parse-memory.ts';
 import {operationCounts} from '../history/call-log.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeftOut} from '../history/left-out.ts';
@@ -202,7 +203,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       chunks.push(chunk);
     },
     finish() {
-      const record = decodeRunRecord(chunks.join(''), place);
+      const record = decodeRunRecord(joinedText(chunks, place), place);
       const {operations, calls = []} = record;
       if (record.excerpt !== undefined) return asRecorded(record);
       if (operations.length + calls.length === 0 && record.findings.length === 0)

@@ -6,8 +6,10 @@ import {fileURLToPath} from 'node:url';
 import {type Command, CommanderError} from 'commander';
 import {reasonOf} from '../base/host/file-failure.ts';
 import {hostLackIn} from '../base/host/host-lack.ts';
+import {heapBytesMax} from '../base/host/memory.ts';
 import {ROOT} from '../base/host/package-root.ts';
 import {InputError, NEEDS_LINUX} from '../base/input-error.ts';
+import {limitParsing} from '../base/parse-memory.ts';
 import {withoutPasswords} from '../commands/campaign/queue/postgres-address.ts';
 import {containerAdvice} from './container-command.ts';
 import {EXIT_ERROR, EXIT_INPUT, EXIT_UNKNOWN} from './exit-code.ts';
@@ -19,6 +21,7 @@ import {makeProgram} from './program.ts';
 import {withProgramName} from './program-name.ts';
 
 process.argv = withoutPasswords(withoutUserCommand(process.argv));
+limitParsing(heapBytesMax);
 
 let running: Command | undefined;
 

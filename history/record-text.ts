@@ -3,6 +3,7 @@
 
 import {InputError} from '../base/input-error.ts';
 import {parseJson} from '../base/parse-json.ts';
+import {FIRST_ISSUE} from '../base/parse-memory.ts';
 import {checkRecord} from './check-record.ts';
 import type {Finding} from './findings/finding.ts';
 import {RULES} from './findings/rules.ts';
@@ -34,7 +35,7 @@ export function parseRunRecord(json: unknown, place: string): RunRecord {
       `${place}: run record of format version ${String(head.formatVersion)}; this etcdsim reads 1 to ${RUN_RECORD_VERSION}`,
     );
   }
-  const result = runRecordSchema.safeParse(withoutSearchFields(head));
+  const result = runRecordSchema.safeParse(withoutSearchFields(head), FIRST_ISSUE);
   if (result.success) {
     const record = result.data as RunRecord;
     checkRecord(record, place);

@@ -1,12 +1,13 @@
 // base/host/pool.ts: the threads of every command that makes many runs. Their program calls serve() of pool-worker.ts.
 // Guarantee: every input is answered or rejected, also if its thread crashes, runs out of memory, or loops in one event. The others continue.
 import {fork} from 'node:child_process';
-import {availableParallelism, totalmem} from 'node:os';
+import {availableParallelism} from 'node:os';
 import {Worker} from 'node:worker_threads';
 import {InputError} from '../input-error.ts';
 import {printable} from '../printable.ts';
 import {hasRoomForThreads} from './address-space.ts';
 import {watchEvents} from './endless-event.ts';
+import {memoryMb} from './memory.ts';
 import type {WorkerAnswer} from './pool-worker.ts';
 
 export interface PoolOptions<Input> {
@@ -254,13 +255,6 @@ export function coreCount(): number {
   if (!/^[1-9]\d*$/.test(text))
     throw new InputError(`ETCDSIM_CORES=${printable(text)}: write a whole number from 1 on, or remove the variable`);
   return Number(text);
-}
-
-/** For all threads together. */
-function memoryMb(): number {
-  // Inside a container, constrainedMemory() is its limit; without a limit it is 0 or larger than the memory.
-  const limit = process.constrainedMemory();
-  return ((limit > 0 ? Math.min(limit, totalmem()) : totalmem()) * 0.8) / 2 ** 20;
 }
 
 const HEAP_MB_MIN = 256;

@@ -2,21 +2,23 @@
 import {closeSync, fstatSync, openSync, readSync} from 'node:fs';
 import {decodeText} from '../decode-text.ts';
 import {InputError} from '../input-error.ts';
-import {LIMITS, limitText} from '../limits.ts';
+import {LIMITS, type LimitName, limitText} from '../limits.ts';
+import {joinedText} from '../parse-memory.ts';
 import {explained} from './file-failure.ts';
 
 const CHUNK_SIZE = 1 << 20;
 
 /** The whole text of a file. */
-export const readText = (path: string): string => [...decodeText(bytesOf(path, true), path)].join('');
+export const readText = (path: string, limit: LimitName = 'documentSize'): string =>
+  joinedText([...decodeText(bytesOf(path, limit), path)], path);
 
 /** The text of a file of any size, in chunks of about a megabyte. */
-export const readTextChunks = (path: string): Iterable<string> => decodeText(bytesOf(path, false), path);
+export const readTextChunks = (path: string): Iterable<string> => decodeText(bytesOf(path), path);
 
-function* bytesOf(path: string, isDocument: boolean): Generator<Uint8Array> {
+function* bytesOf(path: string, limit?: LimitName): Generator<Uint8Array> {
   const requireSize = (size: number): void => {
-    if (isDocument && size > LIMITS.documentSize.value)
-      throw new InputError(`${path}: larger than the limit of ${limitText('documentSize')}`);
+    if (limit !== undefined && size > LIMITS[limit].value)
+      throw new InputError(`${path}: larger than the limit of ${limitText(limit)}`);
   };
   const file = explained(path, 'read', () => openSync(path, 'r'));
   try {

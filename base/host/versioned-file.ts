@@ -1,6 +1,7 @@
 // base/host/versioned-file.ts: reads a JSON file that etcdsim wrote and that names its format. What is wrong with it is one message.
 import type {z} from 'zod';
 import {InputError, UnusableFile} from '../input-error.ts';
+import {FIRST_ISSUE, requireMemoryFor} from '../parse-memory.ts';
 import {readText} from './files.ts';
 
 interface Format {
@@ -12,6 +13,7 @@ interface Format {
 export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType<T>, solution: string): T {
   const damaged = (why: string) => new UnusableFile(`${path}: damaged: ${why}`, solution);
   const text = readText(path);
+  requireMemoryFor(text, 'json', path);
   let json: Partial<Format> | null;
   try {
     json = JSON.parse(text) as Partial<Format> | null;
@@ -25,7 +27,7 @@ export function readVersioned<T>(path: string, wanted: Format, schema: z.ZodType
       `${path}: a newer etcdsim wrote it (format ${formatVersion}, and this one reads ${wanted.formatVersion}); upgrade etcdsim`,
     );
   if (formatVersion !== wanted.formatVersion) throw damaged('formatVersion: not a version');
-  const parsed = schema.safeParse(json);
+  const parsed = schema.safeParse(json, FIRST_ISSUE);
   if (parsed.success) return parsed.data;
   const [issue] = parsed.error.issues;
   throw damaged(`${issue?.path.join('.')}: ${issue?.message}`);

@@ -2,6 +2,8 @@
 import type {Alias, Node} from 'yaml';
 import {isAlias, isMap, isNode, isScalar, isSeq, parseAllDocuments} from 'yaml';
 import {InputError} from '../../base/input-error.ts';
+import {requireMemoryFor} from '../../base/parse-memory.ts';
+import {oddSpaceAt} from '../../base/parse-yaml.ts';
 import type {ConfigFile, Span} from './member-config.ts';
 import {lineAt} from './member-config.ts';
 import type {Word} from './words.ts';
@@ -126,7 +128,11 @@ function parsed(text: string, version: Version, refuse: (offset: number, reason:
   const documents = parseAllDocuments(text, {version, uniqueKeys: false, prettyErrors: false});
   const all = documents.map(({errors: [error], contents}) => {
     // The library's message can quote the text.
-    if (error !== undefined) throw refuse(error.pos[0], 'not YAML; check the indentation and the quotes');
+    if (error !== undefined)
+      throw refuse(
+        error.pos[0],
+        `not YAML; ${oddSpaceAt(text, error.pos[0]) ?? 'check the indentation and the quotes'}`,
+      );
     return {root: contents ?? undefined, aliases: aliasesIn(contents, refuse)};
   });
   PARSED[version].set(text, all);
@@ -138,6 +144,7 @@ export function treesOf(file: ConfigFile, version: Version = '1.1'): Tree[] {
   const known = TREES[version].get(file);
   if (known !== undefined) return known;
   const {path, text} = file;
+  requireMemoryFor(text, 'yaml', path);
   const trees: Tree[] = [];
   let offset = 0;
   // A directive belongs to the document after it.

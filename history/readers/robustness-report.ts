@@ -3,6 +3,7 @@
 // Of requests that do not concern keys, only the compactions remain. Defragmentations and granted leases change no response.
 import {type ByteString, fromUtf8Text, prefixEnd} from '../../base/byte-string.ts';
 import {InputError} from '../../base/input-error.ts';
+import {FIRST_ISSUE} from '../../base/parse-memory.ts';
 import type {CallOutcome, LoggedCall} from '../call-log.ts';
 import type {Compare, KeyValue, KvRequest, KvStep, Operation, Outcome, StepResponse} from '../operation.ts';
 import {isReadOnly} from '../operation.ts';
@@ -42,7 +43,10 @@ export interface ReportedHistory {
 }
 
 interface Schema<T> {
-  safeParse(value: unknown): {success: true; data: T} | {success: false; error: {issues: readonly Issue[]}};
+  safeParse(
+    value: unknown,
+    context: typeof FIRST_ISSUE,
+  ): {success: true; data: T} | {success: false; error: {issues: readonly Issue[]}};
 }
 interface Issue {
   readonly path: readonly PropertyKey[];
@@ -89,7 +93,7 @@ function* documentsIn<T>(file: ReportFile | undefined, schema: Schema<T>) {
   if (file === undefined) return;
   for (const {value, line} of readJsonDocuments(quoteLeaseIds(file.text), file.path)) {
     const refuse = (reason: string) => new InputError(`${file.path}: line ${line}: ${reason}`);
-    const parsed = schema.safeParse(value);
+    const parsed = schema.safeParse(value, FIRST_ISSUE);
     if (!parsed.success) {
       const [issue] = parsed.error.issues;
       throw refuse(`${issue?.path.join('.')}: ${issue?.message}`);

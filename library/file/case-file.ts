@@ -6,6 +6,7 @@ import {z} from 'zod';
 import {InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {meantName} from '../../base/nearest.ts';
+import {issuesFor} from '../../base/parse-memory.ts';
 import {printable} from '../../base/printable.ts';
 import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
@@ -446,7 +447,7 @@ function adviceForVerb(name: string): string {
 
 /** Every mistake in a part of the file, each with its place. */
 function mistakesIn(schema: z.ZodType, value: unknown, place: string): string[] {
-  const {success, error} = schema.safeParse(value);
+  const {success, error} = schema.safeParse(value, issuesFor(value));
   if (success) return [];
   const problems = problemsOf(error.issues, inputSchemaOf(schema), value);
   return problems.map(({at, message}) => `${place}: ${at === '' ? '' : `${at}: `}${message}`);

@@ -207,4 +207,4 @@ export function parseAccepted(text: string, path: string, warn: (line: string) =
 
 /** The value of --accept, and further entries. Throws InputError. */
 export const readAccepted = (path: string | undefined, others: readonly string[] = []): AcceptedFailures =>
-  new AcceptedFailures([...(path === undefined ? [] : parseAccepted(readText(path), path)), ...others]);
+  new AcceptedFailures([...(path === undefined ? [] : parseAccepted(readText(path, 'acceptSize'), path)), ...others]);

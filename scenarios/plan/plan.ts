@@ -1,5 +1,6 @@
 // scenarios/plan/plan.ts: reads a plan. Defaults are filled in, and all mistakes are reported at once, each with its place.
 import {InputError} from '../../base/input-error.ts';
+import {FIRST_ISSUE, issuesFor} from '../../base/parse-memory.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
 import {isTestPlan} from '../go-test/stress-plan.ts';
@@ -19,7 +20,8 @@ export const parseRecordedPlan = (json: unknown, place: string): Plan => parse(j
 
 function parse(json: unknown, place: string, check: (plan: Partial<Plan>) => Problem[]): Plan {
   checkVersion(json, place);
-  const result = planSchema.safeParse(json);
+  const first = planSchema.safeParse(json, FIRST_ISSUE);
+  const result = first.success ? first : planSchema.safeParse(json, issuesFor(json));
   const wrong = result.success ? [] : problemsOf(result.error.issues, inputSchemaOf(planSchema), json);
   const problems = [...wrong, ...check(result.success ? result.data : correctSections(json))];
   if (result.success && problems.length === 0) return result.data;
@@ -42,7 +44,7 @@ function checkVersion(json: unknown, place: string): void {
 function correctSections(json: unknown): Partial<Plan> {
   const given = json as Readonly<Record<string, unknown>>;
   const sections = Object.entries(planSchema.shape).flatMap(([name, schema]) => {
-    const result = schema.safeParse(given[name]);
+    const result = schema.safeParse(given[name], FIRST_ISSUE);
     return result.success ? [[name, result.data]] : [];
   });
   return Object.fromEntries(sections) as Partial<Plan>;
