@@ -2,6 +2,7 @@
 // Guarantee: no process and no file outlives the command, however it ends.
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
+import {readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {createInterface} from 'node:readline';
 import type {Readable} from 'node:stream';
@@ -102,6 +103,15 @@ class Debugging {
     return this.replayTo(wanted, stopAtTime(place.machines, atUs, 'shortly before the failure'));
   }
 
+  /** Yarn keeps a package in a zip file, which only Node can read. Other paths stay, because a temporary folder may forbid programs. */
+  private serverPath(): string {
+    const path = fileURLToPath(new URL('bin/debugserver', ROOT));
+    if (process.versions['pnp'] === undefined) return path;
+    const copy = join(this.folder, 'debugserver');
+    writeFileSync(copy, readFileSync(path), {mode: 0o700});
+    return copy;
+  }
+
   /** Returns the last replay, when Delve has exited. */
   private async serveDelve(first: Stopped, args: readonly string[]): Promise<Stopped> {
     const {delve, options, lendTerminal} = this.request;
@@ -113,7 +123,7 @@ class Debugging {
       env: {
         ...process.env,
         ...(!process.stdout.isTTY && {TERM: 'dumb'}),
-        DELVE_DEBUGSERVER_PATH: fileURLToPath(new URL('bin/debugserver', ROOT)),
+        DELVE_DEBUGSERVER_PATH: this.serverPath(),
       },
     });
     this.watchdog.guard(child);
