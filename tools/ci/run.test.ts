@@ -4,9 +4,12 @@ import {cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, write
 import {tmpdir} from 'node:os';
 import {delimiter, dirname, join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {ROOT} from './source-files.ts';
+import {ROOT} from '../source-files.ts';
 
-const STAGES = 'checks quick long known-bugs mutants newcomer arm64 fidelity upgrades outages'.split(' ');
+const STAGES =
+  'checks quick slow commands pages old-etcd new-etcd go services known-bugs mutants newcomer arm64 fidelity upgrades outages'.split(
+    ' ',
+  );
 const INSTALLERS = ['etcd', 'go-programs', 'newest-go', 'delve', 'workflow-checks', 'kubernetes', 'arm64-machine'];
 const STAND_INS = ['bin/npm', 'bin/etcdsim', 'bin/micromamba', ...INSTALLERS.map((name) => `.ci/install-${name}`)];
 const STAND_IN = `#!/bin/sh
@@ -14,6 +17,7 @@ call="\${0##*/} $*"
 echo "$call" >>calls
 ! echo "$call" | grep -Eq "$FAILING" || { echo "error of $call" >&2; exit 7; }
 `;
+const LONG_TESTS = 'npm exec --no -- vitest run --project long';
 const NPM_CI = 'npm ci --no-audit --no-fund';
 
 const lockOf = (version: string): string => JSON.stringify({packages: {'node_modules/a': {version}}});
@@ -40,7 +44,9 @@ function run(args: readonly string[], failing = '^$', files: Readonly<Record<str
   const env = {PATH, HOME: folder, ETCDSIM_ORACLES: folder, FAILING: failing};
   const {status, stdout, stderr} = spawnSync('bash', ['.ci/run', ...args], {cwd: folder, env, encoding: 'utf8'});
   const summary = stdout.split('CI: all stages')[1] ?? '';
-  const outcomes = Object.fromEntries([...summary.matchAll(/^CI: (\S+) +\d+ s {2}(.*)$/gm)].map((one) => one.slice(1)));
+  const outcomes = Object.fromEntries(
+    [...summary.matchAll(/^CI: (\S+) +\d+ s +\d+ CPU s {2}(.*)$/gm)].map((one) => one.slice(1)),
+  );
   const calls = readFileSync(join(folder, 'calls'), 'utf8').match(/.*\S/g) ?? [];
   return {status, stdout, stderr, outcomes, calls};
 }
@@ -53,7 +59,7 @@ test('without arguments, every listed stage runs, and everything is installed on
   expect([status, outcomes]).toEqual([0, PASSED]);
   const installed = calls.flatMap((call) => /^install-(\S+)/.exec(call)?.[1] ?? []);
   expect(installed.sort()).toEqual([...INSTALLERS].sort());
-  expect(calls.indexOf('npm run newcomer')).toBeGreaterThan(calls.indexOf('npm run test:long'));
+  expect(calls.indexOf('npm run newcomer')).toBeGreaterThan(calls.lastIndexOf(LONG_TESTS));
 });
 
 test('the first command that fails ends its stage, the other stages go on, and the end names each failure', () => {
@@ -65,20 +71,22 @@ test('the first command that fails ends its stage, the other stages go on, and t
 });
 
 test('the end repeats the last lines of each stage that has failed, and of no other', () => {
-  const {stdout} = run(['checks', 'quick', 'long', 'outages'], '^npm test|test:long');
+  const {stdout} = run(['checks', 'quick', 'go', 'outages'], '^npm test|vitest');
   expect(stdout.slice(stdout.indexOf('CI: the last lines'), stdout.indexOf('CI: all stages'))).toBe(
-    'CI: the last lines of quick:\nerror of npm test\nCI: the last lines of long:\nerror of npm run test:long\n',
+    `CI: the last lines of quick:\nerror of npm test\nCI: the last lines of go:\nerror of ${LONG_TESTS}\n`,
   );
 });
 
 test('a failed installation fails the stages that need it, and no others', () => {
-  const {status, outcomes, calls} = run(['quick', 'long', 'arm64'], '^install-etcd');
-  expect([status, outcomes]).toEqual([1, {quick: 'passed', long: 'FAILED: could not install etcd', arm64: 'passed'}]);
-  expect(calls).not.toContain('npm run test:long');
+  const {status, outcomes, calls} = run(['quick', 'go', 'arm64'], '^install-etcd');
+  expect([status, outcomes]).toEqual([1, {quick: 'passed', go: 'FAILED: could not install etcd', arm64: 'passed'}]);
+  expect(calls).not.toContain(LONG_TESTS);
 });
 
 test.each([
   ['quick', ['npm test']],
+  ['commands', [LONG_TESTS]],
+  ['old-etcd', ['install-etcd 3.3.25 3.4.23 3.5.16', LONG_TESTS]],
   ['newcomer', ['install-etcd 3.3.25', 'npm run newcomer']],
   ['arm64', ['install-arm64-machine', 'npm run test:arm64 -- supervisor']],
 ])('%s alone installs only what it needs', (stage, expected) => {
@@ -93,7 +101,7 @@ test.each([
   expect(run(['quick'], undefined, {'node_modules/.package-lock.json': lockOf(version)}).calls).toEqual(expected);
 });
 
-test.each(['slow', 'quick long', ''])('%j is no stage, and nothing runs', (name) => {
+test.each(['fast', 'quick long', ''])('%j is no stage, and nothing runs', (name) => {
   const stderr = expect.stringContaining(`unknown stage '${name}'; the stages are: checks quick`);
   expect(run(['checks', name])).toMatchObject({status: 2, stderr, calls: []});
 });
