@@ -34,7 +34,7 @@ export const SHORT_HELP: Readonly<Record<string, ShortHelp>> = {
 
 /** Every command that the manual has, under its heading. Those with a summary are in the short help. */
 const COMMANDS: Readonly<Record<string, Readonly<Record<string, string | undefined>>>> = {
-  'Get started:': {demo: 'find and explain a deliberate defect', init: 'write a first test', new: undefined},
+  'Get started:': {demo: 'find and explain a real bug of etcd', init: 'write a first test', new: undefined},
   'Test etcd:': {
     run: 'run scenarios or your own cases',
     campaign: 'search for failures, as in a nightly job',

@@ -34,7 +34,7 @@ const COMMANDS = [
 ];
 /** `etcdsim COMMAND` in a message, not as a part of a path or a longer name, not after `npx`, and not in 'an etcdsim run record'. */
 const MENTION = new RegExp(
-  `(?<![\\w./\\\\-]|\\b(?:an|this|the|npx) )etcdsim (?=(?:${COMMANDS.join('|')}|\\[options\\])(?![\\w-]))`,
+  `(?<![\\w./\\\\-]|\\b(?:an|this|the|npx|no-install) )etcdsim (?=(?:${COMMANDS.join('|')}|\\[options\\])(?![\\w-]))`,
   'g',
 );
 
@@ -48,7 +48,7 @@ export interface Surroundings {
 
 let name: string | undefined;
 
-/** The program as a shell starts it from the current folder: `bin/etcdsim`, `npx etcdsim` or `etcdsim`. */
+/** The program as a shell starts it from the current folder: `bin/etcdsim`, `npx --no-install etcdsim` or `etcdsim`. */
 export function programName(): string {
   // A bundle has no .ts files: only a checkout runs them.
   const checkout = import.meta.url.endsWith('.ts') ? dirname(import.meta.dirname) : undefined;
@@ -67,8 +67,9 @@ export function nameIn({checkout, folder, env}: Surroundings): string {
   }
   // npx and npm scripts put node_modules/.bin on the PATH, where the user's shell does not have it.
   const isByNpm = env['npm_command'] !== undefined;
+  // Without --no-install and a terminal, npx would run whatever package has this name in the registry.
   const folders = (env['PATH'] ?? env['Path'] ?? '').split(delimiter);
-  return !isByNpm && folders.some((one) => existsSync(join(one, 'etcdsim'))) ? 'etcdsim' : 'npx etcdsim';
+  return !isByNpm && folders.some((one) => existsSync(join(one, 'etcdsim'))) ? 'etcdsim' : 'npx --no-install etcdsim';
 }
 
 /** Replaces the commands in a message from another layer by commands that work here. */

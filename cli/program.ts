@@ -137,7 +137,7 @@ function addFilesOfRecords(program: Command): void {
 function addDemo(program: Command): void {
   program
     .command('demo')
-    .description('take a first look: find and explain a deliberate defect, then test a healthy cluster')
+    .description('take a first look: find and explain a real bug of etcd')
     .addOption(jobsOption())
     .addHelpText('after', '\nExample: etcdsim demo --jobs 1')
     .action(exits(async (given) => (await import('./run/demo-command.ts')).demoCommand(given)));

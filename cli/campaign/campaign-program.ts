@@ -119,7 +119,7 @@ function addChange(campaign: Command): void {
     )
     .option(
       '--git-range <a..b>',
-      'the same for the diff between two commits in the current folder, as in origin/main...HEAD',
+      'aim at the lines that differ between two commits in the current folder, as in origin/main...HEAD',
     );
 }
 

@@ -1,4 +1,4 @@
-// The files in docs/examples/ci/ pass the checks of their systems, and each check notices a mistake.
+// The files in docs/examples/ci/ and our own workflow pass the checks of their systems, and each check notices a mistake.
 import {spawnSync} from 'node:child_process';
 import {mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -47,6 +47,7 @@ describe.runIf(programs !== undefined)('the checks', () => {
       return {status, output: stdout + stderr};
     };
     const files = names.filter((name) => name.startsWith(start)).map(withTags);
+    if (start === 'github') files.push(join(import.meta.dirname, '../../.github/workflows/ci.yml'));
     expect(check(files)).toEqual({status: 0, output: expect.not.stringContaining('WARN')});
     const broken = join(folder, 'broken.yml');
     writeFileSync(broken, readFileSync(files[0], 'utf8').replace(right, wrong));

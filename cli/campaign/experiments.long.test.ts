@@ -49,7 +49,7 @@ test.runIf(current.size > 0)(
     const {code, report, etcd} = await campaign('race', withoutLock, '--diff', 'race.diff');
     const [cause] = report.causes;
     expect([code, cause.comparison.verdict]).toEqual([1, 'new']);
-    expect(cause.experiment.text).toMatch(/^While .* stands at \w+\.go:\d+, .* On the baseline that never happens/);
+    expect(cause.experiment.text).toMatch(/^While .* is held at \w+\.go:\d+, .* On the baseline that never happens/);
     expect(readFileSync(join(cwd, 'race-out', cause.page), 'utf8')).toContain('HOLD the goroutine of m1');
     const record = join('race-out', cause.small.path);
     expect(cause.binary.debug).toBe(cause.command.replace(' replay ', ' debug '));

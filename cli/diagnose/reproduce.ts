@@ -8,7 +8,7 @@ import {saveLogs} from '../../commands/upgrade/saved-logs.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import {buildsAt} from '../options/binary-option.ts';
-import {DEFAULT_OUT} from '../run/save.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 
 export interface ReproduceGiven {
   readonly reproduce?: string;

@@ -4,7 +4,7 @@ import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {inspectProgram, needsBinary} from '../../cluster/binary/program-file.ts';
 import {type GoProgram, nameOfProgram, REPLICAS_MAX} from '../../history/go-program.ts';
 import {buildsIn, type PlanOverride, programIn, programOverride} from '../../history/overrides.ts';
-import {DEFAULT_OUT} from '../run/save.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 import {lastingPath, usualFiles} from './go-test-exec.ts';
 import {programTlsOf, type TlsGiven} from './program-tls.ts';
 import {parseCount} from './values.ts';

@@ -57,6 +57,8 @@ export function scenarioNames(
 ): string[] {
   const given = names.flatMap((name) => name.split(','));
   const namesOf = (name: string) => {
+    if (isCasePath(name) && !name.endsWith('.json'))
+      throw new InputError(`${name}: run takes either scenarios or files; run them apart, or use etcdsim campaign`);
     if (name !== 'all') return [findScenario(ALL_SCENARIOS, name).name];
     const possible = [...allWith(options, given), ...cases];
     return allInOrder(cases, engineOf(options)).filter((one) => possible.includes(one));

@@ -2,7 +2,7 @@
 import {accessSync, constants, existsSync, mkdtempSync, readdirSync, realpathSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join, resolve, sep} from 'node:path';
-import {DEFAULT_OUT} from '../run/save.ts';
+import {DEFAULT_OUT} from './default-out.ts';
 
 /** As deep as data directories are looked for, and then down to `member/wal`. */
 const LINK_DEPTH_MAX = 6;

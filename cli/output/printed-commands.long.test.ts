@@ -84,16 +84,13 @@ describe('in a checkout', () => {
   });
 });
 
-test('npm start finds the deliberate defect first, then passes, then prints commands for the release of the user', () => {
+test('npm start finds the bug of the README, and then prints commands for the release of the user', () => {
   const cwd = join(folder, 'start');
   mkdirSync(cwd);
-  const {status, stdout, stderr} = sh(`${PROGRAM} demo`, {cwd});
-  expect([status, stderr]).toEqual([0, '']);
-  expect(stdout).toMatch(
-    /FAILED {2}A client read an old value[\s\S]*The same run without the defect: ok[\s\S]*\d s: ok[\s\S]*Now try/,
-  );
-  const [defect = '', ...next] = printedCommands(stdout, PROGRAM);
-  expect(sh(withoutExplanation(defect), {cwd}).status).toBe(1);
+  const {status, stdout} = sh(`${PROGRAM} demo`, {cwd});
+  expect([status, stdout]).toEqual([0, expect.stringMatching(/Known bug: etcd #14370.*\nProof: [\s\S]*Now try/)]);
+  const [replay = '', _original, ...next] = printedCommands(stdout, PROGRAM);
+  expect(sh(replay, {cwd}).status).toBe(1);
   const small = next.map((line) =>
     line
       .replace(/--seeds \S+/, '--seed 1 --for 5s')
@@ -126,7 +123,7 @@ describe('with an installed package', () => {
   });
 
   test.each([
-    ['npx etcdsim', ENV],
+    ['npx --no-install etcdsim', ENV],
     ['etcdsim', {...ENV, PATH: `${bin}${delimiter}${ENV['PATH']}`}],
   ])('%s', (program, env) => {
     const command = `${program} run healthy --seed ${seed} --plant stale-read ${SHORT_OPTIONS}`;
@@ -140,10 +137,12 @@ describe('with an installed package', () => {
   });
 
   test('the explanation of a failed run has its page, and its commands work', () => {
-    const {status, stdout} = sh(`npx etcdsim explain etcdsim-out/healthy-${seed}-stale-read/run.json`, {cwd: user});
+    const {status, stdout} = sh(`npx --no-install etcdsim explain etcdsim-out/healthy-${seed}-stale-read/run.json`, {
+      cwd: user,
+    });
     expect([status, stdout.startsWith('FAILED  ')]).toEqual([1, true]);
     expect(readFileSync(join(user, `etcdsim-out/healthy-${seed}-stale-read/index.html`), 'utf8')).toContain('</html>');
-    const [replay = '', original = ''] = printedCommands(stdout, 'npx etcdsim');
+    const [replay = '', original = ''] = printedCommands(stdout, 'npx --no-install etcdsim');
     expect([replay, original]).toEqual([expect.stringContaining('replay '), expect.stringContaining(' run healthy ')]);
     expect([sh(replay, {cwd: user}).status, sh(withoutExplanation(original), {cwd: user}).status]).toEqual([1, 1]);
   });
@@ -152,7 +151,7 @@ describe('with an installed package', () => {
     const body = "async ({client}) => void (await client.put('a', '1'))";
     const code = `import {defineCase} from 'etcdsim';\nexport default defineCase('a put', {members: 1}, ${body});\n`;
     writeFileSync(join(user, 'put.case.mjs'), code);
-    const {status, stdout, stderr} = sh('npx etcdsim run put.case.mjs', {cwd: user});
+    const {status, stdout, stderr} = sh('npx --no-install etcdsim run put.case.mjs', {cwd: user});
     expect([status, stderr]).toEqual([0, '']);
     expect(stdout).toMatch(/^put\.case\.mjs seed 1: ok, /);
   });
@@ -206,6 +205,8 @@ test.each([
 test('commands in messages get the name of the program, other mentions of etcdsim do not', () => {
   const text = 'run.txt: not an etcdsim run record';
   expect(withProgramName(text)).toBe(text);
-  expect(withProgramName('reproduce: npx etcdsim run a.case.ts')).toBe('reproduce: npx etcdsim run a.case.ts');
+  expect(withProgramName('reproduce: npx --no-install etcdsim run a.case.ts')).toBe(
+    'reproduce: npx --no-install etcdsim run a.case.ts',
+  );
   expect(withProgramName('try: etcdsim run healthy')).not.toContain(' etcdsim run');
 });

@@ -1,13 +1,14 @@
-// `demo` reports an error of etcdsim as what it is.
+// `demo` is green only if it has found its bug.
 import {expect, test, vi} from 'vitest';
+import {EXIT_ERROR, EXIT_OK} from '../exit-code.ts';
 import {demoCommand} from './demo-command.ts';
+import {runCommand} from './run-command.ts';
 
-vi.mock('../../runs/jobs/run-job.ts', async (original) => ({
-  ...(await original()),
-  runJob: async () => ({verdict: 'error', findings: [{kind: 'error', message: 'x is not a function', stack: 'at y'}]}),
-}));
+vi.mock('./run-command.ts', () => ({runCommand: vi.fn()}));
 
-test('an error in a run ends the demo with its message and stack trace', async () => {
+test('an error of the run, or a pass, is an error of the demo', async () => {
   vi.spyOn(console, 'log').mockImplementation(() => {});
-  await expect(demoCommand()).rejects.toMatchObject({message: 'x is not a function', stack: 'at y'});
+  runCommand.mockResolvedValueOnce(EXIT_ERROR).mockResolvedValueOnce(EXIT_OK);
+  expect(await demoCommand()).toBe(EXIT_ERROR);
+  await expect(demoCommand()).rejects.toThrow('the run of the demo fails');
 });

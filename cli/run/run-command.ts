@@ -59,6 +59,7 @@ import {
   parseTimeLimitMs,
 } from '../options/values.ts';
 import {type WarningsGiven, warningOverrides} from '../options/warning-options.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 import {explainCommand} from '../records/explain.ts';
 import {recordCommand} from '../records/record-command.ts';
 import {repeatAndTell} from '../records/repeat.ts';
@@ -67,7 +68,6 @@ import {calmRun} from './calm-run.ts';
 import {reproduceLine} from './reproduce.ts';
 import {runSeed} from './run-seed.ts';
 import {type NamedRuns, runSeeds} from './run-seeds.ts';
-import {DEFAULT_OUT} from './save.ts';
 
 /** The options as commander returns them. */
 export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {

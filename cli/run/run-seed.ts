@@ -22,13 +22,13 @@ import type {RunDetails} from '../../runs/results/tally.ts';
 import type {Stopper} from '../../runs/stopper.ts';
 import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOf} from '../exit-code.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 import {programName} from '../program-name.ts';
 import {announceFailure, explainOutput} from '../records/explain.ts';
 import {differenceLines, printTrace} from '../records/replay-command.ts';
 import {runLines, stopLine} from './print-run.ts';
 import {reproduceLine} from './reproduce.ts';
 import {resultsFor} from './run-results.ts';
-import {DEFAULT_OUT} from './save.ts';
 
 /** Options of `run` that concern the output. */
 export interface SeedOutput {

@@ -20,13 +20,13 @@ import type {Search} from '../compat/known-bug-fields.ts';
 import {exitCodeOfOutcome, verdictOfOutcome} from '../exit-code.ts';
 import type {SeedRange} from '../options/values.ts';
 import {showsProgress} from '../output/busy.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 import {Progress} from '../output/progress.ts';
 import {programName} from '../program-name.ts';
 import {announceProgram, campaignLines, failureNote, outputLines} from './print-run.ts';
 import {optionsLine, reproduceLine} from './reproduce.ts';
 import {causeDocument, causeLines, type ListedCause, labelOf, listedCauses, withRunDetails} from './run-causes.ts';
 import {resultsFor, type SeedRuns} from './run-results.ts';
-import {DEFAULT_OUT} from './save.ts';
 
 /** After a violation, the last third of --time is for its cause, and at most this long. */
 const KEPT_SECONDS_MAX = 120;

@@ -25,7 +25,7 @@ import {buildsAt} from '../options/binary-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {withEnds} from '../options/release-path.ts';
 import {parseSeedsOrCount, seedsText} from '../options/values.ts';
-import {DEFAULT_OUT} from '../run/save.ts';
+import {DEFAULT_OUT} from '../output/default-out.ts';
 import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import {configsGiven} from './upgrade-config.ts';

@@ -47,6 +47,6 @@ export function pathOrCached(given: string, directory: string, place: string): s
   requireSupervisor(place);
   throw new InputError(
     `${place}: etcd ${release} is not in the cache, and only commands download; ` +
-      `get it once with: npx etcdsim run healthy --binary ${release}`,
+      `get it once with: etcdsim run healthy --binary ${release}`,
   );
 }

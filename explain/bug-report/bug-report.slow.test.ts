@@ -84,7 +84,7 @@ test('a failure that needs another fault gets the replay, and no test', () => {
   const report = reportOf({...CRASH, faults}, 'ack-before-fsync', BLACK_BOX);
   expect(report.test).toBeUndefined();
   expect(report.obstacle).toContain('does not show without its other faults (power cut)');
-  expect(report.markdown).toContain('npx etcdsim replay small.json');
+  expect(report.markdown).toContain('etcdsim replay small.json');
   expect(report.markdown).not.toContain('```bash');
   expect(report.markdown).toMatch(
     /These events led to it:.*a write to \S+\.wal.*the steps of the simulated run.*KV\/Put/s,

@@ -59,7 +59,7 @@ export function bugReportOf(record: RunRecord, finding: Finding, recordName: str
     story,
     environment,
     recordName,
-    replay: replayLine({program: 'npx etcdsim', record: recordName}),
+    replay: replayLine({program: 'etcdsim', record: recordName}),
   };
   const {experiments} = record.scenario === EXPERIMENTS ? parseRecordedPlan(record.plan, recordName) : {};
   if (experiments !== undefined) {

@@ -158,7 +158,7 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
       `If a change is intended, accept it with a line such as '${acceptLine(names[0] ?? '')}'${names.length > 1 ? '; the report has the other names' : ''}`,
     !hasFailed && neverRan.length > 0 && `Never ran: ${someOf(neverRan)}`,
     !hasFailed && leftOut.length > 0 && `Left out, because the job ended first: ${leftOut.join('; ')}`,
-    !hasFailed && lacks.length > 0 && `Not at hand, and so not tested: ${someOf(lacks)}`,
+    !hasFailed && lacks.length > 0 && `Not tested, because no binary was given: ${someOf(lacks)}`,
     warning && cut(`Warning: ${warning}`),
     `Tested: ${testedText(report)}.${page === undefined ? '' : `  Report: ${page}`}`,
   ];

@@ -5,7 +5,7 @@ import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlink
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
-import {DEFAULT_OUT} from '../../cli/run/save.ts';
+import {DEFAULT_OUT} from '../../cli/output/default-out.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {runScenario} from '../../scenarios/run-scenario.ts';
 import {ROOT} from '../source-files.ts';

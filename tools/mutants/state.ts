@@ -3,7 +3,7 @@
 import {createHash} from 'node:crypto';
 import {existsSync, mkdirSync, readFileSync, renameSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
-import {DEFAULT_OUT} from '../../cli/run/save.ts';
+import {DEFAULT_OUT} from '../../cli/output/default-out.ts';
 import {isProductCode, ROOT, sourceFiles} from '../source-files.ts';
 import type {Defect} from './mutant.ts';
 

@@ -3,8 +3,8 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {EXIT_OK, EXIT_UNKNOWN, EXIT_VIOLATION} from '../../cli/exit-code.ts';
+import {DEFAULT_OUT} from '../../cli/output/default-out.ts';
 import {columnWidths, tableLine} from '../../cli/output/table.ts';
-import {DEFAULT_OUT} from '../../cli/run/save.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {continuesLine} from './hand-written.ts';
 import {measure} from './measure.ts';

@@ -36,7 +36,7 @@ const causes = FIELDS.map((fields, at): ReportedCause => {
     releases: [RELEASE],
     scenarios: [{scenario: 'search', runCount: 1 + at * 17}],
     firstSeen: dateOf(firstNightOf(at)),
-    command: `npx etcdsim replay report/${small}`,
+    command: `etcdsim replay report/${small}`,
     page: `causes/${printedName}/index.html`,
     small: {path: small, faults: 2, requests: 88},
     binary: {
@@ -45,8 +45,8 @@ const causes = FIELDS.map((fields, at): ReportedCause => {
         {length: 90},
         () => `  5.281 s  KV/Txn {success: [${'{request_put: {key: "k"}}, '.repeat(9)}]}`,
       ),
-      debug: `npx etcdsim debug report/${small}`,
-      bisect: `npx etcdsim run --plan report/${small} --binary bin/etcd --seeds 1..5 --bisect`,
+      debug: `etcdsim debug report/${small}`,
+      bisect: `etcdsim run --plan report/${small} --binary bin/etcd --seeds 1..5 --bisect`,
     },
     ...fields,
   };

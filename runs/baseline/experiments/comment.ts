@@ -110,7 +110,7 @@ function situationOf({draft, pair}: Pick<Confirmed, 'draft' | 'pair'>): string {
   const time = hold.hit > 1 ? `, at its ${hold.hit === 2 ? 'second' : 'third'} pass` : '';
   const during =
     second === undefined ? 'nothing else happens' : `${second === first ? 'another one' : second.name} happens`;
-  return `${where}${where === '' ? 'While' : 'while'} ${held} stands at ${hold.line.replace(/.*\//, '')}${member}${time}, ${during}. Then`;
+  return `${where}${where === '' ? 'While' : 'while'} ${held} is held at ${hold.line.replace(/.*\//, '')}${member}${time}, ${during}. Then`;
 }
 
 /** What a result is called in the name of a cause: the RPC of a single request, and otherwise the name of the move. */
