@@ -1,6 +1,6 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
-// empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the one
-// that installs the tarball those of the other pages (tools/docs/examples/).
+// empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the newest
+// those of the other pages (tools/docs/examples/).
 // The git URL names the last commit. Packing rewrites dist/, so it must not run beside the tests.
 import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
@@ -35,9 +35,9 @@ interface Setting {
 }
 
 const SETTINGS: Readonly<Record<string, Setting>> = {
-  20: {node: '20.19.0', npm: '10', from: 'git', type: 'commonjs'},
+  20: {node: '20.19.0', npm: '10', from: 'tarball', type: 'commonjs'},
   22: {node: '22', npm: '11', from: 'git'},
-  24: {node: '24', npm: '11', from: 'tarball', type: 'module'},
+  24: {node: '24', npm: '12', from: 'git', type: 'module'},
 };
 const OLDEST_AND_NEWEST = '20,24';
 
@@ -74,30 +74,28 @@ const passes = (command: string, firstLine?: string): Step => ({
 const OWN_ONCE: readonly Step[] = [
   // The README's first example has written these pages.
   passes("cd README/etcdsim-out && grep -l '</html>' */index.html && grep -l '</html>' */run.html"),
-  passes("npx etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
+  passes("etcdsim bisect '#9339' 14931 --releases 3.3.1,3.5.7", '#9339: …'),
   passes('echo ETCD_SNAPSHOT_COUNT=10000 > etcd.env'),
   passes(
-    'npx etcdsim upgrade --from 3.6.13 --to 3.6.14 --config etcd.env --members 1 --cluster-history fresh --use plain --out change.html',
+    'etcdsim upgrade --from 3.6.13 --to 3.6.14 --config etcd.env --members 1 --cluster-history fresh --use plain --out change.html',
     'NO PROBLEM FOUND…',
   ),
   passes("grep -l '</html>' change.html"),
   passes(
-    `npx etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")' 2>&1 | grep -F 'passed. Nothing was tested'`,
+    `etcdsim serve --release 3.6 --chaos clients --seed 1 -- node -e 'fetch(process.env.ETCDCTL_ENDPOINTS.split(",")[0] + "/version")' 2>&1 | grep -F 'passed. Nothing was tested'`,
   ),
 ];
 
 /** What the manual does not show. */
 const OWN: readonly Step[] = [
-  passes('npx etcdsim --version', CODE_VERSION),
-  passes('npx etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
-  passes('npx etcdsim new "my first case"', 'my-first-case.case.ts'),
-  passes('npx etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
-  passes('npx etcdsim new "my first case" --yaml && npx etcdsim run my-first-case.case.yaml'),
-  passes("npx etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
+  passes('etcdsim --version', CODE_VERSION),
+  passes('etcdsim init --ci github && ! grep HOST .github/workflows/etcdsim-nightly.yml'),
+  passes('etcdsim new "my first case"', 'my-first-case.case.ts'),
+  passes('etcdsim run my-first-case.case.ts --seeds 1..2 --jobs 2'),
+  passes('etcdsim new "my first case" --yaml && etcdsim run my-first-case.case.yaml'),
+  passes("etcdsim run wrong.case.ts --no-explain | grep -F 'wrong.case.ts:8:10: expected 1, received 0'"),
   // This folder has no socket of a server. On Node 20, pg-boss is not installed.
-  passes(
-    'npx etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\'',
-  ),
+  passes('etcdsim worker --queue "postgres:///none?host=$PWD" 2>&1 | grep -E \'needs Node 22.12|cannot be reached\''),
   passes('node required.cjs', 'required'),
   passes('npx tsc'),
   passes('npx vitest run --maxWorkers 1 --testTimeout 60000 .test.ts'),
@@ -111,7 +109,7 @@ function asOtherUser(step: Step): Step[] {
   const etcdsim = `cd own && XDG_CACHE_HOME="$PWD/cache" ${asUser}node ../node_modules/etcdsim/bin/etcdsim.js`;
   return [
     passes('mkdir -p -m 777 own'),
-    {...step, command: step.command.replace('npx etcdsim', () => etcdsim)},
+    {...step, command: step.command.replace('etcdsim', () => etcdsim)},
     passes(`${etcdsim} replay "$(ls etcdsim-out/*/run.json | head -n 1)" | grep ', as recorded'`),
   ];
 }
@@ -161,7 +159,7 @@ async function trySetting(
     writeFileSync(join(one, 'package.json'), JSON.stringify({private: true, type}));
   }
   if (!(await run(passes(`${INSTALL} ${nodePackage()}@${node} npm@${npm}`), {label, cwd: runtime}))) return false;
-  const shell = {label, cwd, bin: join(runtime, 'node_modules/.bin')};
+  const shell = {label, cwd, bin: [runtime, cwd].map((one) => join(one, 'node_modules/.bin')).join(delimiter)};
   const source = from === 'git' ? `git+${pathToFileURL(ROOT).href}` : join(folder, TARBALL);
   const {devDependencies: own, dependencies} = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
   const tools = ['vitest', 'typescript', '@types/node', 'fast-check'].map(
@@ -169,9 +167,11 @@ async function trySetting(
   );
   const installation = [
     passes('node --version', `v${node}…`),
+    ...(from === 'git' ? [passes('echo allow-git=root >>.npmrc')] : []),
     passes(`${INSTALL} --save-dev ${shellWord(source)}`),
+    passes('npm ci --no-audit --no-fund'),
     // The package must work before anything else is installed.
-    passes('npx etcdsim run 19557 --release 3.5.20'),
+    passes('etcdsim run 19557 --release 3.5.20'),
     passes(`${INSTALL} --save-dev ${tools.join(' ')} jest@30`),
   ];
   for (const step of installation) if (!(await run(step, shell))) return false;
@@ -209,7 +209,7 @@ await runTool('newcomer', async () => {
     const results = await Promise.all(
       settings.map((setting) => {
         const isOldest = Number.parseInt(setting.node, 10) === oldest;
-        const isOwn = ({path}: PageStep): boolean => (path === 'README.md' ? isOldest : setting.from === 'tarball');
+        const isOwn = ({path}: PageStep): boolean => (path === 'README.md' ? isOldest : setting === SETTINGS[24]);
         const ofPages = steps.filter((step) => isOwn(step) && !needsBinary(step));
         return trySetting(setting, folder, isOldest ? once : [], ofPages);
       }),

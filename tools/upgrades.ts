@@ -108,7 +108,8 @@ function linesOf({given}: Row, {answers}: State, described: Set<string>): string
       const bugs = cause.ids.map((id) => (/^\d+$/.test(id) ? `#${id}` : `\`${id}\``)).join(', ');
       const known = bugs === '' ? '' : ` (${cause.isProven ? '' : 'possibly '}${bugs})`;
       const problem = `${condition}: ${bugs}`;
-      const symptom = bugs !== '' && described.has(problem) ? 'as above' : what;
+      const symptom =
+        bugs !== '' && described.has(problem) ? 'as above' : what.replace(/: operation \d+ of client.*/, '');
       described.add(problem);
       return `| ${i === 0 ? name : ''} | ${condition} | ${symptom}${known} | ${workaround?.advice ?? 'nothing that was tried'} |\n`;
     })

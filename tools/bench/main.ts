@@ -1,4 +1,4 @@
-// tools/bench/main.ts: `npm run bench`: the figures of speed and memory in docs/accuracy.md. They need an idle Linux machine.
+// tools/bench/main.ts: `npm run bench`: the benchmarks of speed, memory and found bugs. They need an idle Linux machine.
 
 import {join, resolve} from 'node:path';
 import {parseArgs} from 'node:util';

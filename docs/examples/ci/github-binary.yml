@@ -38,7 +38,7 @@ jobs:
       - run: |
           if [ "$VARIANT" = race ]; then export CGO_ENABLED=1 GOFLAGS=-race; fi
           sh -ec "${BUILD:?set it to your command that builds etcd}"
-      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       - uses: actions/cache/restore@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         with:
           path: .etcdsim
@@ -46,7 +46,7 @@ jobs:
           restore-keys: etcdsim-${{ matrix.build }}-
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --binary "$BUILT" --time "$TIME" --state .etcdsim --fail-on new --out report
+          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --time "$TIME" --state .etcdsim --fail-on new --out report
       # Also after a failed night, whose causes and plans the next one must know.
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: always()

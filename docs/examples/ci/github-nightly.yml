@@ -25,7 +25,7 @@ jobs:
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
-      - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package "$ETCDSIM_PACKAGE"
+      - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       - uses: actions/upload-artifact@v6
         with:
           name: etcdsim-package
@@ -60,7 +60,7 @@ jobs:
       # The id of the workflow run selects the seeds: nights differ, and a job that is run again repeats its own.
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --time "$TIME" --shard "$SHARD/$SHARDS" --state .etcdsim --fail-on new --out "shards/$SHARD"
+          npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --shard "$SHARD/$SHARDS" --state .etcdsim --fail-on new --out "shards/$SHARD"
       - uses: actions/upload-artifact@v6
         if: always()
         with:
@@ -93,7 +93,7 @@ jobs:
           pattern: etcdsim-shard-*
           merge-multiple: true
           path: shards
-      - run: npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
+      - run: npx --no-install etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
       # Also after a failed night, whose causes the next one must know. A cache cannot be replaced, so each attempt has its own.
       - uses: actions/cache/save@v5
         if: always()

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 15
     steps:
       - uses: actions/checkout@v6
-      - run: npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+      - run: npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
       # The state of the last night. It is not saved, so a pull request cannot make its own failure a known one.
       - uses: actions/cache/restore@v5
         with:
@@ -28,7 +28,7 @@ jobs:
           restore-keys: etcdsim-state-
       - run: |
           # shellcheck disable=SC2086
-          npx etcdsim campaign $SCENARIOS --time "$TIME" --stop-after 1 --state .etcdsim --fail-on new --out report
+          npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --stop-after 1 --state .etcdsim --fail-on new --out report
       - uses: actions/upload-artifact@v6
         if: failure()
         with:

@@ -25,7 +25,7 @@ etcdsim-package:
   needs: []
   before_script: []
   script:
-    - mkdir etcdsim-package && npm pack --pack-destination etcdsim-package "$ETCDSIM_PACKAGE"
+    - mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
   artifacts:
     paths: [etcdsim-package]
     expire_in: 7 days
@@ -39,7 +39,7 @@ etcdsim-shard:
   timeout: 40m
   # The id of the pipeline selects the seeds: nights differ, and a job that is run again repeats its own.
   script:
-    - npx etcdsim campaign $SCENARIOS --time "$TIME" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --state .etcdsim --fail-on new --out "shards/$CI_NODE_INDEX"
+    - npx --no-install etcdsim campaign $SCENARIOS --time "$TIME" --shard "$CI_NODE_INDEX/$CI_NODE_TOTAL" --state .etcdsim --fail-on new --out "shards/$CI_NODE_INDEX"
   artifacts:
     when: always
     paths: [shards]
@@ -55,7 +55,7 @@ etcdsim-merge:
   resource_group: etcdsim-state
   timeout: 20m
   script:
-    - npx etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
+    - npx --no-install etcdsim campaign merge shards/* --min-runs "$MIN_RUNS" --require-all --state .etcdsim --fail-on new --out report
   # Also after a failed night, whose causes the next one must know.
   cache:
     policy: pull-push

@@ -30,7 +30,7 @@ spec:
             - sh
             - -ec
             - |
-              npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+              npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
               exec node_modules/.bin/etcdsim worker --queue "$QUEUE" --jobs 2
           env:
             # The same version as the campaign. Prefer the URL of a tarball from `npm pack`: with a git URL, each pod builds etcdsim.

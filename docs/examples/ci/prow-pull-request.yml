@@ -16,7 +16,7 @@ presubmits:
               - sh
               - -ec
               - |
-                npm install --no-save --no-audit --no-fund "$ETCDSIM_PACKAGE"
+                npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
                 exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --jobs 4
             env:
               # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.

@@ -1,5 +1,9 @@
 // Each command of the manual is one that etcdsim accepts, and none in the README or a guide is left untested without a reason.
+
+import {readdirSync, readFileSync} from 'node:fs';
+import {join} from 'node:path';
 import {expect, test} from 'vitest';
+import {isTestCode, markdownFiles, ROOT, sourceFiles} from '../../source-files.ts';
 import {manualPages} from '../generated.ts';
 import {OTHER_COMMANDS, treatmentOf} from './other-commands.ts';
 import {commandsIn, withOutput} from './page-commands.ts';
@@ -46,9 +50,9 @@ test('etcdsim knows the commands and options of all pages', async () => {
 });
 
 test.each([
-  ['npx etcdsim rnu swarm', "unknown command 'rnu'"],
-  ['cat log | npx etcdsim diagnose --relase 3.5 > out', "unknown option '--relase'"],
-  ["go test -exec 'npx etcdsim run clients --sedes 1..2 --' -v", "unknown option '--sedes'"],
+  ['etcdsim rnu swarm', "unknown command 'rnu'"],
+  ['cat log | etcdsim diagnose --relase 3.5 > out', "unknown option '--relase'"],
+  ["go test -exec 'etcdsim run clients --sedes 1..2 --' -v", "unknown option '--sedes'"],
   ['bin/etcdsim replay', "missing required argument 'run.json'"],
 ])('%s is rejected', async (line, message) => {
   expect((await rejectionOf(callsIn(line)[0]))?.message).toContain(message);
@@ -56,41 +60,51 @@ test.each([
 
 const PAGE = [
   '```',
-  '$ npx etcdsim a',
+  '$ etcdsim a',
   'FAILED  Lost.',
   '…',
-  '$ npx etcdsim b',
+  '$ etcdsim b',
   '```',
   '```sh',
   '# A comment',
-  "npx etcdsim c '#1' \\",
+  "etcdsim c '#1' \\",
   '  --long   # why',
   '```',
   '```ts',
   '    code();',
   '```',
-  '    npx etcdsim d',
+  '    etcdsim d',
 ].join('\n');
 
 test('the commands of a page are found, and an output is replaced in place', () => {
   const found = commandsIn({path: 'a.md', text: PAGE});
   expect(found.map(({command, shown}) => [command, shown])).toEqual([
-    ['npx etcdsim a', ['FAILED  Lost.', '…']],
-    ['npx etcdsim b', []],
-    ["npx etcdsim c '#1' --long", undefined],
-    ['npx etcdsim d', undefined],
+    ['etcdsim a', ['FAILED  Lost.', '…']],
+    ['etcdsim b', []],
+    ["etcdsim c '#1' --long", undefined],
+    ['etcdsim d', undefined],
   ]);
   expect(withOutput(PAGE, found[0], ['ok'])).toBe(PAGE.replace('FAILED  Lost.\n…', 'ok'));
 });
 
 test('what the README repeats from a guide runs once, and must match both', () => {
   const [step, ...others] = stepsOf([
-    {path: 'README.md', text: '```\n$ npx etcdsim a\n…\n3 runs\n```'},
-    {path: 'docs/a.md', text: '```\n$ npx etcdsim a\nFAILED\n…\n```'},
+    {path: 'README.md', text: '```\n$ etcdsim a\n…\n3 runs\n```'},
+    {path: 'docs/a.md', text: '```\n$ etcdsim a\nFAILED\n…\n```'},
   ]);
   expect(others).toEqual([]);
   const difference = (status, stdout) => differenceFrom(step, {status, stdout, stderr: ''});
   expect(difference(1, 'FAILED\n3 runs\n')).toBeUndefined();
   expect(difference(0, 'FAILED\n3 runs\n')).toBe('exit code 0, expected 1');
   expect(difference(1, 'FAILED\n4 runs\n')).toContain('- 3 runs\n+ 4 runs');
+});
+
+test('no page and no message has a command that could fetch a package named etcdsim', () => {
+  const templates = readdirSync(join(ROOT, 'docs/examples/ci')).map((path) => ({
+    path,
+    text: readFileSync(join(ROOT, 'docs/examples/ci', path), 'utf8'),
+  }));
+  const files = [...markdownFiles(), ...templates, ...sourceFiles().filter(({path}) => !isTestCode(path))];
+  const fetching = /\b(?:npx|dlx|npm (?:exec|install|i))(?: (?!--no-install)-\S*)* etcdsim\b/;
+  expect(files.filter(({text}) => fetching.test(text)).map(({path}) => path)).toEqual([]);
 });

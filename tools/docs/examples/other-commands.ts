@@ -38,13 +38,13 @@ const FINDS_THE_BUG = '1. … 19557: …';
 
 /** Three directories of a healthy simulated cluster, a backup, and a unit for each member. */
 const MEMBERS = [
-  'npx etcdsim run healthy --seed 1 --members 3 --out healthy >/dev/null',
-  `for m in m1 m2 m3; do npx etcdsim data-dir export healthy/healthy-1/run.json $m/etcd --member $m >/dev/null && tar -C $m -czf $m.tar.gz etcd && printf '[Service]\\nExecStart=/usr/bin/etcd --name %s --data-dir /var/lib/etcd\\n' $m >$m/etcd.service; done`,
+  'etcdsim run healthy --seed 1 --members 3 --out healthy >/dev/null',
+  `for m in m1 m2 m3; do etcdsim data-dir export healthy/healthy-1/run.json $m/etcd --member $m >/dev/null && tar -C $m -czf $m.tar.gz etcd && printf '[Service]\\nExecStart=/usr/bin/etcd --name %s --data-dir /var/lib/etcd\\n' $m >$m/etcd.service; done`,
   'cp m1/etcd/member/snap/db backup.db',
 ];
 
 /** As the command of `serve`, which then says that no client has sent a request. */
-const whileServed = (command: string): string => `npx etcdsim serve -- sh -c ${shellWord(`${command} --silent`)}`;
+const whileServed = (command: string): string => `etcdsim serve -- sh -c ${shellWord(`${command} --silent`)}`;
 
 /** `serve --chaos` would draw a seed, and some seeds kill the member that the command asks. */
 const withSeed = (command: string): string => command.replace(' -- ', ' --seed 1 -- ');
@@ -66,36 +66,36 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
   'README.md': {
     'npm install && npm start': notExecuted('.ci/run does that, with `npm ci`'),
     'npm test': notExecuted('.ci/run does that'),
+    'echo allow-git': notExecuted('newcomer does that before it installs'),
+    'export PATH': notExecuted('newcomer gives all commands that PATH'),
     'npm install --save-dev git+': notExecuted('its URL is a placeholder; newcomer installs from the URL of the clone'),
   },
   'docs/pull-requests.md': {
-    'npx etcdsim pull-request': notExecuted(
-      'it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it',
-    ),
-    'npx etcdsim logs': notExecuted(OF_PULL_REQUEST),
+    'etcdsim pull-request': notExecuted('it builds etcd twice; cli/pull-request/pull-request.long.test.ts tests it'),
+    'etcdsim logs': notExecuted(OF_PULL_REQUEST),
   },
   'docs/binaries.md': {
     CGO_ENABLED: notExecuted('it builds etcd with -race, which takes minutes'),
-    'npx etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
+    'etcdsim campaign': notExecuted('it needs that build; cli/run/data-race.long.test.ts tests a smaller one'),
   },
   'docs/explanations.md': {
-    'npx etcdsim replay': notExecuted(
+    'etcdsim replay': notExecuted(
       'it needs two builds of main; cli/records/replay-fix.long.test.ts tests two releases',
     ),
     'go install': notExecuted('.ci/install-delve does that'),
-    'npx etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
+    'etcdsim debug': notExecuted('it needs a build of etcd with DWARF; cli/records/debug.long.test.ts tests it'),
   },
   'docs/stress.md': {
     'go test': notExecuted(OF_GO_TESTS),
-    'npx etcdsim stress': notExecuted(OF_GO_TESTS),
+    'etcdsim stress': notExecuted(OF_GO_TESTS),
   },
   'docs/upgrades.md': {
-    'npx etcdsim upgrade --to 3.6 --config': notExecuted(OF_OWN_CLUSTER),
+    'etcdsim upgrade --to 3.6 --config': notExecuted(OF_OWN_CLUSTER),
   },
   'docs/outages.md': {
     journalctl: executed(after(`journalctl() { echo ${LOG_LINE}; }`), FINDS_THE_BUG),
     kubectl: executed(after(`kubectl() { echo ${LOG_LINE}; }`), '…3.5.16…'),
-    'npx etcdsim diagnose m1.log': executed(
+    'etcdsim diagnose m1.log': executed(
       (command) =>
         after(
           `echo ${LOG_LINE} >m1.log`,
@@ -104,17 +104,17 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
         )(command.replace('/var/log/pods/', '')),
       FINDS_THE_BUG,
     ),
-    'npx etcdsim diagnose --reproduce': notExecuted('it downloads 3.6, which the local mirror does not have'),
+    'etcdsim diagnose --reproduce': notExecuted('it downloads 3.6, which the local mirror does not have'),
     'tar -C /var/lib': notExecuted('it reads the data of this machine; the next command gets such archives'),
-    'npx etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
+    'etcdsim recover': executed(after(...MEMBERS), 'NOTHING TO REPAIR…'),
   },
   'docs/serve.md': {
-    'npx etcdsim serve': executed(
+    'etcdsim serve': executed(
       (command) => `${after(...GO)(withSeed(command))} 2>&1`,
       '…Nothing was tested…',
       EXIT_UNKNOWN,
     ),
-    'npx etcdsim explain': notExecuted('it needs the failure of a client in real time, which does not repeat'),
+    'etcdsim explain': notExecuted('it needs the failure of a client in real time, which does not repeat'),
     'curl "$ETCDSIM_API/command"': executed(whileServed, '…"result":…', EXIT_UNKNOWN),
     'curl "$ETCDSIM_API/status"': executed(whileServed, '…"members":…', EXIT_UNKNOWN),
   },
@@ -123,7 +123,7 @@ export const OTHER_COMMANDS: Readonly<Record<string, Readonly<Record<string, Tre
     'CGO_ENABLED=0 go test': notExecuted(
       'it takes long; cli/run/go-program.long.test.ts finds the failure of that test',
     ),
-    'npx etcdsim run clients': notExecuted("it needs the reader's server; cli/run/go-service.long.test.ts runs one"),
+    'etcdsim run clients': notExecuted("it needs the reader's server; cli/run/go-service.long.test.ts runs one"),
   },
 };
 

@@ -1,9 +1,8 @@
 // tools/docs/examples/rerun.ts: runs the examples of pages with this checkout, and rewrites their outputs and pictures.
-import {mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync} from 'node:fs';
+import {mkdtempSync, realpathSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
 import {nameIn} from '../../../cli/program-name.ts';
-import {shellWord} from '../../../reports/reproduce.ts';
 import {ROOT, type SourceFile} from '../../source-files.ts';
 import {readFromRoot} from '../generated.ts';
 import {picturesOf, takePicture} from '../pictures.ts';
@@ -13,25 +12,18 @@ import {refreshed} from './refresh.ts';
 import {exitCodeOf, linesOf} from './shown-output.ts';
 import {differenceFrom, execute, makePageFolder, needsBinary, type PageStep, type Result, stepsOf} from './steps.ts';
 
-/** Stands in for npx, which would look for a package. */
-const NPX = `#!/bin/sh\nshift\nexec ${shellWord(join(ROOT, 'bin/etcdsim'))} "$@"\n`;
-
 /** Returns what a person must look at. Each output is written at once, so an interruption loses nothing. */
 export async function rerunExamples(pages: readonly SourceFile[]): Promise<string[]> {
   const parent = realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-examples-')));
-  const bin = join(parent, 'bin');
-  mkdirSync(bin);
-  writeFileSync(join(bin, 'npx'), NPX, {mode: 0o755});
   const mirror = await useLocalMirror();
-  const PATH = `${bin}${delimiter}${process.env['PATH']}`;
+  const PATH = `${join(ROOT, 'bin')}${delimiter}${process.env['PATH']}`;
   const env = {...process.env, PATH, NO_COLOR: '1', XDG_CACHE_HOME: join(parent, 'cache')};
   const problems: string[] = [];
   try {
     const steps = stepsOf(pages);
     for (const {path} of pages) {
       const folder = makePageFolder(parent, path);
-      const asInstalled = (text: string): string =>
-        text.replaceAll(nameIn({checkout: ROOT, folder, env}), 'npx etcdsim');
+      const asInstalled = (text: string): string => text.replaceAll(nameIn({checkout: ROOT, folder, env}), 'etcdsim');
       for (const step of steps.filter((one) => one.path === path)) {
         const report = (problem: string): number => problems.push(`${path}: ${step.command}\n${problem}`);
         if (needsBinary(step) && !mirror.hasBinary) {

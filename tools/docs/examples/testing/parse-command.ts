@@ -11,8 +11,8 @@ const OPERATOR = /^(?:[|&;]|\d?[<>])/;
 export function callsIn(line: string): string[][] {
   const words = split(line).filter((word) => word !== OMISSION);
   return words.flatMap((word, at) => {
-    if (word.includes('npx etcdsim ')) return callsIn(word);
-    const isCommand = at === 0 || words[at - 1] === 'npx' || OPERATOR.test(words[at - 1] ?? '');
+    if (word.startsWith('etcdsim ')) return callsIn(word);
+    const isCommand = at === 0 || words[at - 1] === '--no-install' || OPERATOR.test(words[at - 1] ?? '');
     if (!isCommand || !/^(?:bin\/)?etcdsim$/.test(word)) return [];
     const rest = words.slice(at + 1);
     const end = rest.findIndex((one) => OPERATOR.test(one));
