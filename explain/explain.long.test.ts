@@ -121,7 +121,7 @@ test('a deliberate defect: the write that was lost, and the power cut that it ne
   const {story, small} = await explained(plan, 'ack-before-fsync');
   expect(story.title).toBe('An acknowledged write was lost');
   expect(eventsText(story)).toMatch(
-    /loses? power\n(.*\n)?.* without entry \d+\nclient \d reads k0.*: (not found|the old value).*$/,
+    /loses? power; not synced, and lost: a write to member\/wal\/.*\n(.*\n)?.* without entry \d+\nclient \d reads k0.*: (not found|the old value).*$/,
   );
   expect(story.cause).toMatchObject({kind: 'defect', name: 'ack-before-fsync'});
   expect(story.harmsClients).toBe(true);
@@ -154,8 +154,8 @@ test('a known bug is named, with proof, those affected and the workaround', asyn
     /^FAILED {2}\S.*\.\nKnown bug: etcd #14370: .*\nProof: with only this bug fixed, \d+ of \d+ runs pass\./,
   );
   expect(lines).toContain('What to do: Upgrade to 3.4.21, 3.5.5 or newer');
-  // No ids, digests or names of checks.
-  expect(lines).not.toMatch(/[0-9a-f]{16}|leader-completeness|acknowledged-append/);
+  // No ids, digests or names of checks. A lost file keeps its name.
+  expect(lines.replaceAll(/ member\/\S+/g, '')).not.toMatch(/[0-9a-f]{16}|leader-completeness|acknowledged-append/);
 });
 
 test('the steps of an upgrade are sentences, and the picture has the member lists', () => {
