@@ -83,18 +83,47 @@ describe('plans', () => {
 });
 
 describe('runs', () => {
+  const made = new Map();
+  function sharedRun(name, seed) {
+    const key = `${name} ${seed}`;
+    if (!made.has(key)) made.set(key, runScenario(name, {seed}));
+    return made.get(key);
+  }
+
   // For the last three, seed 1 draws a plan that takes two to five times as long.
   const SEEDS = {search: 2, 'rare-elections': 3, 'upgrade-then-rollback': 4, 'grow-with-learners': 3};
 
   test.each(SCENARIOS.map(({name}) => name))('%s: a seed finds nothing, and gives the same digest twice', (name) => {
     const seed = SEEDS[name] ?? 1;
-    const first = runScenario(name, {seed});
+    const first = sharedRun(name, seed);
     expect(first.findings).toEqual([]);
     // A slow world that lies in the dark for most of the time gets little done, but something. Calls of the v2 API are not counted.
     if (!['upgrade-from-2', 'upgrade-from-0.4', 'v2-data'].includes(name))
       expect(first.statistics.operationOkCount).toBeGreaterThan(20);
     expect(runScenario(name, {seed}).digest).toBe(first.digest);
     expect(decodeRunRecord(encodeRunRecord(first), 'x.json')).toEqual(JSON.parse(JSON.stringify(first)));
+  });
+
+  test.each<[scenario: string, seed: number, mark: string]>([
+    ['rare-faults', 1, 'watch: synced watchers read a new snapshot'],
+    ['rare-elections', 2, 'lease: expired leases left to the new leader'],
+    ['rare-setups', 1, 'raft loop: snapshot message dropped'],
+    ['rare-setups', 2, 'discovery: the cluster is full, the process becomes a proxy'],
+    ['rare-setups', 5, 'proposer: request repeated after a permission change'],
+    ['audit-leases', 19, 'lease: stored key belongs to an unknown lease'],
+    ['rare-setups', 29, 'disk: rename lost'],
+  ])('%s with seed %d passes, and reaches "%s"', (scenario, seed, mark) => {
+    const {findings, statistics} = sharedRun(scenario, seed);
+    expect(findings).toEqual([]);
+    expect(statistics.marks).toHaveProperty([mark]);
+  });
+
+  test('clients of the v2 API write through the proxy', () => {
+    const {calls = []} = sharedRun('rare-setups', 2);
+    const members = calls.flatMap(({method, outcome}) =>
+      method === 'V2/PUT' && outcome.kind === 'ok' ? [outcome.member] : [],
+    );
+    expect(new Set(members)).toEqual(new Set(['proxy']));
   });
 
   test('tracing changes nothing, and two traces of one seed are equal line by line', () => {
