@@ -59,9 +59,10 @@ describe.runIf(real.size > 0)('--binary', () => {
     renameSync(join(cwd, '3.3.25'), join(cwd, 'moved'));
     const missing = etcdsim('replay', record);
     expect([missing.status, missing.stderr]).toEqual([2, expect.stringContaining('Give that binary with --binary')]);
-    const other = etcdsim('replay', record, '--binary', real.get('3.5.16'));
-    expect([other.status, other.stderr]).toEqual([2, expect.stringContaining('was not recorded with this file')]);
-    for (const command of ['replay', 'bug-report']) {
+    // Without the recorded binary, nothing says how often it fails.
+    const other = etcdsim('replay', join('lost', folder), '--binary', real.get('3.5.16'));
+    expect([other.status, other.stdout]).toEqual([3, expect.stringMatching(/^UNDECIDED .* Add its own binary/)]);
+    for (const command of ['logs', 'bug-report']) {
       const {status, stderr} = etcdsim(command, join('lost', folder), '--binary', real.get('3.5.16'));
       expect([status, stderr]).toEqual([2, expect.stringContaining('was not recorded with this file')]);
     }
