@@ -5,7 +5,7 @@ import {join} from 'node:path';
 import {fileURLToPath} from 'node:url';
 import {defineConfig} from 'vitest/config';
 import {fileTimes} from './tools/ci/file-times.ts';
-import {stageOfTest} from './tools/ci/test-stages.ts';
+import {stageOfTest} from './tools/ci/long-stages.ts';
 import {ROOT, sourceFiles} from './tools/source-files.ts';
 
 const SLOW = '**/*.slow.test.ts';

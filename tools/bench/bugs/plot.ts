@@ -32,6 +32,7 @@ export function plotOf(curves: readonly Curve[], bugCount: number): string {
   });
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${HEIGHT}" font-family="sans-serif" font-size="13">`,
+    '<title>Known bugs found, against CPU time</title>',
     '<rect width="100%" height="100%" fill="white"/>',
     ...y.ticks(8).map((count) => `<path d="M${MARGIN},${Math.round(y(count))}H${WIDTH - MARGIN / 2}" stroke="#ddd"/>`),
     ...y.ticks(8).map((count) => text(MARGIN - 8, y(count) + 4, 'end', count)),

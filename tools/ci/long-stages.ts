@@ -1,4 +1,4 @@
-// tools/ci/test-stages.ts: the stage of .ci/run to which a long test belongs. That follows from what it takes from base/testing/outside.ts,
+// tools/ci/long-stages.ts: the stage of .ci/run to which a long test belongs. That follows from what it takes from base/testing/outside.ts,
 // so a new test needs no entry in a list.
 import {readFileSync} from 'node:fs';
 import {dirname, join} from 'node:path';
