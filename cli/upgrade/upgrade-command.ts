@@ -30,6 +30,7 @@ import {buildNotes, requireBuilds, withBinaries} from './upgrade-binaries.ts';
 import {binariesOf, checkLines, requireCheck} from './upgrade-check.ts';
 import {configsGiven} from './upgrade-config.ts';
 import {costLines, measureCost, requestCountOf} from './upgrade-cost.ts';
+import {directoriesOf} from './upgrade-data.ts';
 import type {EndpointsGiven} from './upgrade-endpoints.ts';
 import {withEndpoints} from './upgrade-endpoints.ts';
 import {type QuestionGiven, questionOf} from './upgrade-question.ts';
@@ -130,8 +131,7 @@ async function answered(typed: UpgradeGiven, live?: LiveCluster): Promise<number
     chosen: isTried && given.dataDir === undefined && upgrade.by !== 'restoring' ? chosen : {},
   };
   const document = answerDocument(answer, circumstances);
-  const inputs = [given.dataDir ?? [], given.walDir ?? []].flat();
-  const script = plan || page !== undefined ? writeUpgradeScript(answer, page, inputs) : undefined;
+  const script = plan || page !== undefined ? writeUpgradeScript(answer, page, directoriesOf(given)) : undefined;
   if (json)
     printJson(
       {...withFormerRestartProblems(answer), steps: stepsIn(answer)},

@@ -39,6 +39,8 @@ export function readGivenData(given: DataGiven, context: Context): Promise<UserD
   );
 }
 
+export const directoriesOf = ({dataDir, walDir}: DataGiven): string[] => [dataDir, walDir].flatMap(pathsOf);
+
 /** A shell replaces only the first `~` in a list. */
 const pathsOf = (text: string | undefined): string[] =>
   text?.split(',').map((path) => path.trim().replace(/^~(?=\/|$)/, homedir())) ?? [];

@@ -117,6 +117,18 @@ test('each --data-dir counts, and only a release that was not given is assumed',
   expect(given.stdout).not.toContain('Assumed');
 });
 
+test('the script is written into none of several directories', () => {
+  const at = unpackStored();
+  mkdirSync(at('data'));
+  expect(spawnSync('tar', ['-xf', at('format-1/data-directories.tar'), '-C', at('data')]).status).toBe(0);
+  const dirs = readdirSync(at('data')).map((name) => at(`data/${name}`));
+  const before = readdirSync(dirs[0]);
+  const args = ['upgrade', '--data-dir', dirs.join(), '--to', NEWEST_36, '--jobs', '1', '--steps'];
+  const {stdout} = spawnSync(PROGRAM, args, {cwd: dirs[0], env: {...process.env, TMPDIR: at('.')}, encoding: 'utf8'});
+  expect(readdirSync(dirs[0])).toEqual(before);
+  expect(stdout).toContain(at('etcdsim-out-'));
+});
+
 test('a release that the model does not know keeps its version, and is never green', () => {
   const args = ['--from', NEWEST_37, '--to', '3.7.99', ...SMALL, '--was', 'none', '--steps'];
   const {status, stdout} = upgrade(...args);
