@@ -151,6 +151,13 @@ test('what is lost is named', () => {
   expect(findings[0]?.operations).toEqual([1]);
 });
 
+test('a write that the member has at a lower revision is not called lost', () => {
+  const {findings} = checkEtcdHistory({operations: puts, finals: [end(2, pair('a', '2', 2))]});
+  expect(findings[0]?.message).toBe(
+    'a write before operation 1 of client 0 (put a=2 -> ok at revision 3) is lost: m2 has that value at revision 2; m2 ended at revision 2',
+  );
+});
+
 test('honest histories with serializable reads and their own end are accepted; an end with one lie is not', () => {
   for (let seed = 0; seed < 20; seed++) {
     const operations = randomHistory({

@@ -94,7 +94,7 @@ export function checkEtcdHistory(history: EtcdHistory, stepsMax: number = SWEEP_
     if (result.kind === 'ok') order ??= result;
     return result;
   };
-  const lost = finals.flatMap((final) => findLost(operations, final));
+  const lost = finals.flatMap((final) => findLost(history, final));
   const together = lost.length > 0 ? undefined : sweep(finals, true);
   if (together?.kind !== 'ok') {
     const alone = sweep([], false);
@@ -139,13 +139,27 @@ function firstFreeId(operations: readonly Operation[]): number {
   return free;
 }
 
-/** Acknowledged writes above the final revision: they are lost, whatever else the history shows. Names the first. */
-function findLost(operations: readonly Operation[], {member, revision}: FinalState): Finding[] {
-  const lost = operations.filter(({outcome}) => {
+/**
+ * An acknowledged write above the final revision proves a loss, whatever else the history shows. The first one is named, unless the member
+ * has the first or the last one at a lower revision: then it has skipped an earlier write.
+ */
+function findLost({operations, initial}: EtcdHistory, {member, revision, kvs}: FinalState): Finding[] {
+  const above = operations.filter(({outcome}) => {
     return outcome.kind === 'ok' && outcome.response.revision > revision && isEffective(outcome.response);
   });
-  const writes = lostWrites(lost);
-  return writes === undefined ? [] : [finding('write-lost-at-end', {...writes, member, revision})];
+  const writes = lostWrites(above);
+  if (writes === undefined) return [];
+  for (const named of [writes, lostWrites(above.slice(-1)) ?? writes]) {
+    const held = kvs.find((kv) => kv.modRevision > (initial?.revision ?? 1) && canPut(named.operation.request, kv));
+    if (held !== undefined && operations.filter(({request}) => canPut(request, held)).length === 1)
+      return [finding('write-lost-at-end', {...named, member, revision, heldAt: held.modRevision})];
+  }
+  return [finding('write-lost-at-end', {...writes, member, revision})];
+}
+
+function canPut(step: KvStep, kv: KeyValue): boolean {
+  if (step.kind === 'txn') return [...step.success, ...step.failure].some((one) => canPut(one, kv));
+  return step.kind === 'put' && step.key === kv.key && step.value === kv.value;
 }
 
 /** The facts about acknowledged writes that are lost; undefined: there are none. */

@@ -125,11 +125,23 @@ export type SweepRule = keyof typeof SWEEP_RULES;
 /** The write with the lowest revision, and how many more are lost. */
 export type LostWrites = One & Numbers<'more'>;
 
+const lostWords = ({operation, more}: LostWrites): string =>
+  `acknowledged write lost: ${nameOperation(operation)}${more > 0 ? ` and ${more} more` : ''}`;
+
 const lostWrite = <Facts>(where: (facts: Facts) => string) =>
-  rule('durability', (facts: Facts & LostWrites) => {
-    const {operation, more} = facts;
-    return `acknowledged write lost: ${nameOperation(operation)}${more > 0 ? ` and ${more} more` : ''}; ${where(facts)}`;
-  });
+  rule('durability', (facts: Facts & LostWrites) => `${lostWords(facts)}; ${where(facts)}`);
+
+/** `heldAt`: the revision at which the member has the value of that write. */
+type LostAtEnd = LostWrites & Names<'member'> & Numbers<'revision'> & {readonly heldAt?: number};
+
+function lostAtEnd(facts: LostAtEnd): string {
+  const {operation, member, revision, heldAt} = facts;
+  const loss =
+    heldAt === undefined
+      ? lostWords(facts)
+      : `a write before ${nameOperation(operation)} is lost: ${member} has that value at revision ${heldAt}`;
+  return `${loss}; ${member} ended at revision ${revision}`;
+}
 
 /** `tornNames`: the servers whose WAL ends within a record. */
 type LogEnd = Numbers<'highest' | 'revision'> & {readonly tornNames: readonly string[]};
@@ -147,9 +159,7 @@ const wentBack = (who: string, {operation, other, revision, before}: Two & Numbe
 
 export const ORDER_RULES = {
   ...SWEEP_RULES,
-  'write-lost-at-end': lostWrite(
-    ({member, revision}: Names<'member'> & Numbers<'revision'>) => `${member} ended at revision ${revision}`,
-  ),
+  'write-lost-at-end': rule('durability', lostAtEnd),
   'write-lost-by-member': lostWrite(
     ({member, appliedIndex}: Names<'member'> & Numbers<'appliedIndex'>) =>
       `${member} has applied index ${appliedIndex}, but does not have it`,
