@@ -11,10 +11,15 @@ inChromium((browser) => {
   const openRun = async (name: string, record: RunRecord) => open(name, await renderRunPage(record));
   const axis = () => browser.page.locator('.axis .tick text').allTextContents();
 
+  /** The chart is drawn in the frame after a change. Until then, its elements have their old boxes. */
+  const drawn = () =>
+    browser.page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+
   /** Leaves the failure on which the page opens. */
   async function showWholeRun(): Promise<void> {
     await browser.page.keyboard.press('Escape');
     await browser.page.keyboard.press('0');
+    await drawn();
   }
 
   const violation = drawRecord({
@@ -100,6 +105,7 @@ inChromium((browser) => {
     await expect.poll(selected).toContain('m3 · 9.000000 s');
     expect(await selected()).toContain('not running');
     expect(await browser.page.locator('.before').textContent()).toContain('operator: replace-binary m3 by 3.6.14');
+    await drawn();
     const flag = await browser.page.locator('.flag path').first().boundingBox();
     const chart = await browser.page.locator('.chart').boundingBox();
     if (flag === null || chart === null) throw new Error('the finding has a flag');
@@ -170,6 +176,7 @@ inChromium((browser) => {
     await browser.page.keyboard.press('e');
     await expect.poll(() => browser.page.locator('.overlay .order-step').count()).toBe(3);
     await browser.page.keyboard.press('Escape');
+    await drawn();
     const box = await browser.page.locator('canvas').boundingBox();
     const first = await browser.page.locator('.overlay .order-step circle').first().boundingBox();
     if (box === null || first === null) throw new Error('the picture has a canvas and marks on it');
