@@ -18,7 +18,7 @@ export interface Picture {
 }
 
 const PICTURES: readonly Picture[] = [
-  {name: 'failure', shownIn: 'README.md', page: 'etcdsim-out/power-loss-31/index.html', height: 596},
+  {name: 'failure', shownIn: 'README.md', page: 'etcdsim-out/power-loss-31/index.html', height: 712},
   {name: 'campaign', shownIn: 'docs/campaigns.md', page: 'report/index.html', height: 480},
   {name: 'upgrade', shownIn: 'docs/upgrades.md', page: 'change.html', height: 620},
 ];
