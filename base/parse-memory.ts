@@ -58,6 +58,21 @@ export function requireMemoryFor(text: string, format: keyof typeof COSTS, place
   if (text.length >= LENGTH_MIN) requireBytes(neededBytes(text, format), place);
 }
 
+/** While a file is read, its bytes, their pieces of text and the whole text are all in memory. */
+const COPIES_IN_READING = 3;
+
+/** For JSON files that stay in memory together. The function returns what `read` does, or throws InputError. */
+export function sharedMemory(place: string): (byteCount: number, read: () => string) => string {
+  let needed = 0;
+  return (byteCount, read) => {
+    requireBytes(needed + COPIES_IN_READING * byteCount, place, 'at least');
+    const text = read();
+    needed += neededBytes(text, 'json');
+    requireBytes(needed, place, 'at least');
+    return text;
+  };
+}
+
 /** The pieces stay in memory beside their text. Throws InputError. */
 export function joinedText(pieces: readonly string[], place: string): string {
   const length = pieces.reduce((sum, piece) => sum + piece.length, 0);
@@ -65,10 +80,10 @@ export function joinedText(pieces: readonly string[], place: string): string {
   return pieces.join('');
 }
 
-function requireBytes(needed: number, place: string): void {
+function requireBytes(needed: number, place: string, precision: 'about' | 'at least' = 'about'): void {
   const available = availableBytes();
   if (needed > available)
     throw new InputError(
-      `${place}: reading it needs about ${gigabytes(needed)} of memory, and ${gigabytes(available)} are available; make it smaller, or use a larger machine and raise --max-old-space-size in NODE_OPTIONS`,
+      `${place}: reading it needs ${precision} ${gigabytes(needed)} of memory, and ${gigabytes(available)} are available; make it smaller, or use a larger machine and raise --max-old-space-size in NODE_OPTIONS`,
     );
 }

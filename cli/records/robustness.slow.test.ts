@@ -13,7 +13,8 @@ import {
 } from 'node:fs';
 import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
-import {afterAll, describe, expect, test} from 'vitest';
+import {afterAll, describe, expect, onTestFinished, test} from 'vitest';
+import {limitParsing} from '../../base/parse-memory.ts';
 import {checkRobustnessReport} from '../../deployment/files/robustness-check.ts';
 import {readWal} from '../../deployment/files/robustness-log.ts';
 import type {PlanOverride} from '../../history/overrides.ts';
@@ -451,4 +452,19 @@ describe('what cannot be used gives one message with its place', () => {
       "etcd's robustness checker cannot judge this run: a write in its log has deletions of a range",
     );
   });
+});
+
+test('the files of all clients must fit into memory together', () => {
+  onTestFinished(() => limitParsing(() => Number.POSITIVE_INFINITY));
+  const path = join(folder, 'many-clients');
+  cpSync(HEALTHY.path, path, {recursive: true});
+  const addClient = (client) => {
+    mkdirSync(join(path, `client-${client}`));
+    writeFileSync(join(path, `client-${client}`, 'watch.json'), ' '.repeat(5e6));
+  };
+  limitParsing(() => 100e6);
+  addClient(100);
+  expect(checkRobustnessReport(path).verdict).toBe('ok');
+  for (let client = 101; client < 111; client++) addClient(client);
+  expect(() => checkRobustnessReport(path)).toThrow(/many-clients: reading it needs at least/);
 });

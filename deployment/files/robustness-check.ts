@@ -2,10 +2,12 @@
 // log of its members, and judges them like a run.
 // The log is needed: a report does not say at which revision a key was created, nor its lease, and the checks compare both.
 
+import {existsSync, statSync} from 'node:fs';
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {foldersIn, namesIn, readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import {sharedMemory} from '../../base/parse-memory.ts';
 import {type CheckedHistory, coverageFrom} from '../../checkers/check-history.ts';
 import {checkRun} from '../../checkers/check-run.ts';
 import {partsOf} from '../../checkers/kv/check-rejections.ts';
@@ -183,11 +185,13 @@ function withMissingClient(evidence: ReportEvidence): ReportEvidence {
 }
 
 function clientsIn(folder: string): ClientFiles[] {
+  const kept = sharedMemory(folder);
   const clients = foldersIn(folder, CLIENT).map((name) => {
     const files = namesIn(join(folder, name));
     const read = (file: string): ReportFile | undefined => {
       const path = join(folder, name, file);
-      return files.includes(file) ? {path, text: readText(path)} : undefined;
+      if (!files.includes(file)) return undefined;
+      return {path, text: kept(existsSync(path) ? statSync(path).size : 0, () => readText(path))};
     };
     return {
       client: Number(name.slice('client-'.length)),

@@ -2,7 +2,6 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {parseJson} from '../../base/parse-json.ts';
-import {requireMemoryFor} from '../../base/parse-memory.ts';
 import {quoteLine} from './lines.ts';
 
 /** One object, and the line on which it begins, from 1. */
@@ -17,7 +16,6 @@ const SPACE = /\s*/y;
 
 /** Reads all objects. Throws InputError with the line of the first one that cannot be used. */
 export function readJsonDocuments(text: string, place: string): JsonDocument[] {
-  requireMemoryFor(text, 'json', place);
   const documents: JsonDocument[] = [];
   let line = 1;
   let counted = 0;
