@@ -63,7 +63,9 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
     const correct = {specOf, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
     const trials = new Trials({failing, correct, isOutage, budget});
     for (const untilUs of ends) {
-      const found = budget.isSpent ? undefined : trials.find(withProbes(writeScript(record, transcript, untilUs)));
+      const found = budget.isSpent
+        ? undefined
+        : trials.find(withProbes(writeScript(record, transcript, untilUs, 'shell')));
       if (found !== undefined) return {...trials.counted(trials.shrunk(found)), needsFixes};
     }
   }

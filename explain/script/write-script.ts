@@ -15,7 +15,9 @@ import {type Action, idOf, type Request} from '../script/script.ts';
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
 const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run'];
 const OPERATORS: readonly string[] = ['operator', 'tools', 'faults'];
-const READS = /\/(?:Range|MemberList|Status|Hash|HashKV|Watch)$/;
+const READS = /\/(?:Range|RangeStream|Snapshot|MemberList|Status|Hash|HashKV|Watch)$/;
+/** They end by themselves, so a plan lists them like any call. */
+const FINITE_STREAMS = /\/(?:RangeStream|Snapshot)$/;
 /** A shorter time between two actions is that of the network. */
 const PAUSE_US_MIN = 50_000;
 /** They name files or addresses of the simulated machines. */
@@ -28,20 +30,25 @@ interface Timed {
   readonly write: () => readonly Action[];
 }
 
+/** A shell reads no stream but that of a watch. */
+type Runner = 'shell' | 'plan';
+
 /** What the run has done until that time. */
-export function writeScript(record: RunRecord, transcript: Transcript, untilUs: number): Action[] {
-  return new ScriptWriter(record, transcript).write(untilUs);
+export function writeScript(record: RunRecord, transcript: Transcript, untilUs: number, runner: Runner): Action[] {
+  return new ScriptWriter(record, transcript, runner).write(untilUs);
 }
 
 class ScriptWriter {
   private readonly record: RunRecord;
   private readonly transcript: Transcript;
+  private readonly runner: Runner;
   private readonly values: ChosenValues;
   /** The members that must find a leader again before they can be relied on. */
   private unsettled = new Set<string>();
   private streamCount = 0;
 
-  constructor(record: RunRecord, transcript: Transcript) {
+  constructor(record: RunRecord, transcript: Transcript, runner: Runner) {
+    this.runner = runner;
     this.record = record;
     this.transcript = transcript;
     this.values = new ChosenValues(record.members);
@@ -112,8 +119,9 @@ class ScriptWriter {
     // An operator asks and repeats until a step is done. Only its successes have changed something.
     if (OPERATORS.includes(host) && (READS.test(rpc) || responses.length === 0)) return [];
     if (rpc === 'Watch/Watch') return this.watchStream(call);
+    const isCall = rpc === 'Lease/LeaseKeepAlive' || (this.runner === 'plan' && FINITE_STREAMS.test(rpc));
     // The other streams of responses only read.
-    if (codec.rpc(rpc).streaming && rpc !== 'Lease/LeaseKeepAlive') return [];
+    if (codec.rpc(rpc).streaming && !isCall) return [];
     return requests.map(({atUs, message}, at) => {
       const response = responses[at];
       const plain = response && plainResponse(method, response.message);

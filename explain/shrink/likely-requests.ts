@@ -63,7 +63,7 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
   ]);
   const [key] = [...found.flatMap((one) => one.key ?? []), ...shown.flatMap((one) => ('key' in one ? one.key : []))];
   const isNeededRead = (rpc: string): boolean =>
-    answered.includes(rpc) || expectations.includes(rpc) || (rpc === 'KV/Range' && shown.some(isReadOnly));
+    answered.includes(rpc) || expectations.includes(rpc) || (rpc.startsWith('KV/Range') && shown.some(isReadOnly));
   const isNoRead: Guess = (call) =>
     rpcOf(call) === 'Watch/Watch' ? services.has('Watch') : !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
   const isOfKey: Guess = (call) =>

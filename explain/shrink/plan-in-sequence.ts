@@ -23,7 +23,7 @@ const BIND_KINDS = {lease: 'lease', member: 'member', key: 'lock'} as const;
 
 /** The likelier one first. */
 export function plansInSequence(record: RunRecord, transcript: Transcript, untilUs: number): Change[] {
-  const actions = writeScript(record, transcript, untilUs);
+  const actions = writeScript(record, transcript, untilUs, 'plan');
   return [withEarlyCompactions(actions), actions].map((some) => (plan) => planOf(plan, new CallWriter().callsOf(some)));
 }
 

@@ -95,6 +95,20 @@ test('a run in sequence keeps what a fault and the timing have decided, and its 
   expect(callsOf(early ?? plan).filter(({op}) => op === 'call')).toEqual([write, remove, compaction, write]);
 });
 
+test('a run in sequence keeps the reads whose response is a stream', () => {
+  const calls = [
+    call('KV/Put', {key: 'a', value: '1'}),
+    call('KV/RangeStream', {key: 'a'}),
+    call('Maintenance/Snapshot', {}),
+  ];
+  const requests = [{atUs: 3_000_000, target: to('m1'), calls}];
+  const cluster = {...PLAN.cluster, release: '3.7.5'};
+  const plan = parsePlan({...withSilentClients(PLAN), cluster, faults: [], requests, safetyUs: 4_000_000}, 'test');
+  const {record} = runPlan(plan, {seed: 1});
+  const [sequence] = plansInSequence(record, transcriptOf(record), 3_900_000);
+  expect(callsOf(sequence(plan)).filter(({op}) => op === 'call')).toEqual(calls);
+});
+
 const timesOf = (plan: Plan | undefined) => [plan?.faults, plan?.requests].map((moves) => moves?.map(({atUs}) => atUs));
 
 test('changes of time treat requests like faults', () => {
