@@ -1,5 +1,8 @@
 // explain/fix/other-build.ts: the plan of a reproduction for another build than the one on which it has failed.
+
+import {must} from '../../base/assert.ts';
 import {Random} from '../../base/random.ts';
+import type {Experiment} from '../../cluster/experiments/experiment-schema.ts';
 import type {Build} from '../../history/overrides.ts';
 import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
@@ -20,11 +23,25 @@ export const planForBuilds = (
   builds: Readonly<Record<string, Build>> | undefined,
 ): Plan => withoutLackedFlags(parseRecordedPlan(withReleases(plan, replaced), 'its plan'), {}, builds);
 
+/** A hold names a line, which an edit above it moves. Ten seeds in a row try all of these distances. */
+const LINE_SHIFTS = [1, 2, 3, 5, 8, -1, -2, -3, -5, -8];
+
+function withShiftedHold(experiment: Experiment, seed: number): Experiment {
+  const {hold} = experiment;
+  if (hold === undefined) return experiment;
+  const shift = must(LINE_SHIFTS[seed % LINE_SHIFTS.length], 'a seed is a whole number');
+  const line = hold.line.replace(/\d+$/, (number) => String(Math.max(1, Number(number) + shift)));
+  return {...experiment, hold: {...hold, line}};
+}
+
 /**
  * A change that adds a sync or a pause moves the moment of a failure in the same direction with every seed. So the whole plan is moved
  * against the timers of the members, and each fault by some milliseconds against the rest.
  */
 export function withShiftedMoves(plan: Plan, seed: number): Plan {
+  const {experiments} = plan;
+  if (experiments !== undefined)
+    return {...plan, experiments: {...experiments, list: experiments.list.map((one) => withShiftedHold(one, seed))}};
   const random = Random.fromSeed(seed).stream('shifts');
   const laterUs = random.below(TIMERS_US);
   const shifted = (us: number): number => Math.max(0, us + random.pick([-1, 0, 1, 1]) * anyScale(random, 500, 16_000));
@@ -36,5 +53,5 @@ export function withShiftedMoves(plan: Plan, seed: number): Plan {
       ? {...move, atUs: shifted(atUs)}
       : {...move, atUs, when: {...when, afterUs: shifted(when.afterUs ?? 0)}};
   });
-  return plan.experiments === undefined ? {...moved, safetyUs: plan.safetyUs + laterUs} : plan;
+  return {...moved, safetyUs: plan.safetyUs + laterUs};
 }

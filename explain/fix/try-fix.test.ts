@@ -1,5 +1,6 @@
 // A failure is called fixed only if enough runs pass, and those have reached its situation.
 import {expect, test} from 'vitest';
+import {withShiftedMoves} from './other-build.ts';
 import {FixTrials} from './try-fix.ts';
 
 const SITUATION = ['the power cut followed a received snapshot'];
@@ -30,8 +31,8 @@ test.each([
   ['all miss the situation', () => MISSES, {verdict: 'undecided', why: expect.stringContaining(SITUATION[0])}],
   [
     'none has a verdict',
-    () => ({verdict: 'unknown', findings: []}),
-    {verdict: 'undecided', why: 'seed 0 has the verdict unknown'},
+    () => ({verdict: 'unknown', findings: [{kind: 'unknown', message: 'the line has moved'}]}),
+    {verdict: 'undecided', why: 'seed 0 has the verdict unknown: the line has moved'},
   ],
 ])('%s', async (_, outcome, answer) => {
   expect(await trialsOf(outcome).decide(() => 30, 20)).toMatchObject(answer);
@@ -43,4 +44,13 @@ test('a limit that ends the runs early leaves the question open', async () => {
     () => trials.runCount >= 10,
   );
   expect(await trials.decide(() => 30, 20)).toEqual({verdict: 'undecided'});
+});
+
+test.each([3, -8])('a race whose line has moved by %d is not fixed', async (shift) => {
+  const plan = {faults: [], experiments: {list: [{hold: {line: 'v3/a.go:50'}}]}};
+  const outcome = (seed, isShifted) => {
+    const [{hold}] = (isShifted ? withShiftedMoves(plan, seed) : plan).experiments.list;
+    return hold.line === `v3/a.go:${50 + shift}` ? fails('member-exited') : PASSES;
+  };
+  expect((await trialsOf(outcome).decide(() => 5, 20)).verdict).toBe('still-fails');
 });

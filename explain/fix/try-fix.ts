@@ -89,9 +89,13 @@ export class FixTrials<Run extends TriedRun> {
         why: `${counts.misses} of ${runCount} runs no longer reach the situation in which ${part}`,
       };
     }
-    return unjudged !== undefined && counts['no-verdict'] >= counts.passes
-      ? {verdict: 'undecided', why: `seed ${unjudged.seed} has the verdict ${unjudged.verdict}`}
-      : {verdict: 'undecided'};
+    if (unjudged === undefined || counts['no-verdict'] < counts.passes) return {verdict: 'undecided'};
+    const {seed, verdict, findings} = unjudged;
+    const reason = findings.find(({kind}) => kind === verdict)?.message;
+    return {
+      verdict: 'undecided',
+      why: `seed ${seed} has the verdict ${verdict}${reason === undefined ? '' : `: ${reason}`}`,
+    };
   }
 
   private nextSeed(skippedCount = 0): number {
