@@ -14,6 +14,7 @@ import type {TimelineEvent} from '../../history/timeline.ts';
 import {type VerdictKind, verdictOf} from '../../history/verdict.ts';
 import {checkByRevision, type SweepOptions, type SweepResult} from '../linearizable/revision.ts';
 import {isEffective} from '../models/etcd-kv.ts';
+import {partsOf} from './check-rejections.ts';
 import {isOpenWrite, narrowByPersistedOrder} from './persisted-order.ts';
 import {checkMemberRevisions, checkSessionRevisions} from './revision-monotonic.ts';
 
@@ -157,10 +158,8 @@ function findLost({operations, initial}: EtcdHistory, {member, revision, kvs}: F
   return [finding('write-lost-at-end', {...writes, member, revision})];
 }
 
-function canPut(step: KvStep, kv: KeyValue): boolean {
-  if (step.kind === 'txn') return [...step.success, ...step.failure].some((one) => canPut(one, kv));
-  return step.kind === 'put' && step.key === kv.key && step.value === kv.value;
-}
+const canPut = (step: KvStep, {key, value}: KeyValue): boolean =>
+  partsOf(step).some((part) => part.kind === 'put' && part.key === key && part.value === value);
 
 /** The facts about acknowledged writes that are lost; undefined: there are none. */
 export function lostWrites(

@@ -7,6 +7,7 @@ import type {Build} from '../../history/overrides.ts';
 import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {anyScale} from '../../scenarios/search/space/odds.ts';
+import {parseLine} from '../../sim/linux/traps/stall-places.ts';
 import {withEachMove} from '../shrink/plan-moves.ts';
 
 /** The period of etcd's commits, and that in which it serves watchers that lag. */
@@ -30,8 +31,8 @@ function withShiftedHold(experiment: Experiment, seed: number): Experiment {
   const {hold} = experiment;
   if (hold === undefined) return experiment;
   const shift = must(LINE_SHIFTS[seed % LINE_SHIFTS.length], 'a seed is a whole number');
-  const line = hold.line.replace(/\d+$/, (number) => String(Math.max(1, Number(number) + shift)));
-  return {...experiment, hold: {...hold, line}};
+  const {path, line} = parseLine(hold.line);
+  return {...experiment, hold: {...hold, line: `${path}:${Math.max(1, line + shift)}`}};
 }
 
 /**
