@@ -1,6 +1,7 @@
 // tools/tidy.ts: the rules of this project that neither Biome, knip nor the type checker has: layers, names that are
 // banned where a run must be deterministic, and switches of releases that nothing reads.
 
+import {jsonSearches} from './json-searches.ts';
 import {importsOf, layerBreaches, resolveImport} from './layers.ts';
 import {sentenceReaders} from './sentence-readers.ts';
 import {isProductCode, isTestCode, type SourceFile, type TidyFinding} from './source-files.ts';
@@ -48,7 +49,12 @@ const TEST_FILE_LINES_MAX = 800;
 
 /** Every finding in these files. */
 export function tidy(files: readonly SourceFile[]): TidyFinding[] {
-  return [...files.flatMap(checkFile), ...files.flatMap(sentenceReaders), ...unreadBehaviours(files)];
+  return [
+    ...files.flatMap(checkFile),
+    ...files.flatMap(sentenceReaders),
+    ...files.flatMap(jsonSearches),
+    ...unreadBehaviours(files),
+  ];
 }
 
 const BEHAVIOUR = /^ {2}readonly (\w+)\??:/;

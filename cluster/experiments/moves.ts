@@ -29,12 +29,17 @@ export interface Hands extends Site {
   readonly observations?: Observations | undefined;
 }
 
+/** A result can be a list, if a move has several calls. */
+const isInterrupted = (result: unknown): boolean =>
+  Array.isArray(result) ? result.some(isInterrupted) : result === INTERRUPTED;
+
 /** Equal results of several members are one. */
 function joined(byMember: Readonly<Record<string, unknown>>): string {
-  const texts = new Set(Object.values(byMember).map((result) => JSON.stringify(result)));
+  const results = Object.values(byMember);
+  if (results.some(isInterrupted)) return JSON.stringify(INTERRUPTED);
+  const texts = new Set(results.map((result) => JSON.stringify(result)));
   const [text = ''] = texts;
-  const whole = texts.size === 1 ? text : JSON.stringify(byMember);
-  return whole.includes(`"${INTERRUPTED}"`) ? JSON.stringify(INTERRUPTED) : whole;
+  return texts.size === 1 ? text : JSON.stringify(byMember);
 }
 
 export class Moves {

@@ -2,6 +2,7 @@
 // shows at which entry a member has answered, so a response differs only if no state in its part of the log gives it.
 
 import type {ByteString} from '../../base/byte-string.ts';
+import {withEachField} from '../../base/nested-fields.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {show} from '../../history/findings/rules/audit.ts';
@@ -203,7 +204,7 @@ const DEFAULTS: readonly unknown[] = ['', 0, false, 'none', '0000000000000000'];
 
 /** A request for a message. */
 export const withoutDefaults = (request: object): unknown =>
-  JSON.parse(JSON.stringify(request, (_name, value) => (DEFAULTS.includes(value) ? undefined : value)));
+  withEachField(request, (_name, value) => (DEFAULTS.includes(value) ? undefined : value));
 
 /** `found` undefined: the model has no response to compare. */
 function reasonOf(method: string, found: Mismatch | undefined): string {

@@ -1,4 +1,5 @@
 // cluster/specification/first-difference.ts: the first field in which what a binary has shown differs from the model.
+import {withEachField} from '../../base/nested-fields.ts';
 import {show} from '../../history/findings/rules/audit.ts';
 
 export interface Mismatch {
@@ -12,8 +13,7 @@ const VALUE_LENGTH_MAX = 24;
 
 /** If a whole pair is missing or extra, its large value would only push the key and the revisions out of the message. */
 function withShortValues(shown: unknown): unknown {
-  if (!isObject(shown)) return shown;
-  return JSON.parse(JSON.stringify(shown), (name, one: unknown) =>
+  return withEachField(shown, (name, one) =>
     name === 'value' && typeof one === 'string' && one.length > VALUE_LENGTH_MAX
       ? `${one.slice(0, VALUE_LENGTH_MAX)}…`
       : one,

@@ -6,6 +6,7 @@ import type {Experiment} from '../../cluster/experiments/experiment-schema.ts';
 import type {Build} from '../../history/overrides.ts';
 import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
 import {anyScale} from '../../scenarios/search/space/odds.ts';
 import {parseLine} from '../../sim/linux/traps/stall-places.ts';
 import {withEachMove} from '../shrink/plan-moves.ts';
@@ -13,16 +14,17 @@ import {withEachMove} from '../shrink/plan-moves.ts';
 /** The period of etcd's commits, and that in which it serves watchers that lag. */
 const TIMERS_US = 100_000;
 
-/** `replaced`: the new name of each release. */
-export const withReleases = <T>(value: T, replaced: ReadonlyMap<string, string>): T =>
-  JSON.parse(JSON.stringify(value), (_, part) => replaced.get(part) ?? part);
-
-/** A later build can have dropped a flag that was only drawn. Throws InputError. */
+/** `replaced`: the new name of each release. A later build can have dropped a flag that was only drawn. Throws InputError. */
 export const planForBuilds = (
   plan: Readonly<Record<string, unknown>>,
   replaced: ReadonlyMap<string, string>,
   builds: Readonly<Record<string, Build>> | undefined,
-): Plan => withoutLackedFlags(parseRecordedPlan(withReleases(plan, replaced), 'its plan'), {}, builds);
+): Plan =>
+  withoutLackedFlags(
+    walkPlan(parseRecordedPlan(plan, 'its plan'), {release: (one) => replaced.get(one) ?? one}),
+    {},
+    builds,
+  );
 
 /** A hold names a line, which an edit above it moves. Ten seeds in a row try all of these distances. */
 const LINE_SHIFTS = [1, 2, 3, 5, 8, -1, -2, -3, -5, -8];

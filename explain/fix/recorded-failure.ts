@@ -1,4 +1,5 @@
 // explain/fix/recorded-failure.ts: the failure of a record as a reproduction, on its own binaries or on others.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {isAlike, isRace, symptomOf} from '../../history/findings/same-failure.ts';
@@ -6,14 +7,15 @@ import {type Build, buildOverride, buildsIn, choiceOf} from '../../history/overr
 import type {RunRecord} from '../../history/run-record.ts';
 import {commonSituation, situationIn} from '../../history/situation.ts';
 import {verdictOf} from '../../history/verdict.ts';
-import {isCasePlan} from '../../library/journal/record.ts';
+import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
+import {walkJournal} from '../../library/journal/walk-journal.ts';
 import {listed} from '../../reports/format.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {mainFinding} from '../cause/failure.ts';
 import {type Budget, costOf, spend} from '../repeat/budget.ts';
 import {runnerOf} from '../repeat/repeat-record.ts';
-import {planForBuilds, withReleases, withShiftedMoves} from './other-build.ts';
+import {planForBuilds, withShiftedMoves} from './other-build.ts';
 import {triedCountOf} from './rate.ts';
 import {FixTrials, type Reproduction, type TriedRun} from './try-fix.ts';
 
@@ -51,15 +53,15 @@ export function onOtherBuilds(record: RunRecord, others: Readonly<Record<string,
     replaced.set(name, release);
   }
   const builds = {...Object.fromEntries(recorded.filter(([name]) => !replaced.has(name))), ...others};
+  const release = (name: string): string => replaced.get(name) ?? name;
   return {
     ...record,
-    releases: withReleases(releases, replaced),
-    plan: isCasePlan(plan) ? withReleases(plan, replaced) : planForBuilds(plan, replaced, builds),
+    releases: releases.map(release),
+    plan: isCasePlan(plan) ? walkJournal(readCasePlan(plan, place), {release}) : planForBuilds(plan, replaced, builds),
     overrides: [
-      ...withReleases(
-        overrides.filter((one) => choiceOf(one).kind !== 'build'),
-        replaced,
-      ),
+      ...overrides
+        .filter((one) => choiceOf(one).kind !== 'build')
+        .map((one) => (one.path === 'cluster.release' ? {...one, value: release(String(one.value))} : one)),
       ...Object.entries(builds).map(([release, build]) => buildOverride(release, build)),
     ],
   };

@@ -5,6 +5,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {movesOf, shifted, withMovesBefore} from './plan-moves.ts';
 
@@ -27,13 +28,9 @@ export const withoutRestore: Change = (plan) => {
   const restore = plan.steps[at];
   if (restore?.kind !== 'snapshot-restore') return undefined;
   const {members, release} = restore;
-  const renamed = (_: string, value: unknown): unknown =>
-    typeof value === 'string' && members.includes(value) ? `m${members.indexOf(value) + 1}` : value;
-  const parts: Pick<Plan, 'steps' | 'faults' | 'requests'> = JSON.parse(
-    JSON.stringify({steps: plan.steps.slice(at + 1), faults: plan.faults, requests: plan.requests}),
-    renamed,
-  );
-  return {...plan, history: 'fresh', cluster: {...plan.cluster, memberCount: members.length, release}, ...parts};
+  const member = (name: string): string => (members.includes(name) ? `m${members.indexOf(name) + 1}` : name);
+  const renamed = walkPlan({...plan, steps: plan.steps.slice(at + 1)}, {member});
+  return {...renamed, history: 'fresh', cluster: {...plan.cluster, memberCount: members.length, release}};
 };
 
 /** Ends soon after the last fault or group of requests has started. */
@@ -94,9 +91,14 @@ export function withLittleTraffic(plan: Plan, operationsPerSecond: number): Plan
 
 const SLOW_FSYNC_US = 40_000;
 
+const cutsPower = (fault: Fault): boolean =>
+  fault.kind === 'power-off' ||
+  fault.kind === 'power-off-before-fsync' ||
+  ('how' in fault && fault.how === 'power-off');
+
 /** A power cut rarely comes during an fsync of a fast disk. With a slow one, the same failure needs few writes and few seeds. */
 export const withSlowFsync: Change = (plan) =>
-  JSON.stringify(plan.faults).includes('power-off') && plan.world.fsyncUsMin < SLOW_FSYNC_US
+  plan.faults.some(cutsPower) && plan.world.fsyncUsMin < SLOW_FSYNC_US
     ? set('world', {fsyncUsMin: SLOW_FSYNC_US, linkLatencyUsMin: Math.min(plan.world.linkLatencyUsMin, 1_000)})(plan)
     : undefined;
 

@@ -10,6 +10,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {membersIn, walkMove} from '../../scenarios/plan/walk-plan.ts';
 import type {FailedRun} from '../cause/failure.ts';
 import {runExperiment} from '../repeat/experiments.ts';
 import {BestPlan, type ShrinkLimits} from './best-plan.ts';
@@ -82,7 +83,7 @@ const inOtherOrder: Change = withEach(({hold, ...experiment}) => {
 const hasHold = ({experiments}: Plan): boolean => experiments?.list.some(({hold}) => hold !== undefined) === true;
 
 const alone: Change = (plan) =>
-  /"m[2-9]"/.test(JSON.stringify(movesIn(plan)))
+  membersIn(movesIn(plan), walkMove).some((name) => name !== 'm1')
     ? undefined
     : withEach(({hold, ...one}) => ({...one, member: 'm1', ...(hold && {hold: {...hold, member: 'm1'}})}))({
         ...plan,

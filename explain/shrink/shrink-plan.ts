@@ -9,6 +9,7 @@ import {notesAbout} from '../../history/notes.ts';
 import {programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {membersIn, walkStep} from '../../scenarios/plan/walk-plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
 import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
@@ -393,11 +394,11 @@ class Shrinker {
 
   /** All steps of one member at a time: most of them make no sense alone. */
   private removeMembers(): void {
-    const names = new Set(JSON.stringify(this.plan.steps).match(/"m\d+"/g));
+    const names = membersIn(this.plan.steps, walkStep);
     const without = (name: string): Change[] => [
-      (plan) => ({...plan, steps: plan.steps.filter((step) => !JSON.stringify(step).includes(name))}),
+      (plan) => ({...plan, steps: plan.steps.filter((step) => !membersIn([step], walkStep).includes(name))}),
     ];
-    this.each([...names].toReversed().map(without));
+    this.each(names.toReversed().map(without));
   }
 
   /** Halves first, then smaller parts, at last each one alone. */

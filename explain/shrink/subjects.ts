@@ -1,8 +1,11 @@
 // explain/shrink/subjects.ts: the changes that remove a whole subject from a plan with listed requests.
 // One of them saves the many trials in which its requests would go one by one.
+
 import {DEFAULTS} from '../../base/defaults.ts';
+import {withEachField} from '../../base/nested-fields.ts';
 import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
 import {call} from '../../scenarios/search/space/calls.ts';
 import {READS} from './likely-requests.ts';
 import type {Change} from './plan-changes.ts';
@@ -29,10 +32,7 @@ const withoutRequests = (rpcs: RegExp): Change =>
 const withoutField =
   (name: string, rest: Change): Change =>
   (plan) =>
-    rest({
-      ...plan,
-      requests: JSON.parse(JSON.stringify(plan.requests ?? [], (key, value) => (key === name ? undefined : value))),
-    });
+    rest(walkPlan(plan, {call: (one) => withEachField(one, (key, value) => (key === name ? undefined : value))}));
 
 export const withoutFlags: Change = ({
   cluster: {binaryFlags: _flags, goVariables: _variables, ...cluster},

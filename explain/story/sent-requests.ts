@@ -2,6 +2,7 @@
 // revision, because it means the newest one. If a member thinks otherwise, the story must show it.
 
 import {isDeepStrictEqual} from 'node:util';
+import {valuesNamed} from '../../base/nested-fields.ts';
 import {kvRequestOf} from '../../cluster/evidence/translate.ts';
 import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Purpose, Transcript} from '../../cluster/members/transcript.ts';
@@ -18,11 +19,14 @@ function withRevisions(step: KvStep, sent: Fields): KvStep {
   return {...step, success: branch('success'), failure: branch('failure')};
 }
 
+const hasNegativeRevision = (message: unknown): boolean =>
+  valuesNamed(message, 'revision').some((revision) => Number(revision) < 0);
+
 /** By the id of their operation: the requests that were sent otherwise than the history has them. */
 export function sentRequests({operations}: RunRecord, {calls}: Transcript): Map<number, KvRequest> {
   const found = new Map<number, KvRequest>();
   for (const {method, requests} of calls.filter(({method}) => /KV\/(?:Range|Txn)$/.test(method))) {
-    for (const {atUs, message} of requests.filter((one) => JSON.stringify(one.message).includes('"revision":-'))) {
+    for (const {atUs, message} of requests.filter((one) => hasNegativeRevision(one.message))) {
       const recorded = kvRequestOf(method, message);
       const operation = operations.find(
         ({request, callUs, returnUs = Number.POSITIVE_INFINITY}) =>

@@ -1,5 +1,6 @@
 // tools/exchange/v2-exchange.ts: the exchange of data directories through the v2 API, the only one of 2.0 to 2.3. A cluster of one kind writes
 // keys and is killed; no write is in progress then. Guarantee: equal means that every member of both kinds serves what the first cluster served.
+import {valuesNamed} from '../../base/nested-fields.ts';
 import {Random} from '../../base/random.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
@@ -44,7 +45,7 @@ export function exchangeV2Seed({etcd, direction, seed}: Omit<ExchangeOptions, 't
     const simulated = simulatedLike(real, members, seed + 1);
     writeDataDirs(real.files, dataDirs);
     writeDataDirs(simulated.files, dataDirs);
-    const keys = JSON.stringify(before[0]).split('"value"').length - 1;
+    const keys = valuesNamed(before[0], 'value').length;
     return {
       seed,
       release,

@@ -40,6 +40,11 @@ export function asCaseFile(codec: Codec, {made, memberIds}: MadeSequence, head: 
     clients[name] = {token: references.get(token) ?? token};
     return name;
   };
+  const sentTexts = new Set<string>();
+  const writtenText = (text: string): string => {
+    sentTexts.add(text);
+    return references.get(text) ?? toText(text);
+  };
   // After a restart, another member may lead: all members get names first.
   const isNamed = made.some(({op}) => op.op === 'restart');
   const nameOf = (index: number): string => (isNamed ? `$node${index}` : memberAt(index));
@@ -50,12 +55,7 @@ export function asCaseFile(codec: Codec, {made, memberIds}: MadeSequence, head: 
     const rpc = codec.rpc(op.rpc);
     if (!isMethod(rpc.path)) throw new InputError(`case files have no step for ${op.rpc}`);
     const message = RPCS[rpc.path].request.decode(codec.encode(rpc, request));
-    const step = withSize(
-      callStep(
-        rpc.path,
-        mapStrings(message, (text) => references.get(text) ?? toText(text)),
-      ),
-    );
+    const step = withSize(callStep(rpc.path, mapStrings(message, writtenText)));
     const called = {...step, on: nameOf(op.member), ...(token === undefined ? {} : {client: clientOf(token)})};
     if (reply?.kind === 'error') return [{...called, expect: {error: reply.message}}];
     const answer = reply?.kind === 'ok' ? fieldsOf(codec.decode(rpc, reply.response)) : undefined;
@@ -64,9 +64,8 @@ export function asCaseFile(codec: Codec, {made, memberIds}: MadeSequence, head: 
     references.set(value, `$answer${index + 1}.${field}`);
     return [{...called, as: `answer${index + 1}`}];
   });
-  const text = JSON.stringify(steps);
-  const ids = memberIds.flatMap((_, index) =>
-    text.includes(`$member${index}.`) ? [{status: {}, on: memberAt(index), as: `member${index}`}] : [],
+  const ids = memberIds.flatMap((id, index) =>
+    sentTexts.has(hexOf(id)) ? [{status: {}, on: memberAt(index), as: `member${index}`}] : [],
   );
   const names = isNamed ? memberIds.map((_, index) => ({member: memberAt(index), as: `node${index}`})) : [];
   return {...head, ...(Object.keys(clients).length === 0 ? {} : {clients}), steps: [...names, ...ids, ...steps]};

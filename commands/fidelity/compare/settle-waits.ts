@@ -2,8 +2,10 @@
 // some work in the background (syncing watches, removing compacted revisions). Responses during that work depend on a
 // race inside etcd, so a comparison waits until it has ended. Each wait is listed here with its reason.
 
+import {valuesNamed} from '../../../base/nested-fields.ts';
 import {fieldsOf} from '../../../cluster/generator/bindings.ts';
 import type {SingleOp} from '../../../cluster/generator/call-sequence.ts';
+import {referencesIn, repetitionsIn} from '../../../cluster/requests/request-contents.ts';
 import {bothSides, type Mark, type Run} from './run.ts';
 
 interface Wait {
@@ -25,11 +27,19 @@ const requestOf = (op: SingleOp) =>
   'request' in op && callOf(op) === 'Watch/Watch' ? fieldsOf(op.request) : undefined;
 
 const WRITES = /^(KV\/(Put|DeleteRange|Txn)|Lease\/LeaseRevoke|Lock\/.*|Election\/(Campaign|Proclaim|Resign))$/;
-/** A string that is repeated often enough to matter when responses are split (over 2 MiB). */
-const LARGE_VALUE = /"\$":"repeat"[^}]*"count":\d{6}/;
+/** A string that is repeated so often matters when responses are split (over 2 MiB). */
+const LARGE_REPETITIONS = 100_000;
 
-/** References to revisions, and requests that depend on the oldest one. */
-const IN_THE_PAST = /"\$":"rev"|"revision":|HashKV|KV\/Compact|\/metrics/;
+/** Does the operation name a revision, or depend on the oldest one? */
+function isInThePast(op: SingleOp): boolean {
+  if (op.op === 'http') return op.path.startsWith('/metrics');
+  const request = 'request' in op ? op.request : undefined;
+  return (
+    ['Maintenance/HashKV', 'KV/Compact'].includes(callOf(op)) ||
+    valuesNamed(request, 'revision').length > 0 ||
+    referencesIn(request).some(({$}) => $ === 'rev')
+  );
+}
 
 /** All waits; the operation may run `ms` after the mark. */
 export const WAITS: readonly Wait[] = [
@@ -95,7 +105,7 @@ export const WAITS: readonly Wait[] = [
   },
   {
     what: 'with periodic compaction, a request about older revisions after a write or a restart',
-    before: (op, {setting}) => setting.compactsAll === true && IN_THE_PAST.test(JSON.stringify(op)),
+    before: (op, {setting}) => setting.compactsAll === true && isInThePast(op),
     after: 'write',
     ms: 1_050,
     reason: 'the server compacts every 300 ms to the revision that was the newest one 300 ms before',
@@ -180,7 +190,7 @@ export function noteDone(run: Run, op: SingleOp): void {
   if (WRITES.test(rpc) || op.op === 'restart') mark(run, 'write');
   if (rpc === 'KV/Compact') mark(run, 'compaction');
   if (rpc === 'Cluster/MemberAdd') mark(run, addedMark(op));
-  if (rpc.startsWith('KV/') && 'request' in op && LARGE_VALUE.test(JSON.stringify(op.request)))
+  if (rpc.startsWith('KV/') && 'request' in op && repetitionsIn(op.request) >= LARGE_REPETITIONS)
     mark(run, 'large value');
   if (rpc === 'Watch/Watch' && op.op === 'send') {
     const create = fieldsOf(fieldsOf(op.request)?.['create_request']);

@@ -1,5 +1,7 @@
 // runs/baseline/differential/shrink.ts: removes from a script what its difference does not need.
+
 import {narrowed} from '../../../base/halves.ts';
+import {membersIn, walkMove} from '../../../scenarios/plan/walk-plan.ts';
 import {costOf, ONE} from '../experiments/draft.ts';
 import {causeOf, type Difference} from './differences.ts';
 import {draftOf, type Script} from './script.ts';
@@ -49,4 +51,6 @@ export function shrunk(
 
 /** Does a move name a member that one alone is not? */
 const needsPeers = ({setup = [], actions}: Script): boolean =>
-  [...setup, ...actions].some((action) => action.needsPeers === true || /"m[2-5]"/.test(JSON.stringify(action.moves)));
+  [...setup, ...actions].some(
+    (action) => action.needsPeers === true || membersIn(action.moves, walkMove).some((name) => name !== ONE.member),
+  );

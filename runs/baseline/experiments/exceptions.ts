@@ -1,5 +1,6 @@
 // runs/baseline/experiments/exceptions.ts: the results that need not be those of any order of two actions, because etcd does not promise
 // it. They matter only without a baseline, and the checks still judge them.
+import {valuesNamed} from '../../../base/nested-fields.ts';
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
 import {RECOVERY} from '../../../cluster/experiments/trial.ts';
@@ -20,7 +21,7 @@ const callsOf = (move: Move): readonly PlannedCall[] => (move.do === 'requests' 
 const rpcOf = (call: PlannedCall): string => ('rpc' in call ? call.rpc : call.op);
 const isWatch = (call: PlannedCall): boolean => rpcOf(call).startsWith('Watch/');
 const isLocal = (call: PlannedCall): boolean =>
-  call.op === 'http' || LOCAL.test(rpcOf(call)) || JSON.stringify(call).includes('"serializable":true');
+  call.op === 'http' || LOCAL.test(rpcOf(call)) || valuesNamed(call, 'serializable').includes(true);
 
 /** Can an action take effect in several steps, with the other one between them? */
 function isDivisible({moves, actions}: Draft): boolean {

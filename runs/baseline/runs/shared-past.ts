@@ -1,5 +1,6 @@
 // runs/baseline/runs/shared-past.ts: the responses that both builds gave alike before a moment, and the few of them that
 // show how the situation came about.
+import {valuesNamed, withEachField} from '../../../base/nested-fields.ts';
 import {withoutDefaults} from '../../../cluster/specification/compare-responses.ts';
 import type {Received} from '../../../cluster/specification/run-view.ts';
 import {show} from '../../../history/findings/rules/audit.ts';
@@ -14,18 +15,21 @@ const WRITES: ReadonlySet<string> = new Set(['KV/Put', 'KV/DeleteRange', 'KV/Txn
 const REJECTED = /^(?:InvalidArgument|PermissionDenied|Unauthenticated|NotFound|OutOfRange):/;
 const KEY_FIELD = /(?:^|\.)(?:key|keys\[\d+\]|deleted)$/;
 
-const keysIn = (json: string): string[] => [...json.matchAll(/"key":("(?:[^"\\]|\\.)*")/g)].map(([, key = '']) => key);
+const keysIn = (request: object | undefined): string[] => valuesNamed(request, 'key').map((key) => JSON.stringify(key));
 
 /** As JSON strings. A marked key is the best guess; otherwise they are those of the request and of the rows. */
-function keysOf({subject, rows}: ShownDifference): Set<string> {
+function keysOf({member, sentUs, atUs, rows}: ShownDifference, views: Views): Set<string> {
   const named = rows.filter(({field}) => KEY_FIELD.test(field));
   const marked = named.filter(({isMarked}) => isMarked);
   const keys = (marked.length > 0 ? marked : named).flatMap(({own, baseline}) => [own ?? [], baseline ?? []].flat());
-  return new Set([...keys, ...(marked.length > 0 ? [] : keysIn(subject))]);
+  const isShown = (one: Received): boolean =>
+    one.member === member && one.atUs === atUs && (sentUs === undefined || one.sinceUs === sentUs);
+  const shown = views.flatMap(({received}) => received).find(isShown);
+  return new Set([...keys, ...(marked.length > 0 ? [] : keysIn(shown?.request))]);
 }
 
 const withoutNoise = (message: object): unknown =>
-  JSON.parse(JSON.stringify(withoutDefaults(message)), (name, value: unknown) =>
+  withEachField(withoutDefaults(message), (name, value) =>
     name === 'password' || (Array.isArray(value) && value.length === 0) ? undefined : value,
   );
 
@@ -60,11 +64,9 @@ export function sharedPast(
   difference: ShownDifference | undefined,
 ): Pick<BaselinePage, 'sharedCount' | 'shared' | 'pending'> {
   const all = views[0].received.slice(0, sharedCount(views)).filter(({atUs}) => atUs <= untilUs);
-  const keys = difference === undefined ? new Set<string>() : keysOf(difference);
+  const keys = difference === undefined ? new Set<string>() : keysOf(difference, views);
   const isRelated = (one: Received): boolean =>
-    WRITES.has(one.method) &&
-    keysIn(JSON.stringify(one.request ?? {})).some((key) => keys.has(key)) &&
-    !REJECTED.test(resultOf(one).outcome);
+    WRITES.has(one.method) && keysIn(one.request).some((key) => keys.has(key)) && !REJECTED.test(resultOf(one).outcome);
   const entries = [...all.entries()];
   const related = entries.slice(0, -LAST_COUNT).filter(([, one]) => isRelated(one));
   const shared = [...related.slice(-RELATED_COUNT), ...entries.slice(-LAST_COUNT)].map(([at, one]) => ({

@@ -1,6 +1,8 @@
 // scenarios/search/space/explore.ts: the one rule by which the search uses a situation. Requests or another situation come while it
 // lasts, a fault and a volley hit its recovery, and afterwards its member serves requests and may lead.
+
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import {repetitionsIn} from '../../../cluster/requests/request-contents.ts';
 import type {CallOf} from '../../../cluster/requests/request-schema.ts';
 import {FAILPOINT_NAMES} from '../../../server-core/release/failpoints.ts';
 import {put} from './calls.ts';
@@ -21,7 +23,7 @@ function variationOf(scene: Scene): Variation {
   const {random} = scene;
   // The last entries before a snapshot can be any, also rejected ones.
   const own = scene.calls(4).find((one): one is CallOf<'call'> => one.op === 'call' && !NOT_IN_BACKLOG.test(one.rpc));
-  const isSmall = own !== undefined && !JSON.stringify(own).includes('"repeat"');
+  const isSmall = own !== undefined && repetitionsIn(own.request) === 0;
   return {choose: (...forms) => random.pick(forms), entry: isSmall && oneIn(random, 2) ? own : put(random)};
 }
 

@@ -1,10 +1,12 @@
 // scenarios/search/space/habits.ts: what any client can do with any request. A run has a few of these habits, and shows them in many of its
 // requests, because an option that is in one request of twenty rarely meets a second one, or a fault.
+
 import type {Random} from '../../../base/random.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
 import {type Fields, fieldsOf} from '../../../cluster/generator/bindings.ts';
 import type {Caller} from '../../../cluster/generator/call-sequence.ts';
 import {type Plain, sharedCodec} from '../../../cluster/generator/codec.ts';
+import {isWrite} from '../../../cluster/requests/request-contents.ts';
 import {type ApiCall, isApiCall, type PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {anyScale, oneIn} from './odds.ts';
 
@@ -88,8 +90,7 @@ function otherCallers(random: Random, {hasUsers}: Clients): Change {
 export const impatient =
   (random: Random): Change =>
   (call) => {
-    const writes = /Put|Delete|Revoke|Lock|Election|request_put|request_delete/.test(JSON.stringify(call));
-    return call.op === 'call' && (!writes || oneIn(random, 8))
+    return call.op === 'call' && (!isWrite(call) || oneIn(random, 8))
       ? {...call, timeoutUs: anyScale(random, 200, 51_200)}
       : call;
   };

@@ -64,7 +64,7 @@ export class Operator {
     let answered = await questioner.ask(paths, []);
     const away = this.awayIn(answered.answer);
     this.isHoping &&= away.length > 0 && typeof answered.answer.steps !== 'string';
-    const isOffered = JSON.stringify(answered.answer).includes('--without');
+    const isOffered = answered.answer.advice.some((line) => line.includes('--without'));
     const options = away.length > 0 && isOffered && !this.isHoping ? ['--without', away.join()] : [];
     if (options.length > 0) answered = await questioner.ask(paths, options);
     if (outage.choosesSide === true && answered.answer.divergence?.rule === 'open')

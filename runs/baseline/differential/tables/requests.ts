@@ -1,7 +1,9 @@
 // runs/baseline/differential/tables/requests.ts: each form of each request, by each caller, over gRPC and HTTP. All are made from the
 // API's schema, so a new RPC or field needs no entry here.
+
 import {groupBy} from '../../../../base/group-by.ts';
 import {SECOND_US} from '../../../../base/time-units.ts';
+import {repetitionsIn} from '../../../../cluster/requests/request-contents.ts';
 import type {PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 import {JWT_FLAG} from '../../../../cluster/setup/token-key.ts';
 import {WATCH} from '../../../../scenarios/search/space/calls.ts';
@@ -75,12 +77,10 @@ export const allPairs: () => readonly Action[] = once(() => requestActions(pairs
 
 /** The usual form of each request. A login and a read of alarms are among them. */
 export const usualForms = (): Action[] =>
-  allForms().filter(
-    (action) => action.rank === 0 || JSON.stringify(callsOf(action)[0]?.request ?? {}).includes('"GET"'),
-  );
+  allForms().filter((action) => action.rank === 0 || callsOf(action)[0]?.request?.['action'] === 'GET');
 
 export const isSmall = (action: Action): boolean =>
-  ![...JSON.stringify(action.moves).matchAll(/"count":(\d+)/g)].some(([, count]) => Number(count) >= LARGE_BYTES);
+  callsOf(action).every(({request}) => repetitionsIn(request) < LARGE_BYTES);
 
 export const needsUsers = ({subjects}: Action): boolean => subjects.includes('users');
 

@@ -3,7 +3,7 @@
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {HEAL, moveOfStep, pause, requests} from '../../../../scenarios/search/space/moves.ts';
-import {type Action, onAll, renamed} from '../../experiments/actions/action.ts';
+import {type Action, callsOf, onAll, renamed} from '../../experiments/actions/action.ts';
 import {bulkChanges} from '../../experiments/actions/bulk-changes.ts';
 import {RAFT_SNAPSHOT} from '../../experiments/actions/events.ts';
 import {ONE, type Site, THREE} from '../../experiments/draft.ts';
@@ -58,7 +58,7 @@ export function scriptsOfVersions(other: OtherBinary): Script[] {
     .map((change) => ({
       ...change,
       // An alarm would keep the members from serving the writes in between.
-      moves: change.moves.filter((move) => !JSON.stringify(move).includes('Maintenance/Alarm')),
+      moves: change.moves.filter((move) => callsOf({moves: [move]}).every(({rpc}) => rpc !== 'Maintenance/Alarm')),
     }));
   const scriptOf = (site: Site, before: readonly Action[], members: readonly string[]): Script => ({
     site: {...site, firstBinary: first},

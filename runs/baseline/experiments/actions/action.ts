@@ -1,5 +1,7 @@
 // runs/baseline/experiments/actions/action.ts: what the tables of actions contain, and the small parts that they are made of.
+
 import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
+import {hasOperation} from '../../../../cluster/requests/request-contents.ts';
 import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
@@ -70,7 +72,7 @@ export function byCaller(action: Action, caller: Caller): Action {
 /** Does it take something away that other requests need? */
 export const isRemoval = (action: Action): boolean =>
   /Delete|Remove|Revoke|Resign|Unlock|cancel/.test(action.kind) ||
-  JSON.stringify(action.moves).includes('request_delete_range');
+  callsOf(action).some(({request}) => hasOperation(request, 'request_delete_range'));
 
 /** They make etcd reject other requests, or send them elsewhere. */
 const CHANGES_THE_CLUSTER = /Compact|Alarm|MoveLeader|Downgrade|AuthDisable/;

@@ -1,7 +1,8 @@
 // runs/baseline/experiments/actions/bulk-changes.ts: many changes in one action. A restart or a snapshot costs as much as a hundred
 // requests, so each meets all of them at once.
+
 import type {Move} from '../../../../cluster/experiments/experiment-schema.ts';
-import {type Action, isRemoval, renamed, type Subject} from './action.ts';
+import {type Action, callsOf, isRemoval, renamed, type Subject} from './action.ts';
 import {allRequests} from './catalog.ts';
 
 export interface BulkChange extends Action {
@@ -37,7 +38,9 @@ export function bulkChanges(): BulkChange[] {
       changes.filter(({rank, kind, subjects}) => rank === 0 && kind !== ALARM && subjects[0] === subject),
     );
   const alarms = (action: string): Action[] =>
-    changes.filter(({kind, moves}) => kind === ALARM && JSON.stringify(moves).includes(`"${action}"`)).slice(0, 1);
+    changes
+      .filter((one) => one.kind === ALARM && callsOf(one).some(({request}) => request?.['action'] === action))
+      .slice(0, 1);
   const kept = (...wanted: readonly Subject[]): Action[] => usual(...wanted).filter((one) => !isRemoval(one));
   // A permission can only be revoked while its role and its user exist.
   const removals = usual('users', 'members', 'leases', 'keys')

@@ -1,0 +1,31 @@
+// library/journal/walk-journal.ts: visits each release and each Go program in the plan of a case, as
+// scenarios/plan/walk-plan.ts does for other plans.
+import type {GoProgram} from '../../history/go-program.ts';
+import type {Input, Releases} from './inputs.ts';
+import type {CasePlan} from './record.ts';
+
+/** Each function returns what takes the place of its argument. */
+interface JournalVisitor {
+  readonly release: (release: string) => string;
+  readonly program?: (program: GoProgram) => GoProgram;
+}
+
+const walkReleases = (releases: Releases, {release}: JournalVisitor): Releases =>
+  Object.fromEntries(Object.entries(releases).map(([member, one]) => [member, release(one)]));
+
+function walkInput<One extends Input>(input: One, visitor: JournalVisitor): One {
+  const given: Input = input;
+  return {
+    ...input,
+    ...('spec' in given &&
+      'release' in given.spec && {spec: {...given.spec, release: visitor.release(given.spec.release)}}),
+    ...('releases' in given && given.releases && {releases: walkReleases(given.releases, visitor)}),
+    ...(given.do === 'start-program' && visitor.program && {program: visitor.program(given.program)}),
+  };
+}
+
+export const walkJournal = (plan: CasePlan, visitor: JournalVisitor): CasePlan => ({
+  ...plan,
+  cluster: walkReleases(plan.cluster, visitor),
+  journal: plan.journal.map((entry) => ({...entry, input: walkInput(entry.input, visitor)})),
+});
