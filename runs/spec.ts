@@ -97,6 +97,12 @@ export const SEARCH = 'search';
 export const needsEveryScenario = ({limits}: Pick<CampaignSpec, 'limits'>): boolean =>
   limits.requireAll ?? limits.minRuns === undefined;
 
+/** Those that need not run even then: cases that take turns, and the costs, which wait for their share of the time. */
+export function optionalScenariosOf(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>): Set<string> {
+  const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
+  return new Set([...(needsEveryCase ? [] : inTurnsOf(spec)), ...(scenariosOf(spec).length > 1 ? [COST] : [])]);
+}
+
 /** Is the baseline the same file as the tested build? */
 export const isOwnBaseline = ({baseline, overrides}: Pick<CampaignSpec, 'baseline' | 'overrides'>): boolean =>
   baseline !== undefined &&

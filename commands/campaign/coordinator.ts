@@ -117,7 +117,10 @@ export class Coordinator {
   async run(): Promise<CampaignReport> {
     const {out, file, results, reproduce, warn, log, seconds, isContinued} = this.options;
     const nights = nightsBefore(results.options.state, file.spec.id);
-    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, nights, onLine: (line) => this.add(line)});
+    const {limitSeconds} = this;
+    const time = Number.isFinite(limitSeconds) ? {limitSeconds, usedSeconds: seconds} : undefined;
+    const onLine = (line: ResultLine): void => this.add(line);
+    const folder = await FolderQueue.open(out, file.spec, {reproduce, warn, nights, time, onLine});
     this.folder = folder;
     // A full disk can have lost the line of a failed run, and the same seed need not fail again on real members.
     for (const line of (results.options.saved ?? []).flatMap(failedLinesIn)) folder.add({line});

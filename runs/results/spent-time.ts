@@ -16,9 +16,9 @@ export function spentTimeOf({spec, spent, seconds: elapsed}: Manifest, {scenario
     seconds[source] = (seconds[source] ?? 0) + row.seconds;
   }
   seconds.rest = Math.max(0, all - Object.values(seconds).reduce((sum, one) => sum + one, 0));
-  const own = scenarios.filter(({scenario}) => sources.get(scenario) === 'scenarios');
-  const workOf = (rows: typeof own): number =>
-    rows.reduce((sum, row) => sum + usualWorkOf('scenarios', row.scenario), 0);
-  const done = workOf(own.filter(({runCount}) => runCount > 0));
-  return {seconds, ...(done > 0 && done < workOf(own) && {secondsForAll: Math.round((elapsed * workOf(own)) / done)})};
+  // When the time is short, the first runs come before all others, so the missing ones need only their own time.
+  const workOf = (countOf: (runCount: number) => number): number =>
+    scenarios.reduce((sum, row) => sum + countOf(row.runCount) * usualWorkOf('scenarios', row.scenario), 0);
+  const [done, missing] = [workOf((runCount) => runCount), workOf((runCount) => Number(runCount === 0))];
+  return {seconds, ...(done > 0 && missing > 0 && {secondsForAll: Math.round((elapsed * (done + missing)) / done)})};
 }

@@ -5,7 +5,6 @@ import {isCasePath} from '../../base/case-path.ts';
 import type {Availability} from '../../history/availability.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../history/left-out.ts';
-import {COST} from '../../reports/baseline/cost-summary.ts';
 import type {ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {inOrder} from '../causes/describe.ts';
 import {ChangeTally} from '../comparison/change-tally.ts';
@@ -16,7 +15,7 @@ import {CASE_MISTAKE, isWithoutRun, type JobResult} from '../jobs/job-result.ts'
 import {MetSoFar} from '../jobs/pairs.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import type {SavedRun} from '../output/result-store.ts';
-import {type CampaignSpec, inTurnsOf, scenariosOf} from '../spec.ts';
+import {type CampaignSpec, inTurnsOf, optionalScenariosOf, scenariosOf} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 
 type Mutable<T> = {-readonly [Name in keyof T]: T[Name]};
@@ -95,16 +94,15 @@ export class Tally {
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
-  /** Cases that take turns, and the costs, which wait for their share of the time. They are listed only once they have run. */
+  /** They are listed only once they have run. */
   private readonly optional: ReadonlySet<string>;
   private readonly kept = new Map<string, readonly FailedRun[]>();
   private readonly leftOutCounts = new Map<LeftOutName, number>();
 
   constructor(spec: Pick<CampaignSpec, 'targets' | 'shard' | 'limits'>) {
     this.rows = new Map(scenariosOf(spec).map((scenario) => [scenario, emptyRow(scenario)]));
-    const needsEveryCase = spec.limits.requireAll === true && spec.shard.count === 1;
     this.inTurns = new Set(inTurnsOf(spec));
-    this.optional = new Set([...(needsEveryCase ? [] : this.inTurns), ...(this.rows.size > 1 ? [COST] : [])]);
+    this.optional = optionalScenariosOf(spec);
   }
 
   /** Such a line is no run. A case that the user has named is never skipped: its verdict is `unknown`. */

@@ -1,14 +1,24 @@
 // runs/schedule/scheduler.ts: which run of a campaign comes next, for threads, shards and the queue. This is weighted fair queueing
 // on two levels: among the sources (weights.ts), and among the scenarios of a source.
 // Guarantees: each run is given out once, unless it is given back, and each scenario has its runs in a fixed order. Work is counted
-// in events, so on one thread the whole order is fixed. With more threads, it depends on which results have arrived.
+// in events, so on one thread the whole order is fixed, unless the time is short (first-round.ts). With more threads, it depends on
+// which results have arrived.
 import {must} from '../../base/assert.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {changedIn, usualWorkOf} from '../baseline/change/rare-functions.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
-import {type CampaignSpec, changeIn, needsEveryScenario, type RunKey, RunOrder, SEARCH} from '../spec.ts';
+import {
+  type CampaignSpec,
+  changeIn,
+  needsEveryScenario,
+  optionalScenariosOf,
+  type RunKey,
+  RunOrder,
+  SEARCH,
+} from '../spec.ts';
 import {aimsOf} from './aims.ts';
+import {type CampaignTime, FirstRound} from './first-round.ts';
 import {Lane} from './lane.ts';
 import {Parts} from './parts.ts';
 import {hasChange, type SourceName, sourceOf, weightOf} from './weights.ts';
@@ -18,6 +28,8 @@ export interface SchedulerOptions {
   readonly isDone: (run: RunKey) => boolean;
   /** The earlier campaigns, oldest first, with their runs by scenario. */
   readonly nights?: readonly {readonly scenarios: Readonly<Record<string, number>>}[] | undefined;
+  /** Absent: there is no time limit. */
+  readonly time?: CampaignTime | undefined;
 }
 
 interface Source {
@@ -39,11 +51,14 @@ export class Scheduler {
   private readonly parts: Parts;
   private readonly sources: readonly Source[];
   private readonly lanes: ReadonlyMap<string, Lane>;
+  /** The lanes without whose first run the campaign cannot pass. */
+  private readonly required: ReadonlySet<Lane>;
+  private readonly firstRound: FirstRound | undefined;
   /** The numbers of the runs that were taken and have no result, and those of them that were given back. */
   private readonly running = new Set<number>();
   private readonly returned = new Set<number>();
 
-  constructor(spec: CampaignSpec, {isDone, nights = []}: SchedulerOptions) {
+  constructor(spec: CampaignSpec, {isDone, nights = [], time}: SchedulerOptions) {
     const order = new RunOrder(spec);
     this.order = order;
     this.parts = new Parts(spec);
@@ -64,6 +79,10 @@ export class Scheduler {
       },
     );
     this.lanes = new Map(this.sources.flatMap(({lanes}) => lanes.map((lane) => [lane.name, lane])));
+    const optional = optionalScenariosOf(spec);
+    const lanes = needsEveryScenario(spec) ? [...this.lanes.values()] : [];
+    this.required = new Set(lanes.filter(({name}) => !optional.has(name)));
+    this.firstRound = time && new FirstRound(time);
   }
 
   get runningCount(): number {
@@ -102,6 +121,7 @@ export class Scheduler {
     lane.learn(line, {wasRunning: this.running.delete(number)});
     this.returned.delete(number);
     this.parts.learn(line);
+    this.firstRound?.learn(line);
   }
 
   private nextLane(): Lane | undefined {
@@ -113,7 +133,14 @@ export class Scheduler {
       const advance = source.name === SEARCH ? 0 : lane.workPerRun;
       return [{lane, turn: (used + advance) / source.weight}];
     });
-    return leastOf(offers, ({turn}) => turn)?.lane;
+    const first = offers.filter(({lane}) => this.isWaiting(lane));
+    const isUrgent =
+      first.length > 0 && this.firstRound?.isUrgent([...this.required].filter((one) => this.isWaiting(one)));
+    return leastOf(isUrgent === true ? first : offers, ({turn}) => turn)?.lane;
+  }
+
+  private isWaiting(lane: Lane): boolean {
+    return this.required.has(lane) && !lane.hasBegun;
   }
 
   private nextLaneOf({lanes, triesAllFirst}: Source): Lane | undefined {

@@ -12,7 +12,7 @@ import {Scheduler, type SchedulerOptions} from '../../../runs/schedule/scheduler
 import {type CampaignSpec, type RunKey, RunOrder} from '../../../runs/spec.ts';
 import {NumberSet} from './number-set.ts';
 
-export interface FolderQueueOptions extends Pick<SchedulerOptions, 'nights'> {
+export interface FolderQueueOptions extends Pick<SchedulerOptions, 'nights' | 'time'> {
   /** The command that repeats a run. */
   readonly reproduce: (run: RunKey) => string;
   readonly warn: (line: string) => void;
@@ -33,7 +33,7 @@ export class FolderQueue implements Queue {
     this.spec = spec;
     this.options = options;
     this.order = new RunOrder(spec);
-    this.scheduler = new Scheduler(spec, {nights: options.nights, isDone: (run) => this.has(run)});
+    this.scheduler = new Scheduler(spec, {nights: options.nights, time: options.time, isDone: (run) => this.has(run)});
     this.store = new ResultStore({...options, out, program: ''});
   }
 
