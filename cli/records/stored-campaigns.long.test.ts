@@ -13,7 +13,9 @@ import {decodeRunRecord} from '../../history/record-text.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {readManifest} from '../../runs/output/manifest.ts';
 import {SPEC_SCHEMA} from '../../runs/spec.ts';
+import {readLastBuild} from '../../runs/state/last-build.ts';
 import {readState} from '../../runs/state/state.ts';
+import {readStoredPlans} from '../../runs/state/stored-plans.ts';
 import {programName} from '../program-name.ts';
 import {resultsIn} from '../testing/campaigns.ts';
 import {contentsOf, etcdsim, jsonIn, STORED_NAMES, unpackArchive, unpackStored} from '../testing/stored.ts';
@@ -84,6 +86,33 @@ test.each(VERSIONS)(
   },
 );
 
+test('the nights and the state of 0.7.0 are read whole, and their merges have the same runs and cause', async () => {
+  const at = unpackArchive('0.7.0/campaigns-and-state.tar');
+  expect(readState(at('state'))).toMatchObject(contentsOf(at('state/state.json')));
+  expect(readLastBuild(at('state'))).toMatchObject(contentsOf(at('state/functions.json')));
+  expect(readStoredPlans(at('state'))).toMatchObject(jsonIn(at('state/plans.json')).plans);
+  for (const [night, status, verdict] of [
+    ['night-1', 0, 'PASSED  2 runs'],
+    ['night-2', 1, 'FAILED  1 cause in 2 runs'],
+  ]) {
+    expect(readManifest(at(night))).toMatchObject(contentsOf(at(`${night}/campaign.json`)));
+    expect(readFound(at(night))).toMatchObject(contentsOf(at(`${night}/causes.json`)));
+    const merge = await etcdsim('campaign', 'merge', at(night), '--state', at('state'), '--out', at(`${night}-merged`));
+    expect(merge).toMatchObject({status, stdout: expect.stringContaining(verdict)});
+    expect(resultsIn(at(`${night}-merged`))).toEqual(resultsIn(at(night)));
+  }
+  expect(readdirSync(at('night-2-merged/causes/14370'))).toEqual(readdirSync(at('night-2/causes/14370')));
+});
+
+test('the next night continues the state of 0.7.0, where its cause is known', async () => {
+  const at = unpackArchive('0.7.0/campaigns-and-state.tar');
+  const {date: firstSeen} = jsonIn(at('state/state.json')).nights.at(-1);
+  const night = 'power-loss --release 3.4.20 --members 1 --seeds 32..32 --fail-on new --id night-3 --jobs 1 --json';
+  const {status, stdout} = await etcdsim('campaign', ...night.split(' '), '--state', at('state'), '--out', at('out'));
+  expect([status, JSON.parse(stdout).causes]).toMatchObject([0, [{name: '14370', status: 'open', firstSeen}]]);
+  expect(readState(at('state')).nights.map(({id}) => id)).toEqual(['night-1', 'night-2', 'night-3']);
+});
+
 test.each(STORED_NAMES.filter((name) => /^0\.\d+\.0\/(.*-run|small)\.json$/.test(name)))(
   '%s is replayed with its digest',
   async (name) => {
@@ -105,6 +134,7 @@ test.each([
   ['0.3.0', '--cluster-history fresh --was none --steps'],
   ['0.4.0', '--cluster-history fresh --was none --steps'],
   ['0.6.0', '--cluster-history fresh --was none --steps'],
+  ['0.7.0', '--cluster-history fresh --was none --steps'],
 ])('the same question about an upgrade has the answer and steps of %s', async (version, options) => {
   const {safety, problems, recommended, steps} = jsonIn(unpackStored()(`${version}/upgrade.json`));
   const question = `--from 3.4.20 --to 3.4.23 --members 1 --use plain ${options} --json`;

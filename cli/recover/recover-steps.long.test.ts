@@ -2,9 +2,10 @@
 
 import {execFile} from 'node:child_process';
 import {once} from 'node:events';
-import {cpSync, writeFileSync} from 'node:fs';
+import {cpSync, readFileSync, writeFileSync} from 'node:fs';
 import {join} from 'node:path';
 import {promisify} from 'node:util';
+import {gunzipSync} from 'node:zlib';
 import {expect, test, vi} from 'vitest';
 import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
 import {childEnvironment} from '../../cluster/real/direct.ts';
@@ -18,6 +19,9 @@ import {functionLines} from '../../deployment/plan/shell/functions.ts';
 import {UNKNOWN_SITE} from '../../deployment/plan/site.ts';
 
 const PROGRAM = join(import.meta.dirname, '../../bin/etcdsim');
+const SAVED_BY_0_7 = gunzipSync(
+  readFileSync(join(import.meta.dirname, '../testing/stored/0.7.0/dropped-keys.jsonl.gz')),
+);
 const RELEASES = [...findRealBinaries(), ...findCurrentBinaries()].filter(([release]) => /^3\.[4-7]\./.test(release));
 
 // The members share nothing, and most of the time is spent waiting for them.
@@ -102,14 +106,17 @@ test.concurrent.for(RELEASES)(
         value: '',
       }),
     );
-    writeFileSync(join(folder, SAVED_KEYS_FILE), saved.join('\n'));
+    writeFileSync(join(folder, SAVED_KEYS_FILE), SAVED_BY_0_7 + saved.join('\n'));
     const functions = {...COMMON_FUNCTIONS, ...functionsFor(UNKNOWN_SITE.manager, 1, false, release)};
     const said = await asRoot([...functionLines(functions, 'put_saved_keys'), 'put_saved_keys'].join('\n'));
     expect(said.match(/^Skipped.*/gm)).toEqual([
+      'Skipped, because it was written since: /app/b',
+      'Skipped, because it was written since: /app/c',
       'Skipped, because it was written since: -changed',
       'Skipped, because it has a lease: -leased',
       'Skipped, because its value may be older: -older',
     ]);
+    expect(await asRoot('etcdctl get /app/f --print-value-only')).toContain('only on the third');
     const {kvs} = JSON.parse(await asRoot('etcdctl get -w json --prefix -- -'));
     expect(kvs.map(({key, value = ''}) => [atob(key), atob(value)])).toEqual([
       ['-\0\xff\n"', '-\0\xfe\n'],
