@@ -112,7 +112,7 @@ describe.runIf(go !== undefined && delve !== undefined)('stress', () => {
   const goTest = (...args) => run(go, ['test', '-exec', `${ETCDSIM} stress --seeds 1..2 --jobs 1`, ...args, '../...']);
 
   test('with -json, each test and subtest of a list of packages ends as it does under go test', () => {
-    const args = ['-json', '-run', 'TestA$|TestB$/ok|Skips'];
+    const args = ['-json', '-run', 'TestA$|TestB$/ok|Skips|Quotes'];
     const eventsOf = ({stdout}) =>
       stdout
         .trim()

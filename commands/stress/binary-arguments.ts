@@ -1,4 +1,5 @@
 // commands/stress/binary-arguments.ts: the arguments of a test binary, for runs of one test each.
+import {WITH_MARKERS} from '../../scenarios/go-test/framing.ts';
 
 /** stress sets these itself. The others name files of this computer, which the virtual machine does not have. */
 const REPLACED = [
@@ -53,9 +54,14 @@ export function testArgumentsOf(args: readonly string[]): TestArguments {
 }
 
 /** With -v, each message is printed when it is made, and so can be told from the log. */
-export const runArguments = (pattern: string, given: TestArguments, timeoutUs: number): string[] => [
+export const runArguments = (
+  pattern: string,
+  given: TestArguments,
+  timeoutUs: number,
+  hasMarkers = false,
+): string[] => [
   `-test.run=${pattern}`,
-  '-test.v',
+  hasMarkers ? WITH_MARKERS : '-test.v',
   '-test.paniconexit0',
   `-test.timeout=${Math.ceil(timeoutUs / 1_000)}ms`,
   ...given.others,

@@ -4,8 +4,6 @@ import {EXCLUDED, type GoResult} from '../../scenarios/go-test/read-output.ts';
 import type {TestSearch} from './flake-search.ts';
 import {whyUntested} from './wording.ts';
 
-/** Tells Go's own lines from those that a test prints. go: marker in testing/testing.go. */
-export const MARKER = '\x16';
 /** With this line, `go test` adds "[no tests to run]" to its "ok". */
 export const NO_TESTS = 'testing: warning: no tests to run';
 /** `go test -cover` repeats this line after its "ok". */

@@ -5,8 +5,10 @@ import {Pool, workerNamed} from '../../base/host/pool.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {type GoProgram, nameOfProgram} from '../../history/go-program.ts';
+import {knowsMarkers} from '../../scenarios/go-test/framing.ts';
 import {NOTHING_SLOW, type TestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {SYSTEM_PATH} from '../../sim/linux/calls/calls-paths.ts';
+import {tableOf} from '../../sim/linux/executable/go-table.ts';
 import {runArguments, type TestArguments} from './binary-arguments.ts';
 import {chosenTests} from './chosen-tests.ts';
 import {type RecordedFailure, type SearchContext, TestSearch, unlessEnding} from './flake-search.ts';
@@ -52,10 +54,11 @@ class Stress {
   async run(): Promise<readonly TestSearch[] | undefined> {
     const {request} = this;
     const {seeds, seedsAfterFailure, args, recorded, found, signal} = request;
+    const hasMarkers = knowsMarkers(tableOf(request.program.file));
     const context: SearchContext = {
       ...{seeds, seedsAfterFailure, timeoutUs: args.timeoutUs, recorded, found},
       run: ({test, pattern}, slowness, seed, timeoutUs, learns) =>
-        this.trial({goTest: test, ...slowness}, runArguments(pattern, args, timeoutUs), seed, learns),
+        this.trial({goTest: test, ...slowness}, runArguments(pattern, args, timeoutUs, hasMarkers), seed, learns),
       isShrinkingOver: () => this.isOver(2),
     };
     // A run that hangs can take minutes.

@@ -55,3 +55,19 @@ test('numbers do not tell failures apart, and lines only within a build', () => 
   expect([kindOf(again), kindInAnyBuild(moved)]).toEqual([kindOf(first), kindInAnyBuild(first)]);
   expect(kindOf(moved)).not.toBe(kindOf(first));
 });
+
+test('with markers, only the lines of Go are results, and a message loses the markers of Go 1.27', () => {
+  const output = new TestOutput(true);
+  const lines = [
+    '\x16=== RUN   TestA/a',
+    '=== RUN   TestA/quoted',
+    '    --- FAIL: TestA/a (0s)',
+    'no line end\x16--- PASS: TestA/a (0s)',
+    '\x0f    a_test.go:5: wrong \x1b\x16--- FAIL: TestA/b\x0e',
+  ];
+  for (const line of lines) output.add(line);
+  output.markFailed(false);
+  output.add('\x16--- FAIL: TestA (0s)');
+  expect([...output.subtests]).toEqual([['TestA/a', 'PASS']]);
+  expect(output.failureOf('exit code 1')).toEqual({source: 'a_test.go:5', message: 'wrong \x16--- FAIL: TestA/b'});
+});

@@ -1,6 +1,7 @@
 // scenarios/go-test/read-output.ts: what `go test -v` says about one test: whether it has run, and why it has failed.
 import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
+import {partsOf} from './framing.ts';
 
 export interface TestFailure {
   /** `periodic_test.go:54`; empty if that is not known. */
@@ -15,7 +16,7 @@ export const EXCLUDED = 'the arguments exclude it';
 
 const ENTRY = /^ +([^\s:]+\.go:\d+): ?(.*)/;
 const NEXT_LINE_OF_ENTRY = /^ {8}/;
-const RESULT = /^( *)--- (PASS|SKIP|FAIL): (\S+)/;
+const RESULT = /^ *--- (PASS|SKIP|FAIL): (\S+)/;
 const SUBTEST_BEGINS = /^=== RUN +(\S+\/\S+)$/;
 const CRASH = /^(?:panic|fatal error): .*?(?= \[recovered.*\]$|$)/;
 const FRAME = /^\t(\S+\/)?([^\s/]+\.go:\d+)/;
@@ -55,6 +56,7 @@ export const kindInAnyBuild = (failure: TestFailure): string =>
   kindOf({...failure, source: failure.source.replace(/\d+$/, '')});
 
 export class TestOutput {
+  private readonly hasMarkers: boolean;
   private entry: {readonly source: string; readonly lines: string[]} | undefined;
   private failure: TestFailure | undefined;
   private crash: {readonly message: string; source: string; caller: string} | undefined;
@@ -65,20 +67,31 @@ export class TestOutput {
   /** What TestMain prints after the tests, such as goroutines that have leaked. */
   private afterTests: string[] | undefined;
 
+  /** `hasMarkers`: see framing.ts. Without them, a test can print a line that is taken for one of Go. */
+  constructor(hasMarkers = false) {
+    this.hasMarkers = hasMarkers;
+  }
+
   add(line: string): void {
+    const parts = this.hasMarkers ? partsOf(line) : [{text: line, isOfGo: true}];
+    for (const {text, isOfGo} of parts) this.read(text, isOfGo);
+  }
+
+  private read(line: string, isOfGo: boolean): void {
+    const ofGo = isOfGo ? line : '';
     const [, source, text = ''] = ENTRY.exec(line) ?? [];
-    const [, indent, result, name = ''] = RESULT.exec(line) ?? [];
+    const [, result, name = ''] = RESULT.exec(ofGo) ?? [];
     if (result === 'SKIP') this.skipReason ||= oneLine(this.entry?.lines ?? []);
     if (NEXT_LINE_OF_ENTRY.test(line) && this.entry !== undefined) this.entry.lines.push(line);
     else this.entry = source === undefined ? undefined : {source, lines: [text]};
-    if (result !== undefined && indent === '') this.result = result;
+    if (result !== undefined && !name.includes('/')) this.result = result;
     else if ((result === 'PASS' || result === 'FAIL' || result === 'SKIP') && this.begun.get(name) !== 'FAIL')
       this.begun.set(name, result);
-    const [, subtest] = SUBTEST_BEGINS.exec(line) ?? [];
+    const [, subtest] = SUBTEST_BEGINS.exec(ofGo) ?? [];
     if (subtest !== undefined && !this.begun.has(subtest)) this.begun.set(subtest, undefined);
     // Go runs a test to learn its subtests, and says this if the pattern has chosen none of them.
     if (line === 'testing: warning: no tests to run') this.result = '';
-    if (line === 'PASS') this.afterTests = [];
+    if (ofGo === 'PASS') this.afterTests = [];
     else if (line !== '' && (this.afterTests?.length ?? 3) < 3) this.afterTests?.push(line);
     this.followCrash(line);
   }
@@ -109,7 +122,7 @@ export class TestOutput {
     return {source: '', message: oneLine([`${end}${afterTests.length > 0 ? ' after the test:' : ''}`, ...afterTests])};
   }
 
-  /** Go prints these results when the test ends, so after a crash it may name none. The subtest that began last is then the failed one. */
+  /** After a crash, Go may print no result. The subtest that began last is then the failed one. */
   get subtests(): Map<string, GoResult> {
     const last = this.result === '' ? [...this.begun.keys()].at(-1) : undefined;
     return new Map(

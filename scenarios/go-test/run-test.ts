@@ -28,6 +28,7 @@ import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {World} from '../../sim/world.ts';
 import {armDelays, type MadeDelay} from './delay-traps.ts';
+import {WITH_MARKERS, withoutMarkers} from './framing.ts';
 import {failureIn, type GoResult, type TestFailure, TestOutput} from './read-output.ts';
 import type {TestPlan} from './stress-plan.ts';
 
@@ -105,7 +106,7 @@ const describeEnd = (status: ExitStatus): string =>
 class TestProcess {
   readonly world: World;
   readonly machine: Machine;
-  readonly said = new TestOutput();
+  readonly said: TestOutput;
   readonly unsupported = new Set<string>();
   readonly output: ProcessOutput;
   readonly files: CheckoutFiles;
@@ -135,6 +136,7 @@ class TestProcess {
     this.world = new World({seed, traced, scheduling: {starvedOneIn: 0}});
     this.machine = this.world.addMachine(PROGRAM, diskFor(plan));
     this.files = new CheckoutFiles(plan.root, files, this.machine.disk);
+    this.said = new TestOutput(program.args.includes(WITH_MARKERS));
     const races = new RaceReader();
     this.output = new ProcessOutput((line) => {
       const report = this.failedUs === undefined ? races.read(line) : undefined;
@@ -143,7 +145,7 @@ class TestProcess {
         this.race = raceFinding(report, {member: PROGRAM, atUs: this.failedUs});
       }
       this.said.add(line);
-      printed?.(line, this.world.nowUs);
+      printed?.(withoutMarkers(line), this.world.nowUs);
     });
     this.coverage = new FailureWatch(table, covered, (isPanicking) => {
       this.failedUs ??= this.world.nowUs;
@@ -264,7 +266,7 @@ function recordOf({program, plan, seed}: TestRun, process: TestProcess, result: 
       ...(status !== undefined && {endedUs: world.nowUs}),
       ...(status !== undefined && ('code' in status ? {exitCode: status.code} : {signal: `signal ${status.signal}`})),
       ...(unsupported.size > 0 && {unsupported: [...unsupported]}),
-      output: output.text.slice(-PROGRAM_OUTPUT_MAX),
+      output: withoutMarkers(output.text).slice(-PROGRAM_OUTPUT_MAX),
     },
     operations: [],
     timeline,

@@ -1,6 +1,9 @@
 package names
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+)
 
 func subtests(t *testing.T) {
 	t.Run("ok", func(t *testing.T) {
@@ -13,3 +16,9 @@ func subtests(t *testing.T) {
 func TestA(t *testing.T)   { subtests(t) }
 func TestB(t *testing.T)   { subtests(t) }
 func TestA_B(t *testing.T) { subtests(t) }
+
+// As a test does that shows the output of other tests.
+func TestQuotes(t *testing.T) {
+	fmt.Println("=== RUN   TestOther/x\n    --- FAIL: TestOther/x (0.00s)\n--- FAIL: TestOther/y (0.00s)")
+	t.Run("ok", func(*testing.T) { fmt.Print("    --- FAIL: TestQuotes/ok (0.00s)\nno line end") })
+}
