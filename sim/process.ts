@@ -9,7 +9,6 @@ import type {Env} from '../base/env/env.ts';
 import type {Fiber, FiberEnd, FiberHandle, Task, Wait, Waitable} from '../base/env/fiber.ts';
 import {Promised} from '../base/env/sync.ts';
 import {hostLackIn} from '../base/host/host-lack.ts';
-import {HostLimit} from '../base/input-error.ts';
 import {type Random, scaled} from '../base/random.ts';
 import type {MachineClock} from './clock.ts';
 import type {Kernel, KernelEvent} from './kernel.ts';
@@ -133,7 +132,7 @@ class FiberTask<T> implements Task, KernelEvent {
     } catch (error) {
       this.over();
       // What this computer lacks is no crash of the simulated program.
-      const limit = error instanceof HostLimit ? error : hostLackIn(error);
+      const limit = hostLackIn(error);
       if (limit !== undefined) throw limit;
       this.process.panic(this.name, error);
       return;

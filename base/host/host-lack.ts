@@ -1,6 +1,6 @@
 // base/host/host-lack.ts: errors that show a lack of memory or room on this computer. They are no defect of etcdsim,
 // wherever they occur.
-import {HostLimit} from '../input-error.ts';
+import {HostLimit, InputError} from '../input-error.ts';
 import {printable} from '../printable.ts';
 import {reasonOf} from './file-failure.ts';
 
@@ -20,6 +20,7 @@ export function isLackOfMemory(error: unknown): boolean {
 /** The message for the user, if the error or its cause is such a lack. */
 export function hostLackIn(error: unknown): HostLimit | undefined {
   if (!(error instanceof Error)) return undefined;
+  if (error instanceof HostLimit) return error;
   if (isLackOfMemory(error)) return new HostLimit(`there is not enough memory for these inputs; ${MORE_MEMORY}`);
   // The faults of a simulated disk have the same codes, but no system call.
   const {code = '', syscall, path} = error as NodeJS.ErrnoException;
@@ -32,3 +33,7 @@ export function hostLackIn(error: unknown): HostLimit | undefined {
   if (code === 'EMFILE') return new HostLimit(`cannot open ${place}: too many files are open; raise \`ulimit -n\``);
   return undefined;
 }
+
+/** Undefined: the error is a defect of etcdsim, and neither a mistake of the user nor a lack of this computer. */
+export const inputErrorIn = (error: unknown): InputError | undefined =>
+  error instanceof InputError ? error : hostLackIn(error);

@@ -39,6 +39,32 @@ describe.runIf(binary !== undefined)('a binary', () => {
     expect([code, stderr]).toEqual([2, expect.stringContaining(`(ulimit ${limit})`)]);
   });
 
+  test.each([[[]], [['--no-check']]])(
+    'that outgrows ulimit -f while it is served %j names that limit once',
+    async (options) => {
+      const write = `for (let key = 0; key < 50; key++) await fetch(process.env.ETCDCTL_ENDPOINTS + '/v3/kv/put', {
+      method: 'POST', body: JSON.stringify({key: btoa(key), value: btoa('x'.repeat(200_000))})}).catch(() => {})`;
+      const serve = ['serve', '--binary', binary, '--members', '1', ...options];
+      const {code, stdout, stderr} = await limited(
+        '-f 20000',
+        ...serve,
+        '--',
+        'node',
+        '--input-type=module',
+        '-e',
+        write,
+      );
+      expect([code, (stdout + stderr).match(/\(ulimit -f 20000\)|etcdsim (itself )?failed/g)]).toEqual([
+        2,
+        ['(ulimit -f 20000)'],
+      ]);
+      if (options.length > 0) return;
+      const [, journal] = /To check the run so far: \S+ replay (\S+)/.exec(stderr);
+      const replayed = await limited('-c 0', 'replay', journal, '--json');
+      expect(JSON.parse(replayed.stdout).findings).toEqual([]);
+    },
+  );
+
   test('has a campaign under a limit on addresses that its threads could not share', async () => {
     const {code, stdout} = await limited('-v 14000000', 'campaign', ...RUN, '--seeds=1..2', '--jobs=2', '--out=shared');
     expect([code, stdout]).toEqual([0, expect.stringContaining('PASSED')]);

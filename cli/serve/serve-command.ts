@@ -1,6 +1,7 @@
 // cli/serve/serve-command.ts: `etcdsim serve`: a cluster for real clients, until Ctrl-C or the end of the user's command; then its verdict.
 import {setFlagsFromString} from 'node:v8';
 import {onEndSignals} from '../../base/host/end-signals.ts';
+import {inputErrorIn} from '../../base/host/host-lack.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {ServedRun} from '../../commands/serve/api.ts';
@@ -42,6 +43,8 @@ async function uncheckedRun(cluster: ServedCluster): Promise<ServedRun> {
   const {port, time} = cluster;
   const [digest, virtualUs] = [port.sim.digest(), port.nowUs()];
   await cluster.discard();
+  const mistake = inputErrorIn(time.ownFailure);
+  if (mistake !== undefined) throw mistake;
   const verdict = time.ownFailure === undefined ? 'unknown' : 'error';
   const nothing = {
     findings: [],

@@ -169,6 +169,8 @@ function eventText(event: ServedEvent): string {
     case 'warning':
       return pc.yellow(event.message);
     case 'failure':
+      // The command ends with the message itself.
+      if (event.isOfInput === true) return 'the cluster cannot continue';
       return `etcdsim failed: ${event.message.split('\n', 1)[0]}. This says nothing about etcd.`;
   }
 }

@@ -52,8 +52,8 @@ export type ServedEvent = {readonly atUs: number} & (
     }
   /** A port is in use, the journal cannot be written, the run is too long to be checked, or the machine is too slow. The cluster is still served. */
   | {readonly kind: 'warning'; readonly message: string}
-  /** etcdsim itself has failed, and the cluster stands still. Call close(). */
-  | {readonly kind: 'failure'; readonly message: string}
+  /** etcdsim itself has failed, and the cluster stands still. Call close(), which rejects if `isOfInput`: the reason is then an input or a limit of this computer. */
+  | {readonly kind: 'failure'; readonly message: string; readonly isOfInput?: true}
 );
 
 /** A served run after its end. */

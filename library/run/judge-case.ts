@@ -1,5 +1,6 @@
 // library/run/judge-case.ts: a case at the end of its run (cluster/end/), in both worlds. What the case has stopped, paused or removed itself
 // stays so, and nothing is demanded of it.
+import {hostLackIn} from '../../base/host/host-lack.ts';
 import {evidenceIn, type Judgement, judgeRun} from '../../cluster/end/judge.ts';
 import type {JudgedParts} from '../../cluster/end/judged-parts.ts';
 import type {Phases} from '../../cluster/end/phases.ts';
@@ -70,6 +71,8 @@ export class CaseEnd implements EndingRun {
     const {facts} = this;
     if (this.probe !== undefined) end.findings.push(...this.rejections(facts));
     const failures = [driver.time.ownFailure ?? time.ownFailure].filter((error) => error !== undefined);
+    const limit = failures.map(hostLackIn).find((one) => one !== undefined);
+    if (limit !== undefined) throw limit;
     const watched = [
       ...failures.map((error) => simulatorFailure(error, port.nowUs())),
       ...port.observed,

@@ -6,7 +6,8 @@ import {tmpdir} from 'node:os';
 import {dirname, join} from 'node:path';
 import {explained} from '../../../base/host/file-failure.ts';
 import {requireFolder} from '../../../base/host/files.ts';
-import {InputError} from '../../../base/input-error.ts';
+import {inputErrorIn} from '../../../base/host/host-lack.ts';
+import {HostLimit, InputError} from '../../../base/input-error.ts';
 import {RECORD_FILE} from '../../../base/run-files.ts';
 import {SCHEDULE_VERSION} from '../../../base/schedule-version.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
@@ -32,6 +33,7 @@ import {flagsOf} from '../../../library/run/flags.ts';
 import type {Member} from '../../../library/run/member.ts';
 import {checkName, checkNames} from '../../../library/run/names.ts';
 import {StepFailed} from '../../../library/run/step-failed.ts';
+import {shellWord} from '../../../reports/reproduce.ts';
 import {newestOf} from '../../../server-core/release/released.ts';
 import {WALL_EPOCH_US} from '../../../sim/clock.ts';
 import type * as api from '../api.ts';
@@ -206,9 +208,12 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
         this.events.look();
       },
       failed: (error) => {
-        this.markProgress();
+        // A replay on a computer without that limit must not fail, so the journal then ends at its last mark.
+        const mistake = inputErrorIn(error);
+        if (mistake === undefined) this.markProgress();
         void parts.ports.close();
-        this.events.tell({kind: 'failure', atUs: port.nowUs(), message: error.stack ?? error.message});
+        const message = mistake?.message ?? error.stack ?? error.message;
+        this.events.tell({kind: 'failure', atUs: port.nowUs(), message, ...(mistake && {isOfInput: true})});
       },
     };
   }
@@ -378,6 +383,10 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     }
   }
 
+  private withJournal({message}: InputError): InputError {
+    return new InputError(`${message}. To check the run so far: etcdsim replay ${shellWord(this.journal)}`);
+  }
+
   private async end(): Promise<api.ServedRun> {
     const {time, port, parts} = this;
     this.processEnds.close();
@@ -386,6 +395,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
       this.markProgress();
     }
     await this.stop();
+    const mistake = inputErrorIn(time.ownFailure);
+    if (mistake !== undefined) throw this.withJournal(mistake);
     this.freeMembers();
     const {judgeServed, writeRecord} = await import('./judge-served.ts');
     const failed = this.programs.find(({failure}) => failure !== undefined);
@@ -393,6 +404,8 @@ export class ServedCluster extends Cluster implements api.ServedCluster {
     const {record, isWhole, notes} = await judgeServed(this.journal, {
       failure: failed && new Error(`program ${failed.name}: ${String(failed.failure)}`),
       endsEarly: problem && `its journal ends early, because it could not be written: ${problem}`,
+    }).catch((error: unknown) => {
+      throw error instanceof HostLimit ? this.withJournal(error) : error;
     });
     const {verdict, findings, warnings = [], leftOut = [], digest, statistics} = record;
     const operationCount = record.excerpt === undefined ? record.operations.length : statistics.operationCount;
