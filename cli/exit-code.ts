@@ -47,10 +47,19 @@ export const exitCodeOfOutcome = (outcome: Outcome): number => CODES[verdictOfOu
 
 /** `git bisect run` takes every other exit code from 1 to 127 for a bad commit. */
 const EXIT_SKIP = 125;
+const EXIT_STOP_BISECTING = 128;
+
+let exitWithoutResult: number = EXIT_SKIP;
 
 /** For `--bisect`. It also covers an error that ends the process from elsewhere. */
 export function skipCommitsWithoutResult(): void {
   process.on('exit', (code) => {
-    if (code !== EXIT_OK && code !== EXIT_VIOLATION && code < EXIT_SKIP) process.exitCode = EXIT_SKIP;
+    if (code !== EXIT_OK && code !== EXIT_VIOLATION && code < EXIT_SKIP) process.exitCode = exitWithoutResult;
   });
+}
+
+/** For a mistake that would be the same at every commit. Git then stops, instead of building and skipping all of them. */
+export function stopBisecting(error: unknown): never {
+  exitWithoutResult = EXIT_STOP_BISECTING;
+  throw error;
 }

@@ -196,8 +196,13 @@ function addReplay(program: Command): void {
     .option('--member <name>', 'with --trace: only what this member did, sent and received, as in m2')
     .option('--kind <text>', 'with --trace: only lines that have these words, as in MsgApp or "disk sync"')
     .option('--last <n>', 'with --trace: only the last n of these lines')
-    .option('--bisect', 'for `git bisect run`: exit with 125 if there is no result, or another failure')
+    .option('--bisect', 'with --binary, for `git bisect run`: exit with 125 if there is no result, or another failure')
     .on('option:bisect', skipCommitsWithoutResult)
+    .hook('preAction', async (command) => {
+      const {bisect, binary} = command.opts<{readonly bisect?: boolean; readonly binary?: readonly string[]}>();
+      if (bisect === true)
+        (await import('./records/replay-bisect.ts')).requireBisectable(command.processedArgs[0], binary);
+    })
     .option('--json', 'print one JSON document')
     .addHelpText(
       'after',

@@ -29,6 +29,7 @@ import {debugLine, shellWord} from '../../reports/reproduce.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {programName} from '../program-name.ts';
 import {progressLine} from './repeat.ts';
+import {refuseRate} from './replay-bisect.ts';
 
 const RUN_COUNT_MIN = 20;
 
@@ -60,6 +61,7 @@ export async function replayOnOther({recorded, path, others, json, isBisecting}:
   );
   const neededCount = rate === undefined ? PASSES_MAX : passesNeeded(rate);
   const canTell = neededCount < PASSES_MAX;
+  if (isBisecting && !canTell) refuseRate(rate, path);
   const {found, fix} = await withProgress('trying the other binary', path, async (options) => {
     const trials = new FixTrials(await reproductionOf({...moved, rate}, options));
     return {found: await trials.decide(() => (canTell ? neededCount : 0), RUN_COUNT_MIN), fix: trials};

@@ -13,7 +13,7 @@ concurrency:
   group: etcdsim-binary-${{ github.ref }}
   cancel-in-progress: true
 env:
-  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
   # Your shell command that builds etcd, and the program that it makes.
   BUILD: ""

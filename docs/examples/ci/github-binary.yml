@@ -8,7 +8,7 @@ permissions:
   contents: read
 concurrency: etcdsim-binary
 env:
-  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
   # Your shell command that builds etcd, and the program that it makes.
   BUILD: ""

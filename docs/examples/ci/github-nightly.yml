@@ -9,7 +9,7 @@ permissions:
 # Each night begins with the state that the last one has left.
 concurrency: etcdsim-nightly
 env:
-  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+  # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
   ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
   # Scenarios and case files, with options such as --release 3.6.
   SCENARIOS: all
@@ -19,13 +19,14 @@ env:
 
 jobs:
   # Installing from a git URL builds etcdsim, so one job does that for all the others.
+  # `npm pack` refuses its own argument with the value `root`, so the options have `all`.
   package:
     runs-on: ubuntu-24.04
     container: node:24
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v6
-      - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
+      - run: mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=all --allow-remote=all "$ETCDSIM_PACKAGE"
       - uses: actions/upload-artifact@v6
         with:
           name: etcdsim-package

@@ -2,7 +2,7 @@
 .etcdsim:
   image: node:24
   variables:
-    # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+    # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
     ETCDSIM_PACKAGE: git+https://HOST/PATH/etcdsim.git#COMMIT
     # Scenarios and case files, with options such as --release 3.6.
     SCENARIOS: all
@@ -18,6 +18,7 @@
     policy: pull
 
 # Installing from a git URL builds etcdsim, so one job does that for all the others.
+# `npm pack` refuses its own argument with the value `root`, so the options have `all`.
 etcdsim-package:
   extends: .etcdsim
   rules:
@@ -25,7 +26,7 @@ etcdsim-package:
   needs: []
   before_script: []
   script:
-    - mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
+    - mkdir etcdsim-package && npm pack --pack-destination etcdsim-package --allow-git=all --allow-remote=all "$ETCDSIM_PACKAGE"
   artifacts:
     paths: [etcdsim-package]
     expire_in: 7 days

@@ -19,7 +19,7 @@ presubmits:
                 npm install --no-save --no-audit --no-fund --allow-git=root --allow-remote=root "$ETCDSIM_PACKAGE"
                 exec node_modules/.bin/etcdsim pull-request $SCENARIOS --build "$BUILD" --built "$BUILT" --time "$TIME" --jobs 4
             env:
-              # One commit, or a tarball from `npm pack`: its URL, or its path in the repository.
+              # One commit, or a tarball from `npm pack`: its URL, or its path in the repository, beginning with `./`.
               - name: ETCDSIM_PACKAGE
                 value: git+https://HOST/PATH/etcdsim.git#COMMIT
               # Your shell command that builds etcd, and the program that it makes.
