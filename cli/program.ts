@@ -119,17 +119,18 @@ function addFilesOfRecords(program: Command): void {
     }
     if (!OF_BINARIES.includes(name)) continue;
     const option = binaryOption(
-      `a binary or Go program of the record, which may then be executed${name === 'replay' ? '; with another etcd: is the failure fixed there?' : ''}`,
+      `a binary or Go program of the record, which may then be executed${name === 'replay' ? '; with another build of etcd, of a tool or of your program: is the failure fixed there?' : ''}`,
     );
     command.addOption(option).hook('preAction', async () => {
       const {binary} = command.opts<{readonly binary?: readonly string[]}>();
       if (binary === undefined) return;
-      const {useBinaries, useBinariesFor} = await import('./options/binary-option.ts');
+      const {useBinaries} = await import('./options/binary-option.ts');
+      const {useBinariesFor} = await import('./options/record-binaries.ts');
       const [given = ''] = command.args;
       const path = recordIn(given, name === 'bug-report' ? OF_BUG_REPORT : OF_RUN) ?? given;
       // `check` takes many files, and journals that are too large to be read whole.
       if (name === 'check') await useBinaries(binary);
-      else command.setOptionValue('otherBuilds', await useBinariesFor(path, binary, {triesFix: name === 'replay'}));
+      else command.setOptionValue('replacement', await useBinariesFor(path, binary, {triesFix: name === 'replay'}));
     });
   }
 }
@@ -207,7 +208,8 @@ function addReplay(program: Command): void {
     .addHelpText(
       'after',
       '\nExample: etcdsim replay etcdsim-out/swarm-7/run.json --until-event 120345 --trace --member m2 --last 50\n' +
-        'Example: etcdsim replay etcdsim-out/search-7/small.json --binary bin/etcd',
+        'Example: etcdsim replay etcdsim-out/search-7/small.json --binary bin/etcd\n' +
+        'Example: etcdsim replay etcdsim-out/lease-1/small.json --binary new/controller',
     )
     .action(
       exits(async (path: string, given) => (await import('./records/replay-command.ts')).replayCommand(path, given)),

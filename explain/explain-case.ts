@@ -10,6 +10,7 @@ import {overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isExit} from '../history/findings/same-failure.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
 import type {RunRecord} from '../history/run-record.ts';
+import {storedSituation} from '../history/situation.ts';
 import {isNamedCase} from '../library/file/named-case.ts';
 import {runCaseFile} from '../library/file/run-file.ts';
 import {isServedPlan} from '../library/journal/record.ts';
@@ -31,6 +32,7 @@ import type {Diagnosis} from './cause/failure.ts';
 import type {Verdict} from './cause/proof.ts';
 import {repeatableOf} from './cause/record-repeatable.ts';
 import {without} from './cause/repeatable.ts';
+import {withPlaces} from './fix/moved-places.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
 import {shrinkCode} from './shrink/shrink-code.ts';
@@ -94,10 +96,10 @@ export async function explainCase(
   const ofCase = known && {
     runCount: known.sample.runs - 1,
     failedCount: known.sample.failing.length - 1,
-    situation: [],
+    ...storedSituation([]),
   };
   const rate = isVerified || ofCase === undefined ? await rateOfBinary(run, runPath) : ofCase;
-  writeText(runPath, encodeRunRecord({...run, rate}));
+  writeText(runPath, encodeRunRecord({...run, rate: withPlaces(rate, run)}));
   const command = repeatLine(record, {program, record: path});
   const trials = typeof small === 'string' ? 0 : small.tries;
   const isMinimal = typeof small !== 'string' && !small.isEarly;

@@ -27,6 +27,7 @@ import {type ExplainLimits, explainRun, trialsMaxOf} from './explain.ts';
 import {explainCase} from './explain-case.ts';
 import {explainExperiment} from './explain-experiment.ts';
 import {explainServedProgram} from './explain-served-program.ts';
+import {withPlaces} from './fix/moved-places.ts';
 import {takeErrorWarning} from './repeat/broken-runs.ts';
 import {Budget, explanationEvents} from './repeat/budget.ts';
 import {withCommit} from './repeat/code-commit.ts';
@@ -93,7 +94,7 @@ async function explainPlanRun(
     }
     if (explained === undefined) return undefined;
     const {failure, small} = explained;
-    const rate = explained.rate ?? (await rateOfBinary(small, path));
+    const rate = withPlaces(explained.rate ?? (await rateOfBinary(small, path)), small);
     const parts = await withBinaryParts(withRate(explained.story, rate), {original: run.record, small, changed});
     const {story} = parts;
     try {

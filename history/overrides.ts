@@ -1,7 +1,9 @@
 // history/overrides.ts: what the user chose for a run besides scenario and seed: settings, a plan file, and the engine.
 // Records keep all of them in one list of paths and values. Only this file reads and writes the prefixes that
 // distinguish them there.
+
 import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
+import {type CaseChanges, caseChangesOf, NO_CHANGES} from './case-changes.ts';
 import {type GoProgram, programOf} from './go-program.ts';
 
 /** As it is stored. For a setting: a place in the plan, dots between the names, and the JSON value to put there. */
@@ -72,6 +74,7 @@ export type Choice =
   | {readonly kind: 'race'; readonly about: string}
   | ({readonly kind: 'warnings'} & WarningChoice)
   | {readonly kind: 'schedule'; readonly version: ScheduleVersion}
+  | {readonly kind: 'case-changes'; readonly changes: CaseChanges}
   | {readonly kind: 'black-box'};
 
 const PLAN_FILE = 'plan:';
@@ -82,6 +85,7 @@ const RACE = 'engine:race';
 const PROGRAM = 'engine:program';
 const WARNINGS = 'engine:warnings';
 const SCHEDULE = 'engine:schedule';
+const CASE_CHANGES = 'case:changes';
 
 /** Replaces the whole plan. */
 export const planFileOverride = (file: string, plan: unknown): PlanOverride => ({
@@ -159,6 +163,16 @@ export const scheduleOverride = (version: ScheduleVersion): PlanOverride => ({pa
 export const scheduleIn = (overrides: readonly PlanOverride[]): ScheduleVersion | undefined =>
   overrides.map(choiceOf).find((choice) => choice.kind === 'schedule')?.version;
 
+export const caseChangesIn = (overrides: readonly PlanOverride[]): CaseChanges =>
+  overrides.map(choiceOf).find((choice) => choice.kind === 'case-changes')?.changes ?? NO_CHANGES;
+
+/** No option of `run` gives such changes, so the overrides have them only if there are any. */
+export function withCaseChanges(overrides: readonly PlanOverride[], changes: CaseChanges): PlanOverride[] {
+  const others = overrides.filter(({path}) => path !== CASE_CHANGES);
+  const isChanged = changes.isShifted || changes.programs.length > 0 || Object.keys(changes.places).length > 0;
+  return isChanged ? [...others, {path: CASE_CHANGES, value: changes}] : others;
+}
+
 /** `--no-exemptions`. It is a field of the plan, so a plan that is reduced or kept has it too. */
 export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: false};
 
@@ -167,6 +181,7 @@ export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === RACE) return {kind: 'race', about: String(value)};
   if (path === SCHEDULE) return {kind: 'schedule', version: value === 1 ? 1 : SCHEDULE_VERSION};
   if (path === WARNINGS) return {kind: 'warnings', ...warningChoiceOf(value)};
+  if (path === CASE_CHANGES) return {kind: 'case-changes', changes: caseChangesOf(value)};
   if (path === PROGRAM) return {kind: 'program', program: programOf(value)};
   if (path === BLACK_BOX_OVERRIDE.path) return {kind: 'black-box'};
   if (path.startsWith(PLAN_FILE)) return {kind: 'plan-file', file: path.slice(PLAN_FILE.length), plan: value};

@@ -12,6 +12,7 @@ import {type LeaseLog, leaseCheckpointsSchema, leaseIdSchema as leaseId, leaseLo
 import {leftOutSchema} from './left-out.ts';
 import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {programLogSchema} from './program-log.ts';
+import {placeCodeSchema, situationPartSchema} from './situation-schema.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
 import type {TimelineEvent} from './timeline.ts';
 import {stackSchema, timelineEventSchema} from './timeline-schema.ts';
@@ -289,7 +290,17 @@ export const runRecordSchema = z.strictObject({
   /** The computer that ran the binaries, for the message if a replay differs. Not in the digest or the seal. Absent for the model, and in older records. */
   machine: optional(machineFacts),
   /** Of a reproduction: how many other seeds have run, how many of them fail in the same way, and what the faults achieve in all of those. */
-  rate: optional(z.strictObject({runCount: count, failedCount: count, situation: z.array(z.string())})),
+  rate: optional(
+    z.strictObject({
+      runCount: count,
+      failedCount: count,
+      /** `reached` as sentences, for people. */
+      situation: z.array(z.string()),
+      /** Absent in the records of etcdsim 0.7.0 and earlier, as is `places`. */
+      reached: z.array(situationPartSchema).optional(),
+      places: z.array(placeCodeSchema).optional(),
+    }),
+  ),
   /** Absent: the run repeats no record, or is the same as its record. */
   repeated: optional(repeated),
 });

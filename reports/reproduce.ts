@@ -59,7 +59,8 @@ export function repeatLine(record: RunRecord, place: CommandPlace): string {
   const hasSeed = isThisVersion(record.codeVersion) && record.plan['served'] === undefined;
   // The record of an experiment is its own plan file, and was made before its folder was known.
   const isOwnPlan = planFileIn(record.overrides ?? [])?.file === RECORD_FILE;
-  return hasSeed && !isOwnPlan ? reproduceLine(record, place.program) : replayLine(place);
+  const isChangedCase = record.overrides?.some((one) => choiceOf(one).kind === 'case-changes') === true;
+  return hasSeed && !isOwnPlan && !isChangedCase ? reproduceLine(record, place.program) : replayLine(place);
 }
 
 /** `code`: a version, perhaps with its commit. */
@@ -67,7 +68,7 @@ export const isThisVersion = (code: string): boolean => code.split(' ', 1)[0] ==
 
 /** The options of `run` that give these overrides. Nothing may follow them, because a program takes all words after it. */
 export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): string[] {
-  const choices = overrides.map(choiceOf);
+  const choices = overrides.map(choiceOf).filter((choice) => choice.kind !== 'case-changes');
   const isProgram = ({kind}: Choice): boolean => kind === 'program';
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
@@ -88,7 +89,7 @@ function programOptions({file, args, variables, files, replicas, keys = {}, loca
   return [...words, '--', fromHere(file), ...args].map((word) => shellWord(word)).join(' ');
 }
 
-function optionFor(choice: Choice): string {
+function optionFor(choice: Exclude<Choice, {kind: 'case-changes'}>): string {
   if (choice.kind === 'plan-file') return `--plan ${shellWord(choice.file)}`;
   if (choice.kind === 'binary') return `--real-time ${shellWord(`${choice.release}=${choice.file}`)}`;
   if (choice.kind === 'build') return `--binary ${shellWord(choice.build.source ?? fromHere(choice.build.file))}`;
@@ -138,7 +139,8 @@ export function binaryCommandsFor(run: RunRecord, place: CommandPlace): BinaryCo
   const debug = debugLineFor(run, place);
   const newest = (run.overrides ?? [])
     .map(choiceOf)
-    .findLast((one) => one.kind === 'build' && run.releases.includes(one.release));
+    .filter((one) => one.kind === 'build')
+    .findLast(({release}) => run.releases.includes(release));
   if (
     debug === undefined ||
     newest === undefined ||

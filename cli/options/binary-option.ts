@@ -1,26 +1,14 @@
 // cli/options/binary-option.ts: `--binary PATH`, for every command that has it.
 
-import {existsSync, statSync} from 'node:fs';
+import {existsSync} from 'node:fs';
 import {delimiter, dirname, resolve} from 'node:path';
-import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
-import {
-  BINARIES_VARIABLE,
-  otherPlaces,
-  rememberProgram,
-  requireGoProgram,
-  sha256Of,
-} from '../../cluster/binary/build-file.ts';
+import {BINARIES_VARIABLE, otherPlaces} from '../../cluster/binary/build-file.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
-import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
-import {type Build, buildOverride, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
-import {decodeRunRecord} from '../../history/record-text.ts';
-import type {RunRecord} from '../../history/run-record.ts';
-import {differenceOption, shellWord} from '../../reports/reproduce.ts';
-import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
+import {type Build, buildOverride, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
@@ -51,7 +39,7 @@ function requireNamedRelease(name: string, {file, source}: Build): void {
 }
 
 /** Threads and child processes find these files by their hashes, even if no folder can remember them. */
-function announce(files: readonly string[]): void {
+export function announce(files: readonly string[]): void {
   if (files.length > 0) process.env[BINARIES_VARIABLE] = [...new Set([...files, ...otherPlaces()])].join(delimiter);
 }
 
@@ -68,47 +56,4 @@ export async function useBinaries(paths: readonly string[], baseline?: Build): P
   for (const file of files) for (const notice of goNoticesOf(file, file)) console.error(notice);
   announce(builds.map(([, {file}]) => file));
   return builds.map(([release, build]) => buildOverride(release, build));
-}
-
-/**
- * For a command that repeats the record at `path`: names its binaries and Go programs. Throws InputError if the record
- * does not have one of them. With `triesFix`, such builds are returned instead, if the record is a failure of binaries.
- */
-export async function useBinariesFor(
-  path: string,
-  paths: readonly string[],
-  {triesFix = false} = {},
-): Promise<Record<string, Build>> {
-  // The command itself says what is wrong with its argument.
-  const text = statSync(path, {throwIfNoEntry: false})?.isFile() === true ? readText(path) : undefined;
-  const record = decodedRecord(text ?? '');
-  const isOfBinaries =
-    record?.verdict === 'violation' && buildsIn(record.overrides ?? []) !== undefined && !isTestPlan(record.plan);
-  if (record !== undefined) requireSameProcessor(record, path);
-  const isRecorded = (sha256: string | undefined): boolean => sha256 !== undefined && text?.includes(sha256) === true;
-  const exact = paths.filter((one) => isRecorded(sha256Of(one)));
-  const files = exact.map((one) => requireGoProgram(resolve(one), `--binary ${one}`));
-  for (const file of files) rememberProgram(file);
-  announce(files);
-  const builds = buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {};
-  const others = Object.entries(builds).filter(([, {sha256}]) => text !== undefined && !isRecorded(sha256));
-  const [[, other] = []] = others;
-  if (other === undefined || (triesFix && isOfBinaries)) return Object.fromEntries(others);
-  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(record ?? {})];
-  throw new InputError(
-    `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
-      (isOfBinaries
-        ? `To see whether it has the failure: replay ${shellWord(path)} --binary ${shellWord(other.file)}`
-        : `To try its plan on this one: run ${options.join(' ')} --seeds 1..20`),
-  );
-}
-
-/** Undefined: the text is no record, which the command itself reports. */
-function decodedRecord(text: string): RunRecord | undefined {
-  try {
-    return decodeRunRecord(text, '');
-  } catch (error) {
-    if (error instanceof InputError) return undefined;
-    throw error;
-  }
 }

@@ -3,12 +3,12 @@
 import {isCasePath} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {Replacement} from '../../explain/fix/replace-programs.ts';
 import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {conclude} from '../../history/conclusion.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
-import type {Build} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
@@ -28,8 +28,8 @@ export interface ReplayArguments extends TraceArguments {
   readonly untilEvent?: string;
   readonly json?: boolean;
   readonly bisect?: boolean;
-  /** Those of --binary with which the record was not made. */
-  readonly otherBuilds?: Readonly<Record<string, Build>>;
+  /** Present if --binary names programs with which the record was not made. */
+  readonly replacement?: Replacement | undefined;
 }
 
 /** Replays a record and compares the digest with the recorded one. Returns the exit code. `runsCode`: the file of a case may be loaded. */
@@ -38,8 +38,8 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
   if (traced && json) throw new InputError('--trace and --json cannot be combined: the trace is text, not JSON');
   const recorded = decodeRunRecord(readText(path), path);
   const select = traceFilter(given, recorded.members);
-  const {otherBuilds: others = {}} = given;
-  if (Object.keys(others).length > 0) {
+  const {replacement} = given;
+  if (replacement !== undefined) {
     if (traced || given.untilEvent !== undefined)
       throw new InputError(
         `${traced ? '--trace' : '--until-event'}: another binary gets many runs; use it with the record of one that fails`,
@@ -47,7 +47,7 @@ export async function replayCommand(path: string, given: ReplayArguments, {runsC
     return (await import('./replay-fix.ts')).replayOnOther({
       recorded,
       path,
-      others,
+      replacement,
       json,
       isBisecting: given.bisect === true,
     });

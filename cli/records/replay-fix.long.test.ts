@@ -66,10 +66,9 @@ describe.runIf(broken !== undefined && fixed !== undefined)('a failure of a bina
   });
 
   test('is undecided if the runs miss its situation, and git bisect then skips the commit', () => {
-    writeFileSync(
-      'missed.json',
-      JSON.stringify({...small(), rate: {...small().rate, situation: ['the kill followed a compaction']}}),
-    );
+    // As etcdsim 0.7.0 has stored it.
+    const rate = {...small().rate, reached: undefined, situation: ['the kill followed a compaction']};
+    writeFileSync('missed.json', JSON.stringify({...small(), rate}));
     const words = ['replay', 'missed.json', '--binary', fixed, '--bisect'];
     const {status, stdout} = spawnSync(join(import.meta.dirname, '../../bin/etcdsim'), words, {encoding: 'utf8'});
     expect([status, stdout]).toEqual([125, expect.stringMatching(/^UNDECIDED .* the kill followed a compaction/)]);

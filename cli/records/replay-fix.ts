@@ -1,31 +1,37 @@
 // cli/records/replay-fix.ts: `etcdsim replay RECORD --binary OTHER`: is the failure of the record fixed in that binary?
+
 import {basename, dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {reasonOf} from '../../base/host/file-failure.ts';
 import {writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {namedFileWith, whyOtherProcessor} from '../../cluster/binary/build-file.ts';
+import {locateProgram} from '../../cluster/binary/program-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
+import {codeOfPlaces, type FoundPlaces, findPlaces, heldPlacesOf, lostPlace} from '../../explain/fix/moved-places.ts';
+import {withReplacement} from '../../explain/fix/other-build.ts';
 import {PASSES_MAX, passesNeeded} from '../../explain/fix/rate.ts';
+import {areProgramsAtHand} from '../../explain/fix/record-programs.ts';
 import {
   measuredRate,
-  onOtherBuilds,
   type RecordedRun,
   type RecordOptions,
   reproductionOf,
 } from '../../explain/fix/recorded-failure.ts';
+import {nameOf, type Replacement} from '../../explain/fix/replace-programs.ts';
 import {type FixAnswer, FixTrials} from '../../explain/fix/try-fix.ts';
 import {UNLIMITED} from '../../explain/repeat/budget.ts';
 import {isChanged, withCommit} from '../../explain/repeat/code-commit.ts';
 import {conclude} from '../../history/conclusion.ts';
+import {isRaceOfProgram} from '../../history/counted-race.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
-import {type Build, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
+import {choiceOf, planFileOverride} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {tellingParts} from '../../history/situation.ts';
+import {describePart, readSituation, tellingParts} from '../../history/situation.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {debugLine, shellWord} from '../../reports/reproduce.ts';
+import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {programName} from '../program-name.ts';
 import {progressLine} from './repeat.ts';
@@ -43,33 +49,39 @@ const LABELS: Readonly<Record<FixAnswer<RecordedRun>['verdict'], string>> = {
 export interface FixQuestion {
   readonly recorded: RunRecord;
   readonly path: string;
-  /** By release. */
-  readonly others: Readonly<Record<string, Build>>;
+  readonly replacement: Replacement;
   readonly json: boolean;
   /** Another failure says nothing about the commit that `git bisect` seeks. */
   readonly isBisecting: boolean;
 }
 
 /** Returns the exit code. Throws InputError. */
-export async function replayOnOther({recorded, path, others, json, isBisecting}: FixQuestion): Promise<number> {
-  const plain = Object.values(others).find(({hasRaceDetector}) => hasRaceDetector !== true);
-  if (isRace(must(mainFinding(recorded), 'the record has a failure')) && plain !== undefined)
-    throw new InputError(`--binary ${plain.file}: the failure is a data race, which only a build with -race can show`);
-  const moved = onOtherBuilds(recorded, others, path);
+export async function replayOnOther({recorded, path, replacement, json, isBisecting}: FixQuestion): Promise<number> {
+  requireRunnable(recorded, replacement);
+  const places = placesAfter(recorded, replacement);
+  const variants = withReplacement(recorded, replacement, places.moved, path);
   const rate = await withProgress('measuring how often the recorded binary fails', path, (options) =>
-    rateOf(recorded, options),
+    rateOf(recorded, replacement, options),
   );
   const neededCount = rate === undefined ? PASSES_MAX : passesNeeded(rate);
   const canTell = neededCount < PASSES_MAX;
   if (isBisecting && !canTell) refuseRate(rate, path);
   const {found, fix} = await withProgress('trying the other binary', path, async (options) => {
-    const trials = new FixTrials(await reproductionOf({...moved, rate}, options));
+    const trials = new FixTrials(
+      await reproductionOf(
+        variants.map((one) => ({...one, rate})),
+        options,
+      ),
+    );
     return {found: await trials.decide(() => (canTell ? neededCount : 0), RUN_COUNT_MIN), fix: trials};
   });
-  const answer: typeof found = found.verdict === 'fixed' && !canTell ? {verdict: 'undecided'} : found;
+  const answer = withDoubts(found, canTell, places);
   const record = 'run' in answer ? saved(answer.run.record, path) : undefined;
-  const message = printable(sentenceOf(answer, fix, rate, path));
-  const {verdict} = answer;
+  const {replaced, kept, missing} = replacement;
+  // The fix may be in a program that did not run.
+  const isOpen = answer.verdict === 'still-fails' && missing.length > 0;
+  const verdict = isOpen ? 'undecided' : answer.verdict;
+  const message = printable(isOpen ? missingSentence(missing) : sentenceOf(answer, fix, rate, path));
   const {runCount, counts} = fix;
   if (json)
     console.log(
@@ -81,10 +93,13 @@ export async function replayOnOther({recorded, path, others, json, isBisecting}:
         passedCount: counts.passes,
         before: rate,
         record,
+        replaced: filesOf(replaced),
+        notReplaced: filesOf(kept),
       }),
     );
   else {
     console.log(`${LABELS[verdict]}  ${message}`);
+    if (kept.length > 0) console.log(`  Replaced: ${namesOf(replaced)}. Not replaced: ${namesOf(kept)}.`);
     if (record !== undefined) console.log(`  debug  ${debugLine({program: programName(), record})}`);
   }
   if (verdict === 'fixed')
@@ -94,6 +109,43 @@ export async function replayOnOther({recorded, path, others, json, isBisecting}:
   );
 }
 
+const filesOf = (programs: Replacement['kept']): string[] => [...new Set(programs.map(({file}) => file))];
+const namesOf = (programs: Replacement['kept']): string => listed([...new Set(programs.map(nameOf))]);
+
+/** Throws InputError if a program is not at hand, or cannot show the failure. */
+function requireRunnable(recorded: RunRecord, {builds, programs}: Replacement): void {
+  for (const {by} of programs) locateProgram(by);
+  const main = must(mainFinding(recorded), 'the record has a failure');
+  if (!isRace(main)) return;
+  const files = isRaceOfProgram(main, recorded)
+    ? programs.filter(({of, by}) => of.sha256 !== by.sha256).map(({by}) => by.file)
+    : [...builds.values()].map(({build}) => build.file);
+  const plain = files.find((file) => !hasRaceDetector(file));
+  if (plain !== undefined)
+    throw new InputError(`--binary ${plain}: the failure is a data race, which only a build with -race can show`);
+}
+
+function placesAfter(recorded: RunRecord, {builds}: Replacement): FoundPlaces {
+  const known = codeOfPlaces(recorded);
+  const found = findPlaces(known, (release) => builds.get(release)?.build);
+  const unknown = heldPlacesOf(recorded).find(
+    ({name, release}) => builds.has(release) && !known.some((one) => one.name === name),
+  );
+  const why = 'the record has only its line. Add the recorded binary as a second --binary';
+  return unknown === undefined ? found : {...found, doubt: lostPlace(unknown.name, why)};
+}
+
+/** A failure counts wherever the hold was. Runs that pass count only if it was at its place, and luck is ruled out. */
+function withDoubts(answer: FixAnswer<RecordedRun>, canTell: boolean, {doubt}: FoundPlaces): FixAnswer<RecordedRun> {
+  if ('run' in answer) return answer;
+  if (doubt !== undefined) return {verdict: 'undecided', why: doubt};
+  return answer.verdict === 'fixed' && !canTell ? {verdict: 'undecided'} : answer;
+}
+
+const missingSentence = (missing: Replacement['missing']): string =>
+  `The failure is still there, but ${namesOf(missing)} of the recorded build ran again, so a fix in that code was not tried. ` +
+  'Add the new file with --binary, or the recorded one if it is to stay.';
+
 function withProgress<T>(what: string, place: string, work: (options: RecordOptions) => Promise<T>): Promise<T> {
   const progress = progressLine(what);
   let count = 0;
@@ -101,15 +153,17 @@ function withProgress<T>(what: string, place: string, work: (options: RecordOpti
 }
 
 /** The rate of an edited plan may be another one. Undefined: it is not known, and a binary of the record is not at hand. */
-async function rateOf(recorded: RunRecord, options: RecordOptions): Promise<RunRecord['rate']> {
+async function rateOf(
+  recorded: RunRecord,
+  {programs}: Replacement,
+  options: RecordOptions,
+): Promise<RunRecord['rate']> {
   const stored = isChanged(recorded) ? undefined : recorded.rate;
-  if (stored !== undefined && passesNeeded(stored) < PASSES_MAX) return stored;
-  const isAtHand = Object.entries(buildsIn(recorded.overrides ?? []) ?? {}).every(
-    ([name, build]) =>
-      !recorded.releases.includes(name) ||
-      (whyOtherProcessor(build) === undefined && namedFileWith(build.sha256, build.file) !== undefined),
-  );
-  return isAtHand ? measuredRate({...recorded, rate: undefined}, options) : stored;
+  if ((stored !== undefined && passesNeeded(stored) < PASSES_MAX) || !areProgramsAtHand(recorded)) return stored;
+  // A case starts its programs by their paths, where the new ones may be by now.
+  const own = {builds: new Map(), programs: programs.map(({of}) => ({of, by: of}))};
+  const [pinned = recorded] = withReplacement(recorded, own, {}, options.place);
+  return measuredRate({...pinned, rate: undefined}, options);
 }
 
 function sentenceOf(
@@ -130,7 +184,9 @@ function sentenceOf(
   const numbers = `0 of ${runCount} runs fail; before, ${rate.failedCount} of ${rate.runCount} did.`;
   if (answer.verdict === 'undecided')
     return `${numbers} That is too rare to tell. To make it fail more often: ${programName()} explain ${shellWord(path)}`;
-  const reached = listed(tellingParts(rate.situation)).replace(/^./, (letter) => letter.toUpperCase());
+  const reached = listed(tellingParts(readSituation(rate)).map(describePart)).replace(/^./, (letter) =>
+    letter.toUpperCase(),
+  );
   return reached === ''
     ? numbers
     : `${numbers} ${reached} in ${counts.passes === runCount ? 'all' : counts.passes} of them.`;

@@ -7,9 +7,17 @@ import {explained} from '../../base/host/file-failure.ts';
 import {FileNotNamed, InputError} from '../../base/input-error.ts';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {printable} from '../../base/printable.ts';
+import type {ProgramFile, ReplacedProgram} from '../../history/case-changes.ts';
 import type {GoProgram} from '../../history/go-program.ts';
 import {whyNotForThisComputer, whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
-import {namedFileWith, rememberProgram, requireGoProgram, requireSupervisor, whyNotUsed} from './build-file.ts';
+import {
+  namedFileWith,
+  rememberProgram,
+  requireGoProgram,
+  requireSupervisor,
+  sha256Of,
+  whyNotUsed,
+} from './build-file.ts';
 
 export interface GivenProgram {
   /** The program and its arguments. */
@@ -39,10 +47,30 @@ export const needsBinary = (name: string): InputError =>
 
 const isFile = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isFile() === true;
 
-/** Throws InputError. */
-export function inspectProgram({command, variables, files, directory}: GivenProgram): GoProgram {
+/** The program may have been rebuilt or deleted since it was recorded, or be in another checkout. */
+function replacementFor(
+  name: string,
+  directory: string,
+  replaced: readonly ReplacedProgram[],
+): ProgramFile | undefined {
+  if (replaced.length === 0) return undefined;
+  const file = pathsOf(name, directory).find(isFile) ?? resolve(directory, name);
+  const found =
+    replaced.find(({of}) => of.file === file) ??
+    replaced.find(({of}) => of.sha256 === sha256Of(file)) ??
+    replaced.find(({of}) => basename(of.file) === basename(file));
+  return found?.by;
+}
+
+/** `replaced` comes from a record, so its files run only if the user has named them: see locateProgram(). Throws InputError. */
+export function inspectProgram(
+  {command, variables, files, directory}: GivenProgram,
+  replaced: readonly ReplacedProgram[] = [],
+): GoProgram {
   const [name = '', ...args] = command;
   requireSupervisor(name, cannotRunProgram);
+  const other = replacementFor(name, directory, replaced);
+  if (other !== undefined) return {...other, args, variables, files: readFiles(files, directory)};
   const file = fileOf(name, directory);
   const bytes = explained(name, 'read', () => readFileSync(file));
   const foreign = whyNotForThisComputer(bytes);
@@ -60,9 +88,13 @@ export function inspectProgram({command, variables, files, directory}: GivenProg
 }
 
 /** A name without a slash is looked up as a shell does it. */
-function fileOf(name: string, directory: string): string {
+function pathsOf(name: string, directory: string): string[] {
   const folders = name.includes('/') ? [] : (process.env['PATH']?.split(delimiter) ?? []);
-  const found = [directory, ...folders].map((folder) => resolve(folder, name)).find(isFile);
+  return [directory, ...folders].map((folder) => resolve(folder, name));
+}
+
+function fileOf(name: string, directory: string): string {
+  const found = pathsOf(name, directory).find(isFile);
   if (found === undefined)
     throw new InputError(`${name}: no such file; build the program with \`go test -c\` or \`go build\``);
   return found;
@@ -90,7 +122,7 @@ function readFiles(paths: readonly string[], directory: string): Record<string, 
 }
 
 /** The path of the file with the program's hash. Throws InputError: another file would give another run. */
-export function locateProgram({file, sha256}: GoProgram): string {
+export function locateProgram({file, sha256}: ProgramFile): string {
   const found = namedFileWith(sha256, file);
   if (found !== undefined) return requireGoProgram(found);
   throw new FileNotNamed(

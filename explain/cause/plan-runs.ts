@@ -2,7 +2,7 @@
 
 import {isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {commonSituation, situationIn} from '../../history/situation.ts';
+import {commonSituation, situationIn, storedSituation} from '../../history/situation.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
@@ -95,7 +95,7 @@ export function rateOf(run: FailedRun, seedCount: number, budget: Budget): NonNu
   return {
     runCount: results.length,
     failedCount: failed.length,
-    situation: commonSituation([own, ...failed.map(({situation}) => situation)]),
+    ...storedSituation(commonSituation([own, ...failed.map(({situation}) => situation)])),
   };
 }
 

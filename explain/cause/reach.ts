@@ -6,7 +6,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {situationIn} from '../../history/situation.ts';
+import {type Situation, situationIn} from '../../history/situation.ts';
 import {isBroken} from '../repeat/broken-runs.ts';
 import type {Ending} from './repeatable.ts';
 
@@ -14,7 +14,7 @@ import type {Ending} from './repeatable.ts';
 export interface Result extends Pick<RunRecord, 'findings'> {
   readonly reached: readonly string[];
   /** See history/situation.ts. */
-  readonly situation: readonly string[];
+  readonly situation: Situation;
 }
 
 const FAILPOINT = 'a failpoint';

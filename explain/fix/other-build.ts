@@ -1,60 +1,144 @@
-// explain/fix/other-build.ts: the plan of a reproduction for another build than the one on which it has failed.
+// explain/fix/other-build.ts: a reproduction for another build than the one on which it has failed.
 
-import {must} from '../../base/assert.ts';
-import {Random} from '../../base/random.ts';
-import type {Experiment} from '../../cluster/experiments/experiment-schema.ts';
-import type {Build} from '../../history/overrides.ts';
+import {withMovedStalls} from '../../cluster/faults/moved-stalls.ts';
+import {Shifts} from '../../cluster/faults/shifts.ts';
+import type {CaseChanges, MovedPlaces, ReplacedProgram} from '../../history/case-changes.ts';
+import type {GoProgram} from '../../history/go-program.ts';
+import {
+  type Build,
+  buildOverride,
+  buildsIn,
+  caseChangesIn,
+  choiceOf,
+  type PlanOverride,
+  programOverride,
+  withCaseChanges,
+} from '../../history/overrides.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {Input, JournalEntry} from '../../library/journal/inputs.ts';
+import {type CasePlan, isCasePlan, readCasePlan} from '../../library/journal/record.ts';
+import {walkJournal} from '../../library/journal/walk-journal.ts';
 import {withoutLackedFlags} from '../../scenarios/plan/binary-flags.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
-import {anyScale} from '../../scenarios/search/space/odds.ts';
-import {parseLine} from '../../sim/linux/traps/stall-places.ts';
 import {withEachMove} from '../shrink/plan-moves.ts';
-
-/** The period of etcd's commits, and that in which it serves watchers that lag. */
-const TIMERS_US = 100_000;
+import {plansWithMovedPlaces} from './moved-places.ts';
+import {releasesRunIn} from './record-programs.ts';
+import type {Replacement} from './replace-programs.ts';
 
 /** `replaced`: the new name of each release. A later build can have dropped a flag that was only drawn. Throws InputError. */
-export const planForBuilds = (
+export function planForBuilds(
   plan: Readonly<Record<string, unknown>>,
   replaced: ReadonlyMap<string, string>,
   builds: Readonly<Record<string, Build>> | undefined,
-): Plan =>
-  withoutLackedFlags(
-    walkPlan(parseRecordedPlan(plan, 'its plan'), {release: (one) => replaced.get(one) ?? one}),
-    {},
-    builds,
-  );
+): Plan {
+  const release = (name: string): string => replaced.get(name) ?? name;
+  return withoutLackedFlags(walkPlan(parseRecordedPlan(plan, 'its plan'), {release}), {}, builds);
+}
 
-/** A hold names a line, which an edit above it moves. Ten seeds in a row try all of these distances. */
-const LINE_SHIFTS = [1, 2, 3, 5, 8, -1, -2, -3, -5, -8];
-
-function withShiftedHold(experiment: Experiment, seed: number): Experiment {
-  const {hold} = experiment;
-  if (hold === undefined) return experiment;
-  const shift = must(LINE_SHIFTS[seed % LINE_SHIFTS.length], 'a seed is a whole number');
-  const {path, line} = parseLine(hold.line);
-  return {...experiment, hold: {...hold, line: `${path}:${Math.max(1, line + shift)}`}};
+/** The record can be that of an earlier attempt, whose programs and places were not those of the case's file either. */
+function changesAfter(earlier: CaseChanges, programs: readonly ReplacedProgram[], moved: MovedPlaces): CaseChanges {
+  const inCase = ({of}: ReplacedProgram) => earlier.programs.find(({by}) => by.file === of.file)?.of ?? of;
+  const places = Object.entries(earlier.places).map(([name, now]) => [name, now.flatMap((one) => moved[one] ?? one)]);
+  return {
+    programs: programs.map((one) => ({of: inCase(one), by: one.by})),
+    places: {...moved, ...Object.fromEntries(places)},
+    isShifted: earlier.isShifted,
+  };
 }
 
 /**
- * A change that adds a sync or a pause moves the moment of a failure in the same direction with every seed. So the whole plan is moved
- * against the timers of the members, and each fault by some milliseconds against the rest.
+ * The record as if it had been made with the new programs. There are several if a hold could be at several lines.
+ * Throws InputError.
  */
+export function withReplacement(
+  record: RunRecord,
+  replacement: Pick<Replacement, 'builds' | 'programs'>,
+  moved: MovedPlaces,
+  place: string,
+): RunRecord[] {
+  const {overrides: recorded = [], plan} = record;
+  const replaced = new Map([...replacement.builds].map(([name, {release}]) => [name, release]));
+  const release = (name: string): string => replaced.get(name) ?? name;
+  const program = (one: GoProgram): GoProgram => ({
+    ...one,
+    ...replacement.programs.find(({of}) => of.file === one.file && of.sha256 === one.sha256)?.by,
+  });
+  const overrides = recorded.flatMap((one): PlanOverride[] => {
+    const choice = choiceOf(one);
+    if (choice.kind === 'program') return [programOverride(program(choice.program))];
+    if (choice.kind !== 'build')
+      return [one.path === 'cluster.release' ? {...one, value: release(`${one.value}`)} : one];
+    const other = replacement.builds.get(choice.release);
+    if (other !== undefined) return [buildOverride(other.release, other.build)];
+    // The overrides also have the builds that were given and did not run, which need not be at hand.
+    return releasesRunIn(record).includes(choice.release) ? [one] : [];
+  });
+  const changed = {...record, releases: record.releases.map(release), overrides};
+  if (!isCasePlan(plan))
+    return plansWithMovedPlaces(planForBuilds(plan, replaced, buildsIn(overrides)), moved).map((one) => ({
+      ...changed,
+      plan: one,
+    }));
+  const changes = changesAfter(caseChangesIn(recorded), replacement.programs, moved);
+  return [
+    {
+      ...changed,
+      plan: walkJournal(readCasePlan(plan, place), {
+        release,
+        program,
+        stalls: (fault) => withMovedStalls(fault, moved),
+      }),
+      overrides: withCaseChanges(overrides, changes),
+    },
+  ];
+}
+
+/** See cluster/faults/shifts.ts. Experiments have no times: they hold a goroutine until their moves are made. */
 export function withShiftedMoves(plan: Plan, seed: number): Plan {
-  const {experiments} = plan;
-  if (experiments !== undefined)
-    return {...plan, experiments: {...experiments, list: experiments.list.map((one) => withShiftedHold(one, seed))}};
-  const random = Random.fromSeed(seed).stream('shifts');
-  const laterUs = random.below(TIMERS_US);
-  const shifted = (us: number): number => Math.max(0, us + random.pick([-1, 0, 1, 1]) * anyScale(random, 500, 16_000));
+  if (plan.experiments !== undefined) return plan;
+  const shifts = new Shifts(seed);
+  const later = (us: number): number => (us === 0 ? 0 : us + shifts.startUs);
   const moved = withEachMove(plan, (move) => {
     const {when} = move;
-    const atUs = move.atUs === 0 ? 0 : move.atUs + laterUs;
+    const atUs = later(move.atUs);
     if (!('kind' in move)) return {...move, atUs};
     return when === undefined
-      ? {...move, atUs: shifted(atUs)}
-      : {...move, atUs, when: {...when, afterUs: shifted(when.afterUs ?? 0)}};
+      ? {...move, atUs: shifts.moved(atUs)}
+      : {...move, atUs, when: {...when, afterUs: shifts.moved(when.afterUs ?? 0)}};
   });
-  return {...moved, safetyUs: plan.safetyUs + laterUs};
+  const {steps, programStartUs, safetyUs} = plan;
+  return {
+    ...moved,
+    steps: steps.map((step) => (step.atUs === undefined ? step : {...step, atUs: later(step.atUs)})),
+    ...(programStartUs !== undefined && {programStartUs: later(programStartUs)}),
+    safetyUs: later(safetyUs),
+  };
+}
+
+const FAULT_INPUTS: readonly Input['do'][] = ['begin-fault', 'signal', 'power-off', 'signal-program', 'signal-client'];
+
+/** The inputs keep their order, because a later one can depend on an earlier one. */
+export function withShiftedInputs(plan: CasePlan, seed: number): CasePlan {
+  const shifts = new Shifts(seed);
+  let lastUs = 0;
+  const journal = plan.journal.map((entry): JournalEntry => {
+    if (entry.atUs === 0) return entry;
+    const atUs = entry.atUs + shifts.startUs;
+    lastUs = Math.max(lastUs, FAULT_INPUTS.includes(entry.input.do) ? shifts.moved(atUs) : atUs);
+    return {...entry, atUs: lastUs};
+  });
+  return {...plan, journal};
+}
+
+/** For the code of a case, which shifts its own faults and pauses while it runs. */
+export const withShiftedCode = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  withCaseChanges(overrides, {...caseChangesIn(overrides), isShifted: true});
+
+/** A case runs from its file if that is at hand, and otherwise from its journal, so both are shifted. */
+export function shiftedRecord(record: RunRecord, seed: number, place: string): RunRecord {
+  const {plan, overrides = []} = record;
+  return isCasePlan(plan)
+    ? {...record, plan: withShiftedInputs(readCasePlan(plan, place), seed), overrides: withShiftedCode(overrides)}
+    : {...record, plan: withShiftedMoves(parseRecordedPlan(plan, place), seed)};
 }

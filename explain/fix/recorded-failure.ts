@@ -1,21 +1,23 @@
-// explain/fix/recorded-failure.ts: the failure of a record as a reproduction, on its own binaries or on others.
-
+// explain/fix/recorded-failure.ts: the failure of a record as a reproduction, on its own programs or on others.
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
+import type {Finding} from '../../history/findings/finding.ts';
 import {isAlike, isRace, symptomOf} from '../../history/findings/same-failure.ts';
-import {type Build, buildOverride, buildsIn, choiceOf} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {commonSituation, situationIn} from '../../history/situation.ts';
+import {
+  commonSituation,
+  readSituation,
+  type Situation,
+  situationIn,
+  stallsIn,
+  storedSituation,
+} from '../../history/situation.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
-import {walkJournal} from '../../library/journal/walk-journal.ts';
-import {listed} from '../../reports/format.ts';
-import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
-import {minorOf} from '../../server-core/release/release.ts';
 import {mainFinding} from '../cause/failure.ts';
 import {type Budget, costOf, spend} from '../repeat/budget.ts';
 import {runnerOf} from '../repeat/repeat-record.ts';
-import {planForBuilds, withShiftedMoves} from './other-build.ts';
+import {shiftedRecord} from './other-build.ts';
 import {triedCountOf} from './rate.ts';
 import {FixTrials, type Reproduction, type TriedRun} from './try-fix.ts';
 
@@ -36,90 +38,87 @@ export function withoutOtherRaces<Run extends TriedRun>(run: Run, symptom: strin
   return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
 }
 
-/** Each of `others` takes the place of the record's only binary, or else of the one of its minor. Throws InputError. */
-export function onOtherBuilds(record: RunRecord, others: Readonly<Record<string, Build>>, place: string): RunRecord {
-  const {overrides = [], plan, releases} = record;
-  const recorded = Object.entries(buildsIn(overrides) ?? {}).filter(([name]) => releases.includes(name));
-  const replaced = new Map<string, string>();
-  for (const [release, {file}] of Object.entries(others)) {
-    const [name] =
-      recorded.findLast(
-        ([one]) => !replaced.has(one) && (recorded.length === 1 || minorOf(one) === minorOf(release)),
-      ) ?? [];
-    if (name === undefined)
-      throw new InputError(
-        `--binary ${file}: ${place} has no binary that etcd ${release} could replace; it has ${listed(releases)}`,
-      );
-    replaced.set(name, release);
-  }
-  const builds = {...Object.fromEntries(recorded.filter(([name]) => !replaced.has(name))), ...others};
-  const release = (name: string): string => replaced.get(name) ?? name;
-  return {
-    ...record,
-    releases: releases.map(release),
-    plan: isCasePlan(plan) ? walkJournal(readCasePlan(plan, place), {release}) : planForBuilds(plan, replaced, builds),
-    overrides: [
-      ...overrides
-        .filter((one) => choiceOf(one).kind !== 'build')
-        .map((one) => (one.path === 'cluster.release' ? {...one, value: release(String(one.value))} : one)),
-      ...Object.entries(builds).map(([release, build]) => buildOverride(release, build)),
-    ],
-  };
+/** For a shifted run. A case may rely on its own timing, so another assertion that fails then says nothing about etcd. */
+export function withoutOtherAssertions<Run extends TriedRun>(run: Run, isSame: (finding: Finding) => boolean): Run {
+  const violations = run.findings.filter(({kind}) => kind === 'violation');
+  const isOurs = violations.length > 0 && violations.every((one) => one.check === 'expectation' && !isSame(one));
+  return isOurs ? {...run, verdict: 'unknown'} : run;
 }
 
-/** Throws InputError if only the code of a case can show the failure, and that is not at hand. */
+/** A case that no longer starts a program has not tried its new code. */
+const programsStartedIn = ({plan}: RunRecord, place: string): Situation =>
+  (isCasePlan(plan) ? readCasePlan(plan, place).journal : []).flatMap(({input}) =>
+    input.do === 'start-program' ? [{kind: 'program-started', name: input.name}] : [],
+  );
+
+function situationNeeded(recorded: RunRecord, main: Finding, place: string): Situation {
+  const {rate, plan, timeline} = recorded;
+  // The stored situations of etcdsim 0.7.0 lack the hold of an experiment.
+  const holds = rate?.reached === undefined && plan['experiments'] !== undefined ? stallsIn(timeline) : [];
+  const own = rate === undefined ? situationIn(recorded, main) : [...readSituation(rate), ...holds];
+  return [...own, ...programsStartedIn(recorded, place)];
+}
+
+/**
+ * `variants`: the record, or several versions of it that each seed must pass. Throws InputError if only the code of a
+ * case can show the failure, and that is not at hand.
+ */
 export async function reproductionOf(
-  recorded: RunRecord,
+  variants: readonly RunRecord[],
   {place, budget, onRun}: RecordOptions,
 ): Promise<Reproduction<RecordedRun>> {
+  const recorded = must(variants[0], 'there is a record');
   const main = must(mainFinding(recorded), 'the record has a failure');
   const runner = await runnerOf(recorded, place, {runsCode: true});
   if (!runner.canFail)
     throw new InputError(
       `${place}: only the code of its case can show this failure; run ${recorded.scenario} --binary PATH --seeds 1..20`,
     );
-  const plan = isCasePlan(recorded.plan) ? undefined : parseRecordedPlan(recorded.plan, place);
+  const isSame = (finding: Finding): boolean =>
+    recorded.findings.some((one) => one.kind === 'violation' && isAlike(one, finding));
+  const runOf = (record: RunRecord, isShifted: boolean): RecordedRun => {
+    const {seed, verdict, findings} = record;
+    const situation = [...situationIn(record), ...programsStartedIn(record, place)];
+    const run = withoutOtherRaces({seed, verdict, findings, situation, record}, symptomOf(main));
+    return isShifted ? withoutOtherAssertions(run, isSame) : run;
+  };
   return {
     seed: recorded.seed,
-    situation: recorded.rate?.situation ?? situationIn(recorded, main),
-    isSame: (finding) => recorded.findings.some((one) => one.kind === 'violation' && isAlike(one, finding)),
+    situation: situationNeeded(recorded, main, place),
+    isSame,
     isOver: () => budget.isSpent,
     run: async (seed, isShifted) => {
-      const {run} =
-        isShifted && plan !== undefined
-          ? await runnerOf({...recorded, plan: withShiftedMoves(plan, seed)}, place, {})
-          : runner;
-      const record = await run(seed);
-      if (record === undefined) return [];
-      spend(costOf(record));
-      const {verdict, findings} = record;
-      const tried = withoutOtherRaces(
-        {seed, verdict, findings, situation: situationIn(record), record},
-        symptomOf(main),
-      );
-      onRun?.(tried);
-      return [tried];
+      const runs: RecordedRun[] = [];
+      for (const variant of variants) {
+        const record = await runner.run(seed, isShifted ? shiftedRecord(variant, seed, place) : variant);
+        if (record === undefined) continue;
+        spend(costOf(record));
+        const run = runOf(record, isShifted);
+        onRun?.(run);
+        runs.push(run);
+      }
+      return runs;
     },
   };
 }
 
-/** Runs other seeds on the record's own binaries. Throws InputError. */
+/** Runs other seeds on the record's own programs. Throws InputError. */
 export async function measuredRate(
   recorded: RunRecord,
   options: RecordOptions,
 ): Promise<NonNullable<RunRecord['rate']>> {
-  const situations: (readonly string[])[] = [];
+  const situations: Situation[] = [];
   const onRun = (run: RecordedRun): void => {
     if (run.findings.some(reproduction.isSame)) situations.push(run.situation ?? []);
     options.onRun?.(run);
   };
-  const reproduction = await reproductionOf(recorded, {...options, onRun});
+  const reproduction = await reproductionOf([recorded], {...options, onRun});
   const fix = new FixTrials(reproduction);
   await fix.measureRate();
   const {trials} = fix;
-  return {
-    runCount: triedCountOf(trials),
-    failedCount: trials.failedCount,
-    situation: commonSituation([reproduction.situation, ...situations]),
-  };
+  // The journal itself says which programs a case has started.
+  const common = commonSituation([reproduction.situation, ...situations]).filter(
+    ({kind}) => kind !== 'program-started',
+  );
+  return {runCount: triedCountOf(trials), failedCount: trials.failedCount, ...storedSituation(common)};
 }

@@ -1,11 +1,10 @@
 // A failure is called fixed only if enough runs pass, and those have reached its situation.
 import {expect, test} from 'vitest';
-import {withShiftedMoves} from './other-build.ts';
 import {FixTrials} from './try-fix.ts';
 
-const SITUATION = ['the power cut followed a received snapshot'];
+const SITUATION = [{kind: 'fault-after-state', fault: 'power-off', state: 'snapshot-received'}];
 const PASSES = {verdict: 'ok', findings: [], situation: SITUATION};
-const MISSES = {...PASSES, situation: ['the power cut took place']};
+const MISSES = {...PASSES, situation: [{kind: 'fault', fault: 'power-off'}]};
 const fails = (rule) => ({verdict: 'violation', findings: [{kind: 'violation', rule}]});
 
 const trialsOf = (outcome, isOver = () => false) =>
@@ -28,7 +27,11 @@ test.each([
   ],
   ['one fails otherwise', (seed) => (seed === 3 ? fails('stale-read') : PASSES), {verdict: 'fails-otherwise'}],
   ['another failure comes first', (seed) => fails(seed < 5 ? 'stale-read' : 'member-exited'), {verdict: 'still-fails'}],
-  ['all miss the situation', () => MISSES, {verdict: 'undecided', why: expect.stringContaining(SITUATION[0])}],
+  [
+    'all miss the situation',
+    () => MISSES,
+    {verdict: 'undecided', why: expect.stringContaining('followed a received snapshot')},
+  ],
   [
     'none has a verdict',
     () => ({verdict: 'unknown', findings: [{kind: 'unknown', message: 'the line has moved'}]}),
@@ -44,13 +47,4 @@ test('a limit that ends the runs early leaves the question open', async () => {
     () => trials.runCount >= 10,
   );
   expect(await trials.decide(() => 30, 20)).toEqual({verdict: 'undecided'});
-});
-
-test.each([3, -8])('a race whose line has moved by %d is not fixed', async (shift) => {
-  const plan = {faults: [], experiments: {list: [{hold: {line: 'v3/a.go:50'}}]}};
-  const outcome = (seed, isShifted) => {
-    const [{hold}] = (isShifted ? withShiftedMoves(plan, seed) : plan).experiments.list;
-    return hold.line === `v3/a.go:${50 + shift}` ? fails('member-exited') : PASSES;
-  };
-  expect((await trialsOf(outcome).decide(() => 5, 20)).verdict).toBe('still-fails');
 });

@@ -1,6 +1,8 @@
 // explain/fix/try-fix.ts: the one answer to "is it fixed?", for `replay --binary` and for the open causes of a campaign.
 // Guarantee: `fixed` needs so many passes that luck is ruled out (rate.ts), and only a run that gets into the situation of the failure passes.
+
 import type {Finding} from '../../history/findings/finding.ts';
+import {describePart, hasPart, type Situation} from '../../history/situation.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {type Trials, triedCountOf} from './rate.ts';
 
@@ -9,21 +11,21 @@ export interface TriedRun {
   readonly verdict: VerdictKind;
   readonly findings: readonly Finding[];
   /** See history/situation.ts. */
-  readonly situation?: readonly string[] | undefined;
+  readonly situation?: Situation | undefined;
 }
 
 export interface Reproduction<Run extends TriedRun> {
   readonly seed: number;
   /** What every failed run has had. */
-  readonly situation: readonly string[];
+  readonly situation: Situation;
   isSame(finding: Finding): boolean;
-  /** One run for each release that is tried. With `isShifted`, it has the plan of withShiftedMoves(). */
+  /** One run for each release, and for each line at which a hold could be. `isShifted`: see cluster/faults/shifts.ts. */
   run(seed: number, isShifted: boolean): Promise<readonly Run[]>;
   /** A limit allows no further run. */
   isOver(): boolean;
 }
 
-/** If the releases of one seed end differently, the first of these counts. */
+/** If the runs of one seed end differently, the first of these counts. */
 const ENDINGS = ['same', 'other', 'no-verdict', 'misses', 'passes'] as const;
 type Ending = (typeof ENDINGS)[number];
 
@@ -129,6 +131,6 @@ export class FixTrials<Run extends TriedRun> {
   }
 
   private missedParts({situation = []}: Run): string[] {
-    return this.reproduction.situation.filter((part) => !situation.includes(part));
+    return this.reproduction.situation.filter((part) => !hasPart(situation, part)).map(describePart);
   }
 }

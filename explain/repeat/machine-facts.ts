@@ -9,7 +9,7 @@ import {buildsIn} from '../../history/overrides.ts';
 import type {MachineFacts, RunRecord} from '../../history/run-record.ts';
 import {listed} from '../../reports/format.ts';
 
-const TOOLS = ['etcdctl', 'etcdutl'];
+export const TOOLS: readonly string[] = ['etcdctl', 'etcdutl'];
 /** An ELF file names its loader in its first page. */
 const HEAD_BYTES = 4096;
 const LOADER = /\/[\w./-]*\/ld-[\w.-]+\.so[.\d]*(?=\0)/;
@@ -19,6 +19,17 @@ let ofHost: Pick<MachineFacts, 'processor' | 'features' | 'kernel' | 'node'> | u
 const libraries = new Map<string, string>();
 
 const shortHash = (path: string): string | undefined => sha256Of(path)?.slice(0, 16);
+
+const keyOfTool = (tool: string, release: string): string => `${tool} of ${release}`;
+
+/** The beginnings of the hashes of the tools that lay next to a recorded build, by their names. */
+export const recordedTools = ({machine}: RunRecord, release: string): Map<string, string> =>
+  new Map(
+    TOOLS.flatMap((tool) => {
+      const hash = machine?.tools[keyOfTool(tool, release)];
+      return hash === undefined ? [] : [[tool, hash]];
+    }),
+  );
 
 /** Of this computer. Undefined: the run has no binary on the virtual clock. */
 export function machineFactsFor(run: Pick<RunRecord, 'overrides'>): MachineFacts | undefined {
@@ -33,7 +44,7 @@ export function machineFactsFor(run: Pick<RunRecord, 'overrides'>): MachineFacts
     programs.push(etcd);
     for (const tool of TOOLS) {
       const hash = etcd && shortHash(join(dirname(etcd), tool));
-      if (hash !== undefined) tools[`${tool} of ${name}`] = hash;
+      if (hash !== undefined) tools[keyOfTool(tool, name)] = hash;
     }
   }
   const libc = programs.map((path) => path && libraryOf(path)).find(Boolean);

@@ -132,8 +132,8 @@ export async function repeatRecord(recorded: RunRecord, place: string, given: Re
 
 /** Makes the runs of a record with any seed. */
 export interface Runner {
-  /** Undefined: this seed gives no run. */
-  readonly run: (seed: number) => Promise<RunRecord | undefined>;
+  /** `variant`: the record with another plan or other overrides. Undefined: this seed gives no run. */
+  readonly run: (seed: number, variant?: RunRecord) => Promise<RunRecord | undefined>;
   /** False: no seed can show the recorded failure. */
   readonly canFail: boolean;
   /** For the user: what these runs are. */
@@ -144,7 +144,7 @@ export const runnerOf = async (recorded: RunRecord, place: string, given: Repeat
   isCasePlan(recorded.plan) ? caseRunner(recorded, place, given) : planRunner(recorded, place);
 
 const planRunner = (recorded: RunRecord, place: string): Runner => ({
-  run: async (seed) => withPlanFile(playRecord({...recorded, seed}, place).record, place),
+  run: async (seed, variant = recorded) => withPlanFile(playRecord({...variant, seed}, place).record, place),
   canFail: true,
 });
 
@@ -163,11 +163,12 @@ async function caseRunner(recorded: RunRecord, place: string, {runsCode = false}
       ? await fromFile(recorded)
       : undefined;
   if (first !== undefined) {
-    const run = async (seed: number) => (seed === recorded.seed ? first : runCaseAgain(recorded, {seed}));
+    const run = async (seed: number, variant = recorded) =>
+      seed === recorded.seed && variant === recorded ? first : runCaseAgain(variant, {seed});
     return {run, canFail: true, note: `The case was run from ${file}.`};
   }
-  const run = async (seed: number) => {
-    const again = await runInputsAgain(recorded, place, seed);
+  const run = async (seed: number, variant = recorded) => {
+    const again = await runInputsAgain(variant, place, seed);
     // Only the code of the case says which exits are intended, so other findings are no verdict about etcd.
     return again?.verdict === 'violation' && !failsAlike(recorded, again) ? unjudged(again) : again;
   };

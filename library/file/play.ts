@@ -209,7 +209,10 @@ class Player {
     const waited = open.get(verb) ?? begin(source);
     open.delete(verb);
     if (timeout === undefined) return waited;
-    const first = await Promise.race([waited, this.context.cluster.sleep(timeout).then(() => LATE)]);
+    const first = await Promise.race([
+      waited,
+      this.context.cluster.time.sleep(toUs(timeout, 'sleep')).then(() => LATE),
+    ]);
     if (first !== LATE) return first;
     open.set(verb, waited);
     throw new EtcdError(DEADLINE_EXCEEDED.code, DEADLINE_EXCEEDED.message, 'none');

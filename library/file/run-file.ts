@@ -14,6 +14,7 @@ import {
   repeatingOverrides,
   virtualEngineOf,
 } from '../../history/engine.ts';
+import {caseChangesIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
@@ -89,7 +90,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
       ...(plant === undefined ? {} : {defects: plant.defects}),
     },
     run,
-    {omissions: given.omissions, keepsMistake: given.onFailure !== undefined},
+    {omissions: given.omissions, changes: caseChangesIn(overrides ?? []), keepsMistake: given.onFailure !== undefined},
   );
   given.onActs?.(done.acts);
   if (done.failure !== undefined) given.onFailure?.(done.failure);

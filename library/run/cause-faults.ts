@@ -1,13 +1,16 @@
 // library/run/cause-faults.ts: begins the faults of a case: finds whom each one hits, a member or a Go program.
+
 import {InputError} from '../../base/input-error.ts';
 import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {LINK_FAULTS, ONLY_FOR_MEMBERS} from '../../cluster/faults/fault-scope.ts';
+import {withMovedStalls} from '../../cluster/faults/moved-stalls.ts';
 import {replicaFor, replicasAmong} from '../../cluster/faults/replica-faults.ts';
 import type {ClusterPort} from '../../cluster/port.ts';
 import type {Fault} from '../api/cluster.ts';
 import type {FaultKind, FaultSpec} from '../api/faults.ts';
 import type {Driver} from '../journal/driver.ts';
+import type {ChangedRun} from './changed-run.ts';
 import {toUs} from './duration.ts';
 import {checkFault, defaultTarget, drawFault} from './faults.ts';
 import {WaitedInVain} from './step-failed.ts';
@@ -24,6 +27,7 @@ interface FaultPlace {
   readonly port: ClusterPort;
   readonly time: CaseTime;
   readonly driver: Driver;
+  readonly changed: ChangedRun;
   readonly members: readonly Named[];
   find(target: Named | string): Promise<Named>;
 }
@@ -79,10 +83,10 @@ async function findLockHolder({port, time}: FaultPlace): Promise<Named> {
   return {name};
 }
 
-function beginFault({driver}: FaultPlace, kind: FaultKind, {targets, known, durationUs}: Aim): Fault {
+function beginFault({driver, changed}: FaultPlace, kind: FaultKind, {targets, known, durationUs}: Aim): Fault {
   const id = driver.perform({
     do: 'begin-fault',
-    kind,
+    kind: kind.kind === 'stalls' ? withMovedStalls(kind, changed.places) : kind,
     targets: namesOf(targets),
     members: namesOf(known),
     clientHosts: driver.clientHosts,

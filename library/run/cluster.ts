@@ -13,6 +13,7 @@ import type {Hands, NewCluster} from '../../cluster/operator/procedures.ts';
 import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../cluster/operator/procedures.ts';
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
+import {NO_CHANGES} from '../../history/case-changes.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
@@ -27,6 +28,7 @@ import {releaseInCase} from '../file/release-range.ts';
 import {type DrivenStage, Driver} from '../journal/driver.ts';
 import type {Releases} from '../journal/inputs.ts';
 import {causeFault, causeRandomFault} from './cause-faults.ts';
+import {ChangedRun} from './changed-run.ts';
 import {openClient} from './client.ts';
 import {connectionOf} from './client-options.ts';
 import {Conditions} from './conditions.ts';
@@ -65,6 +67,8 @@ export interface ClusterSetup {
   readonly random: Random;
   /** Of the relative paths of programs. Default: the current one. */
   readonly directory?: string | undefined;
+  /** Absent: the case runs as its file says. */
+  readonly changed?: ChangedRun;
   /** The cluster under test, if this is another one. */
   readonly tested?: Cluster;
 }
@@ -76,6 +80,7 @@ export class Cluster implements api.Cluster {
   readonly time: CaseTime;
   readonly exits: Exits;
   readonly driver: Driver;
+  readonly changed: ChangedRun;
   readonly hands: Hands<Member, Promise<unknown>>;
   private readonly setup: ClusterSetup;
   private readonly known = new Map<string, Member>();
@@ -93,6 +98,7 @@ export class Cluster implements api.Cluster {
     this.time = time;
     this.exits = tested?.exits ?? new Exits(port);
     this.driver = tested?.driver ?? new Driver(stage);
+    this.changed = tested?.changed ?? setup.changed ?? new ChangedRun(NO_CHANGES, 0, time);
     this.programs = tested?.programs ?? [];
     this.running = tested?.running ?? [];
     this.listed = setup.names;
@@ -170,7 +176,7 @@ export class Cluster implements api.Cluster {
   /** Lets that much time pass. */
   sleep(time: Duration): Promise<void> {
     this.driver.requireRunning();
-    return this.time.sleep(toUs(time, 'sleep'));
+    return this.time.sleep(this.changed.pauseUs(toUs(time, 'sleep')));
   }
 
   /** Calls `check` until it neither throws nor returns false; then returns its value. Throws what it threw last, after `within`. */
@@ -262,7 +268,7 @@ export class Cluster implements api.Cluster {
    * leader. `from`: only the links to these members. Without `for` it lasts until stop() or the end of the case.
    */
   fault(spec: FaultSpec): Promise<api.Fault> {
-    return causeFault(this, spec);
+    return this.changed.fault(() => causeFault(this, spec));
   }
 
   /** The first member that is in this state. */
@@ -321,7 +327,11 @@ export class Cluster implements api.Cluster {
 
   exec(command: readonly string[], options: ExecOptions = {}): GoProcess {
     const {directory = '.'} = (this.setup.tested ?? this).setup;
-    return new GoProcess({driver: this.driver, members: this.listed, directory}, command, options);
+    return new GoProcess(
+      {driver: this.driver, changed: this.changed, members: this.listed, directory},
+      command,
+      options,
+    );
   }
 
   /** Stops all traffic and all faults; for the end of a case. */

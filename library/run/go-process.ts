@@ -1,4 +1,5 @@
 // library/run/go-process.ts: a Go program that a case has started next to its binaries.
+
 import {basename} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
@@ -8,6 +9,7 @@ import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
 import type {Signal} from '../../cluster/port.ts';
 import type * as api from '../api/go-process.ts';
 import type {Driver} from '../journal/driver.ts';
+import type {ChangedRun} from './changed-run.ts';
 import {toUs} from './duration.ts';
 import {checkNames} from './names.ts';
 import {WaitedInVain} from './step-failed.ts';
@@ -22,6 +24,7 @@ const PORT_MAX = 65_535;
 /** Where a case starts its programs. */
 interface ExecPlace {
   readonly driver: Driver;
+  readonly changed: ChangedRun;
   readonly members: readonly string[];
   /** Of relative paths. */
   readonly directory: string;
@@ -33,13 +36,14 @@ export class GoProcess implements api.GoProcess {
   private readonly start: ProgramStart;
 
   /** Throws InputError. */
-  constructor({driver, members, directory}: ExecPlace, command: readonly string[], options: api.ExecOptions) {
+  constructor({driver, changed, members, directory}: ExecPlace, command: readonly string[], options: api.ExecOptions) {
     checkNames(options, Object.keys(OPTIONS), 'exec');
     if (!Array.isArray(command) || command.length === 0 || command.some((word) => typeof word !== 'string'))
       throw new InputError("exec: takes the program and its arguments as a list of texts: ['./controller', '-v']");
     const {env: variables = {}, files = [], mayFail = false} = options;
-    const program = inspectProgram({command, variables, files, directory});
-    const {name = hostNameOf(program.file)} = options;
+    const program = inspectProgram({command, variables, files, directory}, changed.programs);
+    // A program that replaces another one may have another name, and the case knows the machine by the old one.
+    const {name = hostNameOf(command[0] ?? '')} = options;
     if (!HOST_NAME.test(name))
       throw new InputError(`exec: name: '${name}' is no host name; use lower-case letters, digits and hyphens`);
     this.name = name;

@@ -16,6 +16,7 @@ import type {Duration} from '../api/duration.ts';
 import type * as api from '../api/member.ts';
 import {releaseInCase} from '../file/release-range.ts';
 import type {Driver} from '../journal/driver.ts';
+import type {ChangedRun} from './changed-run.ts';
 import {toUs} from './duration.ts';
 import {ExitedAtStart, MemberExited, NeedsSimulation} from './errors.ts';
 import {flagsOf} from './flags.ts';
@@ -37,6 +38,7 @@ const DAMAGED_SIZE_MIN = 8;
 interface MemberCluster {
   readonly port: ClusterPort;
   readonly driver: Driver;
+  readonly changed: ChangedRun;
   readonly time: CaseTime;
   readonly exits: Exits;
   readonly members: readonly Member[];
@@ -198,7 +200,7 @@ export class Member implements api.Member, ListedMember {
 
   /** SIGTERM, and waits for the end. */
   stop(): Promise<void> {
-    return this.cluster.driver.unlessOmitted({do: 'stop', member: this.name}, async () => {
+    return this.end('stop', async () => {
       this.signal('SIGTERM');
       if (await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'))) return;
       throw new StepFailed({kind: 'member-did-not-stop', member: this.name, within: `${STOP_WITHIN}`});
@@ -211,10 +213,15 @@ export class Member implements api.Member, ListedMember {
 
   /** SIGKILL: what was written but not synced survives. */
   kill(): Promise<void> {
-    return this.cluster.driver.unlessOmitted({do: 'kill', member: this.name}, async () => {
+    return this.end('kill', async () => {
       this.signal('SIGKILL');
       await this.cluster.time.until(() => !this.isRunning, toUs(STOP_WITHIN, 'within'));
     });
+  }
+
+  private end(how: 'stop' | 'kill', act: () => Promise<void>): Promise<void> {
+    const {driver, changed} = this.cluster;
+    return driver.unlessOmitted({do: how, member: this.name}, () => changed.fault(act));
   }
 
   /** stop(), then start(). */
@@ -224,8 +231,8 @@ export class Member implements api.Member, ListedMember {
   }
 
   /** SIGSTOP. */
-  async pause(): Promise<void> {
-    this.signal('SIGSTOP');
+  pause(): Promise<void> {
+    return this.cluster.changed.fault(async () => this.signal('SIGSTOP'));
   }
 
   /** SIGCONT. */
@@ -234,9 +241,11 @@ export class Member implements api.Member, ListedMember {
   }
 
   /** The machine loses power: data that was not synced is lost. Simulation only. */
-  async powerOff(): Promise<void> {
-    this.needsSimulation('powerOff');
-    this.cluster.driver.perform({do: 'power-off', member: this.name});
+  powerOff(): Promise<void> {
+    return this.cluster.changed.fault(async () => {
+      this.needsSimulation('powerOff');
+      this.cluster.driver.perform({do: 'power-off', member: this.name});
+    });
   }
 
   /** Moves the machine's wall clock. Simulation only. */

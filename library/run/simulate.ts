@@ -12,6 +12,8 @@ import type {PrivateSite} from '../../cluster/real/private-site.ts';
 import type {Deployment} from '../../cluster/setup/deployment.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
 import type {BugAct} from '../../history/acts.ts';
+import type {CaseChanges} from '../../history/case-changes.ts';
+import {NO_CHANGES} from '../../history/case-changes.ts';
 import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
 import type {Excuse} from '../../history/findings/excuse.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -26,6 +28,7 @@ import type {JournalEntry} from '../journal/inputs.ts';
 import type {LoggedCall} from './call-log.ts';
 import {LimitExceeded, tooLong} from './case-limits.ts';
 import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
+import {ChangedRun} from './changed-run.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
 import {endless} from './endless-code.ts';
@@ -116,6 +119,8 @@ type CaseBody = (context: Context) => Promise<void>;
 export interface RunMode {
   /** Actions of the case that are not executed. */
   readonly omissions?: Omissions | undefined;
+  /** For the trial of a fix. */
+  readonly changes?: CaseChanges | undefined;
   /** A wrong argument becomes the `failure` of a finished run, so that the run can be recorded. */
   readonly keepsMistake?: boolean | undefined;
 }
@@ -197,11 +202,12 @@ async function runIn(
   {data = [], members = data.length || MEMBERS, release = newestOf(), flags = {}, ...options}: ClusterOptions,
   random: Random,
   body: CaseBody,
-  {keepsMistake = false}: RunMode,
+  {keepsMistake = false, changes = NO_CHANGES}: RunMode,
 ): Promise<Omit<CaseRun, 'digest' | 'eventCount' | 'keyFiles' | 'marks' | 'acts'>> {
   const {port} = stage;
   const names = Array.from({length: members}, (_, index) => nameOf(index));
-  const cluster = new Cluster({stage, names, release, flags, random, directory: options.directory});
+  const changed = new ChangedRun(changes, options.seed ?? SEED, stage.time);
+  const cluster = new Cluster({stage, changed, names, release, flags, random, directory: options.directory});
   const end = new CaseEnd(cluster.driver, cluster.exits, {
     ...options,
     hasHistory: data.length === 0,
@@ -214,6 +220,7 @@ async function runIn(
     if (data.length === 0) await bootstrap(cluster);
     else cluster.load(data);
     hasStarted = true;
+    if (changed.startUs > 0) await stage.time.sleep(changed.startUs);
     const context = {cluster, client: cluster.client(), random};
     const run = () => runBody(cluster, () => body(context));
     await withRejections(

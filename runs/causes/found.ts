@@ -1,5 +1,6 @@
 // runs/causes/found.ts: `causes.json` in the output folder: the failed runs of a campaign by cause. A continuation and a merge read it.
 // Its paths are relative to that folder, with `/`.
+
 import {existsSync} from 'node:fs';
 import {join, relative, sep} from 'node:path';
 import {z} from 'zod';
@@ -7,6 +8,7 @@ import {writeText} from '../../base/host/files.ts';
 import {readVersioned} from '../../base/host/versioned-file.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {placeCodeSchema, situationPartSchema} from '../../history/situation-schema.ts';
 import {NAME_PATTERN} from './names.ts';
 
 const FORMAT = {format: 'etcdsim-causes', formatVersion: 1} as const;
@@ -115,8 +117,11 @@ export const smallCaseSchema = z.object({
   /** False: it is a whole failed run, because there was no explanation. */
   isSmall: z.boolean(),
   trials: trials.optional(),
-  /** See history/situation.ts. Absent: a run passes whatever its faults achieve. */
+  /** See history/situation.ts. If both are absent, a run passes whatever its faults achieve. */
   situation: z.array(z.string()).optional(),
+  reached: z.array(situationPartSchema).optional(),
+  /** The code around its holds and stalls. Absent in the states of etcdsim 0.7.0 and earlier. */
+  places: z.array(placeCodeSchema).optional(),
 });
 
 const comparison = z.object({

@@ -196,11 +196,16 @@ async function explain(record: RunRecord, task: ExplainTask, isHurried: () => bo
     lines: told.lines,
     binary,
   } as const;
-  const {runCount = 0, failedCount = 0, situation} = told.rate ?? {};
-  const whole = {...smallCaseOf(record, run.scenario), trials: {runCount, failedCount, passedCount: 0}, situation};
+  const {runCount = 0, failedCount = 0, situation, reached} = told.rate ?? {};
+  const whole = {
+    ...smallCaseOf(record, run.scenario),
+    trials: {runCount, failedCount, passedCount: 0},
+    situation,
+    reached,
+  };
   // A later campaign runs a case from its file.
   if (isCasePlan(record.plan)) return {...answer, small: whole};
   const path = join(folder, SMALL_FILE);
-  const {plan, seed, symptom} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
-  return {...answer, small: {...whole, plan, seed, symptom, isSmall: isReduced(told.story)}};
+  const {plan, seed, symptom, places} = smallCaseOf(decodeRunRecord(readText(path), path), run.scenario);
+  return {...answer, small: {...whole, plan, seed, symptom, places, isSmall: isReduced(told.story)}};
 }

@@ -5,6 +5,7 @@ import type {Availability} from '../../history/availability.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import type {LeftOut} from '../../history/left-out.ts';
+import type {Situation} from '../../history/situation.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf} from '../../history/verdict.ts';
 import type {SameSeedResult} from '../baseline/runs/same-seed.ts';
@@ -60,7 +61,7 @@ export interface RunJobResult extends BasicResult, Documents, Covered {
   /** What faults met. */
   readonly situations?: readonly string[] | undefined;
   /** What they have achieved: see history/situation.ts. */
-  readonly situation?: readonly string[] | undefined;
+  readonly situation?: Situation | undefined;
   /** What the verdict does not cover. */
   readonly leftOut?: readonly LeftOut[] | undefined;
   /** The digest of the second run, if it was requested and differs. */

@@ -82,3 +82,12 @@ test('a seed without a verdict does not keep the other seeds from resolving a ca
   expect(seed).toBeLessThan(20);
   expect(await replayOn(['3.5.16'], [], {plan, trials, seed}, open)).toMatchObject({result: 'passes'});
 });
+
+test.each([
+  [{situation: ['the kill followed a compaction']}, 'the kill followed a compaction'],
+  [{reached: [{kind: 'snapshot-installed'}], situation: ['any words']}, 'a member installed a snapshot'],
+])('a reproduction with %j stays open while its runs miss that', async (stored, words) => {
+  const open = {isResolved: false, inNights: {runCount: 9, failedCount: 9}, quietNightCount: 1, secondsMax: 0};
+  const {result, why} = await replayOn(['3.5.16'], [], stored, open);
+  expect([result, why]).toEqual(['not-run', expect.stringContaining(words)]);
+});

@@ -7,15 +7,23 @@ import {InputError} from '../../base/input-error.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
-import {planForBuilds, withShiftedMoves} from '../../explain/fix/other-build.ts';
+import {
+  codeOfPlaces,
+  findPlaces,
+  lostPlace,
+  placesNamedIn,
+  plansWithMovedPlaces,
+} from '../../explain/fix/moved-places.ts';
+import {planForBuilds, withShiftedCode, withShiftedMoves} from '../../explain/fix/other-build.ts';
 import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
-import {withoutOtherRaces} from '../../explain/fix/recorded-failure.ts';
+import {withoutOtherAssertions, withoutOtherRaces} from '../../explain/fix/recorded-failure.ts';
 import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {symptomOf} from '../../history/findings/same-failure.ts';
 import {binariesIn, buildOverridesIn, buildsIn, choiceOf, planFileOverride} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {readSituation, type Situation} from '../../history/situation.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
@@ -86,6 +94,7 @@ export function smallCaseOf(record: RunRecord, scenario: string): SmallCase {
     symptom: finding === undefined ? '' : symptomOf(finding),
     isReal: engine.program === 'binary',
     isSmall: false,
+    places: codeOfPlaces(record),
   };
 }
 
@@ -114,6 +123,8 @@ function replacements({small, spec}: ReplayTask, initial: string): ReadonlyMap<s
 interface Variant {
   readonly job: RunJob;
   readonly release: string | undefined;
+  /** Why its holds may be at the wrong lines. */
+  readonly doubt?: string | undefined;
 }
 
 /** Throws InputError. */
@@ -128,13 +139,22 @@ function variantsOf(task: ReplayTask): Variant[] {
     return targets.map(({release}) => ({job: runJobOf(spec, {scenario, release, seed}, local), release}));
   }
   const job = runJobOf({...spec, overrides: buildOverridesIn(spec.overrides)}, {scenario, seed}, local);
-  return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).map((replaced) => {
-    const changed = planForBuilds(plan, replaced, buildsIn(job.overrides));
-    return {
-      job: withPlan(job, changed, folder),
+  const builds = buildsIn(job.overrides);
+  return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).flatMap((replaced) => {
+    const changed = planForBuilds(plan, replaced, builds);
+    const {moved, doubt} = findPlaces(small.places ?? [], (release) => builds?.[replaced.get(release) ?? release]);
+    const [unknown] = small.places === undefined ? placesNamedIn(changed) : [];
+    return plansWithMovedPlaces(changed, moved).map((one) => ({
+      job: withPlan(job, one, folder),
       release: [...replaced.values()].at(-1),
-    };
+      doubt: unknown === undefined ? doubt : lostPlace(unknown, 'an earlier etcdsim has stored only its line'),
+    }));
   });
+}
+
+function shiftedJob(job: RunJob, seed: number, folder: string): RunJob {
+  if (job.plan !== undefined) return withPlan(job, withShiftedMoves(job.plan, seed), folder);
+  return isCasePath(job.scenario) ? {...job, overrides: withShiftedCode(job.overrides)} : job;
 }
 
 function withPlan(job: RunJob, plan: Plan, folder: string): RunJob {
@@ -186,7 +206,7 @@ interface ReplayedRun extends TriedRun, Variant {
 
 class SeedsOfReplay implements Reproduction<ReplayedRun> {
   readonly seed: number;
-  readonly situation: readonly string[];
+  readonly situation: Situation;
   /** Its cause is known bugs, and the model of tonight's releases does not have them. */
   lacksBugs = false;
   /** Why runs that pass prove nothing. */
@@ -203,8 +223,10 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
     this.task = task;
     this.seed = small.seed;
     // A fix can remove the situation itself, and its cause must not stay open for ever.
-    this.situation = isResolved || quietNightCount >= QUIET_NIGHTS_MIN ? [] : (small.situation ?? []);
+    const isOld = isResolved || quietNightCount >= QUIET_NIGHTS_MIN;
+    this.situation = isOld ? [] : readSituation(small);
     this.variants = variantsOf(task);
+    this.doubt = isOld ? undefined : this.variants.find(({doubt}) => doubt !== undefined)?.doubt;
     if (shortNameOf(task.name) === 'data-race' && !this.variants.every(({job}) => findsRaces(job)))
       throw new InputError('it is a data race, and no binary of this campaign was built with -race');
   }
@@ -224,9 +246,9 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
     const runs: ReplayedRun[] = [];
     this.seedCount++;
     for (const {job: usual, release} of this.variants) {
-      const job =
-        isShifted && usual.plan !== undefined ? withPlan(usual, withShiftedMoves(usual.plan, seed), folder) : usual;
-      const result = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const job = isShifted ? shiftedJob(usual, seed, folder) : usual;
+      const whole = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const result = isShifted ? withoutOtherAssertions(whole, (finding) => this.isSame(finding)) : whole;
       const {verdict, findings, situation} = result;
       this.eventCount += result.work ?? result.eventCount;
       runs.push({seed, verdict, findings, situation, result, job: {...job, seed: result.seed}, release});

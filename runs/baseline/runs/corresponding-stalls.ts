@@ -6,8 +6,8 @@ import {innerStallsIn} from '../../../history/stalls.ts';
 import type {StackFrame, TimelineEvent} from '../../../history/timeline.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
+import {correspondingLine} from '../../../sim/linux/traps/corresponding-lines.ts';
 import {ownLinesOf, parseLine, stallPlacesOf} from '../../../sim/linux/traps/stall-places.ts';
-import {correspondingLine} from '../change/corresponding-lines.ts';
 
 interface Builds {
   readonly own: FunctionSpec;

@@ -1,9 +1,9 @@
-// runs/baseline/change/corresponding-lines.ts: which line of another build stands at the place of a line of this one. The lines of a
+// sim/linux/traps/corresponding-lines.ts: which line of another build stands at the place of a line of this one. The lines of a
 // function are aligned by what they call, so no source is needed.
-import type {GoFrame} from '../../../sim/function-traps.ts';
-import type {GoFunction} from '../../../sim/linux/executable/go-table.ts';
-import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
-import {ownLinesOf} from '../../../sim/linux/traps/stall-places.ts';
+import type {GoFrame} from '../../function-traps.ts';
+import type {GoFunction} from '../executable/go-table.ts';
+import type {FunctionSpec} from '../supervision.ts';
+import {ownLinesOf} from './stall-places.ts';
 
 interface SourceLine extends GoFrame {
   /** What the line calls, and whether it branches. Registers and offsets change with every edit nearby. */
@@ -29,7 +29,8 @@ function linesIn({table}: FunctionSpec, one: GoFunction, name: string): SourceLi
     .sort((a, b) => a.line - b.line);
 }
 
-function linesOf(functions: FunctionSpec, {name, file}: GoFrame): SourceLine[] {
+/** The lines of a function that have code. Empty: the build has no such function. */
+export function linesOf(functions: FunctionSpec, {name, file}: Pick<GoFrame, 'name' | 'file'>): SourceLine[] {
   const program = ownLinesOf(functions);
   const inlinedInto = (): GoFunction | undefined =>
     program
@@ -40,8 +41,8 @@ function linesOf(functions: FunctionSpec, {name, file}: GoFrame): SourceLine[] {
   return container === undefined ? [] : linesIn(functions, container, name);
 }
 
-/** The indexes of a longest common subsequence. */
-function commonPairs(own: readonly string[], other: readonly string[]): [number, number][] {
+/** The length of a longest common subsequence of what begins at two indexes. */
+function commonLengths(own: readonly string[], other: readonly string[]): (i: number, j: number) => number {
   const width = other.length + 1;
   const lengths = new Int32Array((own.length + 1) * width);
   const lengthAt = (i: number, j: number): number => lengths[i * width + j] ?? 0;
@@ -49,6 +50,12 @@ function commonPairs(own: readonly string[], other: readonly string[]): [number,
     for (let j = other.length - 1; j >= 0; j--)
       lengths[i * width + j] =
         own[i] === other[j] ? lengthAt(i + 1, j + 1) + 1 : Math.max(lengthAt(i + 1, j), lengthAt(i, j + 1));
+  return lengthAt;
+}
+
+/** The indexes of a longest common subsequence. */
+function commonPairs(own: readonly string[], other: readonly string[]): [number, number][] {
+  const lengthAt = commonLengths(own, other);
   const pairs: [number, number][] = [];
   for (let [i, j] = [0, 0]; i < own.length && j < other.length; ) {
     if (own[i] === other[j]) pairs.push([i++, j++]);
@@ -72,4 +79,29 @@ export function correspondingLine(frame: GoFrame, own: FunctionSpec, other: Func
   const [before, otherBefore] = pairs.findLast(([at]) => at <= index) ?? [-1, -1];
   const [, otherAfter] = pairs.find(([at]) => at >= index) ?? [index, to.length - 1];
   return index < 0 ? undefined : to[Math.min(otherBefore + index - before, otherAfter)];
+}
+
+/**
+ * The indexes of all lines of `other` that the line `index` of `own` can have become. Both lists are signatures. Unlike
+ * correspondingLine() it never guesses: there are several if lines look alike, and none if the code around it is gone.
+ */
+export function possibleLines(own: readonly string[], index: number, other: readonly string[]): number[] {
+  const after = commonLengths(own, other);
+  const reversed = commonLengths(own.toReversed(), other.toReversed());
+  const before = (i: number, j: number): number => reversed(own.length - i, other.length - j);
+  const commonCount = after(0, 0);
+  if (2 * commonCount < own.length) return [];
+  const all = [...other.keys()];
+  const partnersOf = (i: number): number[] =>
+    all.filter((j) => own[i] === other[j] && before(i, j) + 1 + after(i + 1, j + 1) === commonCount);
+  const same = partnersOf(index);
+  if (same.length > 0) return same;
+  // The line was edited, removed or moved. Its moment is still the one after the line before it, if that is left.
+  const previous = partnersOf(index - 1);
+  const isNew = (j: number): boolean => before(index, j) + after(index, j + 1) === commonCount;
+  const edited = all.filter((j) => previous.includes(j - 1) || (previous.some((one) => one < j) && isNew(j)));
+  const moved = all.filter(
+    (j) => own[index] !== '' && other[j] === own[index] && !own.some((_, i) => partnersOf(i).includes(j)),
+  );
+  return previous.length === 0 ? [] : [...new Set([...edited, ...moved])];
 }
