@@ -33,6 +33,7 @@ import {excusesInEffect} from './lease/lease-times.ts';
 import {checkRevisionReuse} from './revision-reuse.ts';
 import {beganWithData, type RunEvidence} from './run-evidence.ts';
 import {exemptionFor} from './tolerated-bugs.ts';
+import {checkUnexpectedResponses} from './unexpected-responses.ts';
 import {checkMigrations} from './v2/check-migration.ts';
 import {checkV2} from './v2/check-v2.ts';
 import {RequestTimes} from './watch/causality.ts';
@@ -91,6 +92,7 @@ function checkGenerations(
     if (exemption === undefined) findings.push(one);
     else leftOut.add(exemption);
   }
+  findings.push(...checkUnexpectedResponses(evidence, generations[0]?.earlierParts?.sinceUs));
   if (generations.length > 1)
     findings.push(...checkRevisionReuse(generations, evidence), ...checkMigrations(generations, evidence));
   if (cluster !== undefined) findings.push(...checkCluster(cluster));
@@ -121,7 +123,7 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
     ...checkUnstartedLearners(evidence),
     ...checkV2(evidence),
     ...(compactions === undefined ? skip('compactions') : checkCompactedReads(operations, compactions, timeline)),
-    ...(compactions === undefined ? [] : checkCompactAnswers({calls, operations, compactions})),
+    ...checkCompactAnswers({calls, operations, compactions}),
     ...checkAlarms(evidence),
     ...checkHashAnswers(calls),
     ...checkReceivedSnapshots(calls, applied === undefined ? undefined : result.order?.store),

@@ -1,6 +1,7 @@
 // history/notes.ts: notes of the timeline that code reads. A writer gives the data, and the text for people is made here.
 import {describeStep, type OperatorStep, recordedStep} from './operator-step.ts';
 import type {LostFileChange, Note, NoteAbout, TimelineEvent} from './timeline.ts';
+import {describeUnexpected} from './unexpected-response.ts';
 
 /** The notes that are about no member have one of these names. */
 const OPERATOR = 'operator';
@@ -39,6 +40,8 @@ function textOf(about: NoteAbout): string {
     }
     case 'mark':
       return `${about.isFailure === true ? 'failure' : 'mark'}: ${about.text}`;
+    case 'unexpected-response':
+      return describeUnexpected(about);
     case 'idle-fault':
       return `fault without effect: ${about.reason}`;
   }

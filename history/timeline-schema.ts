@@ -1,6 +1,7 @@
 // history/timeline-schema.ts: the events of timeline.ts in a run record.
 import {z} from 'zod';
 import {operatorStepSchema} from './operator-step-schema.ts';
+import {unexpectedResponseSchema} from './unexpected-response.ts';
 
 const count = z.int().min(0);
 const atUs = z.int().min(0);
@@ -32,6 +33,7 @@ const noteAbout = z.discriminatedUnion('kind', [
   }),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
+  unexpectedResponseSchema,
 ]);
 
 export const timelineEventSchema = z.discriminatedUnion('kind', [

@@ -1,5 +1,6 @@
 // history/timeline.ts: what happened to members and to the world during a run; few events, kept in every run record.
 import type {OperatorStep} from './operator-step.ts';
+import type {UnexpectedResponse} from './unexpected-response.ts';
 
 export type MemberRole = 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'learner';
 
@@ -144,6 +145,7 @@ export type NoteAbout =
   | {readonly kind: 'go-variables'; readonly set: readonly string[]; readonly missing: readonly string[]}
   /** The user's program or test has marked this moment. `isFailure`: it has failed there. */
   | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
+  | UnexpectedResponse
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string};
 

@@ -70,7 +70,9 @@ function hasValidToken({client, user, callUs}: Asked, returnUs: number, evidence
 function showsEndsOfTokens({authEntries, timeline = []}: RunEvidence): boolean {
   if (authEntries !== undefined) return true;
   const hasFault = timeline.some((event) => event.kind === 'fault' && event.fault === 'expire-tokens');
-  return !hasFault && timeline.some((event) => isNoteAbout(event, 'snapshot-installed'));
+  const members = new Set(timeline.flatMap((event) => (event.kind === 'start' ? [event.member] : [])));
+  // Nobody can send a snapshot to the only member.
+  return !hasFault && (members.size === 1 || timeline.some((event) => isNoteAbout(event, 'snapshot-installed')));
 }
 
 /** Can a change that ends the tokens of this user have taken effect in this time? */

@@ -17,8 +17,8 @@ const compactResponse = z.object({header: z.object({revision: z.int().min(1)})})
 export interface CompactEvidence {
   readonly calls: readonly LoggedCall[];
   readonly operations: readonly Operation[];
-  /** All that took effect. */
-  readonly compactions: readonly Compaction[];
+  /** All that took effect. Undefined: they are not known, so only the revisions of the writes are compared. */
+  readonly compactions: readonly Compaction[] | undefined;
 }
 
 /** At most one finding. */
@@ -43,17 +43,17 @@ function problemOf(
   if (outcome.kind === 'open' || returnUs === undefined) return undefined;
   const call = {client, revision, atUs: returnUs};
   const canExist = (one: number) => (times.lastRequestFor(one)?.callUs ?? 0) <= returnUs;
-  const possible = compactions.filter((one) => one.atUs <= returnUs && canExist(one.revision));
+  const possible = compactions?.filter((one) => one.atUs <= returnUs && canExist(one.revision));
   if (outcome.kind === 'ok') {
     const current = compactResponse.safeParse(outcome.response).data?.header.revision ?? revision;
     if (current < revision) return finding('compact-beyond-store', {...call, current});
     if (!canExist(revision)) return finding('compact-before-write', call);
-    const before = compactions.find((one) => one.revision >= revision && (one.latestUs ?? one.atUs) < callUs);
+    const before = compactions?.find((one) => one.revision >= revision && (one.latestUs ?? one.atUs) < callUs);
     if (before !== undefined) return finding('compact-repeated', {...call, compacted: before.revision});
-    if (!possible.some((one) => one.revision === revision)) return finding('compact-not-in-log', call);
+    if (possible?.every((one) => one.revision !== revision)) return finding('compact-not-in-log', call);
   } else if (outcome.error.endsWith(FUTURE) && revision <= revisionBefore(operations, callUs)) {
     return finding('compact-rejected-as-future', {...call, error: FUTURE});
-  } else if (outcome.error.endsWith(COMPACTED) && !possible.some((one) => one.revision >= revision)) {
+  } else if (outcome.error.endsWith(COMPACTED) && possible?.every((one) => one.revision < revision)) {
     return finding('compact-rejected-as-compacted', call);
   }
   return undefined;

@@ -2,8 +2,11 @@
 // existed, and watches that omit no event, as far as the 1000 events that a member keeps.
 // Source: https://github.com/etcd-io/etcd/blob/v2.3.8/Documentation/api.md ("Waiting for a change", "Read Linearization").
 
+import type {LoggedCall} from '../../history/call-log.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {notesAbout} from '../../history/notes.ts';
+import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
+import type {TimelineEvent} from '../../history/timeline.ts';
 import type {RunEvidence} from '../run-evidence.ts';
 import type {AnsweredCall, V2Change, V2State} from './v2-history.ts';
 import {
@@ -24,8 +27,23 @@ type Changes = ReadonlyMap<string, readonly V2Change[]>;
 
 /** One finding at most: after the first, the others follow from it. */
 export function checkV2({calls = [], timeline = []}: Pick<RunEvidence, 'calls' | 'timeline'>): Finding[] {
-  const isOf0 = timeline.some((event) => event.kind === 'start' && event.release.startsWith('0.'));
-  const answers = isOf0 ? withLeastIndexes(answeredCalls(calls)) : answeredCalls(calls);
+  const answers = answeredCalls(calls);
+  const starts = timeline.filter((event) => event.kind === 'start');
+  const lastOf0 = starts.findLastIndex(({release}) => release.startsWith('0.'));
+  if (lastOf0 < 0) return checkAnswers(answers, timeline, calls);
+  // The conversion of the data of 0.4 gives other indexes to the changes since the last snapshot (etcd 2.0: migrate/). The scenario with
+  // steady clients waits for a snapshot, but other clients need not.
+  const convertedUs = starts[lastOf0 + 1]?.atUs ?? Number.POSITIVE_INFINITY;
+  const before = answers.filter(({returnUs}) => returnUs < convertedUs);
+  const across = answers.filter(({call, returnUs}) => returnUs >= convertedUs || call.client < FIRST_PLANNED_CLIENT);
+  return [before, across].flatMap((part) => checkAnswers(withLeastIndexes(part), timeline, calls)).slice(0, 1);
+}
+
+function checkAnswers(
+  answers: readonly AnsweredCall[],
+  timeline: readonly TimelineEvent[],
+  calls: readonly LoggedCall[],
+): Finding[] {
   if (answers.length === 0) return [];
   const byIndex = new Map<number, V2Change>();
   for (const answer of answers) {

@@ -78,6 +78,7 @@ export class ProgramConnection implements Connection {
         if (payload.kind === 'end') this.streams.delete(payload.id);
         if (!this.isCut) owner.received(payload);
       },
+      malformed: (method, problem) => owner.malformed?.(method, problem),
     };
     this.calls = new ClientConnection(tap, gunzip);
   }

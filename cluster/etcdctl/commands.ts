@@ -6,6 +6,7 @@ import type {Env} from '../../base/env/env.ts';
 import type {Deadline, Fiber} from '../../base/env/fiber.ts';
 import {after, condition, Signal, select} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
+import type {HttpHead} from '../../server-core/api/payloads.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {CallError, Success} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
@@ -112,7 +113,7 @@ export function* curl(
   member: string,
   path: string,
   {method = 'GET', timeoutUs = HTTP_TIMEOUT_US} = {},
-): Fiber<HttpAnswer | undefined> {
+): Fiber<HttpHead | undefined> {
   const deadline = after(env.clock, timeoutUs);
   const endpoint = yield* connectTo(env, member, deadline);
   const sent = endpoint.state === 'ready' ? endpoint.http(method, path) : undefined;
@@ -123,7 +124,8 @@ export function* curl(
   const answered = yield* select(env, {end: sent.end, deadline});
   endpoint.close();
   if (answered.kind === 'deadline' || answered.value.kind !== 'http') return undefined;
-  return {status: answered.value.status, body: answered.value.body};
+  const {status, headers, body} = answered.value;
+  return {status, headers, body};
 }
 
 /** etcdctl snapshot save: the whole database of one member as received over the stream. */

@@ -11,6 +11,7 @@ import {HttpExchange} from '../wire/http-exchange.ts';
 import type {HttpAnswer} from './commands.ts';
 import {connectTo} from './commands.ts';
 
+export const FORM_TYPE = 'application/x-www-form-urlencoded';
 /** Longer than the server takes for a request, so that its own response arrives. */
 const TIMEOUT_US = 12_000_000;
 
@@ -38,7 +39,7 @@ interface V2Answer extends HttpAnswer {
 export function* askV2(
   env: Env,
   member: string,
-  {method, target, body = '', contentType = 'application/x-www-form-urlencoded', user, headers: given}: V2Request,
+  {method, target, body = '', contentType = FORM_TYPE, user, headers: given}: V2Request,
   timeoutUs = TIMEOUT_US,
 ): Fiber<V2Answer | undefined> {
   const deadline = after(env.clock, timeoutUs);

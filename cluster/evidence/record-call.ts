@@ -71,7 +71,7 @@ export function recordCall(caller: Caller, {method, request}: Call): (result: Ca
         (result.kind === 'ok' ? recorder.releaseOf(memberAt(result.endpoint)) : undefined) ?? oldestRelease;
       const read =
         release === oldestRelease ? known : (kvRequestOf(method, asReadBy(release, method, request)) ?? known);
-      recorder.returned(id, outcomeOf(read, result), read);
+      recorder.returned(id, outcomeOf(read, withHeader(recorder, method, result)), read);
     };
   }
   const logged = logCall(caller, loggedMethod(method), request);
@@ -89,6 +89,13 @@ export function recordCall(caller: Caller, {method, request}: Call): (result: Ca
     if (method === '/etcdserverpb.Lease/LeaseGrant')
       recordGrant(recorder, request as LeaseGrantRequest, result, calledUs);
   };
+}
+
+/** The chunks of a RangeStream can lack it. Such a response has no revision, and so no place among the operations. */
+function withHeader(recorder: Recorder, method: Method, result: CallResult): CallResult {
+  if (result.kind === 'error' || Reflect.get(result.response, 'header') !== undefined) return result;
+  recorder.unexpected(memberAt(result.endpoint), {method: loggedMethod(method), problem: 'no-header'});
+  return {kind: 'error', code: 'Internal', message: 'the response has no header', effect: 'unknown'};
 }
 
 /** Writes that a member has made for the client since `calledUs`. */
@@ -112,12 +119,14 @@ function recordGrant(recorder: Recorder, {id, ttl}: LeaseGrantRequest, result: C
 
 /** Records the messages of one stream of keep-alives. */
 export class RecordedRenewals {
-  /** Requests are answered in order. */
+  /** A member answers in order, and grpc-proxy in order for each lease. */
   readonly unanswered: {readonly id: LeaseId; readonly sentUs: number}[] = [];
   private readonly recorder: Recorder;
+  private readonly member: string;
 
-  constructor(recorder: Recorder) {
+  constructor(recorder: Recorder, member: string) {
     this.recorder = recorder;
+    this.member = member;
   }
 
   sent(message: object): void {
@@ -128,8 +137,10 @@ export class RecordedRenewals {
 
   received(message: object): void {
     const {id, ttl} = message as LeaseKeepAliveResponse;
-    const {recorder} = this;
-    const request = this.unanswered.shift();
-    if (request !== undefined) recorder.renewed(id, {sentUs: request.sentUs, returnUs: recorder.now(), ttl});
+    const {recorder, unanswered} = this;
+    const at = unanswered.findIndex((one) => one.id === id);
+    const [request] = at < 0 ? [] : unanswered.splice(at, 1);
+    if (request !== undefined) return recorder.renewed(id, {sentUs: request.sentUs, returnUs: recorder.now(), ttl});
+    recorder.unexpected(this.member, {method: 'Lease/LeaseKeepAlive', problem: 'unrequested'});
   }
 }

@@ -1,8 +1,7 @@
-// cluster/evidence/record-watch.ts: a client that watches and records what it receives, with the types of history/.
+// cluster/evidence/record-watch.ts: records what a watch receives, with the types of history/.
 import {hostOf} from '../../base/address.ts';
-import type {Fiber, Task} from '../../base/env/fiber.ts';
 import type {WatchLog, WatchLogEntry, WatchLogEvent, WatchLogRequest} from '../../history/watch-log.ts';
-import type {WatchEnd, WatchEvent, Watcher, WatchOptions} from '../../server-core/client/watcher.ts';
+import type {WatchEnd, WatchEvent} from '../../server-core/client/watcher.ts';
 import {type Event, NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
 import {keyValueOf} from './translate.ts';
 
@@ -25,46 +24,6 @@ export function startRecording(
   const recording = {id: (watches.at(-1)?.id ?? -1) + 1, client, ...named, request, openedUs: nowUs(), entries: []};
   watches.push(recording);
   return recording;
-}
-
-/** When the user cancels a watch. */
-export interface Cancellation {
-  ready(): boolean;
-  park(task: Task): void;
-}
-
-/** Watches until the watch ends or is cancelled; without `cancel`, the user never does that. Watches of one watcher share a stream. */
-export function* recordWatch(
-  watcher: Watcher,
-  recording: WatchRecording,
-  nowUs: () => number,
-  cancel?: Cancellation,
-): Fiber<void> {
-  const handle = watcher.watch(watchOptionsOf(recording.request));
-  const wait = {
-    park: (task: Task) => {
-      handle.receive.park(task);
-      cancel?.park(task);
-    },
-  };
-  for (;;) {
-    while (!handle.receive.ready() && cancel?.ready() !== true) yield wait;
-    const atUs = nowUs();
-    if (!handle.receive.ready()) {
-      handle.cancel();
-      recordEnd(recording, {kind: 'cancelled'}, atUs);
-      return;
-    }
-    const event = handle.receive.take();
-    recordWatchEvent(recording, event, atUs);
-    if (event.kind === 'ended') return;
-  }
-}
-
-/** A recorded request for the watcher of clientv3. Each new stream reports where it resumes. */
-export function watchOptionsOf(request: WatchLogRequest): WatchOptions {
-  const given = Object.entries(request).filter(([, value]) => value !== undefined);
-  return {...Object.fromEntries(given), key: request.key, createdNotify: 'each-stream'};
 }
 
 /** Adds what a watch received to its record. */

@@ -5,7 +5,6 @@ import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {sleepUs} from '../../base/env/fiber.ts';
 import {type CallOutcome, TOKEN_OWNER} from '../../history/call-log.ts';
-import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {CallContext} from '../../server-core/client/call-context.ts';
 import type {Call, CallResult, ClientOptions} from '../../server-core/client/client.ts';
 import {Client} from '../../server-core/client/client.ts';
@@ -15,10 +14,12 @@ import type {AuthenticateRequest} from '../../server-core/etcdserverpb/auth-mess
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import {readSnapshot} from '../etcdctl/commands.ts';
-import {seenInSnapshot} from './received-snapshot.ts';
+import {recordSnapshot} from './received-snapshot.ts';
 import {type Caller, callOutcomeOf, logCall, RecordedRenewals, recordCall, recordMemberWrites} from './record-call.ts';
+import {RecordedWatcher} from './recorded-watcher.ts';
 import type {Recorder} from './recorder.ts';
 import {whenCalled} from './server-writes.ts';
+import {memberAt} from './translate.ts';
 
 /** Calls that contain the password of a user, and succeed only if it is the current one from then on. */
 const WITH_PASSWORD: readonly Method[] = [
@@ -76,6 +77,11 @@ export class RecordedClient extends Client {
     return result;
   }
 
+  /** Its watches share streams with each other, but not with those of another watcher. */
+  newWatcher(): RecordedWatcher {
+    return new RecordedWatcher(this, this.recorder);
+  }
+
   private get caller(): Caller {
     return {recorder: this.recorder, client: this.index, user: userNameOf(this.options)};
   }
@@ -88,10 +94,8 @@ export class RecordedClient extends Client {
 
   /** Reads a snapshot and records what it holds. */
   *saveSnapshot(): Fiber<void> {
-    const logged = this.log('Maintenance/Snapshot', {});
-    const saved = yield* readSnapshot(this.env, this, this.contextOf({}));
-    if ('kind' in saved) return logged({kind: 'error', error: describeStepFailure(saved), effect: 'none'});
-    logged({kind: 'ok', response: seenInSnapshot(saved)});
+    const returned = recordSnapshot(this.caller);
+    returned(yield* readSnapshot(this.env, this, this.contextOf({})));
   }
 
   /** Records a call that is no operation on keys. Returns what records its result. */
@@ -109,7 +113,7 @@ export class RecordedClient extends Client {
   override *openStream(method: Method, requiresLeader: boolean, context: CallContext): Fiber<ClientStream | RpcError> {
     const stream = yield* super.openStream(method, requiresLeader, context);
     if (method !== '/etcdserverpb.Lease/LeaseKeepAlive' || !(stream instanceof ClientStream)) return stream;
-    stream.observer = new RecordedRenewals(this.recorder);
+    stream.observer = new RecordedRenewals(this.recorder, memberAt(stream.address));
     return stream;
   }
 }

@@ -5,9 +5,11 @@ import type {InputError} from '../../base/input-error.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
+import {noteOf} from '../../history/notes.ts';
 import type {KvRequest, Operation, Outcome} from '../../history/operation.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
+import type {UnexpectedResponse} from '../../history/unexpected-response.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {MemberRoles} from './member-roles.ts';
@@ -66,6 +68,7 @@ export class Recorder {
     () => this.now(),
     (event) => this.event(event),
   );
+  private readonly unexpectedKinds = new Set<string>();
   private readonly passwords: string[] = [];
   private made: OpenOperation[] = [];
   private forgottenCount = 0;
@@ -153,6 +156,18 @@ export class Recorder {
   /** The response to a keep-alive. */
   renewed(lease: string, renewal: LeaseRenewal): void {
     this.grantedById.get(lease)?.at(-1)?.renewals.push(renewal);
+  }
+
+  /**
+   * A member has sent a message for which the history has no other place. Only the first of each kind is kept, because a member can
+   * repeat it without an end.
+   */
+  unexpected(member: string, response: Omit<UnexpectedResponse, 'kind'>): void {
+    const {method, problem, end, watch} = response;
+    const kind = [member, method, problem, end, watch === undefined].join();
+    if (this.unexpectedKinds.has(kind)) return;
+    this.unexpectedKinds.add(kind);
+    this.event(noteOf(this.now(), member, {kind: 'unexpected-response', ...response}));
   }
 
   /** The release of a member that runs. */

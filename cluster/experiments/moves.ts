@@ -199,7 +199,7 @@ export class Moves {
     if (call.op === 'http' && (method !== undefined || bodyBytes > 0)) {
       const request = {method: method ?? 'GET', target: call.path, headers: {}, body: 'x'.repeat(bodyBytes)};
       const page = yield* exchange(this.hands, request, member);
-      return this.results.ofAnswer('', {end: page && {kind: 'http', ...page}});
+      return this.results.ofAnswer('', {end: page && {kind: 'http', headers: {}, ...page}});
     }
     if (call.op === 'http') {
       const end = yield* requester.get(call.path, member);

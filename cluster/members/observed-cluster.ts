@@ -4,10 +4,12 @@ import type {Promised} from '../../base/env/sync.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
+import {loggedMethod} from '../evidence/record-call.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
 import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, Signal, StartSpec} from '../port.ts';
 import type {MemberState} from '../setup/states.ts';
+import type {PayloadTap} from '../wire/wire-network.ts';
 import {OtherClusters} from './other-clusters.ts';
 
 /** A view, and what it is told by the cluster. */
@@ -46,6 +48,16 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
     this.others.started(member, spec);
     if (!this.others.has(member)) this.view.starting(member, spec);
     this.historyOf(member).recorder.event({kind: 'start', atUs: this.nowUs(), member, release: spec.release});
+  }
+
+  /** For a connection that carries the bytes of a binary. `tap` sees its payloads. */
+  protected recordingMalformed(member: string, tap?: PayloadTap): PayloadTap {
+    return {
+      sent: (payload) => tap?.sent(payload),
+      received: (payload) => tap?.received(payload),
+      malformed: (method, problem) =>
+        this.historyOf(member).recorder.unexpected(member, {method: loggedMethod(method), problem}),
+    };
   }
 
   protected memberSignalled(member: string, signal: Signal): void {

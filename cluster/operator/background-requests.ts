@@ -6,7 +6,6 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {after, until} from '../../base/env/fiber.ts';
 import {Promised} from '../../base/env/sync.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
-import {Watcher} from '../../server-core/client/watcher.ts';
 import type {MemberMessage, MembersResponse} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {memberListRequest, memberUpdateRequest} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {compactionRequestMessage} from '../../server-core/etcdserverpb/kv-messages.ts';
@@ -19,8 +18,9 @@ import {
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {putRequest, rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
-import {recordWatch, startRecording} from '../evidence/record-watch.ts';
+import {startRecording} from '../evidence/record-watch.ts';
 import {RecordedClient} from '../evidence/recorded-client.ts';
+import {recordWatch} from '../evidence/recorded-watcher.ts';
 import type {ClusterPort} from '../port.ts';
 import type {StepOf} from '../steps/steps.ts';
 import {nextClientNumber} from './operator-writes.ts';
@@ -96,7 +96,7 @@ function* request(env: Env, {action, count = 1, to, us}: StepOf<'send'>, sender:
     case 'watch': {
       const startRevision = Math.max(1, (yield* localRevision(client)) - REVISIONS_BACK);
       const recording = startRecording(port, number, port.recorder.root?.name, {...KEYS, startRevision, prevKv: false});
-      return yield* recordWatch(new Watcher(client), recording, port.nowUs, after(env.clock, us));
+      return yield* recordWatch(client.newWatcher(), recording, port.nowUs, after(env.clock, us));
     }
     case 'compact': {
       const revision = yield* localRevision(client);

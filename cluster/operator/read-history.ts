@@ -5,13 +5,13 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {after} from '../../base/env/fiber.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import type {WatchLog} from '../../history/watch-log.ts';
-import {Watcher} from '../../server-core/client/watcher.ts';
 import type {RangeResponse} from '../../server-core/etcdserverpb/types.ts';
 import {rangeRequest} from '../../server-core/etcdserverpb/types.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
 import {COMMAND_TIMEOUT_US, clientAddress, rejection} from '../etcdctl/commands.ts';
-import {recordWatch, startRecording} from '../evidence/record-watch.ts';
+import {startRecording} from '../evidence/record-watch.ts';
 import {RecordedClient} from '../evidence/recorded-client.ts';
+import {recordWatch} from '../evidence/recorded-watcher.ts';
 import {untilMet} from '../members/expectations.ts';
 import type {ClusterPort} from '../port.ts';
 import {maySend} from '../traffic/workloads/known-defects.ts';
@@ -48,7 +48,7 @@ function* tryToRead(env: Env, member: string, {port, releases}: ReadOptions): Fi
   const prevKv = releases.every((release) => knownFieldsOf(release)?.sendsPrevKv !== false);
   const watch = function* (startRevision: number): Fiber<WatchLog> {
     const recording = startRecording(port, number, root?.name, {...KEYS, startRevision, prevKv});
-    yield* recordWatch(new Watcher(client), recording, port.nowUs, after(env.clock, WATCH_US));
+    yield* recordWatch(client.newWatcher(), recording, port.nowUs, after(env.clock, WATCH_US));
     return recording;
   };
   const newest = yield* read(0);

@@ -227,6 +227,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
         compared?.received(payload);
         recorded.received(c, member, payload);
       },
+      malformed: (method, problem) => compared?.malformed?.(method, problem),
       closed: (how) => {
         connections.delete(c);
         for (const tap of [watcher, recorded]) tap.received(c, member, {kind: 'closed', how});

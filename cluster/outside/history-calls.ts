@@ -80,15 +80,14 @@ function oneRequest(
 }
 
 /** The last chunk has everything but the pairs of the others. etcd: rpc.proto, RangeStreamResponse. */
-function joinedRange(messages: readonly object[]): object | undefined {
-  const chunks = messages.map((message) => (message as {readonly rangeResponse: RangeChunk}).rangeResponse);
-  const last = chunks.at(-1);
-  return last?.header === undefined ? undefined : {...last, kvs: chunks.flatMap(({kvs}) => kvs)};
+function joinedRange(messages: readonly object[]): object {
+  const chunks = messages.flatMap((message) => (message as {readonly rangeResponse?: RangeChunk}).rangeResponse ?? []);
+  return {...chunks.at(-1), kvs: chunks.flatMap(({kvs}) => kvs)};
 }
 
 function renewals(caller: Caller, member: string): RecordedRpc {
   const method = loggedMethod('/etcdserverpb.Lease/LeaseKeepAlive');
-  const recorded = new RecordedRenewals(caller.recorder);
+  const recorded = new RecordedRenewals(caller.recorder, member);
   // Each request can use the token of the stream, which then does not expire.
   const logged = caller.user === undefined ? undefined : logCall(caller, method, {});
   return {

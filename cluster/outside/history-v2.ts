@@ -1,5 +1,5 @@
-// cluster/outside/history-v2.ts: requests of real clients for keys of the v2 API. Those for plain keys are recorded as traffic records its own, for
-// checkers/v2. Other writes are recorded as those of a case, and end the checks of the keys that they can change.
+// cluster/outside/history-v2.ts: requests of real clients and cases for keys of the v2 API. Those for plain keys are recorded as traffic records its own, for
+// checkers/v2. Other writes are recorded for the check of migrations, and end the checks of the keys that they can change.
 import {fromUtf8Text} from '../../base/byte-string.ts';
 import type {LoggedFields} from '../../history/call-log.ts';
 import type {HttpHead} from '../../server-core/api/payloads.ts';

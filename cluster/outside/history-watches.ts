@@ -6,104 +6,65 @@ import type {CallError} from '../../server-core/client/client.ts';
 import type {WatchEvent} from '../../server-core/client/watcher.ts';
 import type {WatchCreateRequest, WatchRequest, WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
 import {knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
-import {NO_WATCH} from '../../server-core/watch/watcher.ts';
 import type {Caller} from '../evidence/record-call.ts';
 import {recordWatchEvent, startRecording, type WatchRecording} from '../evidence/record-watch.ts';
-
-type WatchId = WatchResponse['watchId'];
-
-/** A watch whose creation has no response yet. */
-interface Asked {
-  readonly recording: WatchRecording;
-  /** What the client has cancelled since. It may know the id, because it has chosen it. */
-  readonly cancelled: WatchId[];
-}
+import {kindOfResponse, WatchStream} from '../evidence/watch-stream.ts';
 
 export class RecordedWatches {
   private readonly caller: Caller;
   private readonly member: string;
   private readonly all: WatchRecording[];
-  /** Requests are answered in order. */
-  private readonly asked: Asked[] = [];
-  private readonly open = new Map<WatchId, WatchRecording>();
-  private readonly used = new Set<WatchId>();
+  private readonly stream: WatchStream;
 
   /** `all`: the watches of the run. */
   constructor(caller: Caller, member: string, all: WatchRecording[]) {
     this.caller = caller;
     this.member = member;
     this.all = all;
+    this.stream = new WatchStream(caller.recorder, member);
   }
 
   sent(message: object): void {
-    const {create, cancel} = message as WatchRequest;
-    const {recorder, client, user} = this.caller;
-    if (create !== undefined) {
-      const request = loggedRequest(create, recorder.releaseOf(this.member));
-      const recording = startRecording({watches: this.all, nowUs: recorder.now}, client, user, request);
-      recording.endpoint = this.member;
-      this.asked.push({recording, cancelled: []});
-      if (client >= FIRST_PROGRAM_CLIENT) recorder.leftOut.add('open-watches');
-    } else if (cancel !== undefined) {
-      // From now on, the member need not send anything for this watch.
-      this.close(cancel.watchId, CANCELLED);
-      for (const {cancelled} of this.asked) cancelled.push(cancel.watchId);
-    }
+    const request = message as WatchRequest;
+    const cancelled = this.stream.sent(request, request.create && this.start(request.create));
+    // From now on, the member need not send anything for this watch.
+    this.add(cancelled, CANCELLED);
   }
 
   received(message: object): void {
     const response = message as WatchResponse;
-    const {header, watchId, compactRevision, events} = response;
-    if (header === undefined) return;
-    if (response.created) this.created(response, header);
-    else if (compactRevision !== 0)
-      this.close(watchId, {kind: 'ended', end: {kind: 'compacted', compactRevision, header}});
-    else if (response.canceled) this.close(watchId, failure(response.cancelReason));
-    else if (events.length > 0) this.add(this.open.get(watchId), {kind: 'events', header, events}, response.fragment);
-    else {
-      const isForAll = watchId === NO_WATCH && !this.used.has(NO_WATCH);
-      for (const recording of isForAll ? this.open.values() : [this.open.get(watchId)])
-        this.add(recording, {kind: 'progress', header});
-    }
+    if (response.created) return this.created(response);
+    const event = eventOf(response);
+    for (const recording of this.stream.received(response)) this.add(recording, event, response.fragment);
   }
 
   ended(error: CallError | undefined): void {
     const end = error === undefined ? CANCELLED : failure(error.message);
-    for (const recording of [...this.asked.map((one) => one.recording), ...this.open.values()])
-      this.add(recording, end);
+    for (const recording of this.stream.waiting) this.add(recording, end);
   }
 
-  private created(
-    {watchId, canceled, cancelReason}: WatchResponse,
-    header: NonNullable<WatchResponse['header']>,
-  ): void {
-    const asked = this.asked.shift();
-    if (asked === undefined) return;
-    const {recording} = asked;
-    // The id in a rejection can be that of another watch.
-    if (canceled) return this.add(recording, failure(cancelReason));
-    this.add(recording, {
-      kind: 'created',
-      endpoint: this.member,
-      header,
-      startRevision: recording.request.startRevision ?? 0,
-    });
-    // Responses have only the id, so they may be for its other owner.
-    const isAmbiguous = watchId === NO_WATCH || this.used.has(watchId);
-    this.used.add(watchId);
-    if (isAmbiguous) this.caller.recorder.leftOut.add('reused-watch-ids');
-    if (isAmbiguous || asked.cancelled.includes(watchId)) this.add(recording, CANCELLED);
-    else this.open.set(watchId, recording);
+  private start(create: WatchCreateRequest): WatchRecording {
+    const {recorder, client, user} = this.caller;
+    const request = loggedRequest(create, recorder.releaseOf(this.member));
+    const recording = startRecording({watches: this.all, nowUs: recorder.now}, client, user, request);
+    recording.endpoint = this.member;
+    if (client >= FIRST_PROGRAM_CLIENT) recorder.leftOut.add('open-watches');
+    return recording;
   }
 
-  private close(id: WatchId, end: WatchEvent): void {
-    this.add(this.open.get(id), end);
-    this.open.delete(id);
+  private created(response: WatchResponse): void {
+    const {recording, outcome} = this.stream.created(response) ?? {};
+    const {header, cancelReason} = response;
+    if (outcome === 'rejected') return this.add(recording, failure(cancelReason));
+    const startRevision = recording?.request.startRevision ?? 0;
+    if (header !== undefined) this.add(recording, {kind: 'created', endpoint: this.member, header, startRevision});
+    if (outcome === 'ambiguous') this.caller.recorder.leftOut.add('reused-watch-ids');
+    if (outcome !== 'open') this.add(recording, CANCELLED);
   }
 
-  private add(recording: WatchRecording | undefined, event: WatchEvent, isFragment = false): void {
+  private add(recording: WatchRecording | undefined, event: WatchEvent | undefined, isFragment = false): void {
     // The end of the run also closes watches.
-    if (recording === undefined || recording.closedUs !== undefined) return;
+    if (event === undefined || recording === undefined || recording.closedUs !== undefined) return;
     recordWatchEvent(recording, event, this.caller.recorder.now());
     const {entries} = recording;
     const last = entries.at(-1);
@@ -114,6 +75,16 @@ export class RecordedWatches {
 const CANCELLED: WatchEvent = {kind: 'ended', end: {kind: 'cancelled'}};
 
 const failure = (message: string): WatchEvent => ({kind: 'ended', end: {kind: 'failed', code: 'Canceled', message}});
+
+/** Undefined: it has no header, which the stream has recorded. */
+function eventOf(response: WatchResponse): WatchEvent | undefined {
+  const {header, compactRevision, events, cancelReason} = response;
+  const kind = kindOfResponse(response);
+  if (kind === 'cancelled') return failure(cancelReason);
+  if (header === undefined) return undefined;
+  if (kind === 'compacted') return {kind: 'ended', end: {kind, compactRevision, header}};
+  return kind === 'events' ? {kind, header, events} : {kind, header};
+}
 
 /** The request as that release reads it. */
 export function loggedRequest(create: WatchCreateRequest, release: string | undefined): WatchLogRequest {

@@ -9,7 +9,6 @@ import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import type {HttpAnswer} from '../etcdctl/commands.ts';
 import type {Caller} from '../evidence/record-call.ts';
-import {recordV2Write} from '../evidence/v2-writes.ts';
 import type {ClusterPort} from '../port.ts';
 import type {GateTap} from './gate.ts';
 import {type RecordedRpc, recordRpc} from './history-calls.ts';
@@ -78,8 +77,6 @@ export class OutsideHistory implements GateTap {
 
   /** Records an HTTP request of a case. `address`: a member, also with a port. Returns what records its response, or that there was none. */
   requestOfCase(address: string, request: HttpRequest): (answer: HttpAnswer | undefined) => void {
-    if (!request.target.startsWith('/v3'))
-      return recordV2Write(this.port.historyOf(address).recorder, address, request);
     const http = this.beginHttp({member: hostOf(address), origin: {}}, request);
     return (answer) => {
       if (answer !== undefined) http?.head({headers: {}, ...answer});

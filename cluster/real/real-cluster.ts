@@ -168,6 +168,7 @@ export class RealCluster extends ObservedCluster implements ClusterPort {
       random: this.streams.stream(`host/${name}`),
       addressOf: (address) => this.addressFor(name, address),
       isHttpOnly: (address) => this.isHttpOnly(address),
+      tapOf: (address) => this.recordingMalformed(hostOf(address)),
       tokenFor: (address) => this.site?.tokenFor(hostOf(address)),
       failed: (error) => this.programFailed(name, error),
     });

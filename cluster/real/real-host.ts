@@ -11,7 +11,7 @@ import {NetworkError} from '../../base/env/network.ts';
 import {Promised} from '../../base/env/sync.ts';
 import type {Random} from '../../base/random.ts';
 import type {Host} from '../port.ts';
-import {withWireProtocols} from '../wire/wire-network.ts';
+import {type PayloadTap, withWireProtocols} from '../wire/wire-network.ts';
 import {dialTcp} from './tcp-connection.ts';
 
 const nowUs = (): number => Math.floor(performance.now() * 1000);
@@ -73,6 +73,7 @@ export interface RealHostOptions {
   readonly addressOf: (address: string) => Promise<string>;
   /** No gRPC is served there: it is a member of 2.x, or another port than the one for clients. */
   readonly isHttpOnly: (address: string) => boolean;
+  readonly tapOf?: (address: string) => PayloadTap;
   /** For calls that have none. */
   readonly tokenFor?: (address: string) => string | undefined;
   /** An error left a fiber. */
@@ -113,7 +114,7 @@ export class RealHost implements Host {
   }
 
   spawn(_name: string, program: (env: Env) => Fiber<void>): void {
-    this.run(program(withWireProtocols(this.env, this.options.isHttpOnly, undefined, this.options.tokenFor)));
+    this.run(program(withWireProtocols(this.env, this.options.isHttpOnly, this.options.tapOf, this.options.tokenFor)));
   }
 
   private run<T>(fiber: Fiber<T>): FiberHandle<T> {

@@ -201,7 +201,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   tapOf(member: string, host = PROGRAM): PayloadTap | undefined {
     if (!(this.view instanceof BinaryView)) return undefined;
     const compared = this.view.tapOf(member);
-    return this.options.transcript?.tap(host, member, this.nowUs, compared) ?? compared;
+    return this.recordingMalformed(
+      member,
+      this.options.transcript?.tap(host, member, this.nowUs, compared) ?? compared,
+    );
   }
 
   /** The member that serves clients at this address, if any. */

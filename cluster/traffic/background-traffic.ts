@@ -12,11 +12,12 @@ import type {WatchLogRequest} from '../../history/watch-log.ts';
 import {Client} from '../../server-core/client/client.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
-import {Watcher} from '../../server-core/client/watcher.ts';
 import {type KnownFields, knownFieldsOf} from '../../server-core/mvcc/known-fields.ts';
-import type {Cancellation, WatchRecording} from '../evidence/record-watch.ts';
-import {recordWatch, startRecording} from '../evidence/record-watch.ts';
+import type {WatchRecording} from '../evidence/record-watch.ts';
+import {startRecording} from '../evidence/record-watch.ts';
 import {RecordedClient} from '../evidence/recorded-client.ts';
+import {type Cancellation, RecordedWatcher, recordWatch} from '../evidence/recorded-watcher.ts';
+import type {Recorder} from '../evidence/recorder.ts';
 import type {ClusterPort} from '../port.ts';
 import {type TrafficPlan, WORKLOAD_NAMES} from './traffic-schema.ts';
 import {hasUsers, ROOT, userOfClient} from './users.ts';
@@ -76,7 +77,7 @@ export function startBackground(options: BackgroundOptions): void {
     startClient(`w${index + 1}`, (env, endpoints, clients) => {
       const client = new Client(env, {endpoints, requestTimeoutUs, keepAlive: WATCHER_KEEP_ALIVE, ...withUser(user)});
       clients.push(client);
-      return watcherProgram(env, {client, keyCount, nowUs, open, isOver, known});
+      return watcherProgram(env, {client, recorder: port.recorder, keyCount, nowUs, open, isOver, known});
     });
   }
   for (let index = 0; index < leaseHolderCount; index++) {
@@ -134,7 +135,7 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
           const client = connect(as);
           const recording = startRecording(port, ownNumber, client.options.user?.name, request);
           const program = function* (): Fiber<void> {
-            yield* recordWatch(new Watcher(client), recording, port.nowUs, after(env.clock, us));
+            yield* recordWatch(client.newWatcher(), recording, port.nowUs, after(env.clock, us));
             client.close();
           };
           beside('watch', program());
@@ -172,6 +173,7 @@ function startWorkloads(options: BackgroundOptions, known: KnownFields | undefin
 
 interface WatcherOptions {
   readonly client: Client;
+  readonly recorder: Recorder;
   readonly keyCount: number;
   readonly nowUs: () => number;
   /** Starts the record of a watch. */
@@ -183,7 +185,7 @@ interface WatcherOptions {
 
 /** The program of one watching client: one watch after another until the run ends. */
 function* watcherProgram(env: Env, options: WatcherOptions): Fiber<void> {
-  const {client, keyCount, nowUs, open, isOver, known} = options;
+  const {client, recorder, keyCount, nowUs, open, isOver, known} = options;
   const random = env.random.stream('watches');
   client.start();
   let seenRevision = 0;
@@ -193,7 +195,7 @@ function* watcherProgram(env: Env, options: WatcherOptions): Fiber<void> {
     const isShort = random.below(2) === 0;
     const lifetime = after(env.clock, random.between(1, WATCH_SECONDS_MAX) * 1_000_000);
     yield* recordWatch(
-      new Watcher(client),
+      new RecordedWatcher(client, recorder),
       recording,
       nowUs,
       whileRunning(lifetime, () => !isShort || isOver()),

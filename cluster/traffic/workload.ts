@@ -7,9 +7,9 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import type {Random} from '../../base/random.ts';
 import type {WatchLog, WatchLogRequest} from '../../history/watch-log.ts';
 import type {User} from '../../server-core/client/credentials.ts';
-import type {Watcher} from '../../server-core/client/watcher.ts';
 import type {KnownFields} from '../../server-core/mvcc/known-fields.ts';
 import type {RecordedClient} from '../evidence/recorded-client.ts';
+import type {RecordedWatcher} from '../evidence/recorded-watcher.ts';
 import type {TrafficPlan} from './traffic-schema.ts';
 import type {AvoidedTraffic} from './workloads/known-defects.ts';
 
@@ -32,7 +32,7 @@ export interface Workplace {
    * Watches until the watch ends, or cancels it after this time, and returns what it received. A watch that is open when the run is over
    * stays open: it must receive the last events.
    */
-  readonly watchOn: (watcher: Watcher, request: WatchLogRequest, us: number) => Fiber<WatchLog>;
+  readonly watchOn: (watcher: RecordedWatcher, request: WatchLogRequest, us: number) => Fiber<WatchLog>;
   /** From 0; how many clients the workload has. */
   readonly index: number;
   readonly count: number;

@@ -6,7 +6,14 @@ import type {CallMetadata} from '../../server-core/api/payloads.ts';
 import {isMethod, type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {RpcError} from '../../server-core/rpctypes/error.ts';
 import {ByteQueue, ProtocolError} from './byte-queue.ts';
-import {errorOfReset, errorOfTrailers, PREFIX_SIZE} from './grpc-call.ts';
+import {
+  ERROR_OF_PROBLEM,
+  errorOfReset,
+  errorOfTrailers,
+  type MessageProblem,
+  PREFIX_SIZE,
+  responseIn,
+} from './grpc-call.ts';
 import {HeaderDecoder} from './header-block.ts';
 import {MessageReader, ResponseReader} from './http1.ts';
 import {FLAG, FRAME, FrameReader, numberAt, PREFACE, type ReceivedFrame} from './http2-frames.ts';
@@ -158,17 +165,27 @@ class GrpcCalls implements Directions {
   }
 
   private respond(id: number, call: Call, bytes: Uint8Array): void {
-    const message = decoded(RPCS[call.method].response, bytes);
+    if (!this.calls.has(id)) return;
+    const message = responseIn(RPCS[call.method], bytes);
+    if (message === undefined) return this.reject(id, call, 'undecodable');
+    if (call.response !== undefined) return this.reject(id, call, 'unrequested');
     if (RPCS[call.method].kind === 'unary') call.response = message;
     else this.tap.received({kind: 'message', id, message});
   }
 
-  private end(id: number, {method, response}: Call, error: RpcError | undefined): void {
-    this.calls.delete(id);
+  private reject(id: number, call: Call, problem: MessageProblem): void {
+    this.tap.malformed?.(call.method, problem);
+    this.end(id, call, ERROR_OF_PROBLEM[problem]);
+  }
+
+  private end(id: number, call: Call, error: RpcError | undefined): void {
+    const {method, response} = call;
+    if (RPCS[method].kind === 'unary' && error === undefined && response === undefined)
+      return this.reject(id, call, 'undecodable');
+    if (!this.calls.delete(id)) return;
     if (RPCS[method].kind !== 'unary') this.tap.received({kind: 'end', id, ...(error === undefined ? {} : {error})});
     else if (error !== undefined) this.tap.received({kind: 'failure', id, error});
     else if (response !== undefined) this.tap.received({kind: 'reply', id, response});
-    else this.cancel(id);
   }
 }
 

@@ -1,6 +1,7 @@
 // cluster/wire/grpc-call.ts: one gRPC call or stream on an HTTP/2 connection, as the payloads of our clients.
 import {pooledBytes} from '../../base/byte-pool.ts';
 import {type ByteString, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
+import {WireError} from '../../base/wire.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import {RPCS, type Rpc} from '../../server-core/etcdserverpb/rpc.ts';
 import {codeOf, type GrpcCode} from '../../server-core/rpctypes/code.ts';
@@ -61,6 +62,30 @@ export function errorOfReset(code: number): RpcError {
   return rpcError(status, `stream terminated by RST_STREAM with error code: ${name}`);
 }
 
+/** `unrequested`: a second message for a unary call. `undecodable`: also none at all. */
+export type MessageProblem = 'unrequested' | 'undecodable';
+
+/** As grpc-go ends such a call. */
+export const ERROR_OF_PROBLEM: Readonly<Record<MessageProblem, RpcError>> = {
+  unrequested: rpcError('Internal', 'the server sent more than one response message'),
+  undecodable: rpcError('Internal', 'the server sent no response message that can be decoded'),
+};
+
+/** Undefined: the message is damaged. */
+export function responseIn({response}: Rpc, bytes: Uint8Array): object | undefined {
+  try {
+    return response.decode(bytes);
+  } catch (error) {
+    if (error instanceof WireError) return undefined;
+    throw error;
+  }
+}
+
+interface CallOwner {
+  deliver(payload: ClientPayload): void;
+  malformed(problem: MessageProblem): void;
+}
+
 export class GrpcCall implements StreamListener {
   /** Its number in HTTP/2. */
   readonly stream: number;
@@ -69,6 +94,8 @@ export class GrpcCall implements StreamListener {
   private readonly rpc: Rpc;
   private readonly isUnary: boolean;
   private readonly deliver: (payload: ClientPayload) => void;
+  private readonly malformed: CallOwner['malformed'];
+  private isRejected = false;
   private readonly unread = new ByteQueue();
   /** Of the message whose prefix has been read. */
   private messageSize: number | undefined;
@@ -82,12 +109,13 @@ export class GrpcCall implements StreamListener {
   /** What the server may still send, if there is a limit. */
   private windowBytes = 0;
 
-  constructor(http2: Http2Client, authority: string, start: CallStart, deliver: (payload: ClientPayload) => void) {
+  constructor(http2: Http2Client, authority: string, start: CallStart, {deliver, malformed}: CallOwner) {
     this.http2 = http2;
     this.id = start.id;
     this.rpc = RPCS[start.method];
     this.isUnary = start.kind === 'call';
     this.deliver = deliver;
+    this.malformed = malformed;
     this.creditBytes = start.kind === 'open' ? start.windowBytes : undefined;
     this.stream = http2.open(headerBlockOf(start, authority), this, this.creditBytes !== undefined);
     this.updateWindow();
@@ -145,11 +173,12 @@ export class GrpcCall implements StreamListener {
   }
 
   onEnd(): void {
+    if (this.isRejected) return;
     const {id, response} = this;
     const error = errorOfTrailers(this.lastHeaders);
     if (error !== undefined) this.fail(error);
     else if (!this.isUnary) this.deliver({kind: 'end', id});
-    else if (response === undefined) this.fail(rpcError('Internal', 'the server sent no response message'));
+    else if (response === undefined) this.reject('undecodable');
     else this.deliver({kind: 'reply', id, response});
   }
 
@@ -158,8 +187,11 @@ export class GrpcCall implements StreamListener {
   }
 
   private takeMessage(encoded: Uint8Array): void {
+    if (this.isRejected) return;
     const {id} = this;
-    const message = this.isRaw ? bytesMessage(encoded) : this.rpc.response.decode(encoded);
+    const message = this.isRaw ? bytesMessage(encoded) : responseIn(this.rpc, encoded);
+    if (message === undefined) return this.reject('undecodable');
+    if (this.response !== undefined) return this.reject('unrequested');
     if (this.isUnary) this.response = this.keepsOriginals ? withOriginal(message, encoded) : message;
     else if (this.creditBytes === undefined) this.deliver({kind: 'message', id, message});
     else {
@@ -168,10 +200,16 @@ export class GrpcCall implements StreamListener {
     }
   }
 
+  private reject(problem: MessageProblem): void {
+    this.isRejected = true;
+    this.malformed(problem);
+    this.fail(ERROR_OF_PROBLEM[problem]);
+  }
+
   /** The client gives credit only for whole messages, so a message that has begun may always be completed. */
   private updateWindow(): void {
     const {creditBytes, unread, messageSize} = this;
-    if (creditBytes === undefined) return;
+    if (creditBytes === undefined || this.isRejected) return;
     const hasBegun = messageSize !== undefined || unread.length > 0;
     const wanted = Math.max(creditBytes, hasBegun ? (messageSize ?? PREFIX_SIZE) : 0) - unread.length;
     if (wanted <= this.windowBytes) return;

@@ -9,11 +9,11 @@ import type {Connection, Frame, Network} from '../../base/env/network.ts';
 import {NetworkError} from '../../base/env/network.ts';
 import {Channel, Promised} from '../../base/env/sync.ts';
 import {Fifo} from '../../base/fifo.ts';
-import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import type {ClientPayload, Method} from '../../server-core/api/payloads.ts';
 import {clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {CONNECTION_ERROR, DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
 import {ProtocolError} from './byte-queue.ts';
-import {type CallStart, GrpcCall} from './grpc-call.ts';
+import {type CallStart, GrpcCall, type MessageProblem} from './grpc-call.ts';
 import {HttpTransfer} from './http-transfer.ts';
 import type {HttpCall} from './http1.ts';
 import {Http2Client} from './http2-client.ts';
@@ -22,6 +22,8 @@ import {Http2Client} from './http2-client.ts';
 export interface PayloadTap {
   sent(payload: ClientPayload): void;
   received(payload: ClientPayload): void;
+  /** The server has sent a message that no payload can stand for. Its call fails. */
+  malformed?(method: Method, problem: MessageProblem): void;
 }
 
 /**
@@ -144,10 +146,11 @@ class WireConnection implements Connection {
     const token = given.metadata?.token === undefined ? this.token() : undefined;
     const start = token === undefined ? given : {...given, metadata: {...given.metadata, token}};
     const {id, kind} = start;
+    const malformed = (problem: MessageProblem): void => this.tap?.malformed?.(start.method, problem);
     this.lastId = id;
     if (this.http2 === undefined)
       this.deliver({kind: kind === 'call' ? 'failure' : 'end', id, error: CONNECTION_ERROR});
-    else this.calls.set(id, new GrpcCall(this.http2, this.address, start, this.deliver));
+    else this.calls.set(id, new GrpcCall(this.http2, this.address, start, {deliver: this.deliver, malformed}));
   }
 
   private startHttp(call: HttpCall): void {

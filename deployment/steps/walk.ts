@@ -105,7 +105,8 @@ async function endedEarly(
 export async function resultOf(walk: Walk, options: WalkOptions): Promise<WalkResult> {
   const leftOut: LeftOutName[] = [];
   const failure = await failureOf(walk, options, (run) => leftOut.push(...run.leftOut.map(({name}) => name)));
-  return {failure, leftOut};
+  // The operator judges the responses to its own requests for directories.
+  return {failure, leftOut: leftOut.filter((name) => name !== 'v2-directories')};
 }
 
 /** Runs the upgrade. Undefined: nothing went wrong. Throws an Error if etcdsim itself failed. */

@@ -16,6 +16,7 @@ import {MODEL_RULES} from './rules/model.ts';
 import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
 import {PROGRAM_TRAFFIC_RULES} from './rules/program-traffic.ts';
+import {PROTOCOL_RULES} from './rules/protocol.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {REBUILT_RULES} from './rules/rebuilt.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
@@ -35,6 +36,7 @@ export const RULES = {
   ...CLUSTER_RULES,
   ...AUTH_RULES,
   ...WATCH_RULES,
+  ...PROTOCOL_RULES,
   ...ORDER_RULES,
   ...KEY_RULES,
   ...RAFT_RULES,

@@ -12,9 +12,9 @@ import {InputError, MissingProgram} from '../../base/input-error.ts';
 import {LIMITS} from '../../base/limits.ts';
 import {Probe} from '../../cluster/end/probe.ts';
 import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
-import {clientAddress, curl, saveSnapshot} from '../../cluster/etcdctl/commands.ts';
-import {askV2} from '../../cluster/etcdctl/v2-commands.ts';
+import {saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
+import {recordSnapshot} from '../../cluster/evidence/received-snapshot.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import {flipBit} from '../../cluster/operator/damaged-data.ts';
@@ -28,7 +28,7 @@ import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {noteOf} from '../../history/notes.ts';
-import {PROGRAM} from '../../history/program-log.ts';
+import {FAULT_CLIENT, PROGRAM} from '../../history/program-log.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
@@ -40,14 +40,14 @@ import type {Action, Omissions} from '../run/omissions.ts';
 import {HeldRecipe} from '../run/recipe.ts';
 import {userLine} from '../run/source-place.ts';
 import {errorOf} from '../run/step-failed.ts';
-import {CaseStream, openWatchStream} from '../run/streams.ts';
+import {CaseStream, openWatchStream, StreamRecord} from '../run/streams.ts';
 import {fromBase64} from '../run/text.ts';
 import type {CaseTime, Stage} from '../run/time.ts';
 import type {TrafficMode} from '../run/traffic.ts';
 import {startTraffic} from '../run/traffic.ts';
-import {peerRequest} from '../run/unsimulated.ts';
 import {Watch} from '../run/watch.ts';
 import {expectedEndpoints} from './expected-endpoints.ts';
+import {httpRequest} from './http-request.ts';
 import type {Results} from './input-results.ts';
 import type {Input, JournalEntry, Releases} from './inputs.ts';
 import {type ToolResult, toolEnded} from './offline-tool.ts';
@@ -81,7 +81,8 @@ export class Driver {
   readonly journal: JournalEntry[] = [];
   readonly connections: Connection[] = [];
   readonly watches: Watch[] = [];
-  readonly streams: CaseStream[] = [];
+  private readonly streams: CaseStream[] = [];
+  readonly streamRecords: StreamRecord[] = [];
   private readonly keepAlives: (() => void)[] = [];
   private readonly recipes = new Map<number, HeldRecipe>();
   private readonly snapshots: (Uint8Array | undefined)[] = [];
@@ -209,6 +210,12 @@ export class Driver {
     return must(this.connections[index], 'no such client', {index});
   }
 
+  private newStreamRecord(client: number): StreamRecord {
+    const record = new StreamRecord(this.client(client), this);
+    this.streamRecords.push(record);
+    return record;
+  }
+
   private readonly handlers: Handlers = {
     'open-client': ({options}) => {
       const connection = new Connection(this, this.connections.length, options);
@@ -237,9 +244,10 @@ export class Driver {
       this.client(client).run('request progress', function* ({watcher}) {
         watcher.requestProgress(requiresLeader);
       }),
-    'watch-stream': (input) => openWatchStream(this.client(input.client), this.time, input),
+    'watch-stream': (input) =>
+      openWatchStream(this.client(input.client), this.time, this.newStreamRecord(input.client), input),
     'open-stream': (input) => {
-      const stream = new CaseStream(this.client(input.client), this, input);
+      const stream = new CaseStream(this.client(input.client), this.time, this.newStreamRecord(input.client), input);
       return {id: this.streams.push(stream) - 1, inbox: stream.inbox};
     },
     'send-on-stream': ({id, message}) => must(this.streams[id], 'no such stream', {id}).send(message),
@@ -274,21 +282,9 @@ export class Driver {
       return this.traffic.push(setMode) - 1;
     },
     'set-traffic': ({id, mode}) => this.traffic[id]?.(mode),
-    http: ({member, path, method, body = '', user, headers}) => {
-      const request = {method: method ?? 'GET', target: path, headers: headers ?? {}, body};
-      const isProgram = this.programs?.hosts.has(member.split(':', 1)[0] ?? '') === true;
-      const returned = isProgram ? () => undefined : this.outside.requestOfCase(member, request);
-      const ofPeer = isProgram ? undefined : peerRequest(this.port, {member, path, method});
-      return this.operate<HttpAnswer>(function* (env) {
-        const answer =
-          ofPeer !== undefined
-            ? yield* ofPeer(env)
-            : method === undefined && user === undefined && headers === undefined
-              ? yield* curl(env, clientAddress(member), path)
-              : yield* askV2(env, clientAddress(member), {method: method ?? 'GET', target: path, body, user, headers});
-        returned(answer);
-        return answer ?? {kind: 'request-unanswered', member, method: method ?? 'GET', path};
-      });
+    http: (input) => {
+      const isProgram = this.programs?.hosts.has(input.member.split(':', 1)[0] ?? '') === true;
+      return this.operate<HttpAnswer>(httpRequest(this.port, isProgram ? undefined : this.outside, input));
     },
     'find-leader': ({members, withinUs}) => {
       const changes = this.changesThrough(() => this.servingOf(members));
@@ -366,8 +362,11 @@ export class Driver {
       const {snapshots} = this;
       const {root} = this.port.recorder;
       const id = snapshots.push(undefined) - 1;
+      const caller = {recorder: this.port.historyOf(member).recorder, client: FAULT_CLIENT, user: root?.name};
+      const returned = this.isRecorded ? recordSnapshot(caller) : undefined;
       return this.operate<Uint8Array>(function* (env) {
         const saved = yield* saveSnapshot(env, member, root);
+        returned?.(saved);
         // Here and not in then(): a replay does not wait for promises.
         if (saved instanceof Uint8Array) snapshots[id] = saved;
         return saved;

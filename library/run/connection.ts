@@ -6,11 +6,11 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {until} from '../../base/env/fiber.ts';
 import {Promised} from '../../base/env/sync.ts';
 import {RecordedClient, userNameOf} from '../../cluster/evidence/recorded-client.ts';
+import type {RecordedWatcher} from '../../cluster/evidence/recorded-watcher.ts';
 import type {Host, Signal} from '../../cluster/port.ts';
 import type {Call, CallResult, Client, ClientOptions} from '../../server-core/client/client.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
-import {Watcher} from '../../server-core/client/watcher.ts';
 import {EtcdError} from './etcd-error.ts';
 import type {Stage} from './time.ts';
 
@@ -25,6 +25,10 @@ const ENDLESS = ['watch', 'keep-alive'];
 
 export type ConnectionOptions = ClientOptions;
 
+export interface ClientParts extends RecipeClient {
+  readonly watcher: RecordedWatcher;
+}
+
 export class Connection {
   readonly index: number;
   /** As the history names its user. */
@@ -32,7 +36,7 @@ export class Connection {
   private readonly stage: Stage;
   readonly host: Host;
   private readonly firstEndpoints: readonly string[];
-  private readonly made = new Promised<RecipeClient>();
+  private readonly made = new Promised<ClientParts>();
   private isLoggedIn = false;
 
   /** `index` counts clients from 0 and becomes the client's number in the history. */
@@ -52,13 +56,13 @@ export class Connection {
     return now.length === 0 ? this.firstEndpoints : now;
   }
 
-  private *connect(env: Env, options: ConnectionOptions, made: Promised<RecipeClient>): Fiber<void> {
+  private *connect(env: Env, options: ConnectionOptions, made: Promised<ClientParts>): Fiber<void> {
     const {historyOf} = this.stage.port;
     const {recorder} = historyOf(this.endpoints[0]);
     const client = new RecordedClient(env, {...PROBES, ...options}, recorder, this.index);
     client.start();
     this.isLoggedIn = (yield* client.login()) === undefined;
-    made.resolve({client, watcher: new Watcher(client), leases: new LeaseClient(client)});
+    made.resolve({client, watcher: client.newWatcher(), leases: new LeaseClient(client)});
   }
 
   /** Like a program that makes its client again if that failed: an election can end the first login. Throws EtcdError. */
@@ -70,7 +74,7 @@ export class Connection {
   }
 
   /** Runs a fiber on the client's machine; an error that it throws rejects the promise. */
-  run<T>(name: string, program: (parts: RecipeClient, env: Env) => Fiber<T>): Promise<T> {
+  run<T>(name: string, program: (parts: ClientParts, env: Env) => Fiber<T>): Promise<T> {
     const {promise, resolve, reject} = this.stage.time.defer<T>(ENDLESS.includes(name) ? 'background' : undefined);
     const {made} = this;
     const self = this;
@@ -103,7 +107,7 @@ export class Connection {
   }
 
   /** The response that the program gets. Throws EtcdError. */
-  async ask(name: string, program: (parts: RecipeClient) => Fiber<CallResult>): Promise<object> {
+  async ask(name: string, program: (parts: ClientParts) => Fiber<CallResult>): Promise<object> {
     const result = await this.run(name, program);
     if (result.kind === 'error') throw new EtcdError(result.code, result.message, result.effect);
     return result.response;

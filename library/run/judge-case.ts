@@ -157,7 +157,7 @@ export class CaseEnd implements EndingRun {
     const serving = new Set(port.serving.map(clientAddress));
     const paused = new Set([...this.facts.paused].map(clientAddress));
     // These do not resume, so they may wait on a dead connection.
-    for (const stream of driver.streams) stream.endRecord(GIVEN_UP);
+    for (const record of driver.streamRecords) record.end(GIVEN_UP);
     for (const watch of port.watches) {
       // A client whose members are all down is cut off for ever, and one whose member is paused may be.
       const endpoints = driver.connections[watch.client]?.endpoints ?? [];

@@ -5,6 +5,7 @@ import type {Fiber} from '../../base/env/fiber.ts';
 import {until} from '../../base/env/fiber.ts';
 import {Channel} from '../../base/env/sync.ts';
 import {GIVEN_UP, type RecordedRpc, recordRpc} from '../../cluster/outside/history-calls.ts';
+import type {ClusterHistory} from '../../cluster/port.ts';
 import type {CallError, Client} from '../../server-core/client/client.ts';
 import {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
@@ -20,18 +21,47 @@ import type {CaseTime, Stage} from './time.ts';
 export const WATCH: Method = '/etcdserverpb.Watch/Watch';
 const BROKEN: CallError = {kind: 'error', code: 'Unavailable', message: 'the connection broke', effect: 'unknown'};
 
+/** Records a stream for the checks, as that of a real client is. */
+export class StreamRecord {
+  private readonly connection: Connection;
+  private readonly history: ClusterHistory;
+  private recorded: RecordedRpc | undefined;
+
+  constructor(connection: Connection, {port}: Stage) {
+    this.connection = connection;
+    this.history = port.historyOf(connection.endpoints[0]);
+  }
+
+  follow(stream: ClientStream, method: Method): void {
+    const {index: client, user} = this.connection;
+    const {recorder, watches} = this.history;
+    this.recorded = recordRpc({recorder, client, user}, hostOf(stream.address), method, watches);
+    stream.observer = {sent: (one) => this.recorded?.sent(one), received: (one) => this.recorded?.received(one)};
+  }
+
+  /** Nothing is demanded of the stream from now on. */
+  end(failure: CallError | undefined): void {
+    this.recorded?.ended(failure);
+    this.recorded = undefined;
+  }
+}
+
 /** Sends one create request on a stream of its own. The stream stays open until the end of the run, or until etcd ends it. */
 export function openWatchStream(
   connection: Connection,
   time: CaseTime,
+  record: StreamRecord,
   {create, requiresLeader = false}: CallSettings & {readonly create: WatchCreateRequest},
 ): Inbox<WatchResponse> {
   const inbox = new Inbox<WatchResponse>(time);
   const request: WatchRequest = {create, cancel: undefined, progress: undefined};
   const received = connection.run('watch stream', function* ({client}) {
     const stream = yield* open(client, WATCH, requiresLeader);
+    record.follow(stream, WATCH);
     stream.send(request);
-    return yield* receiveAll(stream, inbox);
+    const failure = yield* receiveAll(stream, inbox);
+    record.end(failure);
+    return failure;
   });
   finishWith(received, inbox);
   return inbox;
@@ -43,19 +73,17 @@ interface StreamStart extends CallSettings {
   readonly request?: object;
 }
 
-/** A stream of any RPC. It is recorded for the checks as that of a real client is. */
+/** A stream of any RPC. */
 export class CaseStream {
   readonly inbox: Inbox<object>;
   private readonly outbox = new Channel<object | 'cancel'>(Number.MAX_SAFE_INTEGER);
-  private recorded: RecordedRpc | undefined;
+  private readonly record: StreamRecord;
 
-  constructor(connection: Connection, {port, time}: Stage, start: StreamStart) {
+  constructor(connection: Connection, time: CaseTime, record: StreamRecord, start: StreamStart) {
     this.inbox = new Inbox(time);
-    const {recorder, watches} = port.historyOf(connection.endpoints[0]);
-    const caller = {recorder, client: connection.index, user: connection.user};
-    const record = (member: string): RecordedRpc => recordRpc(caller, member, start.method, watches);
+    this.record = record;
     finishWith(
-      connection.run('stream', ({client}, env) => this.run(client, env, start, record)),
+      connection.run('stream', ({client}, env) => this.run(client, env, start)),
       this.inbox,
     );
   }
@@ -69,21 +97,13 @@ export class CaseStream {
     this.inbox.finish('closed');
   }
 
-  /** Nothing is demanded of the stream from now on. */
-  endRecord(failure: CallError | undefined): void {
-    this.recorded?.ended(failure);
-    this.recorded = undefined;
-  }
-
   private *run(
     client: Client,
     env: Env,
     {method, request, requiresLeader = false}: StreamStart,
-    record: (member: string) => RecordedRpc,
   ): Fiber<CallError | undefined> {
     const stream = yield* open(client, method, requiresLeader);
-    this.recorded = record(hostOf(stream.address));
-    stream.observer = {sent: (one) => this.recorded?.sent(one), received: (one) => this.recorded?.received(one)};
+    this.record.follow(stream, method);
     if (request !== undefined) {
       stream.send(request);
       stream.halfClose();
@@ -91,7 +111,7 @@ export class CaseStream {
     const sender = env.spawn('stream requests', this.sendAll(stream));
     const failure = yield* receiveAll(stream, this.inbox);
     sender.cancel();
-    this.endRecord(failure);
+    this.record.end(failure);
     return failure;
   }
 
@@ -103,7 +123,7 @@ export class CaseStream {
       else stream.send(next);
     }
     stream.cancel();
-    this.endRecord(GIVEN_UP);
+    this.record.end(GIVEN_UP);
   }
 }
 

@@ -4,13 +4,12 @@
 import type {Fiber} from '../../base/env/fiber.ts';
 import {until} from '../../base/env/fiber.ts';
 import type {WatchRecording} from '../../cluster/evidence/record-watch.ts';
-import {recordWatchEvent, startRecording, watchOptionsOf} from '../../cluster/evidence/record-watch.ts';
+import {recordWatchEvent, startRecording} from '../../cluster/evidence/record-watch.ts';
 import type {WatchLogRequest} from '../../history/watch-log.ts';
-import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
 import type {WatchEnd, WatchHandle} from '../../server-core/client/watcher.ts';
 import type {Event} from '../../server-core/etcdserverpb/types.ts';
 import {ERR_COMPACTED} from '../../server-core/rpctypes/errors.ts';
-import type {Connection} from './connection.ts';
+import type {ClientParts, Connection} from './connection.ts';
 import {EtcdError} from './etcd-error.ts';
 import {Inbox} from './inbox.ts';
 import {mapStrings, toText} from './text.ts';
@@ -84,9 +83,9 @@ export class Watch implements AsyncIterableIterator<Event, void, void> {
     return this;
   }
 
-  private *receive({watcher}: RecipeClient, requiresLeader: boolean): Fiber<void> {
+  private *receive({watcher}: ClientParts, requiresLeader: boolean): Fiber<void> {
     if (this.inbox.hasEnded) return;
-    const handle = watcher.watch({...watchOptionsOf(this.recording.request), requiresLeader});
+    const handle = watcher.watchFor(this.recording, requiresLeader);
     this.handle = handle;
     for (;;) {
       const event = yield* until(handle.receive);

@@ -140,6 +140,18 @@ export const WATCH_BUGS = {
     sources: '#13505 #13541; mvcc/watchable_store.go: syncWatchers',
     case: 'slow-watch-ends-member-13505',
   },
+  '22294': {
+    title: 'A compacted watch is ended again and again if many watches are slow',
+    releases: '3.0-',
+    affects:
+      'Members with 512 or more watches that lag behind a compaction. clientv3 ignores the repeated responses, but other clients may not.',
+    workaround: 'Cancel a watch when it ends as compacted, as clientv3 does.',
+    story:
+      'Each round serves a copy of 512 slow watches. A compacted watch is removed only from that copy, so a later round finds it again.',
+    sources: '#22294 #22295; mvcc/watcher_group.go: choose',
+    case: 'compacted-again-22294',
+    isOpen: true,
+  },
   caccf8e5e: {
     title: 'An empty watch request ends the member',
     releases: '3.0.0-3.0.1',

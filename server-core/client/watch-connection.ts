@@ -16,8 +16,8 @@ import {CONNECTION_BROKEN, END_OF_STREAM} from '../rpctypes/grpc-errors.ts';
 import {CallContext} from './call-context.ts';
 import {asToldToUser, isHalting, isUnavailable} from './call-errors.ts';
 import type {Client} from './client.ts';
-import {ClientStream} from './client-stream.ts';
-import type {WatchEnd} from './watch-subscription.ts';
+import {ClientStream, type StreamObserver} from './client-stream.ts';
+import type {WatchEnd, WatchOptions} from './watch-subscription.ts';
 import {INVALID_WATCH_ID, type WatchSubscription} from './watch-subscription.ts';
 
 /** Pause before a broken stream is opened again: grows by a quarter each time. watch.go: maxBackoff. */
@@ -30,10 +30,16 @@ const TOKEN_REFUSALS: ReadonlySet<string> = new Set([
   statusText(ERR_AUTH_OLD_REVISION),
 ]);
 
+interface ConnectionOwner {
+  /** Is called once the connection takes no more watches. */
+  onOver(): void;
+  observerOf(address: string, requested: () => WatchOptions | undefined): StreamObserver | undefined;
+}
+
 export class WatchConnection {
   private readonly client: Client;
   private readonly requiresLeader: boolean;
-  private readonly onOver: () => void;
+  private readonly owner: ConnectionOwner;
   private readonly over = new Promised<void>();
   private stream: ClientStream | undefined;
   /** Created on the present stream, by id. */
@@ -54,11 +60,10 @@ export class WatchConnection {
    */
   private refusal: WatchEnd | undefined;
 
-  /** `onOver` is called once it takes no more watches. */
-  constructor(client: Client, requiresLeader: boolean, onOver: () => void) {
+  constructor(client: Client, requiresLeader: boolean, owner: ConnectionOwner) {
     this.client = client;
     this.requiresLeader = requiresLeader;
-    this.onOver = onOver;
+    this.owner = owner;
   }
 
   /** Begins a watch. */
@@ -147,6 +152,7 @@ export class WatchConnection {
 
   private begin(stream: ClientStream): void {
     this.stream = stream;
+    stream.observer = this.owner.observerOf(stream.address, () => this.waiting[0]?.options);
     this.partial = undefined;
     this.cancelledIds.clear();
     for (const subscription of this.active.values()) {
@@ -166,6 +172,8 @@ export class WatchConnection {
 
   /** Takes one answer; true: all watches must go to a new stream. */
   private take(response: WatchResponse): boolean {
+    // clientv3 would panic. The run continues, so that it can report the response.
+    if (response.header === undefined && (!response.canceled || response.compactRevision !== 0)) return false;
     const whole = this.assembled(response);
     if (response.created) {
       if (this.client.behaviours.repeatsWatchOnBadToken && TOKEN_REFUSALS.has(response.cancelReason)) return true;
@@ -269,7 +277,7 @@ export class WatchConnection {
     this.waiting = [];
     for (const subscription of left) subscription?.finish(end);
     this.stream?.cancel();
-    if (this.over.resolve()) this.onOver();
+    if (this.over.resolve()) this.owner.onOver();
   }
 }
 

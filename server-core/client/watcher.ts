@@ -1,5 +1,6 @@
 // server-core/client/watcher.ts: watches of a client. Watches with the same metadata share one stream. etcd: client/v3 watch.go.
 import type {Client} from './client.ts';
+import type {StreamObserver} from './client-stream.ts';
 import {WatchConnection} from './watch-connection.ts';
 import type {WatchHandle, WatchOptions} from './watch-subscription.ts';
 import {WatchSubscription} from './watch-subscription.ts';
@@ -38,10 +39,18 @@ export class Watcher {
     for (const connection of [...this.connections.values()]) connection.close();
   }
 
+  /** Hears the messages of a new stream. `requested` returns the watch whose creation is being sent. */
+  protected observerOf(_address: string, _requested: () => WatchOptions | undefined): StreamObserver | undefined {
+    return undefined;
+  }
+
   private connection(requiresLeader: boolean): WatchConnection {
     const known = this.connections.get(requiresLeader);
     if (known !== undefined) return known;
-    const made = new WatchConnection(this.client, requiresLeader, () => this.connections.delete(requiresLeader));
+    const made = new WatchConnection(this.client, requiresLeader, {
+      onOver: () => this.connections.delete(requiresLeader),
+      observerOf: (address, requested) => this.observerOf(address, requested),
+    });
     this.connections.set(requiresLeader, made);
     this.client.env.spawn('watch stream', made.run());
     return made;

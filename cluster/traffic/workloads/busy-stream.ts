@@ -4,7 +4,6 @@
 // etcd: watchable_store.go, chanBufLen and syncVictims.
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
-import {Watcher} from '../../../server-core/client/watcher.ts';
 import {putRequest} from '../../../server-core/etcdserverpb/types.ts';
 import type {Workplace} from '../workload.ts';
 
@@ -18,7 +17,7 @@ const OPEN_US = 3_600_000_000;
 
 export function* busyStream(_env: Env, {client, index, pause, watchOn, beside}: Workplace): Fiber<void> {
   const key = `wb${index}`;
-  const watcher = new Watcher(client);
+  const watcher = client.newWatcher();
   const request = {key, startRevision: 0, prevKv: false, progressNotify: false, fragment: false, filters: []};
   const watchOnce = function* (): Fiber<void> {
     yield* watchOn(watcher, request, OPEN_US);

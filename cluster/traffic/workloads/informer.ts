@@ -3,9 +3,9 @@
 // Source: k8s.io/apiserver pkg/storage/etcd3: store.GetList, watcher.sync, store.GuaranteedUpdate.
 import type {Env} from '../../../base/env/env.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
-import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {RangeResponse, TxnResponse} from '../../../server-core/etcdserverpb/types.ts';
 import {compare, putRequest, rangeRequest, txnRequest} from '../../../server-core/etcdserverpb/types.ts';
+import type {RecordedWatcher} from '../../evidence/recorded-watcher.ts';
 import type {Workplace} from '../workload.ts';
 
 const PAGE_SIZE_MAX = 3;
@@ -18,7 +18,7 @@ const RETRY_US = 100_000;
 
 export function* informer(env: Env, place: Workplace): Fiber<void> {
   const {client, pause, random, watchOn} = place;
-  const watcher = new Watcher(client);
+  const watcher = client.newWatcher();
   place.beside('updates', updates(place));
   // The watch cache of the API server requests progress to serve consistent reads.
   env.spawn('progress', requestProgress(watcher, place));
@@ -72,7 +72,7 @@ function* updates({client, index, pause, random, traffic}: Workplace): Fiber<voi
   }
 }
 
-function* requestProgress(watcher: Watcher, {maySend, pause, random}: Workplace): Fiber<void> {
+function* requestProgress(watcher: RecordedWatcher, {maySend, pause, random}: Workplace): Fiber<void> {
   if (!maySend('progress-requests')) return;
   while (yield* pause(random.below(PROGRESS_US_MAX))) watcher.requestProgress();
 }

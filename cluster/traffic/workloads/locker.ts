@@ -11,7 +11,6 @@ import {CallContext} from '../../../server-core/client/call-context.ts';
 import {Election, Mutex} from '../../../server-core/client/concurrency.ts';
 import {LeaseClient} from '../../../server-core/client/lease-client.ts';
 import {newSession, type Session} from '../../../server-core/client/session.ts';
-import {Watcher} from '../../../server-core/client/watcher.ts';
 import type {
   CampaignResponse,
   LeaderKey,
@@ -33,7 +32,7 @@ const ELECTION = 'vote';
 
 export function* locker(env: Env, place: Workplace): Fiber<void> {
   const {client, oldestRelease, pause, random} = place;
-  const recipe = {client, watcher: new Watcher(client), leases: new LeaseClient(client)};
+  const recipe = {client, watcher: client.newWatcher(), leases: new LeaseClient(client)};
   const user = new RecipeUser(env, place);
   // Up to 3.4, the service grants a lock to a client whose session has ended: #11456.
   const hasLocks = place.maySend('locks-of-ended-sessions');

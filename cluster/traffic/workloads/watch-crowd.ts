@@ -6,7 +6,7 @@ import type {Fiber} from '../../../base/env/fiber.ts';
 import {sleepUs, until} from '../../../base/env/fiber.ts';
 import type {Random} from '../../../base/random.ts';
 import type {WatchLog, WatchLogRequest} from '../../../history/watch-log.ts';
-import {Watcher} from '../../../server-core/client/watcher.ts';
+import type {RecordedWatcher} from '../../evidence/recorded-watcher.ts';
 import type {Workplace} from '../workload.ts';
 
 /** Watches of one stream. */
@@ -38,7 +38,7 @@ function* watchTogether(
   {seenRevision, isHot}: {readonly seenRevision: number; readonly isHot: boolean},
 ): Fiber<number> {
   const {client, random, watchOn} = place;
-  const watcher = new Watcher(client);
+  const watcher = client.newWatcher();
   const crowd = {opened: 0, ended: 0, seenRevision};
   const lifetimeUsMax = isHot ? HOT_US_MAX : WATCH_US_MAX;
   const watchOnce = function* (): Fiber<void> {
@@ -60,7 +60,7 @@ function* watchTogether(
 function* requestProgress(
   env: Env,
   {isOver, maySend, random}: Workplace,
-  watcher: Watcher,
+  watcher: RecordedWatcher,
   crowd: {readonly opened: number; readonly ended: number},
 ): Fiber<void> {
   while (maySend('progress-requests') && crowd.ended < CROWD_SIZE && !isOver()) {

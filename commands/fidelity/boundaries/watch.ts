@@ -175,4 +175,5 @@ export const WATCH_PROBES: Probes<typeof WATCH_CHANGES> = {
   },
   restoreLosesEvents: {case: 'watch-after-snapshot-8411'},
   restoreExitsAtFutureWatch: {case: 'watch-future-revision-9775'},
+  repeatsCompactedEnd: {case: 'compacted-again-22294'},
 };

@@ -160,7 +160,8 @@ export class WireCalls {
     const isModel = this.port.engine.program === 'model';
     this.host.spawn('http', function* (env) {
       if (port === 'peer' && !isModel) {
-        reply.resolve((yield* curl(env, `${name}:2380`, path, {method, timeoutUs: PEER_HTTP_US_MAX})) ?? SILENT);
+        const answer = yield* curl(env, `${name}:2380`, path, {method, timeoutUs: PEER_HTTP_US_MAX});
+        reply.resolve(answer === undefined ? SILENT : {status: answer.status, body: answer.body});
         return;
       }
       if (port === 'peer') {

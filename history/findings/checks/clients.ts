@@ -109,6 +109,12 @@ export const CLIENT_CHECKS = {
     'a login succeeds with the right password, and only with it; its token is valid until it ends',
     'etcd documentation, "Authentication"',
   ),
+  protocol: other(
+    'A member sent a response that *no client can use*',
+    'each response belongs to a request or to an open watch, and has the fields that the API describes',
+    'etcd documentation, "API reference"',
+    {group: 'api', isBroad: true},
+  ),
   'watch-ordered': watch('A watch received events in a *wrong order*', 'events are ordered by revision', WATCH),
   'watch-unique': watch('A watch received an event *twice*', 'no event is received twice', WATCH),
   'watch-atomic': watch(
@@ -169,6 +175,6 @@ export const CLIENT_CHECKS = {
     'an event follows the request that caused it',
     WATCH,
   ),
-  'watch-end': watch('A watch received events after its end', 'nothing follows the end of a watch', WATCH),
+  'watch-end': watch('A watch received a response after its end', 'nothing follows the end of a watch', WATCH),
   'watch-delivery': watch('A watch *missed an event*', 'an open watch receives every event', WATCH),
 };

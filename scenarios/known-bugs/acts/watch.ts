@@ -45,6 +45,11 @@ export const WATCH_ACTS: ActRules = {
     say: ({member, revision}) =>
       `${member} ignores a progress request at ${revision}, because an earlier one still waits for the next event`,
   },
+  22294: {
+    same: ['key'],
+    say: ({member, keys, revision}) =>
+      `${member} reports again to the watch of ${keys} that ${revision} is compacted, because it has kept it among the slow watches`,
+  },
   '20221-events': {
     same: ['key'],
     say: ({member, keys, revision}) =>

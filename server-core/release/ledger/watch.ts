@@ -186,6 +186,13 @@ export const WATCH_CHANGES = {
     ids: '#9775',
     bugIn: '3.1.11-3.1.15, 3.2.6-3.2.20, 3.3.0-3.3.5',
   },
+  repeatsCompactedEnd: {
+    what: 'With 512 or more slow watches, a compacted watch stays among them, and is told of its end in each round.',
+    see: 'create 600 watches from a compacted revision on one stream',
+    where: 'mvcc/watcher_group.go: choose',
+    ids: '#22294 #22295',
+    bugIn: '3.0-',
+  },
   keepsOldEventsInMemory: {
     what: 'Lagging watches kept events in memory; this was reverted.',
     see: 'memory with many lagging watches',

@@ -1,0 +1,42 @@
+// history/unexpected-response.ts: a message of a member that has no place in any operation, call or watch, or that a client library
+// discards. Recorders write it into the timeline, so that checkers/unexpected-responses.ts can report it.
+import {z} from 'zod';
+
+export const unexpectedResponseSchema = z.strictObject({
+  kind: z.literal('unexpected-response'),
+  /** As in `Watch/Watch`. */
+  method: z.string(),
+  problem: z.enum([
+    'unrequested',
+    'undecodable',
+    'no-header',
+    'unknown-watch',
+    'watch-id-in-use',
+    'misplaced-events',
+    'fragment',
+    'after-end',
+  ]),
+  /** The id of the watch in the record, if it is about a recorded one. */
+  watch: z.int().min(0).optional(),
+  /** With `after-end`: the kind of the watch's end, and that of the response after it. */
+  end: z.string().optional(),
+  next: z.string().optional(),
+});
+
+export type UnexpectedResponse = Readonly<z.infer<typeof unexpectedResponseSchema>>;
+export type ResponseProblem = UnexpectedResponse['problem'];
+
+const WORDS: Readonly<Record<ResponseProblem, string>> = {
+  unrequested: 'a response for which there was no request',
+  undecodable: 'a response that cannot be decoded',
+  'no-header': 'a response without a header',
+  'unknown-watch': 'a response for a watch that is not open on its stream',
+  'watch-id-in-use': 'the id of an open watch for a new watch',
+  'misplaced-events': 'events in a response that creates or ends a watch',
+  fragment: 'a fragment to a watch that had not requested fragments',
+  'after-end': 'a response for a watch that had ended',
+};
+
+/** Follows the name of the member. */
+export const describeUnexpected = ({method, problem}: Pick<UnexpectedResponse, 'method' | 'problem'>): string =>
+  `sent ${WORDS[problem]} (${method})`;
