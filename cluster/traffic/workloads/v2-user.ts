@@ -48,7 +48,7 @@ export function* v2User(env: Env, place: Workplace): Fiber<void> {
     const key = `${DIRECTORY}/k${random.below(KEY_COUNT)}`;
     const call = drawCall(random, key, `${index}.${number}`, seen.get(key) ?? {});
     const form = isMistaken && call.form['prevExist'] === 'true' ? {prevExist: 'true', dir: 'true'} : call.form;
-    const node = nodeOf(yield* send(place, client, {...call, form}));
+    const node = nodeOf(yield* sendV2(place, client, {...call, form}));
     if (node !== undefined) seen.set(key, node);
   }
   client.close();
@@ -90,7 +90,7 @@ function* follow(env: Env, place: Workplace, client: V2Client): Fiber<void> {
   let waitIndex = 0;
   while (!isOver()) {
     const form = {wait: 'true', recursive: 'true', ...(waitIndex === 0 ? {} : {waitIndex: String(waitIndex)})};
-    const reply = yield* send(place, client, {method: 'GET', key: DIRECTORY, form}, after(env.clock, POLL_US));
+    const reply = yield* sendV2(place, client, {method: 'GET', key: DIRECTORY, form}, after(env.clock, POLL_US));
     const event = nodeOf(reply)?.modifiedIndex;
     if (event !== undefined) waitIndex = event + 1;
     // Events of that time were removed, so the client starts with the current ones.
@@ -100,7 +100,7 @@ function* follow(env: Env, place: Workplace, client: V2Client): Fiber<void> {
   client.close();
 }
 
-function* send(
+export function* sendV2(
   place: Workplace,
   client: V2Client,
   {method, key, form}: V2Call,
