@@ -1,14 +1,15 @@
 // tools/newcomer.ts: `npm run newcomer [-- --node 20,22,24]`: what a new user does. For each version of Node, it installs the package in an
 // empty project, and runs the examples of docs/examples/. The oldest Node also runs the commands of the README, and the newest
 // those of the other pages (tools/docs/examples/).
-// The git URL names the last commit. Packing rewrites dist/, so it must not run beside the tests.
-import {chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+// The package is that of the last commit: from its git URL, or as the tarball that a nightly template makes (newcomer-workflows.ts).
+import {chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {delimiter, join} from 'node:path';
 import {pathToFileURL} from 'node:url';
 import {parseArgs} from 'node:util';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {InputError} from '../base/input-error.ts';
+import {findNpms} from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_VIOLATION} from '../cli/exit-code.ts';
 import {shellWord} from '../reports/reproduce.ts';
 import {useLocalMirror} from './docs/examples/local-mirror.ts';
@@ -23,6 +24,7 @@ import {
   stepsOf,
 } from './docs/examples/steps.ts';
 import {manualPages} from './docs/generated.ts';
+import {tryNight} from './newcomer-workflows.ts';
 import {runTool} from './run-tool.ts';
 import {ROOT} from './source-files.ts';
 
@@ -186,6 +188,19 @@ async function trySetting(
   return isOk;
 }
 
+/** Each template with another major of npm. Leaves the tarball in the folder. Throws InputError. */
+async function tryNights(folder: string): Promise<boolean> {
+  const [older, newer] = Array.from(findNpms(), ([major, bin]) => ({major, bin}));
+  if (older === undefined || newer === undefined)
+    throw new InputError('npm 11 and 12 are missing; run .ci/install-npm');
+  const onPacked = (packed: string): void => cpSync(join(packed, TARBALL), join(folder, TARBALL));
+  const results = await Promise.all([
+    tryNight({system: 'gitlab', npm: older, environment: usersEnvironment(older.bin), onPacked}),
+    tryNight({system: 'github', npm: newer, environment: usersEnvironment(newer.bin)}),
+  ]);
+  return results.every(Boolean);
+}
+
 await runTool('newcomer', async () => {
   const {values} = parseArgs({options: {node: {type: 'string', default: OLDEST_AND_NEWEST}}});
   const settings = values.node.split(',').map((major) => {
@@ -200,8 +215,9 @@ await runTool('newcomer', async () => {
   chmodSync(folder, 0o755);
   const mirror = await useLocalMirror();
   try {
-    const pack = passes(`npm pack --silent --pack-destination ${shellWord(folder)}`);
-    if (!(await run(pack, {label: 'checkout', cwd: ROOT}))) return EXIT_VIOLATION;
+    const nights = await tryNights(folder);
+    // Without the tarball, the oldest Node has nothing to install.
+    if (!existsSync(join(folder, TARBALL))) return EXIT_VIOLATION;
     const withBinary = steps.filter(needsBinary);
     if (!mirror.hasBinary) for (const {command} of withBinary) console.log(`SKIPPED without its binary: ${command}`);
     const once = [...OWN_ONCE, ...(mirror.hasBinary ? withBinary.flatMap(asOtherUser) : [])];
@@ -214,7 +230,7 @@ await runTool('newcomer', async () => {
         return trySetting(setting, folder, isOldest ? once : [], ofPages);
       }),
     );
-    return results.every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
+    return [nights, ...results].every(Boolean) ? EXIT_OK : EXIT_VIOLATION;
   } finally {
     mirror.close();
     rmSync(folder, {recursive: true, force: true});

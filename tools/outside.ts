@@ -11,6 +11,7 @@ import {
   findJq,
   findKubernetes,
   findNewestGo,
+  findNpms,
   findPgBouncer,
   findPostgres,
   findRealBinaries,
@@ -18,6 +19,7 @@ import {
   findUnlistedBinary,
   findWorkflowChecks,
   hasNamespaces,
+  NPM_MAJORS,
   REAL_RELEASES,
 } from '../base/testing/outside.ts';
 import {EXIT_OK, EXIT_UNKNOWN} from '../cli/exit-code.ts';
@@ -39,6 +41,7 @@ await runTool('outside', async () => {
           findDelve(),
           findGo(),
           findNewestGo(),
+          findNpms().size === NPM_MAJORS.length || undefined,
           findImageTools(),
           findJq(),
           findPostgres(),

@@ -13,6 +13,9 @@ export const REAL_RELEASES = ['3.3.25', '3.4.23', '3.5.16'] as const;
 /** The releases that are built from Go modules. They have a list of their own, because many slow tests loop over the one above. */
 export const CURRENT_RELEASES = ['3.6.18', '3.7.5'] as const;
 
+/** Those with which the files in docs/examples/ci/ must work. */
+export const NPM_MAJORS = ['11', '12'] as const;
+
 /** The folder with data that others recorded; it need not exist. */
 export const sharedFolder = (environment: Environment = process.env): string =>
   environment['ETCDSIM_ORACLES'] ?? resolve(import.meta.dirname, '../../../shared');
@@ -104,6 +107,18 @@ export function findCompiler(environment: Environment = process.env): string | u
 export function findJq(environment: Environment = process.env): string | undefined {
   const paths = (environment['PATH'] ?? '').split(delimiter).map((folder) => join(folder, 'jq'));
   return found({what: 'jq', paths, remedy: 'install the package jq'}, environment);
+}
+
+/** The folders with `npm` and `npx`, by the major of npm. */
+export function findNpms(environment: Environment = process.env): ReadonlyMap<string, string> {
+  const root = environment['ETCDSIM_NPM'] ?? join(homedir(), '.cache/etcdsim-npm');
+  const folders = new Map<string, string>();
+  for (const major of NPM_MAJORS) {
+    const paths = [join(root, major, 'node_modules/.bin')];
+    const folder = found({what: `npm ${major}`, paths, remedy: 'run .ci/install-npm'}, environment);
+    if (folder !== undefined) folders.set(major, folder);
+  }
+  return folders;
 }
 
 /** Delve's program. */

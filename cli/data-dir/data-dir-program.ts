@@ -3,6 +3,7 @@
 import type {Command} from 'commander';
 import {Option} from 'commander';
 import {InputError} from '../../base/input-error.ts';
+import {shellWord} from '../../reports/reproduce.ts';
 import {collect} from '../options/values.ts';
 import {recordArgument} from '../serve/journal-argument.ts';
 import type {ExportArguments} from './data-dir-export.ts';
@@ -34,7 +35,7 @@ export function addDataDir(program: Command, exits: Exits): void {
       exits(async (path: string, given: InspectArguments, {args}: Command) => {
         if (args.length > 1)
           throw new InputError(
-            `data-dir inspect reads one path. To compare members and find the newest data, run \`etcdsim recover ${args.join(' ')}\``,
+            `data-dir inspect reads one path. To compare members and find the newest data, run \`etcdsim recover ${args.map((word) => shellWord(word)).join(' ')}\``,
           );
         return (await import('./data-dir-inspect.ts')).dataDirInspectCommand(path, given);
       }),

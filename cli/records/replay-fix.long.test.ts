@@ -5,6 +5,7 @@ import {delimiter, join} from 'node:path';
 import {afterAll, beforeAll, describe, expect, test} from 'vitest';
 import {findJq, findRealBinaries} from '../../base/testing/outside.ts';
 import {newFolder} from '../testing/campaigns.ts';
+import {COMPACTED_DELETION as PLAN} from '../testing/compacted-deletion.ts';
 import {etcdsim} from '../testing/stored.ts';
 
 const binaries = findRealBinaries();
@@ -13,24 +14,6 @@ const cwd = newFolder();
 process.chdir(cwd);
 afterAll(() => rmSync(cwd, {recursive: true, force: true}));
 
-const call = (rpc, request) => ({op: 'call', rpc, request});
-const revision = {$: 'rev', from: 'head', plus: 0};
-const calls = [
-  call('Auth/RoleAdd', {name: 'spare'}),
-  call('KV/Put', {key: 'a', value: '1'}),
-  call('KV/DeleteRange', {key: 'a'}),
-  call('KV/Compact', {revision, physical: true}),
-  {op: 'send', rpc: 'Watch/Watch', stream: 0, request: {create_request: {key: 'a', start_revision: revision}}},
-];
-const PLAN = {
-  planVersion: 1,
-  scenario: 'mine',
-  exemptions: false,
-  cluster: {memberCount: 1, release: '3.4.23'},
-  traffic: {clientCount: 1, operationsPerSecond: 0.001, watcherCount: 0, leaseHolderCount: 0},
-  safetyUs: 2_000_000,
-  requests: [{atUs: 1_500_000, target: {who: 'leader'}, calls}],
-};
 const SMALL = 'out/mine-1/small.json';
 const small = () => JSON.parse(readFileSync(SMALL, 'utf8'));
 

@@ -3,6 +3,7 @@
 
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
+import {planFileIn} from '../../history/overrides.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
@@ -243,7 +244,9 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
 /** The command that repeats the campaign. */
 function commandLine({words, range, base, isGuided = false}: SeedsToRun, {time}: SeedsOutput): string {
   const seeds = isEndless(range) ? `--time ${time}` : `--seeds ${range.first}..${range.last}`;
-  return [`${programName()} run`, ...words, seeds, ...(isGuided ? ['--guided'] : []), ...optionsLine(base)].join(' ');
+  // A plan file contains the name of its scenario, and `run` refuses both together.
+  const named = planFileIn(base.overrides) === undefined ? words : [];
+  return [`${programName()} run`, ...named, seeds, ...(isGuided ? ['--guided'] : []), ...optionsLine(base)].join(' ');
 }
 
 /** True if only the time limit ends the campaign. */

@@ -11,7 +11,7 @@ import type {ResultLine} from '../../runs/output/result-line.ts';
 
 const PROGRAM = resolve(import.meta.dirname, '../../bin/etcdsim');
 /** These tests can run in such a job themselves. */
-const OUTSIDE_CI = {GITHUB_RUN_ID: '', CI_PIPELINE_ID: '', GITHUB_ACTIONS: '', GITHUB_STEP_SUMMARY: ''};
+export const OUTSIDE_CI = {GITHUB_RUN_ID: '', CI_PIPELINE_ID: '', GITHUB_ACTIONS: '', GITHUB_STEP_SUMMARY: ''};
 
 /** Arguments for runs that take a few milliseconds each. */
 export const CHEAP_RUNS = ['healthy', '--release', '3.5.16', '--members', '1', '--for', '100ms'];

@@ -1,12 +1,12 @@
 // cli/testing/ci-system.ts: runs the jobs of the files in docs/examples/ci/ on this machine. Their command lines run as they are, each job in an empty folder.
 // Caches and artifacts are folders here, with the rules that GitHub and GitLab document.
-import {execFile, execFileSync} from 'node:child_process';
-import {cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
+import {execFile} from 'node:child_process';
+import {cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
-import {join} from 'node:path';
+import {delimiter, dirname, join} from 'node:path';
 import {parse} from 'yaml';
 import {must} from '../../base/assert.ts';
-import {shellWord} from '../../reports/reproduce.ts';
+import {commitAll, git, makePackage} from './ci-package.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -36,24 +36,65 @@ export interface JobResult {
 
 const ROOT = join(import.meta.dirname, '../..');
 
-export const exampleFile = (name: string) => parse(readFileSync(join(ROOT, 'docs/examples/ci', name), 'utf8'));
+export const EXAMPLES: string = join(ROOT, 'docs/examples/ci');
+const PLACEHOLDER = 'git+https://HOST/PATH/etcdsim.git#COMMIT';
+/** A closed port. */
+const NO_REGISTRY = 'http://127.0.0.1:1';
+/** Where `init --ci` writes its template. */
+const WRITTEN = {github: '.github/workflows/etcdsim-nightly.yml', gitlab: '.gitlab-ci.yml'} as const;
+
+const exampleText = (name: string): string => readFileSync(join(EXAMPLES, name), 'utf8');
+export const exampleFile = (name: string) => parse(exampleText(name));
+
+export interface CiOptions {
+  /** The folder with `npm` and `npx`. */
+  readonly npm: string;
+  /** They replace those of the files. */
+  readonly variables?: Variables;
+  /** The files of a checkout, and those of its parent commit. */
+  readonly repository?: Variables;
+  readonly base?: Variables;
+  /** The git URL of etcdsim. Default: that of ci-package.ts. */
+  readonly source?: string;
+  /** Default: an empty home, and no registry. */
+  readonly environment?: NodeJS.ProcessEnv;
+  /** Gets the name of the file and the text of each shell step that is executed. */
+  readonly onStep?: (file: string, script: string) => void;
+}
 
 /** Call remove() at the end. */
 export class CiSystem {
   private readonly root = mkdtempSync(join(tmpdir(), 'etcdsim-ci-'));
-  private readonly variables: Variables;
+  private readonly options: CiOptions;
+  private readonly source: string;
   private readonly repository: Variables;
   private readonly base: Variables | undefined;
+  /** What `init` has made of a template, by the name of that template. */
+  private readonly written = new Map<string, string>();
   /** Folders by key and by name, the newest last. */
   private readonly caches = new Map<string, string>();
   private readonly artifacts = new Map<string, string>();
 
-  /** `variables` replace those of the files. `repository`: the files of a checkout. `base`: those of its parent commit. */
-  constructor(variables: Variables, repository: Variables = {}, base?: Variables) {
-    this.base = base;
-    this.variables = {...variables, ETCDSIM_PACKAGE: this.pack()};
+  constructor(options: CiOptions) {
+    this.options = options;
+    this.base = options.base;
+    this.source = options.source ?? makePackage(join(this.root, 'package'));
     // With package.json, npm does not look for a project in the folders above.
-    this.repository = {...repository, 'package.json': '{}'};
+    this.repository = {...options.repository, 'package.json': '{}'};
+  }
+
+  /** Installs etcdsim in a project as the README says, and runs `init --ci`. Later jobs of that template use the written file. */
+  async init(system: keyof typeof WRITTEN): Promise<JobResult> {
+    const result = this.newJob();
+    const script = `echo allow-git=root >>.npmrc; npm install --save-dev "$SOURCE"; npx --no-install etcdsim init --ci ${system}`;
+    await this.run(['sh', '-ec', script], {SOURCE: this.source}, result);
+    if (result.status === 0)
+      this.written.set(`${system}-nightly.yml`, readFileSync(join(result.folder, WRITTEN[system]), 'utf8'));
+    return result;
+  }
+
+  private read(file: string) {
+    return parse(this.written.get(file) ?? exampleText(file).replace(PLACEHOLDER, () => this.source));
   }
 
   remove(): void {
@@ -66,7 +107,7 @@ export class CiSystem {
     name: string,
     {id = 1, attempt = 1, shard = 0, build = 'binary'} = {},
   ): Promise<JobResult> {
-    const workflow = exampleFile(file);
+    const workflow = this.read(file);
     const context: Readonly<Record<string, unknown>> = {
       'github.run_id': id,
       'github.run_attempt': attempt,
@@ -84,14 +125,17 @@ export class CiSystem {
       const conditions = {'success()': result.status === 0, 'failure()': result.status !== 0, 'always()': true};
       if (!must(conditions[(step.if ?? 'success()') as keyof typeof conditions], 'a known condition')) continue;
       if (step.run === undefined) this.act(step, result.folder);
-      else await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own, ...event}, result);
+      else {
+        this.options.onStep?.(file, step.run);
+        await this.run(['sh', '-ec', step.run], {...workflow.env, ...job.env, ...own, ...event}, result);
+      }
     }
     return result;
   }
 
   /** One job of a GitLab pipeline; `index`: its number among the parallel ones. */
   async gitlab(file: string, name: string, index = 1): Promise<JobResult> {
-    const jobs = exampleFile(file);
+    const jobs = this.read(file);
     const [own, base] = [jobs[name], jobs[jobs[name].extends]];
     const job: GitlabJob = {...base, ...own, cache: {...base.cache, ...own.cache}};
     const {key, paths, policy, when} = must(job.cache, 'a cache');
@@ -101,8 +145,9 @@ export class CiSystem {
     for (const [from, folder] of this.artifacts)
       if (job.needs.includes(from.split(' ')[0] ?? '')) copy(folder, result.folder);
     const node = {CI_PIPELINE_ID: '1', CI_NODE_INDEX: String(index), CI_NODE_TOTAL: String(job.parallel ?? 1)};
-    const script = [...(job.before_script ?? []), ...job.script].join('\n');
-    await this.run(['bash', '-ec', script], {...job.variables, ...node}, result);
+    const lines = [...(job.before_script ?? []), ...job.script];
+    for (const line of lines) this.options.onStep?.(file, line);
+    await this.run(['bash', '-ec', lines.join('\n')], {...job.variables, ...node}, result);
     const isKept = (condition: string | undefined) => result.status === 0 || condition === 'always';
     if (policy !== 'pull' && isKept(when) && existsSync(cache)) this.caches.set(key, this.keep(cache));
     if (isKept(job.artifacts.when))
@@ -112,24 +157,26 @@ export class CiSystem {
 
   /** The container of a Kubernetes Job. `secrets`: by 'NAME/KEY'. */
   async kubernetes(file: string, secrets: Variables): Promise<JobResult> {
-    const [{command, env}] = exampleFile(file).spec.template.spec.containers;
+    const [{command, env}] = this.read(file).spec.template.spec.containers;
     const variables: Record<string, string> = {};
     for (const {name, value, valueFrom} of env)
       variables[name] = value ?? must(secrets[`${valueFrom.secretKeyRef.name}/${valueFrom.secretKeyRef.key}`], name);
     const result = this.newJob();
+    this.options.onStep?.(file, command.at(-1));
     await this.run(command, variables, result);
     return result;
   }
 
   /** The only presubmit job in a file for Prow. Its artifacts are in the folder `artifacts` of the job. */
   async prow(file: string): Promise<JobResult> {
-    const [{command, env}] = exampleFile(file).presubmits['ORG/REPOSITORY'][0].spec.containers;
+    const [{command, env}] = this.read(file).presubmits['ORG/REPOSITORY'][0].spec.containers;
     const result = this.newJob();
     const variables: Record<string, string> = {
       PULL_BASE_SHA: commitIn(result.folder, 'HEAD^'),
       ARTIFACTS: join(result.folder, 'artifacts'),
     };
     for (const {name, value} of env) variables[name] = value;
+    this.options.onStep?.(file, command.at(-1));
     await this.run(command, variables, result);
     return result;
   }
@@ -171,17 +218,26 @@ export class CiSystem {
   }
 
   private run([program = '', ...args]: readonly string[], variables: Variables, result: JobResult): Promise<void> {
-    const {PATH, TMPDIR} = process.env;
-    const npm = {npm_config_offline: 'true', npm_config_update_notifier: 'false'};
-    const env = {
-      PATH,
-      TMPDIR,
+    const closed = {
+      PATH: process.env['PATH'],
+      TMPDIR: process.env['TMPDIR'],
       HOME: this.root,
+      npm_config_registry: NO_REGISTRY,
+    };
+    const {npm, environment = closed} = this.options;
+    const env = {
+      ...environment,
+      // npm 12 needs a newer Node than the system may have.
+      PATH: [npm, dirname(process.execPath), environment['PATH']].join(delimiter),
       NO_COLOR: '1',
       ETCDSIM_CORES: '1',
-      ...npm,
+      npm_config_update_notifier: 'false',
+      // This can run in such a job itself.
+      GITHUB_ACTIONS: '',
+      GITHUB_RUN_ID: '',
+      GITHUB_STEP_SUMMARY: '',
       ...variables,
-      ...this.variables,
+      ...this.options.variables,
     };
     return new Promise((done) => {
       execFile(program, args, {cwd: result.folder, env}, (error, stdout, stderr) => {
@@ -194,16 +250,12 @@ export class CiSystem {
 
   private newJob(): JobResult {
     const folder = mkdtempSync(join(this.root, 'job-'));
-    const git = (...words: string[]) =>
-      execFileSync('git', ['-c', 'user.name=ci', '-c', 'user.email=ci@example.com', ...words], {cwd: folder});
     for (const files of this.base === undefined ? [this.repository] : [this.base, this.repository]) {
       for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
       if (this.base === undefined) continue;
-      git('init', '--quiet');
-      git('add', '.');
-      git('commit', '--quiet', '--message', 'files');
+      commitAll(folder);
       // As in GitHub's checkout of a pull request.
-      git('checkout', '--quiet', '--detach');
+      git(folder, 'checkout', '--quiet', '--detach');
     }
     return {folder, status: 0, output: ''};
   }
@@ -214,22 +266,9 @@ export class CiSystem {
     copy(path, join(folder, below));
     return folder;
   }
-
-  /** A tarball whose command starts this checkout, so npm needs no network. `npm run newcomer` installs the real one. */
-  private pack(): string {
-    const folder = join(this.root, 'package');
-    mkdirSync(folder);
-    writeFileSync(join(folder, 'package.json'), JSON.stringify({name: 'etcdsim', version: '0.0.0', bin: 'start'}));
-    writeFileSync(join(folder, 'start'), `#!/bin/sh\nexec ${shellWord(join(ROOT, 'bin/etcdsim'))} "$@"\n`, {
-      mode: 0o755,
-    });
-    execFileSync('tar', ['-czf', 'etcdsim.tgz', 'package'], {cwd: this.root});
-    return join(this.root, 'etcdsim.tgz');
-  }
 }
 
-const commitIn = (cwd: string, ref: string): string =>
-  execFileSync('git', ['rev-parse', ref], {cwd, encoding: 'utf8'}).trim();
+const commitIn = (folder: string, ref: string): string => git(folder, 'rev-parse', ref);
 
 function copy(from: string | undefined, to: string): void {
   if (from !== undefined && existsSync(from)) cpSync(from, to, {recursive: true});

@@ -23,6 +23,7 @@ const STAGES: Readonly<Record<string, readonly string[]>> = {
     'findImageTools',
     'findKubernetes',
     'findWorkflowChecks',
+    'findNpms',
   ],
 };
 

@@ -10,7 +10,16 @@ const STAGES =
   'checks quick slow commands pages old-etcd new-etcd go services known-bugs mutants newcomer arm64 fidelity upgrades outages'.split(
     ' ',
   );
-const INSTALLERS = ['etcd', 'go-programs', 'newest-go', 'delve', 'workflow-checks', 'kubernetes', 'arm64-machine'];
+const INSTALLERS = [
+  'etcd',
+  'go-programs',
+  'newest-go',
+  'delve',
+  'npm',
+  'workflow-checks',
+  'kubernetes',
+  'arm64-machine',
+];
 const STAND_INS = ['bin/npm', 'bin/etcdsim', 'bin/micromamba', ...INSTALLERS.map((name) => `.ci/install-${name}`)];
 const STAND_IN = `#!/bin/sh
 call="\${0##*/} $*"
@@ -87,7 +96,7 @@ test.each([
   ['quick', ['npm test']],
   ['commands', [LONG_TESTS]],
   ['old-etcd', ['install-etcd 3.3.25 3.4.23 3.5.16', LONG_TESTS]],
-  ['newcomer', ['install-etcd 3.3.25', 'npm run newcomer']],
+  ['newcomer', ['install-etcd 3.3.25', 'install-npm', 'npm run newcomer']],
   ['arm64', ['install-arm64-machine', 'npm run test:arm64 -- supervisor']],
 ])('%s alone installs only what it needs', (stage, expected) => {
   const {status, outcomes, calls} = run([stage]);

@@ -22,6 +22,7 @@ import {SteppedTime} from '../../../library/journal/judge-journal.ts';
 import {recordOf, worldOf} from '../../../library/journal/record.ts';
 import {JournalPlayer} from '../../../library/journal/replay.ts';
 import {CaseEnd} from '../../../library/run/judge-case.ts';
+import {shellWord} from '../../../reports/reproduce.ts';
 import {KeptInputs} from './kept-inputs.ts';
 import {LongRun} from './long-run.ts';
 
@@ -84,7 +85,7 @@ export async function judgeServed(path: string, options: JudgeOptions = {}): Pro
     ...(cut === undefined
       ? []
       : [
-          `${endsEarly === undefined ? `The whole run is in ${path}` : 'It has more than the record'}; \`etcdsim serve ${path} --at TIME\` shows any moment of it.`,
+          `${endsEarly === undefined ? `The whole run is in ${path}` : 'It has more than the record'}; \`etcdsim serve ${shellWord(path)} --at TIME\` shows any moment of it.`,
         ]),
   ];
   return {record, isWhole, notes};
