@@ -1,8 +1,9 @@
 // Printed commands work on another computer, and never repeat the seed of another version.
+import {join, relative} from 'node:path';
 import {expect, test} from 'vitest';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {buildOverride, planFileOverride} from '../history/overrides.ts';
-import {ANYWHERE, repeatLine, reproduceLine} from './reproduce.ts';
+import {ANYWHERE, repeatLine, reproduceLine, scenarioWord} from './reproduce.ts';
 
 test.each([
   [`${CODE_VERSION} (abc1234)`, 'etcdsim run swarm --seed 37'],
@@ -22,7 +23,10 @@ test.each([
 
 test('a shipped case is named without the place of the package', () => {
   const scenario = '../../usr/lib/node_modules/etcdsim/scenarios/cases/a.case.ts';
-  expect(reproduceLine({scenario, seed: 1})).toBe('etcdsim run scenarios/cases/a.case.ts --seed 1');
+  expect(reproduceLine({scenario, seed: 1})).toBe('etcdsim run a --seed 1');
+  const own = join(import.meta.dirname, '../scenarios/cases/a.case.ts#2');
+  for (const path of [own, relative('.', own)]) expect(scenarioWord(path)).toBe("'a#2'");
+  expect(scenarioWord('/other/scenarios/cases/a.case.ts')).toBe('/other/scenarios/cases/a.case.ts');
 });
 
 test('an experiment is repeated from its record, wherever that is', () => {

@@ -1,4 +1,5 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
+import {argumentFor} from '../base/case-path.ts';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {RECORD_FILE} from '../base/run-files.ts';
 import {isRaceOfProgram} from '../history/counted-race.ts';
@@ -22,8 +23,8 @@ export const ANYWHERE: CommandPlace = {program: 'etcdsim', record: RECORD_FILE};
 const {process: host} = globalThis as {readonly process?: {readonly platform: string; cwd(): string}};
 const IS_WINDOWS = host?.platform === 'win32';
 
-/** `run` finds a shipped case by this end of its path, wherever the package is. */
-const INSTALLED_CASE = /^(?:.*\/)?node_modules\/etcdsim\/(scenarios\/cases\/[^/#]+)$/;
+/** The scenario or case as `run` takes it in the current folder. */
+export const scenarioWord = (scenario: string): string => shellWord(argumentFor(scenario, host?.cwd()));
 
 /** A file below the current folder has the same place in another checkout or job. */
 function fromHere(path: string): string {
@@ -45,11 +46,7 @@ export function reproduceLine(
 ): string {
   // A plan file contains the name of its scenario.
   const isOwn = planFileIn(overrides) !== undefined;
-  const parts = [
-    `${program} run`,
-    ...(isOwn ? [] : [shellWord(scenario.replace(INSTALLED_CASE, '$1'))]),
-    `--seed ${seed}`,
-  ];
+  const parts = [`${program} run`, ...(isOwn ? [] : [scenarioWord(scenario)]), `--seed ${seed}`];
   if (plant !== undefined) parts.push(`--plant ${shellWord(plant)}`);
   return [...parts, ...optionsFor({overrides})].join(' ');
 }

@@ -1,6 +1,6 @@
 // runs/all.ts: what `all` means for `run` and `campaign`.
 
-import {basename} from 'node:path';
+import {listedName} from '../base/case-path.ts';
 import {type Engine, MODEL} from '../history/engine.ts';
 import {buildsIn, choiceOf, type PlanOverride} from '../history/overrides.ts';
 import {isInRange} from '../library/file/release-range.ts';
@@ -11,8 +11,6 @@ import {modelOf} from '../server-core/release/released.ts';
 import {usualWorkOf} from './baseline/change/rare-functions.ts';
 import {shippedCaseFiles} from './shipped-cases.ts';
 import {SEARCH} from './spec.ts';
-
-const shortName = (name: string): string => basename(name).replace(/\.case\.\w+/, '');
 
 /** The scenarios of `all` and these shipped cases. The search finds the most, and after it the cheapest comes first. */
 export function allInOrder(cases: readonly string[] = [], engine: Engine = MODEL): string[] {
@@ -42,7 +40,7 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
     else names.push(name);
   }
   const note = (reason: string, leftOut: readonly string[]): string[] =>
-    leftOut.length === 0 ? [] : [`skipped cases, because ${reason}: ${leftOut.map(shortName).join(', ')}`];
+    leftOut.length === 0 ? [] : [`skipped cases, because ${reason}: ${leftOut.map(listedName).join(', ')}`];
   return {
     names,
     skippedCount: broken.length + unfit.length,
@@ -52,7 +50,7 @@ export async function casesOfAll(release: string, isModel = true): Promise<Cases
 
 /** One line for each skipped case. `reasons`: by the name of the case. */
 export const skippedLines = (reasons: ReadonlyMap<string, string>): string[] =>
-  [...reasons].map(([name, reason]) => `${shortName(name)}: ${reason}`).sort();
+  [...reasons].map(([name, reason]) => `${listedName(name)}: ${reason}`).sort();
 
 /**
  * The releases on which `all` runs the shipped cases: the chosen ones, or else those of the binaries. Undefined: the

@@ -2,8 +2,9 @@
 // types.
 
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
-import {join, relative} from 'node:path';
+import {basename, join, relative} from 'node:path';
 import {must} from '../base/assert.ts';
+import {listedName} from '../base/case-path.ts';
 import {InputError} from '../base/input-error.ts';
 import {loadCases} from '../library/file/load-case.ts';
 import {SHIPPED_CASES_FOLDER} from '../library/file/named-case.ts';
@@ -95,14 +96,16 @@ export function casesOf(text: string): string[] {
 }
 
 /**
- * Arguments of `run` and `bisect`, in which a bug's id or number, or `scenarios/cases/FILE`, becomes the path of the
- * case.
+ * Arguments of `run` and `bisect`, in which a bug's id or number, the name of a shipped case, or `scenarios/cases/FILE`
+ * becomes the path of the case.
  */
 export function withShippedCases(names: readonly string[]): string[] {
   return names.flatMap((name) => {
     if (NUMBER.test(name) || KNOWN_BUGS.has(name.replace(/^#/, ''))) return casesOf(name);
-    const file = /^scenarios\/cases\/([^/]+)$/.exec(name)?.[1];
-    return file !== undefined && !existsSync(name) && existsSync(pathOf(file)) ? [pathOf(file)] : [name];
+    const [, given = name, number = ''] = /^(.*)(#\d+)$/.exec(name) ?? [];
+    const isMeant = (path: string): boolean => [listedName(path), `scenarios/cases/${basename(path)}`].includes(given);
+    const path = existsSync(given) ? undefined : shippedCaseFiles().find(isMeant);
+    return [path === undefined ? name : path + number];
   });
 }
 

@@ -1,6 +1,8 @@
 // cli/campaign/campaign-log.ts: what `etcdsim campaign` prints while it runs: a short entry for each new cause, a line of
 // progress now and then, and no progress bar.
+
 import {join} from 'node:path';
+import {listedName} from '../../base/case-path.ts';
 import type {CampaignLog} from '../../commands/campaign/coordinator.ts';
 import {comparisonText} from '../../reports/baseline/baseline-words.ts';
 import type {CampaignReport} from '../../reports/campaign/campaign-report.ts';
@@ -72,7 +74,7 @@ export function campaignLog(out: string, seconds: () => number, print: (line: st
         : (experiment?.text ?? (comparison && comparisonText(comparison)));
       tell(
         `${isWaiting ? 'FOUND' : statusWord(cause, report)}  ${clipped(title, TITLE_LENGTH_MAX)}`,
-        dotted(labelText(cause), run === undefined ? '' : `${run.scenario} seed ${run.seed}`),
+        dotted(labelText(cause), run === undefined ? '' : `${listedName(run.scenario)} seed ${run.seed}`),
         ...(evidence === undefined ? [] : filled(`${evidence}.`.split(' '), TEXT_WIDTH)),
         ...(command === undefined ? [] : [logCommand(command)]),
       );

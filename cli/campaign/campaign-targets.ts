@@ -1,7 +1,7 @@
 // cli/campaign/campaign-targets.ts: what a campaign runs with each seed: the scenarios and cases that the user named, each on the releases that it can have.
 
 import {relative, sep} from 'node:path';
-import {isCasePath} from '../../base/case-path.ts';
+import {isCasePath, listedName} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError, SetupProblem} from '../../base/input-error.ts';
 import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
@@ -100,7 +100,7 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
       ...(DATA_FILE.test(name) ? {text: readText(name)} : {}),
     })),
     notes: [
-      ...untested.map(({scenario, why}) => `Not testing ${scenario}: ${why}.`),
+      ...untested.map(({scenario, why}) => `Not testing ${listedName(scenario)}: ${why}.`),
       ...(isVerbose() ? notesOn(others) : summaryOf(others)),
       ...shipped.notes,
     ],

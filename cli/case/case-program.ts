@@ -16,7 +16,10 @@ export function addCases(program: Command, exits: Exits): void {
   program
     .command('bisect')
     .description('run a case on every release and print where it fails')
-    .argument('<case...>', 'case files (.ts, .js, .yaml or .json), or numbers of bugs whose cases come with etcdsim')
+    .argument(
+      '<case...>',
+      'case files (.ts, .js, .yaml or .json), or names or numbers of the cases that come with etcdsim',
+    )
     .option('--releases <range>', "releases to run, as in '3.4-3.7' or '3.5.16+' (default: all)")
     .addOption(binaryOption('run only these binaries, each on the virtual clock'))
     .option('--download', 'run the official binary of each release from 3.3 on, and download those that are missing')

@@ -1,6 +1,7 @@
 // cli/data-dir/data-dir-export.ts: `etcdsim data-dir export <run.json> <dir>`: writes the disk of a member of a run as a real
 // data directory.
 
+import {listedName} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {requireEmpty, writeDataFiles} from '../../deployment/files/data-dir-files.ts';
@@ -39,7 +40,7 @@ export async function dataDirExportCommand(
   const [release = plan.cluster.release] = record.releases;
   const after = crash === 'power' ? 'a power cut' : 'kill -9';
   console.log(
-    `${folder}: ${member} of ${recorded.scenario} seed ${seed} after ${after} at ${exactSeconds(endUs)}, ${files.size} files`,
+    `${folder}: ${member} of ${listedName(recorded.scenario)} seed ${seed} after ${after} at ${exactSeconds(endUs)}, ${files.size} files`,
   );
   console.log(
     `start it with etcd ${release}: etcd --name ${member} --data-dir ${folder}${loneFlag(record.members.length)}`,

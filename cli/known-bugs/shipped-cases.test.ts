@@ -5,10 +5,19 @@ import {readFileSync} from 'node:fs';
 import {basename} from 'node:path';
 import {expect, test} from 'vitest';
 import {must} from '../../base/assert.ts';
+import {listedName} from '../../base/case-path.ts';
 import {loadCases} from '../../library/file/load-case.ts';
 import {describeReleases, releasesIn} from '../../library/file/release-range.ts';
 import {releasesFor} from '../../library/run/define-case.ts';
-import {bugId, caseOf, newestAffected, reportWithCase, withShippedCases} from '../../runs/shipped-cases.ts';
+import {
+  bugId,
+  caseOf,
+  newestAffected,
+  reportWithCase,
+  shippedCaseFiles,
+  withShippedCases,
+} from '../../runs/shipped-cases.ts';
+import {ALL_SCENARIOS} from '../../scenarios/catalog.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {NEWEST_36} from '../../server-core/release/testing/newest.ts';
 
@@ -43,10 +52,18 @@ test.each([
   ['#21263', ['two-upgrades-in-a-row.case.ts']],
   ['20221', ['progress-before-start-20221-progress.case.ts', 'watch-future-revision-20221-events.case.ts']],
   ['CVE-2023-32082', ['keys-of-lease-CVE-2023-32082.case.ts']],
+  ['flannel#1', ['flannel.case.ts#1']],
+  ['scenarios/cases/none.case.ts', ['none.case.ts']],
   ['swarm', ['swarm']],
   ['my.case.ts#2', ['my.case.ts#2']],
 ])('%s names the cases %j', (text, files) => {
   expect(withShippedCases([text]).map((path) => basename(path))).toEqual(files);
+});
+
+test('the name under which a shipped case is listed finds it, and is no name of a scenario', () => {
+  const names = shippedCaseFiles().map(listedName);
+  expect(withShippedCases(names)).toEqual(shippedCaseFiles());
+  expect(ALL_SCENARIOS.filter(({name}) => names.includes(name))).toEqual([]);
 });
 
 test('every number in the tables of known bugs and public reports finds its case', () => {

@@ -15,7 +15,7 @@ import {programIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
-import {debugLine, differenceOption, optionsFor, shellWord} from '../../reports/reproduce.ts';
+import {debugLine, differenceOption, optionsFor, scenarioWord, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {hasDwarf} from '../../sim/linux/executable/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
@@ -49,7 +49,7 @@ function wantedByRestart(args: readonly string[]): WantedStop {
 /** The command that seeks the failure of a record with another build, named BUILD. */
 function searchLine(record: RunRecord, path: string): string {
   if (isServedPlan(record.plan)) return `${programName()} serve --binary BUILD, with your client`;
-  const what = isCasePlan(record.plan) ? shellWord(record.scenario) : `--plan ${shellWord(path)}`;
+  const what = isCasePlan(record.plan) ? scenarioWord(record.scenario) : `--plan ${shellWord(path)}`;
   return [programName(), 'run', what, '--binary BUILD', ...differenceOption(record), '--seeds 1..20'].join(' ');
 }
 

@@ -1,6 +1,7 @@
 // cli/records/explain.ts: `etcdsim explain run.json`, and how explanations show their progress.
 
 import {dirname} from 'node:path';
+import {listedName} from '../../base/case-path.ts';
 import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {readText} from '../../base/host/files.ts';
 import type {UserOutput} from '../../base/host/user-output.ts';
@@ -29,7 +30,9 @@ export function announceFailure({scenario, seed, findings, program, plan}: RunRe
   if (first === undefined || first.check === 'program' || !showsProgress()) return;
   const title = failureTitle(first);
   // A record can come from anybody, and its texts must not control the terminal.
-  console.error(`${scenario} seed ${seed}: ${title}. Looking for the root cause…`.replaceAll(/\p{Cc}/gu, ' '));
+  console.error(
+    `${listedName(scenario)} seed ${seed}: ${title}. Looking for the root cause…`.replaceAll(/\p{Cc}/gu, ' '),
+  );
 }
 
 /** Returns the exit code: 1, because the run failed; 3 if its failure is not found again. */
@@ -52,7 +55,7 @@ export async function explainCommand(
     if (json) console.log(JSON.stringify({scenario, seed, verdict: result, repeated}));
     else
       console.log(
-        `${scenario} seed ${seed}: ${result}: the recorded failure was not found again, so it is not explained`,
+        `${listedName(scenario)} seed ${seed}: ${result}: the recorded failure was not found again, so it is not explained`,
       );
     return exitCodeOf(result);
   }

@@ -1,6 +1,6 @@
 // cli/records/replay-command.ts: `etcdsim replay <run.json>`: the same run again, from its plan and seed, with its full trace if wanted.
 
-import {isCasePath} from '../../base/case-path.ts';
+import {isCasePath, listedName} from '../../base/case-path.ts';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Replacement} from '../../explain/fix/replace-programs.ts';
@@ -117,7 +117,7 @@ export function differenceLines({scenario, seed, plant, overrides}: RunJob): str
 
 function print({scenario, seed, verdict, findings, differences = [], releases}: RunRecord): void {
   const etcd = releases.length === 0 ? '' : `, etcd ${releases.join(', ')}`;
-  console.log(`${scenario} seed ${seed}: ${verdictWords({verdict, findings})}${etcd}`);
+  console.log(`${listedName(scenario)} seed ${seed}: ${verdictWords({verdict, findings})}${etcd}`);
   // A campaign offers the replay of a run that passes, and only differs from the model.
   const shown = findings.every(isRace) ? [...findings, ...differences] : findings;
   for (const {check, message} of shown) console.log(`${check}: ${message}`);

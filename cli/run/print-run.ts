@@ -2,7 +2,7 @@
 
 import pc from 'picocolors';
 import {must} from '../../base/assert.ts';
-import {isCasePath} from '../../base/case-path.ts';
+import {isCasePath, listedName} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {cut} from '../../explain/story/causality/phrases.ts';
@@ -62,7 +62,7 @@ export function announceProgram(
   {scenario, seed, finding}: Pick<FailedRun, 'scenario' | 'seed' | 'finding'>,
   output: string | undefined,
 ): void {
-  const head = `${scenario} seed ${seed}: ${printable(finding.message)}`;
+  const head = `${listedName(scenario)} seed ${seed}: ${printable(finding.message)}`;
   console.error([head, ...outputLines(output), 'Looking for the faults that it needs…'].join('\n'));
 }
 
@@ -73,7 +73,10 @@ export const failureTitle = (finding: Finding): string =>
 export function failureNote(result: JobResult): string {
   const finding = must(mainFinding(result), 'a violation has a finding');
   const title = failureTitle(finding);
-  const lines = [`FOUND  ${result.scenario} seed ${result.seed}: ${title}.`, cut(finding.message, LINE_LENGTH_MAX)];
+  const lines = [
+    `FOUND  ${listedName(result.scenario)} seed ${result.seed}: ${title}.`,
+    cut(finding.message, LINE_LENGTH_MAX),
+  ];
   return lines.map(printable).join('\n       ');
 }
 
@@ -82,7 +85,7 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
   const {scenario, seed, verdict, operationCount, eventCount, simulatedUs, digest, otherDigest} = result;
   if (verdict === 'error') return [errorLine({...result, ...decidingFinding(result), saved}, reproduceLine(job, job))];
   const repeated = job.twice && otherDigest === undefined ? ', the same twice' : '';
-  const count = `${scenario} seed ${seed}: ${verdictText(verdict)}, ${operationCount} operations`;
+  const count = `${listedName(scenario)} seed ${seed}: ${verdictText(verdict)}, ${operationCount} operations`;
   const etcd = result.releases?.length ? `, etcd ${result.releases.join(', ')}` : '';
   // Real processes have no events and no digest.
   const isReal = !isRepeatable(job);
@@ -142,7 +145,7 @@ function errorLine(
 ): string {
   const trace = saved?.error === undefined ? '' : `; stack trace: ${saved.error}`;
   const text = message.replaceAll(/\s+/g, ' ');
-  return `${scenario} seed ${seed}: ${verdictText('error')} in etcdsim: ${text}; reproduce: ${reproduce}${trace}`;
+  return `${listedName(scenario)} seed ${seed}: ${verdictText('error')} in etcdsim: ${text}; reproduce: ${reproduce}${trace}`;
 }
 
 /** Why and when a campaign ended early. */
@@ -228,7 +231,9 @@ function acceptedLines({scenario, acceptedCount, acceptedSeeds}: ScenarioTotals)
   const shown = acceptedSeeds.slice(0, FAILURES_SHOWN);
   const more = acceptedCount > shown.length ? ', … (all in results.jsonl)' : '';
   const seeds = `${acceptedCount === 1 ? 'seed' : 'seeds'} ${shown.join(', ')}${more}`;
-  return [`${scenario}: ${counted(acceptedCount, 'run')} failed in a way that is accepted by --accept: ${seeds}`];
+  return [
+    `${listedName(scenario)}: ${counted(acceptedCount, 'run')} failed in a way that is accepted by --accept: ${seeds}`,
+  ];
 }
 
 const SUMMED = [
@@ -256,7 +261,7 @@ function withCasesTogether({scenarios}: Tally, inTurns: readonly string[]): read
 function scenarioTable(scenarios: readonly ScenarioTotals[]): string[] {
   const ifAccepted = (cell: string): string[] => (scenarios.some((row) => row.acceptedCount > 0) ? [cell] : []);
   const rows = scenarios.map((row) => [
-    row.scenario,
+    listedName(row.scenario),
     String(row.runCount),
     String(row.okCount),
     String(row.violationCount),
@@ -293,7 +298,7 @@ function failedRunLines(failure: FailedRun): string[] {
   const {scenario, seed, finding, saved} = failure;
   const {verdict, releases = [], reproduce = ''} = failure.line;
   if (verdict === 'error') return [errorLine({...failure, message: finding.message}, reproduce)];
-  const lines = [`${scenario} seed ${seed}: ${pc.bold(finding.check)}: ${finding.message}`];
+  const lines = [`${listedName(scenario)} seed ${seed}: ${pc.bold(finding.check)}: ${finding.message}`];
   if (releases.length > 0) lines.push(`  etcd       ${releases.join(', ')}`);
   if (saved?.page !== undefined) lines.push(`  page       ${saved.page}`);
   return [...lines, `  reproduce: ${reproduce}`];

@@ -2,6 +2,7 @@
 
 import {join, relative} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {listedName} from '../../base/case-path.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
 import {isRace} from '../../history/findings/same-failure.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
@@ -166,6 +167,8 @@ function linesOf(cause: ListedCause): string[] {
 
 /** Runs of another scenario than that of `first` have its name. */
 function seedsText(runs: readonly FailedRun[], first: FailedRun): string {
-  const names = runs.map(({scenario, seed}) => (scenario === first.scenario ? `${seed}` : `${scenario} ${seed}`));
+  const names = runs.map(({scenario, seed}) =>
+    scenario === first.scenario ? `${seed}` : `${listedName(scenario)} ${seed}`,
+  );
   return `${names.slice(0, SEEDS_SHOWN).join(' ')}${names.length > SEEDS_SHOWN ? ' …' : ''}`;
 }

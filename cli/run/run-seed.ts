@@ -1,6 +1,7 @@
 // cli/run/run-seed.ts: `etcdsim run` with one seed: the run in full, and its files if there is a finding or --out.
 
 import {dirname} from 'node:path';
+import {listedName} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {endSearchesWhen} from '../../explain/repeat/budget.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
@@ -86,7 +87,7 @@ export async function runSeed(run: Omit<RunJob, 'wantRecord' | 'wantPage'>, give
     process.stdout.write(given.search?.withFields(text) ?? text);
   } else if (result === undefined) {
     console.log(
-      `${stopLine({...end, abandonedCount: 0})} ${job.scenario} seed ${job.seed} has no result; ${ofRun.advice}.`,
+      `${stopLine({...end, abandonedCount: 0})} ${listedName(job.scenario)} seed ${job.seed} has no result; ${ofRun.advice}.`,
     );
   } else {
     // A run that did not finish has no trace either: its exception would come again.

@@ -5,6 +5,7 @@ import {cpuSeconds} from '../../base/host/cpu-time.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {planFileIn} from '../../history/overrides.ts';
 import type {Outcome} from '../../reports/campaign/campaign-report.ts';
+import {scenarioWord} from '../../reports/reproduce.ts';
 import {keyOfRun} from '../../runs/causes/groups.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {type RunsEnd, storeRuns} from '../../runs/jobs/store-runs.ts';
@@ -245,7 +246,7 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
 function commandLine({words, range, base, isGuided = false}: SeedsToRun, {time}: SeedsOutput): string {
   const seeds = isEndless(range) ? `--time ${time}` : `--seeds ${range.first}..${range.last}`;
   // A plan file contains the name of its scenario, and `run` refuses both together.
-  const named = planFileIn(base.overrides) === undefined ? words : [];
+  const named = planFileIn(base.overrides) === undefined ? words.map(scenarioWord) : [];
   return [`${programName()} run`, ...named, seeds, ...(isGuided ? ['--guided'] : []), ...optionsLine(base)].join(' ');
 }
 

@@ -1,5 +1,6 @@
 // reports/baseline/baseline-page.ts: one run on the tested build and on the baseline, up to their first difference: what the page
 // shows, and its sentences. Plain data; all texts are plain.
+import {listedName} from '../../base/case-path.ts';
 import {counted, exactSeconds} from '../format.ts';
 
 /** In the output of a campaign. */
@@ -131,7 +132,7 @@ export function baselinePageText(page: BaselinePage): string {
   const marked = (difference?.rows ?? []).filter(({isMarked}) => isMarked);
   return [
     headline(page),
-    `${page.scenario} seed ${page.seed}`,
+    `${listedName(page.scenario)} seed ${page.seed}`,
     '',
     sharedText(page),
     ...page.shared.map(

@@ -1,5 +1,6 @@
 // reports/baseline/baseline-words.ts: the sentences about the comparison with the baseline: of a cause, and of the runs that pass.
 
+import {listedName} from '../../base/case-path.ts';
 import type {BaselineComparison, ChangedBehaviour, ChangeSummary} from '../campaign/campaign-report.ts';
 import {nameText} from '../campaign/named.ts';
 import {counted, duration, grouped} from '../format.ts';
@@ -61,7 +62,7 @@ export function changeAdvice(change: ChangedBehaviour): string {
   const runs =
     isOfExperiment === true
       ? `An experiment has shown it${others.length === 0 ? '' : `, together with this: ${others.join('; ')}`}.`
-      : `${counted(runCount, 'run')}, such as ${example.scenario} seed ${example.seed}.`;
+      : `${counted(runCount, 'run')}, such as ${listedName(example.scenario)} seed ${example.seed}.`;
   return isAccepted
     ? `${runs} It is accepted.`
     : `${runs} If it is intended, accept it with the line '${acceptLine(nameText(change))}'.`;

@@ -1,6 +1,7 @@
 // reports/campaign/cause-words.ts: the words about one cause. Its entry has a title, a label, a rate, and the nights and builds
 // in which it was seen. Its notes are folded, or are shown where there is room.
 
+import {listedName} from '../../base/case-path.ts';
 import {idOfBuild} from '../../history/overrides.ts';
 import {acceptLine, comparisonText} from '../baseline/baseline-words.ts';
 import {bugLabel, counted, grouped, listed, reproductionTitle} from '../format.ts';
@@ -47,7 +48,7 @@ export const shareText = ({scenarios}: ReportedCause, report: CampaignReport): s
   fewOf(
     scenarios
       .toSorted((a, b) => b.runCount - a.runCount)
-      .map((row) => `${grouped(row.runCount)} of ${grouped(allRunsOf(row, report))} in ${row.scenario}`),
+      .map((row) => `${grouped(row.runCount)} of ${grouped(allRunsOf(row, report))} in ${listedName(row.scenario)}`),
   );
 
 /** If a change has brought the cause, an earlier failure with its name was another one. */

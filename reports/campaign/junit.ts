@@ -1,6 +1,7 @@
 // reports/campaign/junit.ts: a campaign as JUnit XML. The names of the tests depend only on the scenarios, and the file
 // is green exactly if the campaign has passed.
 
+import {listedName} from '../../base/case-path.ts';
 import {changeWithLine} from '../baseline/baseline-words.ts';
 import {COST, type CostSummary} from '../baseline/cost-summary.ts';
 import {costAdvice, costCells, costWarningText, isOpenWarning, placeLines} from '../baseline/cost-words.ts';
@@ -57,8 +58,8 @@ export function junitXml(report: CampaignReport): string {
   const scenarios = report.scenarios
     .filter((row) => isChecked(row) || row.errorCount > 0)
     .map((row) => ({
-      name: row.scenario,
-      className: `etcdsim.${row.scenario}`,
+      name: listedName(row.scenario),
+      className: `etcdsim.${listedName(row.scenario)}`,
       tests: scenarioTests(row, causes, report),
     }));
   const own = ownTests(causes, report);

@@ -1,6 +1,7 @@
 // reports/campaign/markdown.ts: a campaign as GitHub's Markdown, for summary.md and the job summary. It has no links: a
 // job summary has no files next to it.
 
+import {listedName} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
 import {
@@ -163,7 +164,7 @@ function foldedList(title: string, all: readonly string[]): string {
 
 function scenarioTable(report: CampaignReport): string {
   const rows = report.scenarios.map((row) => [
-    row.scenario,
+    listedName(row.scenario),
     ...[row.runCount, row.violationCount, row.acceptedCount, row.errorCount + row.unknownCount].map(grouped),
   ]);
   const body = table(['scenario', 'runs', 'failed', 'accepted', 'no verdict'], rows, '--:');

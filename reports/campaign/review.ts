@@ -1,4 +1,5 @@
 // reports/campaign/review.ts: the final text of a pull request: what a reviewer needs, in few lines. The page has the rest.
+import {listedName} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {acceptLine} from '../baseline/baseline-words.ts';
 import type {ReportedCost} from '../baseline/cost-summary.ts';
@@ -152,7 +153,9 @@ function lastLines(report: CampaignReport, old: readonly ReportedCause[], page: 
   ];
   const lines = [
     undecided &&
-      cut(`No verdict: ${undecided.scenario} seed ${undecided.seed}: ${undecided.message ?? 'see the report'}`),
+      cut(
+        `No verdict: ${listedName(undecided.scenario)} seed ${undecided.seed}: ${undecided.message ?? 'see the report'}`,
+      ),
     old.length > 0 && `The baseline fails too: ${someOf(old.map(nameText))}`,
     names.length > 0 &&
       `If a change is intended, accept it with a line such as '${acceptLine(names[0] ?? '')}'${names.length > 1 ? '; the report has the other names' : ''}`,

@@ -1,5 +1,6 @@
 // reports/campaign/terminal.ts: the final text of a campaign, for a terminal or the log of a CI job.
 
+import {listedName} from '../../base/case-path.ts';
 import {printable} from '../../base/printable.ts';
 import {changeAdvice, changeCounts} from '../baseline/baseline-words.ts';
 import {costAdvice, costCells, costText, placeLines, pprofCommand, shownCosts} from '../baseline/cost-words.ts';
@@ -51,7 +52,7 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
       ...doubts.flatMap(({label, text}) => wrapped(`${label}: ${text}`, '  ', '    ')),
       ...experimentLines(report),
       ...undecided.flatMap(({scenario, seed, message = 'no verdict', command}) => [
-        ...wrapped(`${scenario} seed ${seed}: ${message}`, '  ', '    '),
+        ...wrapped(`${listedName(scenario)} seed ${seed}: ${message}`, '  ', '    '),
         ...(command === undefined ? [] : [`    ${logCommand(command)}`]),
       ]),
     ],
@@ -158,6 +159,9 @@ function runsText(report: CampaignReport): string {
     return `${scenariosText(report)}, ${least === most ? '' : `${grouped(least)} to `}${counted(most, 'run')} each`;
   }
   return scenarios
-    .map(({scenario, runCount}, at) => `${scenario} ${at === 0 ? counted(runCount, 'run') : grouped(runCount)}`)
+    .map(
+      ({scenario, runCount}, at) =>
+        `${listedName(scenario)} ${at === 0 ? counted(runCount, 'run') : grouped(runCount)}`,
+    )
     .join(', ');
 }

@@ -1,6 +1,6 @@
 // reports/campaign/words.ts: the sentences about a campaign. Every output takes them from here, so all say the same.
 
-import {isCasePath} from '../../base/case-path.ts';
+import {isCasePath, listedName} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
 import {COST} from '../baseline/cost-summary.ts';
@@ -81,7 +81,7 @@ export function remarksOf(report: CampaignReport): string[] {
     ...remainingCauses(report),
     ...costWarningText(report.cost),
     ...idleText(report),
-    ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => scenario))}`]),
+    ...(untested.length === 0 ? [] : [`not tested: ${fewOf(untested.map(({scenario}) => listedName(scenario)))}`]),
     ...(skipped.length === 0 ? [] : [`${counted(skipped.length, 'scenario')} skipped`]),
     ...nextStep(report),
   ];
@@ -342,7 +342,7 @@ function minimumRow(report: CampaignReport): TrustRow | undefined {
 
 function scenarioRow(report: CampaignReport): TrustRow {
   const idle = idleScenarios(report);
-  if (idle.length > 0) return {label: 'scenarios that did not run', text: fewOf(idle), tone: 'bad'};
+  if (idle.length > 0) return {label: 'scenarios that did not run', text: fewOf(idle.map(listedName)), tone: 'bad'};
   const label = 'runs for each scenario';
   const counts = report.scenarios.map(({runCount}) => runCount);
   return counts.length === 0
@@ -363,7 +363,7 @@ function skippedRow({skipped = []}: CampaignReport): TrustRow | undefined {
 /** One for each reason. */
 function untestedRows({untested = []}: CampaignReport): TrustRow[] {
   return [...groupBy(untested, ({why}) => why)].map(([why, all]) => ({
-    label: `not tested: ${fewOf(all.map(({scenario}) => scenario))}`,
+    label: `not tested: ${fewOf(all.map(({scenario}) => listedName(scenario)))}`,
     text: why,
     tone: 'bad',
   }));

@@ -1,4 +1,5 @@
 // reports/page/campaign-causes.ts: the causes on the page of a campaign. Each is one low row, so that ten fit on a screen.
+import {listedName} from '../../base/case-path.ts';
 import type {CampaignReport, Night, ReportedCause} from '../campaign/campaign-report.ts';
 import {
   buildsText,
@@ -34,7 +35,8 @@ const note = (text: string): HTMLElement | false => text !== '' && h('p', {class
 
 function causeRow(cause: ReportedCause, report: CampaignReport): HTMLElement {
   const {page, title, scenarios} = cause;
-  const where = scenarios.length > 1 ? counted(scenarios.length, 'scenario') : scenarios[0]?.scenario;
+  const where =
+    scenarios.length > 1 ? counted(scenarios.length, 'scenario') : scenarios[0] && listedName(scenarios[0].scenario);
   return h(
     'article',
     {class: 'cause'},

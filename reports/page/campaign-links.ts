@@ -1,4 +1,5 @@
 // reports/page/campaign-links.ts: links from the page of a campaign to the files and the runs in its folder.
+import {listedName} from '../../base/case-path.ts';
 import type {ReportedRun} from '../campaign/campaign-report.ts';
 import {counted} from '../format.ts';
 import {commandLine, h} from './dom.ts';
@@ -14,7 +15,13 @@ export function link(path: string | undefined, text: string): HTMLElement {
 
 export function runList(runs: readonly ReportedRun[]): HTMLElement {
   const items = runs.map(({scenario, seed, message, command, page}) =>
-    h('li', {}, link(page, `${scenario} seed ${seed}`), message && `: ${message}`, command && commandLine(command)),
+    h(
+      'li',
+      {},
+      link(page, `${listedName(scenario)} seed ${seed}`),
+      message && `: ${message}`,
+      command && commandLine(command),
+    ),
   );
   return h('details', {}, h('summary', {}, `Show ${counted(runs.length, 'run')}`), h('ul', {class: 'runs'}, ...items));
 }

@@ -1,5 +1,6 @@
 // reports/page/campaign.ts: the page of a campaign: what changed, the nights, what ran, and whether it can be trusted.
 
+import {listedName} from '../../base/case-path.ts';
 import {changeAdvice, changeCounts, changeWithLine} from '../baseline/baseline-words.ts';
 import type {CampaignReport, ChangeSummary, ReportedScenario} from '../campaign/campaign-report.ts';
 import type {TrustRow} from '../campaign/trust-row.ts';
@@ -123,7 +124,7 @@ function scenarioRow({scenario, runCount, violationCount, acceptedCount, errorCo
   return h(
     'tr',
     {},
-    h('th', {scope: 'row'}, scenario, others.length > 0 && h('p', {class: 'note warn'}, others.join(', '))),
+    h('th', {scope: 'row'}, listedName(scenario), others.length > 0 && h('p', {class: 'note warn'}, others.join(', '))),
     h('td', {class: `number ${runCount === 0 ? 'bad' : ''}`}, grouped(runCount)),
     h('td', {class: `number ${violationCount > 0 ? 'bad' : 'good'}`}, runCount === 0 ? '' : grouped(violationCount)),
     bars && h('td', {class: 'number ran'}, bars),

@@ -4,6 +4,7 @@
 // view.
 
 import {describeBytes} from '../../base/byte-string.ts';
+import {listedName} from '../../base/case-path.ts';
 import {engineOf} from '../../history/engine.ts';
 import {isNoteAbout} from '../../history/notes.ts';
 import type {Operation} from '../../history/operation.ts';
@@ -58,8 +59,8 @@ export function runView(record: RunRecord, limits: TextLimits = FULL_TEXT, place
     eventsUs: eventTimes(moments, steps),
   });
   const head: RunHead = {
-    title: `${record.scenario} seed ${record.seed}: ${verdictWords(record)}`,
-    scenario: record.scenario,
+    title: `${listedName(record.scenario)} seed ${record.seed}: ${verdictWords(record)}`,
+    scenario: listedName(record.scenario),
     seed: record.seed,
     verdict: record.verdict,
     aboutEtcd: hasOnlyProgramFailed(record) ? aboutEtcdText(record) : undefined,

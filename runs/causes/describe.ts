@@ -1,6 +1,8 @@
 // runs/causes/describe.ts: a cause as the report shows it, in a user's words.
+
 import {join} from 'node:path';
 import {must} from '../../base/assert.ts';
+import {listedName} from '../../base/case-path.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {cutInside} from '../../explain/story/causality/phrases.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
@@ -124,7 +126,7 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
       `It is back: it was resolved on ${dayText(past.resolvedOn, date)}`,
     unsure > 0 && `No experiment has confirmed ${counted(unsure, 'run that looks', 'runs that look')} like it`,
     example !== undefined &&
-      `A second bug may make ${counted(Math.max(1, runCountOf(withOther)), 'run')} fail even if this one is fixed or accepted, such as ${example.scenario} seed ${example.seed}. ` +
+      `A second bug may make ${counted(Math.max(1, runCountOf(withOther)), 'run')} fail even if this one is fixed or accepted, such as ${listedName(example.scenario)} seed ${example.seed}. ` +
         'To see that bug alone, run the seed on a release that has this fix',
   ]
     .filter(Boolean)

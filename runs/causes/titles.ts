@@ -1,4 +1,5 @@
 // runs/causes/titles.ts: the title of a cause. It fits into a line beside its status and its rate, and tells the cause from the others.
+import {listedName} from '../../base/case-path.ts';
 import {assertionOf, type Identity, isDifference, isRace} from '../../history/findings/same-failure.ts';
 import type {ReportedCause} from '../../reports/campaign/campaign-report.ts';
 import {TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
@@ -20,7 +21,7 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   const withFact = (title: string, fact: string | undefined): string =>
     fact ? `${title}: ${clipped(fact.replaceAll(/\s+/g, ' '), TITLE_LENGTH_MAX)}` : title;
   const assertion = assertionOf(finding);
-  if (assertion !== undefined) return withFact(told ?? `The case ${scenario} failed`, assertion);
+  if (assertion !== undefined) return withFact(told ?? `The case ${listedName(scenario)} failed`, assertion);
   if (isRace(finding)) return withFact('Data race', expectation);
   if (reason !== undefined) return withFact('A response differs from the model', reason);
   if (isDifference(finding)) return withFact('The binary differs from the model', expectation);

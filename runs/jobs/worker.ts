@@ -1,5 +1,6 @@
 // runs/jobs/worker.ts: a thread or process that runs the jobs of a campaign.
 
+import {listedName} from '../../base/case-path.ts';
 import {serve} from '../../base/host/pool-worker.ts';
 import {InputError} from '../../base/input-error.ts';
 import {PlacedMistake} from '../../library/file/failure-lines.ts';
@@ -11,6 +12,6 @@ serve(async (job: Job) => {
     return await runJob(job);
   } catch (error) {
     if (!(error instanceof InputError) || error instanceof PlacedMistake) throw error;
-    throw new InputError(`${job.scenario} seed ${job.seed}: ${error.message}`);
+    throw new InputError(`${listedName(job.scenario)} seed ${job.seed}: ${error.message}`);
   }
 });

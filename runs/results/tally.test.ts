@@ -76,7 +76,10 @@ test('accepted failures do not count, but are no success either, and hide no oth
 });
 
 test('a shipped case that cannot run is skipped with its reason; one that the user named is undecided', () => {
-  const needy = {...result('a.case.ts', 1, 'unknown'), findings: [finding(CANNOT_RUN, {thrown: 'no binary of 3.6'})]};
+  const needy = {
+    ...result('scenarios/cases/a.case.ts', 1, 'unknown'),
+    findings: [finding(CANNOT_RUN, {thrown: 'no binary of 3.6'})],
+  };
   const reportWith = (turns: {takesTurns?: true}) => {
     const {options} = fakeResults(['swarm']);
     const targets = [{scenario: 'swarm'}, {scenario: needy.scenario, ...turns}];

@@ -1,7 +1,7 @@
 // runs/results/tally.ts: the totals of a campaign by scenario, and its first failed runs. They do not
 // depend on the order in which results arrive, and their size does not grow with the number of runs.
 
-import {isCasePath} from '../../base/case-path.ts';
+import {isCasePath, listedName} from '../../base/case-path.ts';
 import type {Availability} from '../../history/availability.ts';
 import {type Identity, identityOf} from '../../history/findings/same-failure.ts';
 import {type CountedLeftOut, type LeftOutName, leftOutOf} from '../../history/left-out.ts';
@@ -139,7 +139,7 @@ export class Tally {
       for (const name of this.experiments.executed) this.called.add(name);
     }
     for (const {rule, message} of line.warnings ?? []) {
-      const first = this.warned.get(rule) ?? {rule, message, run: `${scenario} seed ${seed}`, runCount: 0};
+      const first = this.warned.get(rule) ?? {rule, message, run: `${listedName(scenario)} seed ${seed}`, runCount: 0};
       this.warned.set(rule, {...first, runCount: first.runCount + 1});
     }
     if (details !== undefined) this.addStatistics(row, details.result);

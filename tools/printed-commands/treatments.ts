@@ -54,7 +54,7 @@ const FIND_BUG: Executed = {
 
 /** These need only the clone. */
 export const ON_MODEL: Readonly<Record<string, Executed>> = {
-  'reports/reproduce.ts: run': {report: RUN, like: /^run /, complete: adding('--no-explain'), ...FAILS_AGAIN},
+  'reports/reproduce.ts: run --seed': {report: RUN, like: /^run /, complete: adding('--no-explain'), ...FAILS_AGAIN},
   'reports/reproduce.ts: replay': {report: RUN, like: /^replay /, ...REPLAYS},
   'reports/reproduce.ts: serve --at': {report: RUN, like: /^serve /, complete: adding('1s -- true'), ...SERVES},
   'explain/save-explanation.ts: reproduce --trace': {report: RUN, like: /--trace$/, ...REPLAYS},

@@ -1,5 +1,6 @@
 // reports/page/baseline/baseline.ts: the page of one run on both builds: what they share, their first difference,
 // and the changed lines that ran before it.
+import {listedName} from '../../../base/case-path.ts';
 import type {
   BaselinePage,
   ExecutedLine,
@@ -27,7 +28,7 @@ appElement().append(
       'header',
       {},
       h('h1', {}, headline(page)),
-      h('p', {}, `${page.scenario} seed ${page.seed} · `, h('a', {href: '../index.html'}, 'the campaign')),
+      h('p', {}, `${listedName(page.scenario)} seed ${page.seed} · `, h('a', {href: '../index.html'}, 'the campaign')),
     ),
     section(
       'The same on both builds',

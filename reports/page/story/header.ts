@@ -1,5 +1,6 @@
 // reports/page/story/header.ts: what failed and why, what the case is made of, and the command that runs it again.
 
+import {listedName} from '../../../base/case-path.ts';
 import {bugLabel, counted, grouped, issueNumber} from '../../format.ts';
 import type {Cause, RunSize, Story} from '../../story/story.ts';
 import {isReduced} from '../../story/story.ts';
@@ -17,7 +18,7 @@ export function storyHeader(
   const facts: Fact[] = [
     ['etcd ', strong((binary?.builds ?? run.releases).join(' → '))],
     causeFact(cause),
-    [strong(run.scenario), ` seed ${run.seed}`],
+    [strong(listedName(run.scenario)), ` seed ${run.seed}`],
     sizeFact(original, small),
     ...(rate === undefined ? [] : [[rateText(rate)]]),
   ];
