@@ -12,12 +12,12 @@ test('a request keeps a value that equals the old release', () => {
   });
 });
 
-test('a fault in a journal comes earlier and later against the request before it, and the inputs keep their order', () => {
+test('a fault in a journal comes earlier and later against the request before it, and what follows moves with it', () => {
   const inputs = {start: 0, call: 1_000_000, 'power-off': 1_010_000, http: 1_011_000};
   const journal = Object.entries(inputs).map(([kind, atUs]) => ({atUs, input: {do: kind}}));
   const gaps = Array.from({length: 20}, (_, seed) => {
     const times = withShiftedInputs({journal}, seed).journal.map(({atUs}) => atUs);
-    expect(times).toEqual([0, ...times.slice(1).toSorted((a, b) => a - b)]);
+    expect([times[0], times[3] - times[2]]).toEqual([0, 1_000]);
     return times[2] - times[1];
   });
   expect(new Set(gaps.map((us) => Math.sign(us - 10_000)))).toEqual(new Set([-1, 0, 1]));

@@ -118,15 +118,15 @@ export function withShiftedMoves(plan: Plan, seed: number): Plan {
 
 const FAULT_INPUTS: readonly Input['do'][] = ['begin-fault', 'signal', 'power-off', 'signal-program', 'signal-client'];
 
-/** The inputs keep their order, because a later one can depend on an earlier one. */
+/** It changes the pause before each fault. What follows a fault moves with it, because it can depend on the fault. */
 export function withShiftedInputs(plan: CasePlan, seed: number): CasePlan {
   const shifts = new Shifts(seed);
-  let lastUs = 0;
-  const journal = plan.journal.map((entry): JournalEntry => {
+  let shiftUs = shifts.startUs;
+  const journal = plan.journal.map((entry, at): JournalEntry => {
     if (entry.atUs === 0) return entry;
-    const atUs = entry.atUs + shifts.startUs;
-    lastUs = Math.max(lastUs, FAULT_INPUTS.includes(entry.input.do) ? shifts.moved(atUs) : atUs);
-    return {...entry, atUs: lastUs};
+    const pauseUs = entry.atUs - (plan.journal[at - 1]?.atUs ?? 0);
+    if (FAULT_INPUTS.includes(entry.input.do)) shiftUs += shifts.moved(pauseUs) - pauseUs;
+    return {...entry, atUs: entry.atUs + shiftUs};
   });
   return {...plan, journal};
 }
