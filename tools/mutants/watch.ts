@@ -13,6 +13,15 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     scenario: 'rolling-upgrade',
   },
   {
+    name: 'cancel-other-id',
+    file: 'watch/receive-loop.ts',
+    before: 'make({header, watchId, canceled: true})',
+    after: 'make({header, watchId: watchId + 1_000, canceled: true})',
+    rule: 'the confirmation of a cancellation has the id of its watch',
+    source: 'etcd API: WatchResponse.watch_id',
+    scenario: 'search',
+  },
+  {
     name: 'resync-drops',
     file: 'watch/watchable-store.ts',
     before: 'if (!watcher.sendEvents(batch.events, currentRevision)) {',
