@@ -3,18 +3,15 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {requestCountOf} from '../cluster/requests/request-schema.ts';
 import {isRaceOfProgram} from '../history/counted-race.ts';
 import {isRace} from '../history/findings/same-failure.ts';
 import type {RunRecord} from '../history/run-record.ts';
-import {operatorSteps} from '../reports/run/operator-steps.ts';
-import type {RunSize, Story} from '../reports/story/story.ts';
+import type {Story} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';
-import type {Plan} from '../scenarios/plan/plan.ts';
 import {runPlan} from '../scenarios/plan/run-plan.ts';
 import {diagnose, findSuspect, suspectedDefect} from './cause/diagnose.ts';
 import type {Diagnosis, FailedRun} from './cause/failure.ts';
-import {findingLike, isHidden, mainFinding, withFirstFinding} from './cause/failure.ts';
+import {findingLike, isHidden, withFirstFinding} from './cause/failure.ts';
 import {neededFlags} from './cause/needed-flags.ts';
 import {
   findingsSoon,
@@ -35,6 +32,7 @@ import type {ShrinkLimits} from './shrink/best-plan.ts';
 import type {Demands} from './shrink/failure-trials.ts';
 import {FailureTrials, isRegressionTest, sameFinding} from './shrink/failure-trials.ts';
 import {findHarm, withLaterHarm, withMissedRead} from './shrink/harm.ts';
+import {isLarger, sizeOf} from './shrink/run-size.ts';
 import type {ShrunkPlan} from './shrink/shrink-plan.ts';
 import {shrinkPlan} from './shrink/shrink-plan.ts';
 import {untilFailure} from './shrink/until-failure.ts';
@@ -69,6 +67,8 @@ const HARM = 0.45;
 const SHRINKING = 0.5;
 const MISSED_READ = 0.7;
 const REPAIR = 0.95;
+/** Listed requests can need repetitions. What the shrinker uses beyond SHRINKING is added to the budget. */
+const SHRINKING_OF_LISTED = 1.25;
 /** Binaries need no runs for a proof. */
 const SHRINKING_OF_BINARIES = 0.85;
 const MISSED_READ_OF_BINARIES = 0.9;
@@ -111,8 +111,11 @@ function shrunk(run: FailedRun, failure: Diagnosis | undefined, search: Search, 
   return small && found && {...small, ...found, trials: tried + small.trials};
 }
 
-/** The runs of the shrinker for one failure. Binaries confirm each change with further seeds. */
-export const trialsMaxOf = ({engine}: FailedRun): number => (engine.program === 'model' ? 300 : 600);
+const listsRequests = ({plan}: FailedRun): boolean => (plan.requests ?? []).length > 0;
+
+/** The runs of the shrinker for one failure. Binaries and listed requests confirm each change with further seeds. */
+export const trialsMaxOf = (run: FailedRun): number =>
+  run.engine.program === 'model' && !listsRequests(run) ? 300 : 600;
 
 /** A run of binaries with so few events takes about a second. */
 const CHEAP_ON_BINARIES = 12_000;
@@ -193,23 +196,23 @@ function withOneCause(run: FailedRun, failure: Diagnosis): FailedRun {
     : {...run, kept: undefined};
 }
 
-/** The small case of a run whose cause was searched. */
+/** The small case of a run whose cause was searched, and the budget for the rest of its explanation. */
 async function smallCase(
   run: FailedRun,
   failure: Diagnosis,
   tried: number,
   search: Search,
-): Promise<Small | undefined> {
-  const small = shrunk(run, failure, search, {
-    share: run.engine.program === 'model' ? SHRINKING : SHRINKING_OF_BINARIES,
-    tried,
-  });
+): Promise<{readonly small: Small; readonly rest: Budget} | undefined> {
+  const isModel = run.engine.program === 'model';
+  const ofModel = listsRequests(run) ? SHRINKING_OF_LISTED : SHRINKING;
+  const small = shrunk(run, failure, search, {share: isModel ? ofModel : SHRINKING_OF_BINARIES, tried});
   if (small === undefined) return undefined;
-  const budget = search.budget.until(run.engine.program === 'model' ? MISSED_READ : MISSED_READ_OF_BINARIES);
+  const rest = isModel && listsRequests(run) ? search.budget.withRefund(search.budget.used, SHRINKING) : search.budget;
+  const budget = rest.until(isModel ? MISSED_READ : MISSED_READ_OF_BINARIES);
   const withRead = withMissedRead(small, failure, budget);
   // The read that misses a lost write can come after the finding.
   const isLost = lostWriteIn(withRead.record, withRead.finding) !== undefined;
-  return {...small, ...(isLost ? withRead : await untilFailure(withRead, failure, budget))};
+  return {small: {...small, ...(isLost ? withRead : await untilFailure(withRead, failure, budget))}, rest};
 }
 
 /** Trials for a small case that must be changed again. */
@@ -221,7 +224,7 @@ function finished(small: Small, failure: Diagnosis, search: Search): Small {
   if (failure.cure === undefined || failure.cure.kind === 'later-release') {
     // A data race has not ended the run, so its harm would have shown already.
     const isHarmless = isHidden(small.finding) && !isRace(small.finding) && small.kept === undefined;
-    const harmful = isHarmless ? withLaterHarm(small, budget) : small;
+    const harmful = isHarmless && small.plan.repeat === undefined ? withLaterHarm(small, budget) : small;
     if (failure.cure === undefined || isRegressionTest(harmful, failure)) return {...small, ...harmful};
   }
   if (budget.isSpent || isRegressionTest(small, failure)) return small;
@@ -292,16 +295,20 @@ export async function explainRun(
   const caused = withLeading(withOneCause(found.run, found.failure), found.failure);
   const seeksHarm = isHidden(caused.finding) && found.failure.cure !== undefined;
   const harmful = seeksHarm ? findHarm(caused, run, found.failure, budget.until(HARM)) : undefined;
-  const small = await smallCase(harmful ?? caused, found.failure, found.trials, search);
-  if (small === undefined) return undefined;
+  const made = await smallCase(harmful ?? caused, found.failure, found.trials, search);
+  if (made === undefined) return undefined;
+  const {rest} = made;
+  // The run in sequence, or with its harm, can begin larger than the original, and stay so if the budget ends.
+  const isWorse = listsRequests(run) && isLarger(made.small, run);
+  const small = isWorse ? {...made.small, ...caused, hasNeededSteps: false, isEarly: true} : made.small;
   const shrinkEvents = limits.budget.used - usedBefore;
-  const {shown, failure, variants, sample} = await confirmed(small, found.failure, search);
+  const {shown, failure, variants, sample} = await confirmed(small, found.failure, {...search, budget: rest});
   const steps = new StepRecording();
   const {record} = runPlan(shown.plan, {engine: shown.engine, seed: shown.seed, plant: failure.plant, steps});
   const finding = sameFinding(shown.finding, record);
   if (finding === undefined) return undefined;
   const rate = rateOf(shown, Math.max(sample.runs - 1, OTHER_SEEDS_MIN), new Budget(RATE_EVENTS));
-  const flags = shown.isEarly ? {} : neededFlags(shown, budget);
+  const flags = shown.isEarly ? {} : neededFlags(shown, rest);
   onProgress?.('writing the story');
   const story = storyOf(
     {record, steps, finding},
@@ -333,36 +340,4 @@ function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {
   const trials = new FailureTrials(run);
   const record = trials.failsAlike(reduced.plan, reduced.seed);
   return (record && trials.failedRun(reduced.plan, record)) ?? run;
-}
-
-/** Members that steps add count, too. */
-function sizeOf(record: RunRecord, plan: Plan): RunSize {
-  const {statistics, members, operations} = record;
-  const {faults, steps, requests, traffic, safetyUs} = plan;
-  if (steps.some(({kind}) => kind === 'audit')) return sizeOfAudit(record);
-  const drawn = operations.filter(({client, callUs}) => client < traffic.clientCount && callUs < safetyUs);
-  return {
-    faults: faults.length,
-    steps: steps.length,
-    members: members.length,
-    operations: statistics.operationCount,
-    ...(requests !== undefined && requests.length > 0 && {requests: requestCountOf(requests) + drawn.length}),
-  };
-}
-
-/** Its plan has one step for all that an audit does. */
-function sizeOfAudit(record: RunRecord): RunSize {
-  const {statistics, members, operations, calls = [], watches = []} = record;
-  const endUs = mainFinding(record)?.atUs ?? statistics.simulatedUs;
-  const steps = operatorSteps(record).filter(
-    ({atUs, isWait, step}) => atUs <= endUs && !isWait && step.kind !== 'audit',
-  );
-  const faults = steps.filter(({step}) => step.kind === 'kill').length;
-  return {
-    faults,
-    steps: steps.length - faults,
-    members: members.length,
-    operations: statistics.operationCount,
-    requests: operations.length + calls.length + watches.length,
-  };
 }

@@ -35,6 +35,8 @@ export interface Start {
 export type Action = {
   /** It was not in the run, and only looks for a wrong state. */
   readonly isProbe?: true;
+  /** In the script for a plan: when the run has begun and ended it. */
+  readonly span?: {readonly beginUs: number; readonly endUs: number};
 } & (
   | {readonly do: 'start'; readonly starts: readonly Start[]}
   | {readonly do: 'stop'; readonly member: string; readonly signal: 'SIGKILL' | 'SIGTERM'}

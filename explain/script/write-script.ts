@@ -77,7 +77,8 @@ class ScriptWriter {
     ];
     let lastUs = timed[0]?.beginUs ?? 0;
     for (const {beginUs, endUs, write} of timed) {
-      actions.push(...pauseOf(beginUs - lastUs), ...write());
+      const span = this.runner === 'plan' ? {span: {beginUs, endUs}} : {};
+      actions.push(...pauseOf(beginUs - lastUs), ...write().map((action) => ({...action, ...span})));
       lastUs = endUs;
     }
     return withJoinedStarts([...actions, ...pauseOf(Math.min(untilUs, this.record.statistics.simulatedUs) - lastUs)]);

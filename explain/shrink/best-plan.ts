@@ -70,7 +70,7 @@ const RELIABLE_RATE = 0.8;
 const FREQUENT_RATE = 0.6;
 
 const WITNESSES = 3;
-const WITNESSES_FOR_LEADER = 9;
+const WITNESSES_WITHOUT_AID = 9;
 /** A run that costs SMALL_COST or more needs one witness less; from MEDIUM_COST on, a single one is enough. */
 const SMALL_COST = 4_000;
 const MEDIUM_COST = 10_000;
@@ -83,6 +83,13 @@ interface Found {
   readonly frequency: Frequency;
 }
 
+/** New seeds of one plan. */
+interface Sample {
+  readonly witnesses: readonly Witness[];
+  readonly passedCount: number;
+  readonly rate: number;
+}
+
 /** New seeds begin after those of the proof, which must not be chosen because they fail. */
 const FIRST_NEW_SEED = 1_000;
 /** More than one plan ever gets. */
@@ -92,6 +99,8 @@ const SEEDS_MAX = 24;
 const SCALE_OF_BINARIES = 3;
 
 const TINY_EVENT_COUNT = 2_000;
+/** A run with repetitions ends here, and counts as passed. */
+const REPEATED_EVENT_COUNT_MAX = 25_000;
 /** How much longer a run may become by one change. */
 const GROWTH_MAX = 1.5;
 const GROWTH_OF_FIRMER = 2.5;
@@ -103,10 +112,18 @@ const RETRY_SHARE = 0.5;
 const FEW_OPERATIONS = 20;
 
 const operationsOf = ({record}: Witness): number => record.statistics.operationCount;
-const shortestFirst = (runs: readonly Witness[]): Witness[] =>
-  runs.toSorted((a, b) => operationsOf(a) - operationsOf(b));
+/** The time of the first violation. */
+export const failureUsOf = ({findings, statistics}: RunRecord): number =>
+  Math.min(statistics.simulatedUs, ...findings.flatMap(({kind, atUs}) => (kind === 'violation' ? (atUs ?? []) : [])));
+/** With repetitions, the shortest run is the one that needs the fewest of them. */
+const lengthOf = (run: Witness): number =>
+  run.plan.repeat === undefined ? operationsOf(run) : failureUsOf(run.record);
+const shortestFirst = (runs: readonly Witness[]): Witness[] => runs.toSorted((a, b) => lengthOf(a) - lengthOf(b));
 const choosesLeader = ({cluster, requests}: Plan): boolean =>
   cluster.memberCount > 1 && apiCallsOf(requests).some(({rpc}) => rpc === 'Maintenance/MoveLeader');
+/** Without the choice of the leader or a stall, most seeds can still fail by chance, which a few runs do not tell from all. */
+const aidsOf = (plan: Plan): number =>
+  Number(choosesLeader(plan)) + plan.faults.filter((one) => one.kind === 'function' && one.how === 'stall').length;
 const partsOf = ({faults, steps, requests}: Plan): number => faults.length + steps.length + requestCountOf(requests);
 
 export class BestPlan {
@@ -122,7 +139,7 @@ export class BestPlan {
   private seeds: Seeds = 'witnesses';
   private share = 1;
   private spareCost = 0;
-  private readonly rates = new WeakMap<Plan, number>();
+  private readonly samples = new WeakMap<Plan, Sample>();
   private readonly tried = new Set<string>();
   /** By what a change has set: the size of the plan with which it did not work. */
   private readonly rejected = new Map<string, {readonly cost: number; readonly parts: number}>();
@@ -159,7 +176,8 @@ export class BestPlan {
           ? this.runOnce(plan)
           : this.runNewSeeds(plan);
     const [best, ...others] = found?.witnesses ?? [];
-    if (found === undefined || best === undefined || operationsOf(best) > this.operationsMax) return false;
+    if (found === undefined || best === undefined) return false;
+    if (plan.repeat === undefined && operationsOf(best) > this.operationsMax) return false;
     if (this.limits.hasCause?.(plan, best.record) === false) return false;
     this.rejected.delete(difference);
     this.best = best;
@@ -188,8 +206,9 @@ export class BestPlan {
   /** The first seed must fail, and at most one of the next may pass. */
   private runNewSeeds(plan: Plan): Found | undefined {
     const witnesses: Witness[] = [];
-    // Two of three seeds have a fitting leader by chance, which a few runs do not tell from all.
-    const wanted = choosesLeader(this.best.plan) && !choosesLeader(plan) ? WITNESSES_FOR_LEADER : WITNESSES;
+    // Runs with repetitions cost more, and more repetitions can make up for a change that was accepted by luck.
+    const usual = plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
+    const wanted = aidsOf(plan) < aidsOf(this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
     for (let passes = 0; witnesses.length < wanted; ) {
       const run = this.run(plan, this.newSeed++, 'once');
       if (run !== undefined) witnesses.push(run);
@@ -211,7 +230,10 @@ export class BestPlan {
     let run = this.run(plan, this.best.seed, 'once');
     for (let count = 1; run === undefined && count < WITNESSES && !spare.isSpent; count++)
       run = this.run(plan, this.newSeed++, 'once');
-    return run && {witnesses: [run], frequency: 'unknown'};
+    // One seed can hit the moment in some repetition by luck, even without what makes that moment likely.
+    const failsAgain = (): boolean => this.run(plan, this.newSeed++, 'once') !== undefined;
+    if (run === undefined || (plan.repeat !== undefined && !(failsAgain() || failsAgain()))) return undefined;
+    return {witnesses: [run], frequency: 'unknown'};
   }
 
   /** Of the best run; undefined: there is no way or no budget to repeat it. */
@@ -226,6 +248,13 @@ export class BestPlan {
     return this.rate >= RELIABLE_RATE;
   }
 
+  /** As `!isReliable`, but a costly plan gets only two seeds. */
+  get seemsNarrow(): boolean {
+    if (!this.isCostly) return !this.isReliable;
+    const fails = (): boolean => !this.isOver() && this.run(this.best.plan, this.newSeed++, 'once') !== undefined;
+    return !(fails() && fails());
+  }
+
   /** Do so many fail that a single new seed says something? */
   get isFrequent(): boolean {
     return !this.isCostly && this.rate >= FREQUENT_RATE;
@@ -237,45 +266,58 @@ export class BestPlan {
   }
 
   /** The changed plan becomes the best one if more of its seeds fail. */
-  attemptMoreOften(change: Change): void {
-    const {rate} = this;
-    const plan = this.candidateOf(change, 'firmer')?.plan;
-    const sample = plan && this.sampleOf(plan, rate);
-    const [best] = sample?.witnesses ?? [];
-    if (
-      sample === undefined ||
-      best === undefined ||
-      sample.rate <= rate ||
-      this.limits.hasCause?.(best.plan, best.record) === false
-    )
-      return;
+  attemptMoreOften(change: Change, rate = this.rate): boolean {
+    const candidate = this.candidateOf(change, 'firmer');
+    if (candidate === undefined) return false;
+    this.tried.add(candidate.text);
+    const sample = this.sampleOf(candidate.plan, rate);
+    const [best] = sample.witnesses;
+    if (best === undefined || sample.rate <= rate || this.limits.hasCause?.(best.plan, best.record) === false)
+      return false;
     this.best = best;
     this.witnesses = sample.witnesses;
     this.frequency = 'unknown';
-    this.rates.set(best.plan, sample.rate);
+    this.samples.set(best.plan, sample);
+    return true;
+  }
+
+  /** The changed plan becomes the best one if it is reliable too. */
+  attemptAsOften(change: Change): boolean {
+    return this.attemptMoreOften(change, RELIABLE_RATE);
   }
 
   private get rate(): number {
+    return this.sample.rate;
+  }
+
+  /** Of the best plan. */
+  get sample(): Sample {
     const {plan} = this.best;
-    const rate = this.rates.get(plan) ?? this.sampleOf(plan, 0).rate;
-    if (!this.isEarly) this.rates.set(plan, rate);
-    return rate;
+    const sample = this.samples.get(plan) ?? this.sampleOf(plan, 0);
+    if (this.isEarly) return sample;
+    this.samples.set(plan, sample);
+    // The seed that fails in the earliest repetition gives the shortest story.
+    if (plan.repeat !== undefined) [this.best = this.best] = shortestFirst([this.best, ...sample.witnesses]);
+    return sample;
   }
 
   /** It ends early if the first seeds agree, or if the rate cannot exceed `rateMin` any more. */
-  private sampleOf(plan: Plan, rateMin: number): {readonly witnesses: Witness[]; readonly rate: number} {
+  private sampleOf(plan: Plan, rateMin: number): Sample {
     const witnesses: Witness[] = [];
     let count = 0;
+    // One run with repetitions is worth several without.
+    const passesMax = plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
     const isCertain = (): boolean => count > WITNESSES && witnesses.length === count;
     const isDecided = (): boolean =>
-      (count >= WITNESSES && witnesses.length === 0) ||
+      (count >= passesMax && witnesses.length === 0) ||
       isCertain() ||
       witnesses.length + SAMPLE_SIZE - count <= rateMin * SAMPLE_SIZE;
     for (; count < SAMPLE_SIZE && !isDecided() && !this.isOver(); count++) {
       const run = this.run(plan, this.newSeed++, 'firmer');
       if (run !== undefined) witnesses.push(run);
     }
-    return {witnesses: shortestFirst(witnesses), rate: isCertain() ? 1 : witnesses.length / SAMPLE_SIZE};
+    const rate = isCertain() ? 1 : witnesses.length / SAMPLE_SIZE;
+    return {witnesses: shortestFirst(witnesses), passedCount: count - witnesses.length, rate};
   }
 
   /** `work` ends when that share of the limits is used, and the search then goes on. False: it has not come to its end. */
@@ -398,7 +440,8 @@ export class BestPlan {
   }
 
   /** A simpler plan can give a longer run: with fewer requests per second, clients need more time to prove that the cluster recovered. */
-  private eventCountMax(effort: Effort): number {
+  private eventCountMax(plan: Plan, effort: Effort): number {
+    if (plan.repeat !== undefined) return this.scale * REPEATED_EVENT_COUNT_MAX;
     const longest = Math.max(...this.witnesses.map(({record}) => record.statistics.eventCount));
     const usual = effort === 'firmer' ? GROWTH_OF_FIRMER : GROWTH_MAX;
     return Math.max(this.scale * TINY_EVENT_COUNT, Math.ceil(longest * (this.hasProgram ? GROWTH_OF_PROGRAM : usual)));
@@ -409,7 +452,7 @@ export class BestPlan {
     this.trials++;
     this.limits.onProgress?.(this.trials, this.best);
     try {
-      const record = this.trial(plan, seed, this.eventCountMax(effort));
+      const record = this.trial(plan, seed, this.eventCountMax(plan, effort));
       const run = record && {plan, seed, record};
       return run === undefined || (effort !== 'firmer' && this.isMuchSlower(run)) ? undefined : run;
     } catch (error) {
@@ -426,6 +469,8 @@ export class BestPlan {
   private isMuchSlower(run: Witness): boolean {
     const isSmaller = partsOf(run.plan) < partsOf(this.best.plan) || operationsOf(run) < operationsOf(this.best);
     const costMax = GROWTH_MAX * Math.max(...this.witnesses.map(({record}) => costOf(record)));
+    // With repetitions, the cost depends on how soon a seed fails.
+    if (run.plan.repeat !== undefined) return false;
     return run.plan !== this.best.plan && !isSmaller && costOf(run.record) > costMax;
   }
 }

@@ -1,6 +1,7 @@
 // explain/shrink/failure-trials.ts: which changed plans have the same failure as a run: the same first finding, no exit or finding that the run does not have,
 // and none without the cause.
 
+import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {isAlike, isRace, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
@@ -28,10 +29,13 @@ const exitsIn = ({timeline}: RunRecord): string[] =>
     event.kind === 'stop' && event.how === 'panic' ? [masked(event.lastWords ?? event.message ?? '')] : [],
   );
 
-/** The finding of the same check; between members, of the same rule, because it names the state that is wrong. */
+/** Between members, a rule names the state that is wrong. But which rule of raft a wrong log breaks depends on timing. */
+const needsSameRule = (like: Finding): boolean => isHidden(like) && checkNamed(like.check).topic !== 'raft';
+
+/** The finding of the same check, and if necessary of the same rule. */
 export const sameFinding = (like: Finding, {findings}: Found): Finding | undefined =>
   findingLike(like, {
-    findings: findings.filter(({check, rule}) => check === like.check && (rule === like.rule || !isHidden(like))),
+    findings: findings.filter(({check, rule}) => check === like.check && (rule === like.rule || !needsSameRule(like))),
   });
 
 /** A release without the cause, and without the other known bugs. */

@@ -122,6 +122,8 @@ function* harmfulPlans({plan, seed}: FailedRun, original: FailedRun): Generator<
 export function withMissedRead(run: FailedRun, failure: Diagnosis, budget: Budget): FailedRun {
   const lost = lostWriteIn(run.record, run.finding);
   if (lost === undefined || lost.read !== undefined) return run;
+  // Further traffic would disturb the timing that the repetitions were fitted to.
+  if (run.plan.repeat !== undefined) return run;
   const trials = new FailureTrials(run, failure, {addsHarm: true});
   const {traffic} = run.plan;
   // After the safety phase, clients write before they read. So it must last until the members serve again.

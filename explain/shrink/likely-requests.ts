@@ -8,6 +8,7 @@ import {checkNamed} from '../../history/findings/checks.ts';
 import {isReadOnly} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isAboutUsers} from '../cause/failure.ts';
+import {framesIn, hasCrashedIn, isOfEtcd} from '../story/go-stack.ts';
 
 type Guess = (call: PlannedCall) => boolean;
 
@@ -36,8 +37,11 @@ export interface Guesses {
   readonly services: ReadonlySet<string>;
 }
 
-/** For a difference from the model, by the call or the part of the database that its `expectation` names. */
-const SERVICES_OF_DIFFERENCES: Readonly<Record<string, RegExp>> = {
+/** The outer frames of a crash are those of gRPC's interceptors, which every request passes. */
+const CRASH_FRAMES = 5;
+
+/** By the functions of a crash, or by the call or the part of the database that a difference from the model names. */
+const SERVICES_BY_WORDS: Readonly<Record<string, RegExp>> = {
   Watch: /watch|events/i,
   Lease: /lease/i,
   Auth: /auth|user|role/i,
@@ -51,11 +55,13 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
   const shown = operations.filter(({id}) => ids.includes(id)).map(({request}) => request);
   const answered = calls.filter(({returnUs}) => found.some(({atUs}) => atUs === returnUs)).map(({method}) => method);
   const expectations = found.map(({expectation}) => expectation).join(' ');
+  const crashed = found.flatMap(({stack = ''}) => framesIn(stack).filter(isOfEtcd).slice(0, CRASH_FRAMES));
+  const words = [expectations, ...crashed.map(({name}) => name)].join(' ');
   const services = new Set([
     'KV',
     'sleep',
     ...answered.map(serviceOf),
-    ...Object.keys(SERVICES_OF_DIFFERENCES).filter((name) => SERVICES_OF_DIFFERENCES[name]?.test(expectations)),
+    ...Object.keys(SERVICES_BY_WORDS).filter((name) => SERVICES_BY_WORDS[name]?.test(words)),
     ...found.flatMap(({check}) => checkNamed(check).service ?? []),
     ...(found.some(({watch}) => watch !== undefined) ? ['Watch'] : []),
     ...(found.some(({lease}) => lease !== undefined) ? ['Lease'] : []),
@@ -63,7 +69,10 @@ export function guessesFor({findings, operations, calls = []}: RunRecord): Guess
   ]);
   const [key] = [...found.flatMap((one) => one.key ?? []), ...shown.flatMap((one) => ('key' in one ? one.key : []))];
   const isNeededRead = (rpc: string): boolean =>
-    answered.includes(rpc) || expectations.includes(rpc) || (rpc.startsWith('KV/Range') && shown.some(isReadOnly));
+    hasCrashedIn(rpc, found) ||
+    answered.includes(rpc) ||
+    expectations.includes(rpc) ||
+    (rpc.startsWith('KV/Range') && shown.some(isReadOnly));
   const isNoRead: Guess = (call) =>
     rpcOf(call) === 'Watch/Watch' ? services.has('Watch') : !READS.test(rpcOf(call)) || isNeededRead(rpcOf(call));
   const isOfKey: Guess = (call) =>

@@ -5,13 +5,16 @@ import type {Moments} from '../../cluster/evidence/moments.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
-import type {BestPlan} from './best-plan.ts';
+import {isRepeated, repetitionAt} from '../../scenarios/plan/repetitions.ts';
+import {mainFinding} from '../cause/failure.ts';
+import {type BestPlan, failureUsOf, type Witness} from './best-plan.ts';
 import {withPinnedFunctions} from './pin-functions.ts';
-import {allOf, type Change, electionUsOf, set, withoutTheRest} from './plan-changes.ts';
+import {allOf, type Change, electionUsOf, SLOW_FSYNC_US, set, withoutTheRest} from './plan-changes.ts';
 import {
   eventOf,
   isCrash,
   singleStalls,
+  stallsBefore,
   tiesOf,
   withoutIdleFaults,
   withSameLeader,
@@ -22,6 +25,7 @@ import {withoutSteps, withTimesOfSteps} from './without-steps.ts';
 /** The last faults before a failure are the likeliest to need their moment. */
 const FAULTS_MAX = 2;
 const PLACES_MAX = 8;
+const GOROUTINES_MAX = 3;
 /** A fault that follows a state within this time is tied closely enough for a start. */
 const CLOSE_US = 3_000;
 
@@ -82,12 +86,32 @@ export function narrowStalls(search: BestPlan, untilUs: number): void {
       .some((one) => search.attempt(inPlaceOf(fault, one)));
 }
 
+/** Each adds one stall. `moments`: of that run. */
+function withWiderMoment({plan, record}: Witness, moments: Moments | undefined): Change[] {
+  const stalls = moments === undefined ? [] : stallsBefore(moments, mainFinding(record)?.member, failureUsOf(record));
+  const {repeat} = plan;
+  const isInRepetition = repeat !== undefined && plan.faults.some((fault) => isRepeated(fault, plan));
+  const earlierUs = isInRepetition ? repetitionAt(plan, failureUsOf(record)) * repeat.everyUs : 0;
+  return stalls.slice(0, GOROUTINES_MAX).map((stall) => {
+    // The stall is repeated only together with the faults that lead to its moment.
+    const atUs =
+      isInRepetition || repeat === undefined ? stall.atUs - earlierUs : Math.min(stall.atUs, repeat.fromUs - 1);
+    return (one) => ({...one, faults: [...one.faults, {...stall, atUs}]});
+  });
+}
+
 const withLongerStalls: Change = (plan) => ({
   ...plan,
   faults: plan.faults.map((fault) =>
     fault.kind === 'function' || fault.kind === 'stalls' ? {...fault, delayUs: 4 * fault.delayUs} : fault,
   ),
 });
+
+/** A crash that must come while a member waits for its disk. */
+export const withSlowDisk: Change = (plan) =>
+  plan.faults.some(isCrash) && plan.world.fsyncUsMin < SLOW_FSYNC_US
+    ? set('world', {fsyncUsMin: SLOW_FSYNC_US})(plan)
+    : undefined;
 
 const withMoreTime: Change = (plan) =>
   plan.faults.some(isCrash) ? {...plan, safetyUs: plan.safetyUs + 2 * electionUsOf(plan)} : undefined;
@@ -118,6 +142,8 @@ export function makeReliable(search: BestPlan, untilUs: number): void {
     withSameLeader(record, (first && eventOf(first, record)?.atUs) ?? untilUs),
     withMoreTime,
     withLongerStalls,
+    ...withWiderMoment(search.best, moments),
+    withSlowDisk,
     withEvenTimes,
   ];
   for (const change of changes) if (!search.isReliable) search.attemptMoreOften(change);

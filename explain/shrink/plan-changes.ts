@@ -89,7 +89,7 @@ export function withLittleTraffic(plan: Plan, operationsPerSecond: number): Plan
   return {...plan, traffic: {...plan.traffic, ...others, operationsPerSecond, clientCount, keyCount: 1, weights}};
 }
 
-const SLOW_FSYNC_US = 40_000;
+export const SLOW_FSYNC_US = 40_000;
 
 const cutsPower = (fault: Fault): boolean =>
   fault.kind === 'power-off' ||
@@ -169,6 +169,9 @@ export const SIMPLER: readonly (readonly Change[])[] = [
 ];
 
 export const electionUsOf = ({cluster}: Plan): number => cluster.tickMs * cluster.electionTicks * 1_000;
+
+/** After this time, members that have started have a leader with any seed. */
+export const readyUsOf = (plan: Plan): number => 2 * electionUsOf(plan);
 
 /** A reproduction on a binary must also fail on builds with other timing. So its faults keep their events, and its times their spread. */
 export const forAnyTiming =

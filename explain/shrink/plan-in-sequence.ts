@@ -9,14 +9,14 @@ import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {ApiCall, PlannedCall} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {named} from '../../scenarios/search/space/targets.ts';
 import {requestTypeOf, withEachValue} from '../script/messages.ts';
 import {type Action, type ActionOf, peerUrlNamed, type Request, type Variable, variableOf} from '../script/script.ts';
 import {writeScript} from '../script/write-script.ts';
-import type {Change} from './plan-changes.ts';
+import {type Change, readyUsOf} from './plan-changes.ts';
+import {durationOfCalls} from './plan-moves.ts';
 import {withSilentClients} from './request-changes.ts';
 
-/** Most plans have fewer round trips and syncs than this for each call. */
-const WAITS_OF_CALL = 2;
 /** A lone member would lose its quorum, or has no use for them. Requests log in by themselves. */
 const OMITTED = /^(?:Cluster\/Member(?:Remove|Promote)|Maintenance\/MoveLeader|Auth\/Authenticate)$/;
 const BIND_KINDS = {lease: 'lease', member: 'member', key: 'lock'} as const;
@@ -24,21 +24,37 @@ const BIND_KINDS = {lease: 'lease', member: 'member', key: 'lock'} as const;
 /** The likelier one first. */
 export function plansInSequence(record: RunRecord, transcript: Transcript, untilUs: number): Change[] {
   const actions = writeScript(record, transcript, untilUs, 'plan');
-  return [withEarlyCompactions(actions), actions].map((some) => (plan) => planOf(plan, new CallWriter().callsOf(some)));
+  return [withEarlyCompactions(actions), actions].map(
+    (some) => (plan) => planInSequence(plan, new CallWriter().callsOf(some)),
+  );
 }
 
-function planOf(plan: Plan, calls: PlannedCall[]): Plan | undefined {
-  const {cluster, world} = plan;
-  const waitUs = 2 * world.linkLatencyUsMin + world.linkLatencyUsSpread + world.fsyncUsMin + world.fsyncUsSpread;
-  const lengthUs = calls.reduce((sum, call) => sum + (call.op === 'sleep' ? call.us : WAITS_OF_CALL * waitUs), 0);
-  const atUs = 2 * cluster.tickMs * cluster.electionTicks * 1_000;
+/** A call of the run, as a plan lists it. A pause has no member and no span. */
+export interface WrittenCall {
+  readonly call: PlannedCall;
+  readonly member: string | undefined;
+  readonly span: Action['span'];
+}
+
+/** In the order of their responses. */
+export function writtenCalls(record: RunRecord, transcript: Transcript, untilUs: number): WrittenCall[] {
+  const writer = new CallWriter();
+  return writeScript(record, transcript, untilUs, 'plan').flatMap((action) => {
+    const member = 'member' in action ? action.member : undefined;
+    return writer.callsOf([action]).map((call) => ({call, member, span: action.span}));
+  });
+}
+
+export function planInSequence({repeat: _repeat, ...plan}: Plan, calls: PlannedCall[]): Plan | undefined {
+  const {cluster} = plan;
+  const atUs = readyUsOf(plan);
   return withSilentClients({
     ...plan,
     cluster: {...cluster, memberCount: 1},
     faults: [],
     steps: [],
-    requests: [{atUs, target: {who: 'named', names: ['m1']}, calls}],
-    safetyUs: atUs + lengthUs,
+    requests: [{atUs, target: named('m1'), calls}],
+    safetyUs: atUs + durationOfCalls(plan, calls),
   });
 }
 

@@ -1,12 +1,23 @@
 // explain/shrink/plan-moves.ts: faults and groups of requests are timed and aimed alike, so a change of time or of the
 // members must treat both.
 
+import {must} from '../../base/assert.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
-import type {RequestGroup} from '../../cluster/requests/request-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 
 export type Move = Fault | RequestGroup;
+
+/** Most plans have fewer round trips and syncs than this for each call. */
+const WAITS_OF_CALL = 2;
+
+/** The time that is enough for these calls on a lone member, one after the other. */
+export function durationOfCalls({world}: Plan, calls: readonly PlannedCall[]): number {
+  const waitUs = 2 * world.linkLatencyUsMin + world.linkLatencyUsSpread + world.fsyncUsMin + world.fsyncUsSpread;
+  return calls.reduce((sum, call) => sum + (call.op === 'sleep' ? call.us : WAITS_OF_CALL * waitUs), 0);
+}
 
 export const movesOf = ({faults, requests = []}: Plan): Move[] => [...faults, ...requests];
 
@@ -20,15 +31,31 @@ export const withMovesBefore = (plan: Plan, endUs: number): Plan =>
   withEachMove(plan, (move) => (move.atUs < endUs ? move : undefined));
 
 /** The moves from `fromUs` on, and the end, come earlier. */
-export const shifted = (plan: Plan, fromUs: number, byUs: number): Plan => ({
-  ...withEachMove(plan, (move) => (move.atUs < fromUs ? move : {...move, atUs: move.atUs - byUs})),
-  safetyUs: plan.safetyUs - byUs,
-});
+export function shifted(plan: Plan, fromUs: number, byUs: number): Plan {
+  const timeOf = (us: number): number => (us < fromUs ? us : us - byUs);
+  const moved = withEachMove(plan, (move) => ({...move, atUs: timeOf(move.atUs)}));
+  return plan.repeat === undefined ? {...moved, safetyUs: plan.safetyUs - byUs} : withRepetitionsAt(moved, timeOf);
+}
+
+/** The first repetition begins and ends at other times. The number of repetitions stays. */
+function withRepetitionsAt(plan: Plan, timeOf: (us: number) => number): Plan {
+  const {fromUs, everyUs} = must(plan.repeat, 'the plan repeats its end');
+  const repeat = {fromUs: timeOf(fromUs), everyUs: timeOf(fromUs + everyUs) - timeOf(fromUs)};
+  return withRepetitionCount({...plan, repeat}, repetitionCountOf(plan));
+}
+
+/** With a count of 1, the plan has no `repeat` any more. */
+export function withRepetitionCount({repeat, ...plan}: Plan, count: number): Plan {
+  if (repeat === undefined) return plan;
+  return {...plan, ...(count > 1 && {repeat}), safetyUs: repeat.fromUs + count * repeat.everyUs};
+}
 
 /** No time between two moves, the end of a fault and the failure at `endUs` is longer than `gapUs`. */
 export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
   const ends = plan.faults.flatMap(({atUs, durationUs, when}) => (when === undefined ? [atUs + durationUs] : []));
-  const times = [...movesOf(plan).map(({atUs}) => atUs), ...ends, endUs].toSorted((a, b) => a - b);
+  const {repeat} = plan;
+  const limits = repeat === undefined ? [endUs] : [repeat.fromUs, repeat.fromUs + repeat.everyUs];
+  const times = [...movesOf(plan).map(({atUs}) => atUs), ...ends, ...limits].toSorted((a, b) => a - b);
   const savedUs = (untilUs: number): number =>
     times.reduce((sum, us, at) => sum + Math.max(0, Math.min(us, untilUs) - (times[at - 1] ?? us) - gapUs), 0);
   const timeOf = (us: number): number => us - savedUs(us);
@@ -38,7 +65,7 @@ export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
       ? {...move, atUs, durationUs: timeOf(move.atUs + move.durationUs) - atUs}
       : {...move, atUs};
   });
-  return {...short, safetyUs: timeOf(plan.safetyUs)};
+  return repeat === undefined ? {...short, safetyUs: timeOf(plan.safetyUs)} : withRepetitionsAt(short, timeOf);
 }
 
 /** Fewer members, which take over the moves of the others. Undefined: it has no more than these, or its steps name them. */

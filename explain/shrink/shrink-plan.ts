@@ -5,10 +5,12 @@
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import {isRaceOfProgram} from '../../history/counted-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isExit} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {isRepeated} from '../../scenarios/plan/repetitions.ts';
 import {membersIn, walkStep} from '../../scenarios/plan/walk-plan.ts';
 import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
@@ -45,10 +47,11 @@ import {
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
-import {withSilentClients} from './request-changes.ts';
+import {fitRepetitions, repeatEnd} from './repeat-end.ts';
+import {callsOf, withSilentClients} from './request-changes.ts';
 import {shrinkAudits} from './shrink-audit.ts';
 import {RequestShrinker} from './shrink-requests.ts';
-import {withNextCrash} from './without-chance.ts';
+import {endsInCrash, withNextCrash} from './without-chance.ts';
 
 export interface ShrunkPlan extends Witness {
   readonly trials: number;
@@ -58,13 +61,27 @@ export interface ShrunkPlan extends Witness {
   readonly hasNeededSteps: boolean;
 }
 
+interface Turn {
+  readonly reliable: number;
+  readonly removal: number;
+}
+
 const ROUNDS_MAX = 4;
 /** The shares of the limits at which the phases of a listed plan end. */
 const LARGE_PARTS_SHARE = 0.4;
-const TURNS = [
+const TURNS: readonly Turn[] = [
   {reliable: 0.45, removal: 0.7},
   {reliable: 0.8, removal: 0.92},
-] as const;
+];
+const REPEATING_SHARE = 0.6;
+const REPEATED_CUTS_SHARE = 0.7;
+const TURNS_OF_REPEATED: readonly Turn[] = [
+  {reliable: 0.75, removal: 0.87},
+  {reliable: 0.9, removal: 0.95},
+];
+/** With more than these, a plan is large. */
+const FEW_FAULTS = 3;
+const MANY_CALLS = 60;
 /** Each cut loses the seeds that would fail later, so it must be worth it. */
 const CUT_SHARE = 0.85;
 const SHORT_GAP_US = 100_000;
@@ -130,32 +147,77 @@ class Shrinker {
       requests.removeCluster(safe, () => this.endUs);
       this.removeLastSteps();
       narrowStalls(search, this.endUs);
+      if (!this.record.findings.some(isExit)) requests.removeEnd();
       requests.removeBeginning();
-      requests.removeSubjects();
     };
-    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(cutLargeParts));
+    if (!this.repeats) search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(cutLargeParts));
+    // A plan that is still large has lost its failure with each cut, and would lose it with most other removals too.
+    if (!this.repeats && this.isLarge && search.seemsNarrow)
+      search.within(REPEATING_SHARE, () => repeatEnd(search, this.endUs, 0));
+    if (this.repeats) this.finishWithRepetitions(requests);
+    else this.finishWithoutRepetitions(requests);
+  }
+
+  private get repeats(): boolean {
+    return this.plan.repeat !== undefined;
+  }
+
+  private get isLarge(): boolean {
+    return this.plan.faults.length > FEW_FAULTS || callsOf(this.plan).length > MANY_CALLS;
+  }
+
+  private finishWithoutRepetitions(requests: RequestShrinker): void {
+    const {search} = this;
+    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => requests.removeSubjects()));
     if (search.isBinary) {
-      this.finishOnBinary(requests);
+      search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => this.removeFrom('faults')));
+      this.takeTurns(requests);
       return;
     }
     if (this.plan.faults.length > 0) makeReliable(search, this.endUs);
-    this.roundsOfListed(requests);
+    const isFinished = search.within(REPEATING_SHARE, () => this.roundsOfListed(requests));
+    this.repeatIfRare();
+    if (this.repeats) this.takeTurns(requests, TURNS_OF_REPEATED);
+    else if (!isFinished) this.roundsOfListed(requests);
+  }
+
+  /** With repetitions, the failure survives most removals. One seed is enough to get to a cheap plan. */
+  private finishWithRepetitions(requests: RequestShrinker): void {
+    const {search} = this;
+    const cut = (): void => {
+      requests.removeSubjects();
+      this.removeFrom('faults');
+      requests.remove();
+    };
+    search.within(REPEATED_CUTS_SHARE, () => search.withOneSeed(cut));
+    this.takeTurns(requests, TURNS_OF_REPEATED);
   }
 
   /** A reliable failure shrinks in fewer runs, and a small one is easier to make reliable. So the two take turns. */
-  private finishOnBinary(requests: RequestShrinker): void {
+  private takeTurns(requests: RequestShrinker, turns: readonly Turn[] = TURNS): void {
     const {search} = this;
     const rounds = (): void => this.roundsOfListed(requests);
     let finished: Plan | undefined;
-    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => this.removeFrom('faults')));
-    for (const shares of TURNS) {
-      search.within(shares.reliable, () => makeReliable(search, this.endUs));
+    for (const shares of turns) {
+      search.within(shares.reliable, () => this.makeReliable());
       if (this.plan === finished) return;
       const work = (): void => (search.isFrequent ? search.withNewSeeds(rounds) : search.withOneSeed(rounds));
       finished = search.within(shares.removal, work) ? this.plan : undefined;
     }
-    makeReliable(search, this.endUs);
+    this.makeReliable();
     search.isEarly = finished === undefined;
+  }
+
+  private makeReliable(): void {
+    if (this.repeats) fitRepetitions(this.search);
+    makeReliable(this.search, this.endUs);
+    this.repeatIfRare();
+  }
+
+  private repeatIfRare(): void {
+    const {search} = this;
+    if (this.repeats || this.isLarge || search.isCostly || search.isFrequent) return;
+    repeatEnd(search, this.endUs, search.sample.rate);
   }
 
   private roundsOfListed(requests: RequestShrinker): void {
@@ -178,7 +240,7 @@ class Shrinker {
       requests.simplify();
       const simpler = [...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER];
       this.each(search.isBinary ? simpler.map((choices) => choices.map(forAnyTiming)) : simpler);
-      if (this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
+      if (!this.repeats && this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
         search.attempt((plan) => untilFailure(plan, this.endUs), 'once');
       if (this.plan === before) break;
     }
@@ -187,7 +249,9 @@ class Shrinker {
   /** Between two moves, a failure needs no time, the time for a restart, or that for an election. */
   private removeGaps(): void {
     if (this.plan.steps.length > 0) return;
-    const gaps = [SHORT_GAP_US, 3 * electionUsOf(this.plan)];
+    // Without time for its restart, a member would miss the next repetition.
+    const restarts = this.plan.faults.some((fault) => isRepeated(fault, this.plan) && endsInCrash(fault));
+    const gaps = [...(restarts ? [] : [SHORT_GAP_US]), 3 * electionUsOf(this.plan)];
     this.firstOf(
       gaps.map((gapUs) => (plan) => {
         const short = withShortGaps(plan, this.endUs, gapUs);

@@ -6,7 +6,7 @@ import {partsByHalves, withoutPart} from '../../base/halves.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {BestPlan} from './best-plan.ts';
 import {guessesFor} from './likely-requests.ts';
-import {tieEarly} from './make-reliable.ts';
+import {tieEarly, untilFailure} from './make-reliable.ts';
 import {allOf, type Change} from './plan-changes.ts';
 import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount} from './plan-moves.ts';
@@ -19,9 +19,8 @@ import {
   withEachCall,
   withoutCalls,
   withoutOptions,
-  withSilentClients,
 } from './request-changes.ts';
-import {SUBJECTS, withoutFlags, withPlainPuts} from './subjects.ts';
+import {unlikelySubjects, withoutFlags, withPlainPuts} from './subjects.ts';
 import {fromTime, quietTimes} from './without-beginning.ts';
 import {withoutIdleFaults} from './without-chance.ts';
 
@@ -49,7 +48,8 @@ export class RequestShrinker {
     const attempt = (...changes: readonly Change[]): boolean => search.attempt(allOf([safe, ...changes]));
     const calm = [withoutFaults, withoutSteps];
     const noReads = onlyCalls(guessesFor(search.best.record).isNoRead);
-    if (!attempt(...calm, alone, ...this.unlikelySubjects(), withoutOptions)) attempt(...calm, alone, noReads);
+    if (!attempt(...calm, alone, ...unlikelySubjects(search.best.record), withoutOptions))
+      attempt(...calm, alone, noReads);
     if (!attempt(withoutIdleFaults(search.best.record, endUs()))) attempt();
     const {record} = search.best;
     const {transcript, moments} = search.observe() ?? {};
@@ -58,6 +58,22 @@ export class RequestShrinker {
     if ([...guessed, ...sequences].some((change) => attempt(change))) return;
     if (moments !== undefined) tieEarly(search, {record, moments, untilUs: endUs()});
     if (!search.attemptLargeCut(allOf([withoutSteps, alone]))) attempt(...calm);
+  }
+
+  /**
+   * A wrong state can show long after the fault that has caused it. The run is the same up to a cut, so even a narrow
+   * failure survives this search for the last fault that it needs.
+   */
+  removeEnd(): void {
+    const {search} = this;
+    const times = [...new Set(this.plan.faults.map(({atUs}) => atUs))].toSorted((a, b) => a - b);
+    const endsBefore = (at: number): boolean => search.attempt((plan) => untilFailure(plan, (times[at] ?? 0) - 1));
+    if (this.plan.steps.length > 0 || times.length < 2 || !endsBefore(times.length - 1)) return;
+    for (let [needed, enough] = [1, times.length - 1]; needed < enough; ) {
+      const half = Math.floor((needed + enough) / 2);
+      if (endsBefore(half)) enough = half;
+      else needed = half + 1;
+    }
   }
 
   removeBeginning(): void {
@@ -79,15 +95,9 @@ export class RequestShrinker {
       remove(changes.slice(0, half));
       remove(changes.slice(half));
     };
-    remove(this.unlikelySubjects());
+    remove(unlikelySubjects(search.best.record));
     if (!search.attempt(withPlainPuts)) search.attempt(onlyCalls(guessesFor(search.best.record).isOfKey));
     search.attempt(withoutFlags);
-  }
-
-  private unlikelySubjects(): Change[] {
-    const {isNoRead, services} = guessesFor(this.search.best.record);
-    const others = Object.entries(SUBJECTS).flatMap(([service, change]) => (services.has(service) ? [] : [change]));
-    return [...others, onlyCalls(isNoRead), withSilentClients];
   }
 
   /** Whole groups, and then their calls. */

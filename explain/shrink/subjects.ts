@@ -3,13 +3,22 @@
 
 import {DEFAULTS} from '../../base/defaults.ts';
 import {withEachField} from '../../base/nested-fields.ts';
-import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
+import {
+  type ApiCall,
+  apiCallsOf,
+  isApiCall,
+  type PlannedCall,
+  type RequestGroup,
+} from '../../cluster/requests/request-schema.ts';
+import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {isRepeated} from '../../scenarios/plan/repetitions.ts';
 import {walkPlan} from '../../scenarios/plan/walk-plan.ts';
 import {call} from '../../scenarios/search/space/calls.ts';
-import {READS} from './likely-requests.ts';
+import {isAboutUsers} from '../cause/failure.ts';
+import {guessesFor, READS, serviceOf} from './likely-requests.ts';
 import type {Change} from './plan-changes.ts';
-import {withEachCall} from './request-changes.ts';
+import {onlyCalls, withEachCall, withSilentClients} from './request-changes.ts';
 
 const PUT = call('KV/Put', {key: 'p', value: 'v'});
 /** What these do is more than an entry of the log. */
@@ -51,13 +60,53 @@ export const SUBJECTS: Readonly<Record<string, Change>> = {
   Maintenance: withoutRequests(/^Maintenance\/(?!MoveLeader|Defragment)|^Health\/|^http$/),
 };
 
+const namesRoot = ({request = {}}: ApiCall): boolean =>
+  [request['name'], request['user'], request['role']].every((name) => name === undefined || name === 'root');
+
+/** Authentication stays on, and root sends everything. */
+const withoutOtherUsers: Change = withEachCall((one) => {
+  if (!isApiCall(one)) return one;
+  if (one.rpc.startsWith('Auth/')) return namesRoot(one) ? one : undefined;
+  const {as: _as, ...ofRoot} = one;
+  return ofRoot;
+});
+
+/**
+ * For a plan whose racing requests are repeated. Of the other requests, only those stay that bring the cluster into its
+ * situation: the choice of the leader, writes that move the log on, and calls of the services that the finding is about.
+ */
+export function withBareSituation(record: RunRecord): Change {
+  const {services} = guessesFor(record);
+  const keptOf = (one: PlannedCall): PlannedCall[] => {
+    if (!isApiCall(one)) return [];
+    if (serviceOf(one.rpc) === 'KV') return isWrite(one) && timesOf(one) > 1 ? [{...PUT, times: timesOf(one)}] : [];
+    return one.rpc === 'Maintenance/MoveLeader' || services.has(serviceOf(one.rpc)) ? [one] : [];
+  };
+  return (plan) => {
+    const groups = (plan.requests ?? []).flatMap((group) => {
+      if (isRepeated(group, plan)) return [group];
+      return group.when?.state === undefined ? [{...group, calls: group.calls.flatMap(keptOf)}] : [];
+    });
+    return {...plan, requests: groups.filter(({calls}) => calls.length > 0)};
+  };
+}
+
+/** Each removes something that the finding of the run is not about. */
+export function unlikelySubjects(record: RunRecord): Change[] {
+  const {isNoRead, services} = guessesFor(record);
+  const others = Object.entries(SUBJECTS).flatMap(([service, change]) => (services.has(service) ? [] : [change]));
+  const users = record.findings.some(isAboutUsers) ? [] : [withoutOtherUsers];
+  return [...others, ...users, onlyCalls(isNoRead), withSilentClients];
+}
+
 /** The writes of each group become one line of plain puts, with enough of them for a snapshot if they were nearly enough. */
 export const withPlainPuts: Change = (plan) => ({
   ...plan,
   requests: (plan.requests ?? []).map((group): RequestGroup => {
     const {calls} = group;
     const count = calls.filter(isWrite).reduce((sum, one) => sum + timesOf(one), 0);
-    if (count < 3) return group;
+    // Without its users, the rest of the plan would be another one.
+    if (count < 3 || apiCallsOf([group]).some(({rpc}) => rpc === 'Auth/AuthEnable')) return group;
     const times = 2 * count >= backlogOf(plan) ? backlogOf(plan) : count;
     const last = calls.findLastIndex(isWrite);
     return {...group, calls: calls.flatMap((one, at) => (at === last ? {...PUT, times} : isWrite(one) ? [] : one))};

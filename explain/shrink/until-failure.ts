@@ -19,6 +19,8 @@ export async function untilFailure(run: FailedRun, failure: Diagnosis, budget: B
   const endUs = (run.finding.atUs ?? run.plan.safetyUs) + REST_US;
   const restUs = run.plan.safetyUs - endUs;
   if (run.record.statistics.operationCount <= MANY_OPERATIONS || restUs <= 0) return run;
+  // Other seeds fail in a later repetition.
+  if (run.plan.repeat !== undefined) return run;
   for (const share of RESTS) {
     const short = budget.isSpent ? undefined : endingAt(endUs + Math.round(restUs * share), run, failure);
     if (short === undefined) continue;

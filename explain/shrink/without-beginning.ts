@@ -1,10 +1,11 @@
 // explain/shrink/without-beginning.ts: the changes that remove all moves before a time. A run of the search has many situations, and a
 // failure mostly needs only the last one or two.
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
+import {isApiCall} from '../../cluster/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import type {Witness} from './best-plan.ts';
 import {allOf, type Change} from './plan-changes.ts';
-import {movesOf, shifted} from './plan-moves.ts';
+import {durationOfCalls, movesOf, shifted} from './plan-moves.ts';
 import {eventOf, withSameLeader} from './without-chance.ts';
 
 /** etcd's timers have this period, so a plan that is moved by a multiple of it meets them as before. */
@@ -12,12 +13,18 @@ const TIMERS_US = 100_000;
 /** The first groups create users and leases, and open watches. */
 const SET_UP_US = 160_000;
 /** Most requests have their response after this time. */
-const PAUSE_US = 20_000;
+export const PAUSE_US = 20_000;
 
 function setUpEndOf(plan: Plan): number {
   const firstUs = Math.min(...movesOf(plan).map(({atUs}) => atUs));
   const lasting = (plan.requests ?? []).filter(({atUs, repeats}) => repeats === true && atUs <= firstUs + SET_UP_US);
   return Math.max(firstUs, ...lasting.map(({atUs}) => atUs));
+}
+
+/** With a slow disk, the set-up lasts long. A write on several members waits for twice as many syncs. */
+function answeredUs(plan: Plan): number {
+  const groups = (plan.requests ?? []).filter(({atUs, when}) => when === undefined && atUs <= setUpEndOf(plan));
+  return Math.max(...groups.map(({atUs, calls}) => atUs + 2 * durationOfCalls(plan, calls.filter(isApiCall))));
 }
 
 const endOf = (fault: Fault, {record}: Witness): number =>
@@ -47,7 +54,7 @@ export function fromTime(run: Witness, fromUs: number): Change {
   const cut: Change = (plan) => {
     const setUpUs = setUpEndOf(plan);
     const requests = plan.requests?.filter(({atUs}) => atUs <= setUpUs || atUs >= fromUs);
-    const periodCount = Math.max(0, Math.floor((fromUs - setUpUs) / TIMERS_US) - 1);
+    const periodCount = Math.max(0, Math.floor((fromUs - Math.max(setUpUs + TIMERS_US, answeredUs(plan))) / TIMERS_US));
     return shifted({...plan, faults: plan.faults.flatMap(restOf), requests}, fromUs, periodCount * TIMERS_US);
   };
   return allOf([cut, withSameLeader(run.record, fromUs)]);

@@ -2,6 +2,7 @@
 // the leader, the place of a stall, and what a power cut has lost. Other seeds then fail too, and so do smaller plans.
 
 import {isDeepStrictEqual} from 'node:util';
+import {groupBy} from '../../base/group-by.ts';
 import type {AwaitedState} from '../../cluster/evidence/awaited-states.ts';
 import type {CallMoment, Moments, StateMoment} from '../../cluster/evidence/moments.ts';
 import {type Fault, waitsForStep} from '../../cluster/faults/fault-schema.ts';
@@ -35,6 +36,8 @@ const RARE_STATES: readonly AwaitedState[] = [
 ];
 /** Enough for the other goroutines to answer a client. */
 const STALL_US_MIN = 5_000;
+/** Long enough for several requests, and too short for an election. */
+const WIDE_STALL_US = 100_000;
 const TRANSFER_US = 100_000;
 
 type Run = Pick<RunRecord, 'timeline'>;
@@ -42,13 +45,17 @@ type Run = Pick<RunRecord, 'timeline'>;
 export const isCrash = (fault: Fault): boolean =>
   /^(?:kill|power-off)/.test(fault.kind === 'function' ? fault.how : fault.kind);
 
-interface Crash {
+/** Also a failpoint, whose crash needs no tie to a moment. */
+export const endsInCrash = (fault: Fault): boolean =>
+  isCrash(fault) || (fault.kind === 'failpoint' && (fault.how === 'kill' || fault.how === 'power-off'));
+
+export interface Crash {
   readonly member: string;
   readonly atUs: number;
   readonly how: 'kill' | 'power-off';
 }
 
-const crashesIn = ({timeline}: Run): Crash[] =>
+export const crashesIn = ({timeline}: Run): Crash[] =>
   timeline.flatMap((one) =>
     one.kind === 'stop' && (one.how === 'kill' || one.how === 'power-off') ? [{...one, how: one.how}] : [],
   );
@@ -94,13 +101,13 @@ export function withSameLoss({timeline}: Run, untilUs: number): Change[] {
   });
 }
 
-/** The leader of that time is made the leader before the first move, because moves name their members. */
+/** The leader of that time is made the leader before the first move from `fromUs` on, because moves name their members. */
 export const withSameLeader =
-  ({timeline}: Run, atUs: number): Change =>
+  ({timeline}: Run, atUs: number, fromUs = 0): Change =>
   (plan) => {
     const leader = timeline.findLast((event) => event.kind === 'role' && event.role === 'leader' && event.atUs <= atUs);
     const index = leader?.kind === 'role' ? initialNames(plan).indexOf(leader.member) : -1;
-    const firstUs = Math.min(...movesOf(plan).map((move) => move.atUs));
+    const firstUs = Math.min(...movesOf(plan).flatMap((move) => (move.atUs < fromUs ? [] : [move.atUs])));
     if (index < 0 || plan.cluster.memberCount === 1 || plan.steps.length > 0 || !Number.isFinite(firstUs))
       return undefined;
     const transfer = sent(firstUs, LEADER, [
@@ -108,7 +115,7 @@ export const withSameLeader =
     ]);
     if (plan.requests?.some(({atUs: us, calls}) => us === firstUs && isDeepStrictEqual(calls, transfer.calls)))
       return undefined;
-    const later = shifted(plan, 0, -TRANSFER_US);
+    const later = shifted(plan, fromUs, -TRANSFER_US);
     return {...later, requests: [transfer, ...(later.requests ?? [])]};
   };
 
@@ -210,6 +217,19 @@ export function tiesOf(fault: Fault, run: Run, moments: Moments): Fault[] {
     when: {state: awaited.state, afterUs: atUs - awaited.atUs},
   };
   return [atCall, atState].filter((one) => one !== undefined);
+}
+
+/**
+ * Faults that each stall one goroutine of the member in its last call before the failure, the latest first. If the failure
+ * has needed that goroutine to be half-way through something, the stall widens that moment.
+ */
+export function stallsBefore(moments: Moments, member: string | undefined, untilUs: number): Fault[] {
+  const recent = moments.calls.filter(
+    (one) => one.member === member && one.atUs <= untilUs && untilUs - one.atUs <= SOON_US,
+  );
+  const byGoroutine = groupBy(recent.toReversed(), ({stack}) => stack.findLast(isOfEtcd)?.name);
+  const effect = {how: 'stall', delayUs: WIDE_STALL_US, untilUs} as const;
+  return [...byGoroutine.values()].flatMap(([last]) => (last && faultAt(last, moments, effect)) ?? []);
 }
 
 /** Faults that stall goroutines at one of the places at which this one has, the last before the failure first. */

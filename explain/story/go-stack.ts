@@ -1,4 +1,5 @@
 // explain/story/go-stack.ts: Go stacks for a story: read from the text of a panic, and cut to what a reader needs.
+import type {Finding} from '../../history/findings/finding.ts';
 import type {StoryEvent, StoryFrame} from '../../reports/story/story.ts';
 import {shortName} from '../../sim/linux/executable/go-table.ts';
 
@@ -10,6 +11,10 @@ const HELPERS =
 const FRAMES_SHOWN = 8;
 
 export const isOfEtcd = ({name}: Pick<StoryFrame, 'name'>): boolean => !HELPERS.test(name);
+
+/** gRPC's generated code has a function such as `_KV_Range_Handler` on the stack of each request. */
+export const hasCrashedIn = (rpc: string, findings: readonly Pick<Finding, 'stack'>[]): boolean =>
+  findings.some(({stack = ''}) => stack.includes(`._${rpc.replace('/', '_')}_Handler`));
 
 /** Go prints two lines for each frame: the call with its arguments, and the place. */
 export function framesIn(text: string): StoryFrame[] {

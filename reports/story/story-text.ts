@@ -156,12 +156,13 @@ function variantsText(variants: readonly Variant[]): string {
 export const shrinkText = (trials: number, trialsMax: number, best?: RunSize): string =>
   `run ${trials} of at most ${trialsMax}${best === undefined ? '' : `: ${sizeText(best)}`}`;
 
-function sizeText({faults, steps, members, operations, requests}: RunSize): string {
+function sizeText({faults, steps, members, operations, requests, repetitions}: RunSize): string {
   const parts = [
     faults > 0 ? counted(faults, 'fault') : '',
     steps > 0 ? counted(steps, 'step') : '',
     counted(members, 'member'),
     requests === undefined ? counted(operations, 'operation') : counted(requests, 'request'),
+    repetitions === undefined ? '' : counted(repetitions, 'repetition'),
   ];
   return parts.filter((part) => part !== '').join(', ');
 }

@@ -117,6 +117,8 @@ export interface RunSize {
   readonly operations: number;
   /** Only for listed requests, audits and experiments: those of all services. */
   readonly requests?: number;
+  /** The plan repeats its last faults and requests so often. The numbers above count them once, except for `operations`. */
+  readonly repetitions?: number;
 }
 
 /** Has the search for a smaller run removed anything? */

@@ -14,6 +14,7 @@ import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
 import {releaseSchema, stepSchema} from '../../cluster/steps/steps.ts';
 import {trafficSchema} from '../../cluster/traffic/traffic-schema.ts';
+import {exemptionsSchema} from '../../history/exemptions.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {normalizeHistory} from '../operations/histories.ts';
 
@@ -106,6 +107,16 @@ export const planSchema = z.strictObject({
     .max(LIMITS.planRequests.value)
     .optional()
     .describe('groups of single requests, each with its time and its target'),
+  repeat: z
+    .strictObject({
+      fromUs: whole(0, TIME_US_MAX).describe(
+        'only with `repeat`: the faults and requests from this time on are made again and again until safetyUs, so that a race gets many chances',
+      ),
+      everyUs: whole(1, TIME_US_MAX).describe(
+        'the time between two repetitions; in each of them, the gaps between the moves vary by up to 5 ms',
+      ),
+    })
+    .optional(),
   experiments: experimentsSchema
     .optional()
     .describe(
@@ -127,10 +138,11 @@ export const planSchema = z.strictObject({
     .describe(
       'findings of these checks do not count: {"check": "revision-reuse", "why": "the cluster was restored without --bump-revision"}',
     ),
-  exemptions: z
-    .boolean()
+  exemptions: exemptionsSchema
     .optional()
-    .describe('false: clients also send what shows known bugs, and checks and audits let none pass (--no-exemptions)'),
+    .describe(
+      'false: clients also send what shows known bugs, and checks and audits let none pass (--no-exemptions); {"paused-leader": false} switches off one exemption',
+    ),
   continues: z
     .boolean()
     .optional()

@@ -7,6 +7,7 @@ import {SECOND_US} from '../../base/time-units.ts';
 import {requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import type {Plan} from './plan-schema.ts';
+import {isRepeated, repetitionCountOf} from './repetitions.ts';
 
 const OPERATION_BYTES = 10_000;
 const COPIES_OF_VALUES = 12;
@@ -33,6 +34,7 @@ export function sizeProblems(plan: Plan): Problem[] {
     const message = `${requestCount} requests are more than the limit of ${LIMITS.planRequests.value}; remove some`;
     problems.push({at: 'requests', message});
   }
+  problems.push(...repeatProblems(plan));
   const tickCount = lengthUs / (cluster.tickMs * 1_000);
   if (tickCount > TICKS_MAX) {
     const tickMsMin = Math.ceil(lengthUs / (TICKS_MAX * 1_000));
@@ -41,6 +43,28 @@ export function sizeProblems(plan: Plan): Problem[] {
     problems.push({at: 'cluster.tickMs', message});
   }
   return problems;
+}
+
+/** The limits for faults and requests count each repetition. */
+function repeatProblems(plan: Plan): Problem[] {
+  const {repeat, faults, requests = []} = plan;
+  if (repeat === undefined) return [];
+  const repeatedFaults = faults.filter((fault) => isRepeated(fault, plan));
+  const groups = requests.filter((group) => isRepeated(group, plan));
+  if (repeatedFaults.length + groups.length === 0 || repeat.fromUs >= plan.safetyUs) {
+    const message = 'no fault or request comes between this time and safetyUs; use an earlier time, or remove `repeat`';
+    return [{at: 'repeat.fromUs', message}];
+  }
+  const count = repetitionCountOf(plan);
+  const callCount = groups.reduce((sum, {calls}) => sum + Math.max(1, calls.length), 0);
+  const sizes = [
+    ['faults', count * repeatedFaults.length, LIMITS.planFaults.value],
+    ['requests', count * Math.max(callCount, requestCountOf(groups)), LIMITS.planRequests.value],
+  ] as const;
+  return sizes.flatMap(([name, size, limit]) => {
+    const message = `${count} repetitions have ${size} ${name}, and the limit is ${limit}; use a longer everyUs, or a shorter safetyUs`;
+    return size > limit ? [{at: 'repeat.everyUs', message}] : [];
+  });
 }
 
 /** The highest rate of operations with which the record of a plan fits into memory; at least 1. */

@@ -40,6 +40,7 @@ import {Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
 import {PlanProgram} from './plan-program.ts';
+import {type Moves, movesOfRun} from './repetitions.ts';
 
 type Mode = 'draw' | 'probe' | 'stop';
 
@@ -68,6 +69,7 @@ export class Run implements EndingRun {
   /** The operator wants no traffic for a while. */
   private isPaused = false;
   private readonly plan: Plan;
+  private readonly moves: Moves;
   /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
   private readonly startUsMax: number;
 
@@ -79,7 +81,7 @@ export class Run implements EndingRun {
     this.plan = plan;
     this.isPaused = plan.experiments !== undefined;
     this.port = port;
-    port.recorder.hasExemptions = plan.exemptions !== false;
+    port.recorder.exemptions = plan.exemptions ?? true;
     this.startUsMax = initialCheckUsMax(plan);
     const {cluster, traffic} = plan;
     const names = initialNames(plan);
@@ -95,7 +97,8 @@ export class Run implements EndingRun {
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
     const program = clientOf(port.engine);
     this.program = program && new PlanProgram(plan, port, this.members, program);
-    const {requests: groups = []} = plan;
+    this.moves = movesOfRun(plan, () => port.random('repetitions'));
+    const {requests: groups} = this.moves;
     const faulted = [...clientHosts, ...(this.program?.names ?? []), ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
@@ -262,7 +265,7 @@ export class Run implements EndingRun {
     const {recorder} = port;
     recorder.event({kind: 'phase', atUs: 0, phase: 'safety'});
     members.startAll();
-    nemesis.start(plan.faults);
+    nemesis.start(this.moves.faults);
     this.requests?.start();
     const operating = [plan.steps.length === 0 ? undefined : this.startOperator(), this.experimenter?.start()];
     const {program} = this;

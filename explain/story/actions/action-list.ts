@@ -13,6 +13,7 @@ import {subjectOf} from '../causality/subject.ts';
 import type {Seen} from '../seen.ts';
 import {durationText, type ListedAction} from './action.ts';
 import {clusterActions, clusterLines, timingLines} from './cluster-actions.ts';
+import {withLastRepetition} from './last-repetition.ts';
 import {requestActions} from './request-actions.ts';
 
 /** Of a longer list, requests are left out and counted. */
@@ -32,7 +33,8 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
   const {record, finding} = seen;
   const plan = isCasePlan(record.plan) ? undefined : parseRecordedPlan(record.plan, 'the record');
   const {untilUs, operations, call} = subjectOf(seen);
-  const all = [...clusterActions(seen, transcript), ...requestActions(seen, transcript, untilUs)]
+  const made = {ofCluster: clusterActions(seen, transcript), ofClients: requestActions(seen, transcript, untilUs)};
+  const all = withLastRepetition(made, plan, untilUs)
     // A client can send its next request at the moment of the wrong response.
     .filter(({atUs, kind}) => (kind === 'request' ? atUs < untilUs : atUs <= untilUs))
     .toSorted((a, b) => a.atUs - b.atUs);
@@ -42,11 +44,11 @@ export function actionList(seen: Seen, transcript: Transcript): ActionList {
     one === requests.at(-1) ||
     named.some(({callUs, returnUs = 0}) => callUs <= one.atUs && (one.endUs ?? Number.POSITIVE_INFINITY) <= returnUs);
   const told = withPauses(withoutRepeats(all)).map((one) => ({...one, isNamed: isNamed(one)}));
-  const rows = withFewerRequests(told).map(({atUs, endUs = atUs, kind, text, result, isNamed: isFull}) => ({
+  const rows = withFewerRequests(told).map(({atUs, endUs = atUs, kind, text, result, isNamed: isFull, isRepeated}) => ({
     atUs,
     endUs,
     kind,
-    text: result === undefined ? text : `${text} -> ${isFull ? result.full : result.short}`,
+    text: `${isRepeated === true ? '* ' : ''}${text}${result === undefined ? '' : ` -> ${isFull ? result.full : result.short}`}`,
   }));
   const [failure] = shortened([`FAILURE: ${finding.brief ?? finding.message}`], seen.steps);
   const timed = [...rows, {atUs: untilUs, endUs: untilUs, kind: 'failure', text: String(failure)} as const];
@@ -94,9 +96,11 @@ function withoutRepeats(actions: readonly ListedAction[]): ListedAction[] {
 function withPauses(actions: readonly ListedAction[]): ListedAction[] {
   let busyUs: number | undefined;
   let answeredUs = 0;
+  const firstRepeated = actions.find(({isRepeated}) => isRepeated === true);
   return actions.flatMap((one): ListedAction[] => {
     const {atUs, endUs = atUs, kind} = one;
-    const pauseUs = atUs - (busyUs ?? atUs);
+    // The repetitions that the list omits are no pause.
+    const pauseUs = one === firstRepeated ? 0 : atUs - (busyUs ?? atUs);
     const pause = {atUs: busyUs ?? 0, kind: 'remark', text: `wait ${durationText(pauseUs)}`} as const;
     const overlaps = kind === 'request' && atUs < answeredUs;
     if (kind !== 'remark' || busyUs !== undefined) busyUs = Math.max(busyUs ?? 0, endUs);

@@ -7,6 +7,8 @@ export interface ListedAction {
   /** `remark`: nobody does it, but a reader must know, as who the leader is. */
   readonly kind: 'request' | 'fault' | 'step' | 'remark';
   readonly text: string;
+  /** The plan makes it again and again, and the list has it only once. */
+  readonly isRepeated?: boolean;
   /** Of a request: `KV/Put`. */
   readonly rpc?: string;
   /** Of a request: what came back, in a few words and in full. */
