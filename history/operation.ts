@@ -101,7 +101,22 @@ export interface TxnRequest {
 export type KvStep = RangeRequest | PutRequest | DeleteRangeRequest | TxnRequest | LeaseRevokeRequest;
 
 /** A request of a client. Serializable applies to reads and read-only transactions: the response may be old. */
-export type KvRequest = KvStep & {readonly serializable?: boolean | undefined};
+export type KvRequest = KvStep & {
+  readonly serializable?: boolean | undefined;
+  /** Of a range: it was sent as RangeStream, and its response is that of all chunks together. */
+  readonly streamed?: boolean | undefined;
+};
+
+export const STEP_RPCS: Readonly<Record<KvStep['kind'], string>> = {
+  range: 'KV/Range',
+  put: 'KV/Put',
+  'delete-range': 'KV/DeleteRange',
+  txn: 'KV/Txn',
+  'lease-revoke': 'Lease/LeaseRevoke',
+};
+
+export const rpcOfRequest = ({kind, streamed}: KvRequest): string =>
+  streamed === true ? 'KV/RangeStream' : STEP_RPCS[kind];
 
 export interface RangeResponse {
   readonly kind: 'range';

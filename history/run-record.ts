@@ -81,7 +81,10 @@ function stepOptions<Extra extends z.ZodRawShape>(extra: Extra) {
   ] as const;
 }
 
-const kvRequest = z.discriminatedUnion('kind', stepOptions({serializable: optional(z.boolean())}));
+const kvRequest = z.discriminatedUnion(
+  'kind',
+  stepOptions({serializable: optional(z.boolean()), streamed: optional(z.boolean())}),
+);
 
 const rangeAnswer = {kind: z.literal('range'), kvs: z.array(keyValue), count, more: z.boolean()};
 const putAnswer = {kind: z.literal('put'), prevKv: optional(keyValue)};
@@ -140,6 +143,7 @@ const finding = z.strictObject({
   brief: optional(z.string()),
   step: optional(z.string()),
   release: optional(z.string()),
+  rpc: optional(z.string()),
   expectation: optional(z.string()),
   because: optional(z.string()),
   error: optional(z.string()),

@@ -78,7 +78,8 @@ function describeKeyValue({key, value, modRevision, version}: KeyValue, limits: 
 
 /** A request in one line. */
 export function describeRequest(request: KvRequest, limits: TextLimits): string {
-  return describeStep(request, limits) + (request.serializable ? ' (serializable)' : '');
+  const notes = [...(request.streamed ? ['RangeStream'] : []), ...(request.serializable ? ['serializable'] : [])];
+  return describeStep(request, limits) + (notes.length === 0 ? '' : ` (${notes.join(', ')})`);
 }
 
 function describeStep(step: KvStep, limits: TextLimits): string {

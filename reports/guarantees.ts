@@ -1,7 +1,7 @@
 // reports/guarantees.ts: the title of a finding, and the guarantee of etcd that it breaks.
 
 import {checkNamed} from '../history/findings/checks.ts';
-import type {Finding} from '../history/findings/finding.ts';
+import {type Titled, titleWithRequest} from './request-titles.ts';
 import {BY_RULE} from './rule-titles.ts';
 
 export interface Headline {
@@ -25,13 +25,16 @@ export function headline(marked: string): Headline {
   return {title: parts.join(''), emphasis: parts[1]};
 }
 
-export function guaranteeOf({check, rule, error}: Pick<Finding, 'check' | 'rule' | 'error'>): Guarantee {
+export function guaranteeOf(finding: Titled): Guarantee {
+  const {check, rule, error} = finding;
   const {title, guarantee, source, harm} = checkNamed(check);
   const [, , ownTitle = title, guaranteed = guarantee] =
     BY_RULE.find(([of, rules]) => of === check && rules.includes(rule)) ?? [];
   const isLockedOut = check === 'liveness' && error?.startsWith('Unauthenticated') === true;
   return {
-    ...headline(isLockedOut ? 'Clients with a correct password were *rejected*' : ownTitle),
+    ...headline(
+      isLockedOut ? 'Clients with a correct password were *rejected*' : (titleWithRequest(finding) ?? ownTitle),
+    ),
     rule: guaranteed,
     source,
     isForClients: harm !== 'hidden',

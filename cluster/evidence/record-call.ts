@@ -58,19 +58,22 @@ export function logCall(
 }
 
 /** Records a unary call that is sent now. Returns what records its result. */
-export function recordCall(caller: Caller, {method, request}: Call): (result: CallResult) => void {
+export function recordCall(caller: Caller, {method, request}: Call, isStreamed = false): (result: CallResult) => void {
   const {recorder, client, user} = caller;
   // Options that a release does not support have no effect there.
   const {oldestRelease} = recorder;
-  const known = kvRequestOf(method, asReadBy(oldestRelease, method, request));
+  const readBy = (release: string | undefined): KvRequest | undefined => {
+    const read = kvRequestOf(method, asReadBy(release, method, request));
+    return read !== undefined && isStreamed ? {...read, streamed: true} : read;
+  };
+  const known = readBy(oldestRelease);
   const calledUs = recorder.now();
   if (known !== undefined) {
     const id = recorder.call(client, known, calledUs, user);
     return (result) => {
       const release =
         (result.kind === 'ok' ? recorder.releaseOf(memberAt(result.endpoint)) : undefined) ?? oldestRelease;
-      const read =
-        release === oldestRelease ? known : (kvRequestOf(method, asReadBy(release, method, request)) ?? known);
+      const read = release === oldestRelease ? known : (readBy(release) ?? known);
       recorder.returned(id, outcomeOf(read, withHeader(recorder, method, result)), read);
     };
   }

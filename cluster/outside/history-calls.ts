@@ -66,7 +66,7 @@ function oneRequest(
       const note = noteOfInput(caller.recorder.now(), {do: 'call', method});
       if (note !== undefined) caller.recorder.event(note);
       unknownBytes = unknownBytesOf({request});
-      returned = recordCall(caller, {method, request});
+      returned = recordCall(caller, {method, request}, responseOf === joinedRange);
     },
     received: (message) => void messages.push(message),
     ended: (error) => {

@@ -1,6 +1,7 @@
 // history/findings/describe-operation.ts: an operation on etcd's key-value store in one short line, for findings.
+
 import {type ByteString, describeBytes} from '../../base/byte-string.ts';
-import type {Compare, KvStep, Operation, PutRequest, StepResponse} from '../operation.ts';
+import type {Compare, KvRequest, KvStep, Operation, PutRequest, StepResponse} from '../operation.ts';
 import {hasBounds} from '../operation.ts';
 
 const TEXT_SHOWN_MAX = 16;
@@ -24,7 +25,7 @@ export const nameOperation = (operation: Operation): string =>
   `operation ${operation.id} of client ${operation.client} (${describeOperation(operation)})`;
 
 /** The request only. */
-export function describeRequest(request: KvStep): string {
+export function describeRequest(request: KvRequest): string {
   switch (request.kind) {
     case 'range': {
       const at = (request.revision ?? 0) > 0 ? ` at revision ${request.revision}` : '';
@@ -34,7 +35,7 @@ export function describeRequest(request: KvStep): string {
       const sorted = isSorted ? ` by ${sortBy ?? 'key'}${order === 'descend' ? ', descending' : ''}` : '';
       const bounded = hasBounds(request) ? ' within revisions' : '';
       const verb = countOnly ? 'count' : keysOnly ? 'get keys' : 'get';
-      return `${verb} ${describeKeys(request.key, request.end)}${at}${bounded}${sorted}${limited}`;
+      return `${verb} ${describeKeys(request.key, request.end)}${at}${bounded}${sorted}${limited}${request.streamed === true ? ' with RangeStream' : ''}`;
     }
     case 'put':
       return `put ${quote(request.key)}=${describePut(request)}`;

@@ -32,6 +32,7 @@ const KEPT = [
   'user',
   'step',
   'release',
+  'rpc',
   'expectation',
   'error',
   'detail',
@@ -47,6 +48,7 @@ export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> 
   const rule = RULES[name] as Rule<FactsOf<Name>>;
   const kept = KEPT.flatMap((field) => (facts[field] === undefined ? [] : [[field, facts[field]] as const]));
   const detail = rule.detail?.(facts);
+  const rpc = rule.rpc?.(facts);
   return {
     check: rule.check,
     kind: rule.kind,
@@ -55,6 +57,7 @@ export function finding<Name extends RuleName>(name: Name, facts: FactsOf<Name> 
     ...(rule.brief === undefined ? {} : {brief: sentenceOf({say: rule.brief}, facts)}),
     ...Object.fromEntries(kept),
     ...(detail === undefined ? {} : {detail}),
+    ...(rpc === undefined ? {} : {rpc}),
   };
 }
 

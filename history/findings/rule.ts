@@ -18,6 +18,8 @@ export interface Subject {
   readonly step?: string | undefined;
   /** The release of the member. */
   readonly release?: string | undefined;
+  /** The RPC whose response is wrong, such as `KV/RangeStream`. Only titles use it, so a failure is the same with any RPC. */
+  readonly rpc?: string | undefined;
   /** The id of the expectation of an audit, how the user's program has ended, or the two functions of a data race. */
   readonly expectation?: string | undefined;
   /** What etcd itself said: the error of a request, or the last message of a member. */
@@ -67,6 +69,8 @@ export interface Rule<Facts> {
   readonly brief?: (facts: Facts) => string;
   /** The `detail` of its findings. */
   readonly detail?: (facts: Facts) => string | undefined;
+  /** The `rpc` of its findings. */
+  readonly rpc?: (facts: Facts) => string | undefined;
 }
 
 /** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */

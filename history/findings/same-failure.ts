@@ -14,6 +14,7 @@ export type Identity = Pick<
   | 'check'
   | 'message'
   | 'step'
+  | 'rpc'
   | 'expectation'
   | 'error'
   | 'detail'
@@ -32,6 +33,7 @@ export function identityOf({
   check,
   message,
   step,
+  rpc,
   expectation,
   error,
   detail,
@@ -41,7 +43,7 @@ export function identityOf({
   member,
   accesses,
 }: Identity): Identity {
-  const known = Object.entries({step, expectation, error, detail, reason, watch, excuse, member}).filter(
+  const known = Object.entries({step, rpc, expectation, error, detail, reason, watch, excuse, member}).filter(
     ([, value]) => value !== undefined,
   );
   const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));

@@ -30,7 +30,10 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   if (rule === 'member-exited') return withFact(told ?? general, error);
   // The story of a run with several findings can be about its exit.
   const isOfExit = told === guaranteeOf({...finding, check: 'panic', rule: 'member-exited'}).title;
-  return withFact(told === undefined || isOfExit ? general : told, detail ?? error);
+  const title = told === undefined || isOfExit ? general : told;
+  // A title that names the request can have the detail already, and an audit has only the name of its expectation.
+  if (finding.rpc !== undefined && detail !== undefined && title.includes(` ${detail}`)) return title;
+  return withFact(title, detail ?? (error || (finding.rpc === undefined ? expectation : undefined)));
 }
 
 /** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */

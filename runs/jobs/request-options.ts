@@ -1,10 +1,12 @@
 // runs/jobs/request-options.ts: the options of the API's requests, from its schema, and when members have answered requests
 // with them. An RPC counts as an option of itself: `KV/Range`, `KV/Range limit`, `KV/Range sort_order=DESCEND in a Txn`.
+
 import {must} from '../../base/assert.ts';
 import {remembered} from '../../base/remembered.ts';
 import {sharedCodec} from '../../cluster/generator/codec.ts';
 import type {CallOutcome} from '../../history/call-log.ts';
-import type {KvRequest, KvStep, Outcome, StepResponse} from '../../history/operation.ts';
+import type {KvRequest, Outcome, StepResponse} from '../../history/operation.ts';
+import {STEP_RPCS} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
@@ -12,15 +14,7 @@ import {NO_LEASE} from '../../server-core/etcdserverpb/types.ts';
 
 const WATCH = 'Watch/Watch';
 const IN_TXN = ' in a Txn';
-const STEP_RPCS: Readonly<Record<KvStep['kind'], string>> = {
-  range: 'KV/Range',
-  put: 'KV/Put',
-  'delete-range': 'KV/DeleteRange',
-  txn: 'KV/Txn',
-  'lease-revoke': 'Lease/LeaseRevoke',
-};
-
-/** A record has RangeStream as Range, no responses of streams that never end, and no secrets. */
+/** RangeStream counts as Range. A record has no responses of streams that never end, and no secrets. */
 const UNRECORDED = /^(KV\/RangeStream|Election\/Observe|Health\/Watch|watch_id|password|hashedPassword)$/;
 /** These say what a request is about, so nearly each has them, and they would only repeat its RPC. */
 const SUBJECTS = /\.(key|value|name|user|role|leader|version|peerURLs|TTL|\w+ID)$|(?<!LeaseGrantRequest)\.ID$/;

@@ -9,6 +9,7 @@ import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {clientAddress, curl} from '../../cluster/etcdctl/commands.ts';
 import {loggedFields} from '../../cluster/evidence/auth-calls.ts';
+import {loggedMethod} from '../../cluster/evidence/record-call.ts';
 import {RecordedClient} from '../../cluster/evidence/recorded-client.ts';
 import {callOf, outcomeOf} from '../../cluster/evidence/translate.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
@@ -91,6 +92,8 @@ export class Auditor {
   readonly parts: Parts;
   readonly cluster: AuditedCluster;
   /** By member and token. */
+  private lastAnswer: {readonly method: Method; readonly atUs: number} | undefined;
+  private readonly streamMethods = new WeakMap<ClientStream, Method>();
   private readonly clients = new Map<string, Client>();
   private readonly kept: {close(): void}[] = [];
   /** In the history. */
@@ -149,6 +152,11 @@ export class Auditor {
     };
   }
 
+  /** An audit judges a response as soon as it has it. So a wrong result at this moment is one of this RPC. */
+  get justAnswered(): string | undefined {
+    return this.lastAnswer?.atUs === this.nowUs ? loggedMethod(this.lastAnswer.method) : undefined;
+  }
+
   /** Makes a call that must have the expected result. Returns the response; undefined: an expected error. */
   *call<T>(rpc: Rpc, fields: object, expected: Expected, route: Route = {}): Fiber<T | undefined> {
     const method = METHODS[rpc];
@@ -197,8 +205,10 @@ export class Auditor {
   *open(rpc: Rpc, route: Route = {}): Fiber<ClientStream> {
     const client = this.clientOf(route);
     const stream = yield* client.openStream(METHODS[rpc], false, client.contextOf({}));
-    if (stream instanceof ClientStream) return stream;
-    throw wrongResult(rpc, 'audit-request-failed', {what: rpc, error: stream.message});
+    if (!(stream instanceof ClientStream))
+      throw wrongResult(rpc, 'audit-request-failed', {what: rpc, rpc, error: stream.message});
+    this.streamMethods.set(stream, METHODS[rpc]);
+    return stream;
   }
 
   /** Makes a call that has one request and several responses. */
@@ -217,6 +227,8 @@ export class Auditor {
   /** The next message of a stream, or the error that ended it. It must arrive within `us` and the delays of the cluster, counted from `sinceUs`. */
   *receive<T>(stream: ClientStream, id: string, what: string, us = 0, sinceUs = this.nowUs): Fiber<T | string> {
     const event = yield* this.within(stream.receive, id, what, us, sinceUs);
+    const method = this.streamMethods.get(stream);
+    this.lastAnswer = method === undefined ? undefined : {method, atUs: this.nowUs};
     if (event.kind === 'message') return event.message as T;
     return (event.kind === 'end' ? event.failure?.message : undefined) ?? ENDED;
   }
@@ -383,6 +395,7 @@ export class Auditor {
     const sentUs = this.nowUs;
     const result = yield* this.clientOf(route).call({...call, isRepeatable: false});
     this.durationsUs.push(this.nowUs - sentUs);
+    this.lastAnswer = {method: call.method, atUs: this.nowUs};
     if (result.kind === 'ok') this.checkTerm(result.response);
     expectResult(id, what, result.kind === 'ok' ? undefined : result.message, expected);
     return result;

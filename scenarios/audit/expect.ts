@@ -20,6 +20,11 @@ export class WrongResult extends Error {
     super(expectation);
     this.findingAt = findingAt;
   }
+
+  /** The same, as the result of this RPC. */
+  of(rpc: string | undefined): WrongResult {
+    return rpc === undefined ? this : new WrongResult(this.message, (place) => ({rpc, ...this.findingAt(place)}));
+  }
 }
 
 export const wrongResult = <Name extends AuditRule>(

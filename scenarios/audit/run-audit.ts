@@ -72,7 +72,7 @@ export function* runAudit(
     yield* auditor.execute([{kind: 'traffic', flow: 'resume'}]);
     return undefined;
   } catch (error) {
-    if (error instanceof WrongResult) return error;
+    if (error instanceof WrongResult) return error.of(auditor.justAnswered);
     throw error;
   } finally {
     auditor.end();

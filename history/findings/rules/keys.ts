@@ -1,12 +1,18 @@
 // history/findings/rules/keys.ts: the rules for requests that etcd must reject, and for compactions.
 
-import type {Operation} from '../../operation.ts';
+import {type Operation, rpcOfRequest} from '../../operation.ts';
 import type {CheckName} from '../checks.ts';
 import {nameOperation} from '../describe-operation.ts';
-import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
+import {type Names, type Numbers, type Rule, rule, withDetail} from '../rule.ts';
 
-const ofOperation = <Facts>(check: CheckName, say: (facts: Facts) => string) =>
-  rule(check, (facts: Facts & {readonly operation: Operation}) => `${nameOperation(facts.operation)} ${say(facts)}`);
+interface One {
+  readonly operation: Operation;
+}
+
+const ofOperation = <Facts>(check: CheckName, say: (facts: Facts) => string): Rule<Facts & One> => ({
+  ...rule(check, (facts: Facts & One) => `${nameOperation(facts.operation)} ${say(facts)}`),
+  rpc: ({operation}) => rpcOfRequest(operation.request),
+});
 
 const ofCompact = <Facts>(say: (facts: Facts) => string) =>
   rule(

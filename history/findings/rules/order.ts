@@ -1,5 +1,5 @@
 // history/findings/rules/order.ts: the rules for the order of operations: linearizability, lost writes, and revisions.
-import {isLeaseEnd, type Operation, type StepResponse} from '../../operation.ts';
+import {isLeaseEnd, type Operation, rpcOfRequest, type StepResponse} from '../../operation.ts';
 import {type ComparedPairs, describeComparisons, describeDifference, fieldOfResponse} from '../describe-difference.ts';
 import {describeOperation, nameOperation} from '../describe-operation.ts';
 import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
@@ -93,6 +93,8 @@ const SWEEP_RULES = {
       ({response, expected}) =>
         expected === undefined ? 'success' : (fieldOfResponse(response, expected) ?? 'revision'),
     ),
+    rpc: ({operation, finalOf}: Misfit & OfFinal) =>
+      finalOf === undefined ? rpcOfRequest(operation.request) : undefined,
     brief: (facts: Misfit & OfFinal) => {
       const subject = facts.finalOf === undefined ? 'the response' : `the final state of ${facts.finalOf}`;
       const {compared} = facts;
