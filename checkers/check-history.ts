@@ -8,6 +8,7 @@ import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {joinedText} from '../base/parse-memory.ts';
 import {operationCounts} from '../history/call-log.ts';
+import {exemptionsIn} from '../history/exemptions.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeftOut} from '../history/left-out.ts';
 import {createJepsenReader, isJepsenEdn, isJepsenLine} from '../history/readers/jepsen-files.ts';
@@ -211,7 +212,7 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       const isPartial = record.leftOut?.some(({name}) => name === 'history') === true;
       const found = isPartial
         ? []
-        : checkRun(evidenceOf(record, record.plan['exemptions'] !== false), budget ?? SWEEP_STEPS_MAX_DEFAULT);
+        : checkRun(evidenceOf(record, exemptionsIn(record.plan)), budget ?? SWEEP_STEPS_MAX_DEFAULT);
       const {findings, accepted} = withoutAccepted([...found, ...checkProgram(record)], record.accept);
       const recorded = recordedOnly(record, findings);
       return {

@@ -61,10 +61,11 @@ export function checkRunWithGaps(
     const {leases = []} = generation;
     const excuses = leases.length === 0 ? [] : excusesInEffect({...generation, leases});
     if (hasEndlessTime(generation)) excuses.push('endless-ttl');
-    for (const withoutExcuse of excuses) {
-      const strict = checkGeneration({...generation, withoutExcuse}, SWEEP_STEPS_MAX_DEFAULT, new Set());
+    for (const excuse of excuses) {
+      const withoutExcuses = [...(generation.withoutExcuses ?? []), excuse];
+      const strict = checkGeneration({...generation, withoutExcuses}, SWEEP_STEPS_MAX_DEFAULT, new Set());
       if (strict.some((one) => one.kind === 'violation' && exemptionFor(one, evidence) === undefined))
-        leftOut.add(withoutExcuse);
+        leftOut.add(excuse);
     }
   }
   return findings;

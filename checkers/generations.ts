@@ -38,7 +38,7 @@ export function splitByGeneration({earlier = [], ...evidence}: RunEvidence): Run
       leaseCheckpoints,
       databaseRooms,
       tokenTtlUs,
-      withoutExcuse: evidence.withoutExcuse,
+      withoutExcuses: evidence.withoutExcuses,
       operations: operations.flatMap((operation) => operationWithin(operation, span)),
       watches: watches.flatMap((watch) => watchWithin(watch, span)),
       leases: leases?.flatMap((lease) => leaseWithin(lease, span)),

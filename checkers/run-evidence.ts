@@ -5,6 +5,7 @@ import {fromAppliedWrites} from '../history/applied-writes.ts';
 import type {AuthEntry} from '../history/auth-log.ts';
 import type {LoggedCall} from '../history/call-log.ts';
 import type {ClusterLog} from '../history/cluster-log.ts';
+import {type Exemptions, switchedOff} from '../history/exemptions.ts';
 import type {LeaseCheckpoints, LeaseLog} from '../history/lease-log.ts';
 import type {ExemptionName} from '../history/left-out.ts';
 import type {KvStep, Operation} from '../history/operation.ts';
@@ -67,7 +68,7 @@ export interface RunEvidence {
   readonly settled?: Settled | undefined;
   readonly program?: ProgramLog | undefined;
   /** This known bug is not let pass, to see whether the run shows it; or none is. */
-  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
+  readonly withoutExcuses?: readonly ExemptionName[] | undefined;
 }
 
 /** Did the cluster begin with data, which can have users and leases that no history contains? */
@@ -102,13 +103,13 @@ export type JudgedRecord = Pick<
 /** The evidence in a run record. */
 export function evidenceOf(
   {earlier, applied, finalStates, ...record}: JudgedRecord,
-  hasExemptions = true,
+  exemptions: Exemptions = true,
 ): RunEvidence {
   const stepsOf = (writes: readonly AppliedWrite[] | undefined) =>
     writes && fromAppliedWrites(writes, record.operations);
   return {
     ...record,
-    ...(hasExemptions ? {} : {withoutExcuse: 'all'}),
+    withoutExcuses: switchedOff(exemptions),
     earlier: earlier?.map((generation) => ({...generation, applied: stepsOf(generation.applied)})),
     applied: stepsOf(applied),
     finals: finalStates?.flatMap(({members, ...state}) => members.map((member) => ({member, ...state}))),

@@ -41,13 +41,17 @@ const TOLERATED_BUGS: Partial<Record<RuleName, ToleratedBug>> = {
   'unstarted-learner-is-voter': fixedIn('unstarted-voter', {5: 31, 6: 12}),
 };
 
+/** @forTests For the table of the manual. */
+export const isToleratedIn = (name: ExemptionName, releases: readonly string[]): boolean =>
+  Object.values(TOLERATED_BUGS).some((bug) => bug.name === name && bug.isIn(releases));
+
 /** Undefined: the finding counts. A release that is not known may have any of the bugs. */
 export function exemptionFor(
   {rule}: Pick<Finding, 'rule'>,
-  {timeline = [], withoutExcuse}: Pick<RunEvidence, 'timeline' | 'withoutExcuse'>,
+  {timeline = [], withoutExcuses = []}: Pick<RunEvidence, 'timeline' | 'withoutExcuses'>,
 ): ExemptionName | undefined {
   const bug = TOLERATED_BUGS[rule];
-  if (bug === undefined || withoutExcuse === 'all') return undefined;
+  if (bug === undefined || withoutExcuses.includes(bug.name)) return undefined;
   const releases = timeline.flatMap((event) => (event.kind === 'start' ? [event.release] : []));
   return releases.length === 0 || bug.isIn(releases) ? bug.name : undefined;
 }

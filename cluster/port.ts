@@ -24,6 +24,7 @@ import type {ProgramActivity} from './evidence/program-activity.ts';
 import type {RaftMessages} from './evidence/raft-messages.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import type {Recorder} from './evidence/recorder.ts';
+import type {RemovalState} from './evidence/removals.ts';
 import type {DiscoveryState, MemberState} from './setup/states.ts';
 
 /** A machine outside the cluster on which fibers run: clients, tools. */
@@ -263,6 +264,8 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   stateOf(member: string): MemberState;
   /** Its process has ended in order without a signal, which etcd does only after its removal. Its state is then `down`. */
   hasLeft(member: string): boolean;
+  /** Undefined: nobody has tried to remove the member, or that was rejected. */
+  removalOf(member: string): RemovalState | undefined;
   /** Called for every process of a member that ends, in the moment in which it ends. */
   onMemberEnd(listener: (member: string, end: MemberEnd) => void): void;
   /** Called for every program outside the cluster that ends. `failure`: it crashed, which is a failure of the tester. */

@@ -15,10 +15,21 @@ interface Entry {
   readonly bugs?: readonly string[];
 }
 
+interface Exemption extends Entry {
+  readonly bugs: readonly string[];
+  /** Exactly what the checks let pass, for the manual. */
+  readonly tolerated: string;
+}
+
 const check = (what: string, why: string): Entry => ({kind: 'check', what, why});
 const fault = (what: string, why: string): Entry => ({kind: 'fault', what, why});
 const traffic = (what: string, ...bugs: string[]): Entry => ({kind: 'traffic', what, bugs});
-const excuse = (what: string, ...bugs: string[]): Entry => ({kind: 'excuse', what, bugs});
+const excuse = (what: string, tolerated: string, ...bugs: string[]): Exemption => ({
+  kind: 'excuse',
+  what,
+  tolerated,
+  bugs,
+});
 const go = (what: string, why: string): Entry => ({kind: 'go', what, why});
 
 const NOT_SEEN = 'not visible in these members';
@@ -94,15 +105,53 @@ const TRAFFIC = {
 };
 
 const EXCUSES = {
-  'paused-leader': excuse('a lease ended early after its leader was paused', '#15247'),
-  'clock-step': excuse('a lease expired late after a step of the clock', '#12291'),
-  'panic-after-removal': excuse('a removed member exited with a panic', '#21966'),
-  'endless-ttl': excuse('a lease had 292 years left during a change of the leader', '#17506'),
-  'full-database': excuse('a full database rejected a transaction without a put', '#13435'),
-  'token-of-login': excuse('a login was rejected because of an old token', '#12165'),
-  'token-without-auth': excuse('a token was rejected while authentication was disabled', '#13577'),
-  'lost-token': excuse('a member rejected a valid token', '#13172', 'tokens-of-two-releases'),
-  'unstarted-voter': excuse('a learner that never ran was listed as a voter', '#15096', '#21694'),
+  'paused-leader': excuse(
+    'a lease ended early after its leader was paused',
+    'a leader that was replaced during a pause continues, and revokes leases that have expired by its own count',
+    '#15247',
+  ),
+  'clock-step': excuse(
+    'a lease expired late after a step of the clock',
+    "after a step of the leader's clock, older leases expire late: by the length of a step back, or by a request timeout after a step forward",
+    '#12291',
+  ),
+  'panic-after-removal': excuse(
+    'a removed member exited with a panic',
+    'in the second between its removal and its exit, a member panics when a client requests its status',
+    '#21966',
+  ),
+  'endless-ttl': excuse(
+    'a lease had 292 years left during a change of the leader',
+    'LeaseTimeToLive returns exactly 9223372036 s during a change of the leader',
+    '#17506',
+  ),
+  'full-database': excuse(
+    'a full database rejected a transaction without a put',
+    'a full database rejects a transaction without a put',
+    '#13435',
+  ),
+  'token-of-login': excuse(
+    'a login was rejected because of an old token',
+    'a login fails with "invalid auth token"',
+    '#12165',
+  ),
+  'token-without-auth': excuse(
+    'a token was rejected while authentication was disabled',
+    'a token is rejected while authentication is disabled',
+    '#13577',
+  ),
+  'lost-token': excuse(
+    'a member rejected a valid token',
+    'a member rejects a valid simple token; also in any cluster that mixes 3.4 with 3.5',
+    '#13172',
+    'tokens-of-two-releases',
+  ),
+  'unstarted-voter': excuse(
+    'a learner that never ran was listed as a voter',
+    'a response lists a learner that never ran as a voter',
+    '#15096',
+    '#21694',
+  ),
 };
 
 const DIVERGES = 'two builds diverge sooner';
@@ -132,6 +181,10 @@ export type ExemptionName = keyof typeof EXCUSES;
 export type LeftOutName = keyof typeof ENTRIES;
 
 const NAMES = Object.keys(ENTRIES) as LeftOutName[];
+
+export const EXEMPTION_NAMES: readonly ExemptionName[] = NAMES.filter((name): name is ExemptionName => name in EXCUSES);
+
+export const exemptionNamed = (name: ExemptionName): Exemption => EXCUSES[name];
 
 export const leftOutSchema = z.strictObject({
   kind: z.enum(['check', 'fault', 'traffic', 'excuse', 'go']),

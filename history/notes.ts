@@ -44,6 +44,8 @@ function textOf(about: NoteAbout): string {
       return describeUnexpected(about);
     case 'idle-fault':
       return `fault without effect: ${about.reason}`;
+    case 'unsent-requests':
+      return `${about.count === 1 ? '1 request was' : `${about.count} requests were`} not sent: ${about.reason}`;
   }
 }
 

@@ -176,6 +176,9 @@ export function withCaseChanges(overrides: readonly PlanOverride[], changes: Cas
 /** `--no-exemptions`. It is a field of the plan, so a plan that is reduced or kept has it too. */
 export const NO_EXEMPTIONS_OVERRIDE: PlanOverride = {path: 'exemptions', value: false};
 
+export const hasNoExemptions = (overrides: readonly PlanOverride[]): boolean =>
+  overrides.some(({path, value}) => path === NO_EXEMPTIONS_OVERRIDE.path && value === false);
+
 export function choiceOf({path, value}: PlanOverride): Choice {
   if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
   if (path === RACE) return {kind: 'race', about: String(value)};

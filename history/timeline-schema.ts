@@ -34,6 +34,7 @@ const noteAbout = z.discriminatedUnion('kind', [
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
   unexpectedResponseSchema,
+  z.strictObject({kind: z.literal('unsent-requests'), count: z.int().min(1), reason: z.string()}),
 ]);
 
 export const timelineEventSchema = z.discriminatedUnion('kind', [

@@ -147,7 +147,9 @@ export type NoteAbout =
   | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
   | UnexpectedResponse
   /** A fault of the plan did nothing. Only people read `reason`. */
-  | {readonly kind: 'idle-fault'; readonly reason: string};
+  | {readonly kind: 'idle-fault'; readonly reason: string}
+  /** So many requests of the plan were never sent. Only people read `reason`. */
+  | {readonly kind: 'unsent-requests'; readonly count: number; readonly reason: string};
 
 export interface ArmedFailpoint {
   readonly name: string;

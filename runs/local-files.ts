@@ -13,6 +13,7 @@ import {
   binaryOverride,
   buildOverridesIn,
   buildsIn,
+  hasNoExemptions,
   type PlanOverride,
   planFileIn,
 } from '../history/overrides.ts';
@@ -82,7 +83,7 @@ export function subjectOf(spec: CampaignSpec, local: LocalFiles, named?: string)
     change: changeIn(spec),
     others: {'previous minor': sideAt(-1), 'next minor': sideAt(1)},
     plant,
-    hasExemptions: !overrides.some(({path, value}) => path === 'exemptions' && value === false),
+    hasExemptions: !hasNoExemptions(overrides),
   };
 }
 

@@ -6,7 +6,7 @@ import {InputError, OptionError} from '../base/input-error.ts';
 import {hasUsers} from '../cluster/traffic/users.ts';
 import {clientOf, type Engine, engineOf, releasesWithBinary} from '../history/engine.ts';
 import type {PlanOverride} from '../history/overrides.ts';
-import {buildsIn, planFileIn, settingsIn} from '../history/overrides.ts';
+import {buildsIn, hasNoExemptions, planFileIn, settingsIn} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import {hasFlagNamed} from '../server-core/release/flags.ts';
 import {normalizeRelease} from '../server-core/release/released.ts';
@@ -52,7 +52,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   const isRateFixed = rest.some(({path}) => path === 'traffic' || path === 'traffic.operationsPerSecond');
   // Equal seeds draw different clusters, traffic and flags in each scenario: a campaign over all scenarios sees more of them.
   const seedOfPlan = hashText(`${scenario.name}:${seed}`);
-  const exemptions = !rest.some(({path, value}) => path === 'exemptions' && value === false);
+  const exemptions = !hasNoExemptions(rest);
   const draw = (from: DrawChoice) => {
     const drawn = drawPlan(
       arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed, engine, exemptions} : from),

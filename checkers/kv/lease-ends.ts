@@ -28,7 +28,7 @@ export interface LeaseEvidence {
   readonly applied?: readonly KvStep[] | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
+  readonly withoutExcuses?: readonly ExemptionName[] | undefined;
 }
 
 /** The operations together with the ends of all leases. Without leases, the same list. */

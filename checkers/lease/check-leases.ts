@@ -236,8 +236,7 @@ const timeAboveLimit: CallRule = ({times, evidence, keptByMembers}, {request, re
   const got = timeToLiveResponse.safeParse(response).data;
   if (lease === undefined || got === undefined) return undefined;
   const {leadership} = times;
-  const isExcused =
-    got.ttl === ENDLESS_S && evidence.withoutExcuse !== 'endless-ttl' && evidence.withoutExcuse !== 'all';
+  const isExcused = got.ttl === ENDLESS_S && evidence.withoutExcuses?.includes('endless-ttl') !== true;
   if (isExcused && leadership.mayReportEndlessTime(callUs, returnUs)) return undefined;
   const logs = times.logsOf(lease);
   // A member with a longer election timeout raises short TTLs.

@@ -48,7 +48,7 @@ export interface LeaseEvents {
   readonly leaseCheckpoints?: LeaseCheckpoints | undefined;
   readonly timeline?: readonly TimelineEvent[] | undefined;
   readonly calls?: readonly LoggedCall[] | undefined;
-  readonly withoutExcuse?: ExemptionName | 'all' | undefined;
+  readonly withoutExcuses?: readonly ExemptionName[] | undefined;
 }
 
 /** What one leader gave to a lease, in seconds. */
@@ -78,12 +78,19 @@ export class LeaseTimes {
   private readonly checkpoints: LeaseCheckpoints | undefined;
 
   constructor(events: LeaseEvents) {
-    const {operations, leases, earlierLeases = [], leaseCheckpoints, timeline = [], calls, withoutExcuse} = events;
+    const {
+      operations,
+      leases,
+      earlierLeases = [],
+      leaseCheckpoints,
+      timeline = [],
+      calls,
+      withoutExcuses = [],
+    } = events;
     this.events = events;
     this.leadership = new Leadership(timeline, calls);
-    this.resumedLeaders =
-      withoutExcuse === 'paused-leader' || withoutExcuse === 'all' ? [] : this.leadership.resumedLeaders;
-    this.clockSteps = withoutExcuse === 'clock-step' || withoutExcuse === 'all' ? [] : this.leadership.clockSteps;
+    this.resumedLeaders = withoutExcuses.includes('paused-leader') ? [] : this.leadership.resumedLeaders;
+    this.clockSteps = withoutExcuses.includes('clock-step') ? [] : this.leadership.clockSteps;
     const count = leases.length + earlierLeases.length;
     const rate = count < CROWD_SIZE ? REVOCATIONS_PER_SECOND : COMMITS_PER_SECOND;
     this.revocationUs = REVOCATION_US + (count / rate) * SECOND_US;
@@ -280,9 +287,9 @@ function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
 /** The excuses that move the earliest or the latest end of a lease in this run. */
 export function excusesInEffect(events: LeaseEvents): ExemptionName[] {
   const times = new LeaseTimes(events);
-  const moves = (withoutExcuse: ExemptionName, endOf: (of: LeaseTimes, log: LeaseLog) => number): ExemptionName[] => {
-    const strict = new LeaseTimes({...events, withoutExcuse});
-    return events.leases.some((log) => endOf(strict, log) !== endOf(times, log)) ? [withoutExcuse] : [];
+  const moves = (excuse: ExemptionName, endOf: (of: LeaseTimes, log: LeaseLog) => number): ExemptionName[] => {
+    const strict = new LeaseTimes({...events, withoutExcuses: [...(events.withoutExcuses ?? []), excuse]});
+    return events.leases.some((log) => endOf(strict, log) !== endOf(times, log)) ? [excuse] : [];
   };
   const {resumedLeaders, clockSteps} = times.leadership;
   return [

@@ -1,12 +1,13 @@
 // cli/campaign/campaign-spec.ts: the campaign that the arguments of `etcdsim campaign` describe. Everything is checked here,
 // before anything is written.
+
 import {randomBytes} from 'node:crypto';
 import {isCasePath} from '../../base/case-path.ts';
 import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
-import {binaryOverride, type PlanOverride} from '../../history/overrides.ts';
+import {binaryOverride, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';
@@ -153,10 +154,8 @@ function namesAndOverrides(typed: readonly string[], given: SpecArguments) {
     const {scenario, override} = readPlan(fromHere(file));
     return {names: [scenario], overrides: [override, ...settings]};
   }
-  if (typed.length > 0 && typed.every(isCasePath) && settings.length > 0)
-    throw new InputError(
-      '--members, --for, --set and --no-exemptions are for scenarios; a case has its own cluster and steps',
-    );
+  if (typed.length > 0 && typed.every(isCasePath) && settings.some((one) => one !== NO_EXEMPTIONS_OVERRIDE))
+    throw new InputError('--members, --for and --set are for scenarios; a case has its own cluster and steps');
   return {names: typed.length === 0 ? ['all'] : typed, overrides: settings};
 }
 

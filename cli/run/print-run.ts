@@ -115,6 +115,7 @@ export function runLines(result: JobResult, job: RunJob, saved: SavedRun | undef
   lines.push(...idle.slice(0, IDLE_FAULTS_SHOWN));
   if (idle.length > IDLE_FAULTS_SHOWN)
     lines.push(`… and ${idle.length - IDLE_FAULTS_SHOWN} more in the timeline of the record`);
+  lines.push(...(result.unsentRequests ?? []));
   if (result.recordProblem !== undefined) lines.push(`no record: ${result.recordProblem}`);
   if (saved?.record !== undefined) lines.push(`record ${saved.record}`);
   if (saved?.page !== undefined) lines.push(`page   ${saved.page}`);

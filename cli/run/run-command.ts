@@ -17,6 +17,7 @@ import {
   buildOverridesIn,
   buildsIn,
   differenceOverride,
+  NO_EXEMPTIONS_OVERRIDE,
   planFileIn,
   programIn,
   raceOverride,
@@ -275,12 +276,11 @@ async function runCases(paths: readonly string[], given: RunArguments): Promise<
     const name = option === 'history' ? 'cluster-history' : option;
     throw new InputError(`--${name} is for scenarios; a case has its own cluster and steps`);
   }
-  if (given.exemptions === false)
-    throw new InputError('--no-exemptions is for scenarios; a case sends its own requests');
   const names = (await Promise.all(paths.map((path) => caseNames(path, console.error)))).flat();
   const overrides = [
     ...releaseOverride(given.release),
     ...viewOverride(given),
+    ...(given.exemptions === false ? [NO_EXEMPTIONS_OVERRIDE] : []),
     ...(given.etcd ?? []).map(parseBinaryOverride),
   ];
   const hasRange = (given.seed ?? given.seeds ?? given.time) !== undefined;

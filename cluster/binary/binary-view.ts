@@ -23,7 +23,7 @@ import type {LogRecord} from '../evidence/wal-tail.ts';
 import {type WatchedLineage, WatchedProcess} from '../evidence/watched-process.ts';
 import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
-import type {EndOfRun, MemberEnd, StartSpec} from '../port.ts';
+import type {EndOfRun, StartSpec} from '../port.ts';
 import {writesUpTo} from '../specification/committed-writes.ts';
 import type {RunView} from '../specification/run-view.ts';
 import {type SeenProcess, tapCalls} from '../specification/seen-calls.ts';
@@ -203,12 +203,12 @@ export class BinaryView extends OutsideView {
     return data;
   }
 
-  override ended(member: string, end: MemberEnd): MemberEnd {
+  override ended(member: string): void {
     this.processes.get(member)?.ended();
     this.processes.delete(member);
     this.data.get(member)?.stopLooking?.();
     this.data.get(member)?.lineage.specification.ended(member);
-    return super.ended(member, end);
+    super.ended(member);
   }
 
   private compareKeys({identity, disk, lineage, process, isDamaged}: Data): void {

@@ -141,11 +141,11 @@ export function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: S
 
 function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   const {watched, end, history, cluster} = run;
-  const {leftOut, hasExemptions} = run.port.recorder;
+  const {leftOut, exemptions} = run.port.recorder;
   if (history === 'partial') leftOut.add('history');
   const check = (last: RunEvidence): readonly Finding[] =>
     run.parts?.checkLast(last) ?? checkRunWithGaps(last, leftOut);
-  const ofHistory = history === 'whole' ? check(evidenceOf(evidence, hasExemptions)) : (run.parts?.findings ?? []);
+  const ofHistory = history === 'whole' ? check(evidenceOf(evidence, exemptions)) : (run.parts?.findings ?? []);
   const ofCluster = history === 'cut' || cluster === undefined ? [] : checkCluster(cluster);
   const {lostBefore = []} = run;
   const lost = lostBefore.length > 0 ? lostBefore : lostWrites(run);

@@ -36,7 +36,7 @@ export class JudgedParts {
   endPart(record: JudgedRecord, others: readonly Finding[]): void {
     const {recorder} = this.port;
     const skipped = new Set<LeftOutName>();
-    const part = evidenceOf(record, recorder.hasExemptions);
+    const part = evidenceOf(record, recorder.exemptions);
     const complete = this.check(part, skipped, others);
     for (const name of skipped) if (!OF_THE_END.includes(name)) recorder.leftOut.add(name);
     const remainder = this.history.end(part, complete, this.port.nowUs());

@@ -54,6 +54,8 @@ const newLineage = (): Lineage => ({
 });
 
 export class ClusterRecording {
+  /** The id with which each member has applied entries last. */
+  readonly ids = new Map<string, MemberId>();
   private readonly events: ClusterEvent[] = [];
   private readonly snapshots: MemberSnapshot[] = [];
   private readonly nowUs: () => number;
@@ -105,6 +107,7 @@ export class ClusterRecording {
     if (server !== undefined && !lineage.appliedBy.has(member)) this.noteMove(member, server.id);
     lineage.appliedBy.set(member, Math.max(index, lineage.appliedBy.get(member) ?? 0));
     if (server === undefined) return;
+    this.ids.set(member, server.id);
     const {cluster} = server;
     if (server instanceof EtcdServer) this.seeDatabase(member, server);
     if (index <= lineage.appliedMax) return;

@@ -3,6 +3,7 @@
 import {must} from '../../base/assert.ts';
 import type {InputError} from '../../base/input-error.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
+import type {Exemptions} from '../../history/exemptions.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import {noteOf} from '../../history/notes.ts';
@@ -13,6 +14,7 @@ import type {UnexpectedResponse} from '../../history/unexpected-response.ts';
 import type {User} from '../../server-core/client/credentials.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {MemberRoles} from './member-roles.ts';
+import {Removals, stateAfter} from './removals.ts';
 
 interface OpenOperation {
   readonly id: number;
@@ -55,12 +57,10 @@ export class Recorder {
   readonly leftOut = new Set<LeftOutName>();
   /** A problem of the set-up that the run has met. If the run then fails, that is no verdict about etcd. */
   obstacle: InputError | undefined;
-  /** False: nothing is omitted or excused because of a known bug of etcd. */
-  hasExemptions = true;
+  exemptions: Exemptions = true;
   /** When a client last got the result of an operation. */
   lastReturnUs = 0;
-  /** The peer URLs of members whose removal a case has asked the operator for. Such requests are not among the calls. */
-  readonly removedPeerUrls = new Set<string>();
+  readonly removals = new Removals();
   /** Receives each operation when its result is known. */
   onReturn: ((operation: Operation) => void) | undefined;
   /** For members that are seen from outside. */
@@ -79,6 +79,11 @@ export class Recorder {
   constructor(now: () => number, listener: (event: TimelineEvent) => void = () => undefined) {
     this.now = now;
     this.listener = listener;
+  }
+
+  /** False: nothing is omitted or excused because of a known bug of etcd. */
+  get hasExemptions(): boolean {
+    return this.exemptions !== false;
   }
 
   /** A client calls, now or at a time that is only known to matter later; returns the id of the operation. */
@@ -132,7 +137,9 @@ export class Recorder {
   log(call: Omit<LoggedCall, 'callUs' | 'returnUs' | 'outcome'>): (outcome: CallOutcome) => void {
     const open: OpenCall = {...call, callUs: this.now(), outcome: OPEN_CALL};
     this.logged.push(open);
+    const removal = call.method === 'Cluster/MemberRemove' ? this.removals.request(`${call.request['id']}`) : undefined;
     return (outcome) => {
+      removal?.(stateAfter(outcome));
       open.returnUs = this.now();
       open.outcome = outcome;
     };

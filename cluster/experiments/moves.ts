@@ -207,7 +207,7 @@ export class Moves {
         observations?.served(name, end.body);
       return this.results.ofAnswer('', {end});
     }
-    if (call.op !== 'call') return yield* requester.sendAll([call], member);
+    if (call.op !== 'call') return void (yield* requester.sendAll([call], member));
     // Whether the token of a user still works is part of the outcome.
     const answer = () => requester.answer({...call, detached: true}, member, call.as === undefined);
     if ((call.times ?? 1) === 1) return this.results.ofAnswer(call.rpc, yield* answer());

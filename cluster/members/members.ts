@@ -10,7 +10,7 @@ import {isOf0} from '../../server-core/release/release.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
 import type {FaultedMembers, Release} from '../faults/faulted-members.ts';
 import type {ClusterPort, MemberEnd, StartSpec} from '../port.ts';
-import {isFailedJoin, isPanicOfRemovedMember, isStopBeforeReady} from './process-failure.ts';
+import {isFailedJoin, isStopBeforeReady} from './process-failure.ts';
 
 /** How long the supervisor waits before it restarts a crashed member. */
 const RESTART_US = 500_000;
@@ -268,18 +268,8 @@ export class Members implements FaultedMembers {
     const isTooEarly = cause !== undefined && (isJoinTooEarly(member, end) || this.hasJoinLostPeers(member, end));
     // What the model reports as a refusal can be a panic of a binary, which has a stack and so counts as a crash.
     const isPlanned = (cause === 'refusal' || cause === 'crash') && isExpected(member, message);
-    const isRemoved =
-      port.recorder.hasExemptions &&
-      !member.isWanted &&
-      isPanicOfRemovedMember(member.ranBefore ?? member.release, end);
     const isExcused = cause === 'disk' || (!member.isWanted && isStopBeforeReady(end));
-    ended(member, end, isPlanned || isRemoved || isTooEarly || isExcused || cause === 'tester');
-    if (isRemoved) {
-      port.recorder.leftOut.add('panic-after-removal');
-      const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
-      port.recorder.event({kind: 'note', atUs: port.nowUs(), member: member.name, text});
-      return;
-    }
+    ended(member, end, isPlanned || isTooEarly || isExcused || cause === 'tester');
     if (isPlanned) {
       port.trace.mark('member exited with the expected error of its release');
       member.endedWith = message;

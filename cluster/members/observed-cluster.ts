@@ -1,23 +1,30 @@
 // cluster/members/observed-cluster.ts: the part of a cluster that is the same on both clocks: its history, the ends of
 // its processes, and the view that says what is known about its members.
+
 import type {Promised} from '../../base/env/sync.ts';
+import type {MemberId} from '../../base/ids.ts';
+import {switchedOff} from '../../history/exemptions.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
 import {loggedMethod} from '../evidence/record-call.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import {Recorder} from '../evidence/recorder.ts';
-import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, Signal, StartSpec} from '../port.ts';
+import type {RemovalState} from '../evidence/removals.ts';
+import type {ClusterHistory, ClusterView, EndOfRun, MemberEnd, MemberUrls, Signal, StartSpec} from '../port.ts';
 import type {MemberState} from '../setup/states.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
 import {OtherClusters} from './other-clusters.ts';
+import {isPanicOfRemovedMember} from './process-failure.ts';
 
 /** A view, and what it is told by the cluster. */
 export interface MembersView extends ClusterView {
   /** Called just before a process of a member of the cluster under test starts. */
   starting(member: string, spec: StartSpec): void;
-  /** Called when that process has ended. Returns the end as the rest of the run should see it. */
-  ended(member: string, end: MemberEnd): MemberEnd;
+  /** Called when that process has ended. */
+  ended?(member: string): void;
+  /** The id that the member had last. */
+  idOf(member: string): MemberId | undefined;
   /** Called when the data directory of a member was removed. */
   emptied?(member: string): void;
   /** Receives each event of the timeline. */
@@ -27,6 +34,8 @@ export interface MembersView extends ClusterView {
 export abstract class ObservedCluster implements ClusterHistory, ClusterView {
   abstract readonly nowUs: () => number;
   protected abstract readonly view: MembersView;
+  abstract urls(member: string): MemberUrls;
+  abstract otherPeerUrl(member: string): string;
   readonly recorder: Recorder = new Recorder(
     () => this.nowUs(),
     (event) => this.view.recorded?.(event),
@@ -45,6 +54,7 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
   /** Must be called just before the process of a member starts. */
   protected memberStarts(member: string, spec: StartSpec): void {
     for (const ofProcess of [this.exitMessages, this.terminated, this.left]) ofProcess.delete(member);
+    this.recorder.removals.doubt(this.namesOf(member));
     this.others.started(member, spec);
     if (!this.others.has(member)) this.view.starting(member, spec);
     this.historyOf(member).recorder.event({kind: 'start', atUs: this.nowUs(), member, release: spec.release});
@@ -69,13 +79,35 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
   }
 
   protected memberEnded(member: string, told: MemberEnd): void {
-    const end = this.others.has(member) ? told : this.view.ended(member, told);
+    const end = this.others.has(member) ? told : this.withoutPanicOfRemoval(member, told);
+    if (!this.others.has(member)) this.view.ended?.(member);
     const {how, message, lastWords} = end;
     if (lastWords !== undefined) this.exitMessages.set(member, lastWords);
     if (how === 'stop' && !this.terminated.has(member)) this.left.add(member);
     const said = lastWords === undefined ? {} : {lastWords};
     this.historyOf(member).recorder.event({kind: 'stop', atUs: this.nowUs(), member, how, message, ...said});
     for (const listener of this.memberListeners) listener(member, end);
+  }
+
+  removalOf(member: string): RemovalState | undefined {
+    return this.recorder.removals.stateOf(this.namesOf(member));
+  }
+
+  private namesOf(member: string): (string | undefined)[] {
+    return [this.view.idOf(member), this.urls(member).peerUrl, this.otherPeerUrl(member)];
+  }
+
+  /** The member would have stopped a moment later. */
+  private withoutPanicOfRemoval(member: string, end: MemberEnd): MemberEnd {
+    const {recorder} = this;
+    const release = recorder.releaseOf(member);
+    if (release === undefined || !isPanicOfRemovedMember(release, end) || this.removalOf(member) === undefined)
+      return end;
+    if (switchedOff(recorder.exemptions).includes('panic-after-removal')) return end;
+    recorder.leftOut.add('panic-after-removal');
+    const text = 'known bug, etcd #21966: the removed member exited with a panic instead of stopping';
+    recorder.event({kind: 'note', atUs: this.nowUs(), member, text});
+    return {how: 'stop', message: end.message, hadStarted: true};
   }
 
   protected stateWithoutProcess(member: string): MemberState {

@@ -1,8 +1,10 @@
 // cluster/members/outside-view.ts: what can be known about members without looking into them: their status, the data
 // with which a cluster began, and their final states. It consists of fibers, so it runs on both clocks.
+
 import {must} from '../../base/assert.ts';
 import {sleepUs} from '../../base/env/fiber.ts';
 import {Promised, resolved} from '../../base/env/sync.ts';
+import type {MemberId} from '../../base/ids.ts';
 import {writesInHistory} from '../../checkers/check-run.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isNoteAbout} from '../../history/notes.ts';
@@ -14,10 +16,9 @@ import {clientAddress} from '../etcdctl/commands.ts';
 import type {FinalState} from '../evidence/final-state.ts';
 import {type PendingWatches, pendingWatches} from '../evidence/late-watches.ts';
 import {recordEnd} from '../evidence/record-end.ts';
-import type {ClusterPort, EndOfRun, Host, MemberEnd, StartSpec} from '../port.ts';
+import type {ClusterPort, EndOfRun, Host, StartSpec} from '../port.ts';
 import {readFinalStates} from './final-states.ts';
 import type {MembersView} from './observed-cluster.ts';
-import {isPanicOfRemovedMember} from './process-failure.ts';
 import {StatusWatch} from './status-watch.ts';
 
 /** How often the view looks whether a member of a restored cluster has begun to serve. */
@@ -25,7 +26,7 @@ const LOOK_EVERY_US = 1_000;
 
 export type SeenCluster = Pick<
   ClusterPort,
-  'nowUs' | 'host' | 'recorder' | 'watches' | 'serving' | 'urls' | 'otherPeerUrl'
+  'nowUs' | 'host' | 'recorder' | 'watches' | 'serving' | 'urls' | 'otherPeerUrl' | 'removalOf'
 >;
 
 export interface OutsideViewOptions {
@@ -95,28 +96,17 @@ export class OutsideView implements MembersView {
     if (!this.hasInitialState) this.readInitialState(member, release, isRunning);
   }
 
-  /** The requests for the status trigger a known bug in a member that was just removed. That is our doing. */
-  ended(member: string, end: MemberEnd): MemberEnd {
-    const release = this.running.get(member)?.release;
+  ended(member: string): void {
     this.running.delete(member);
     this.status.forget(member);
-    if (release === undefined || !isPanicOfRemovedMember(release, end) || !this.wasRemoved(member)) return end;
-    this.cluster.recorder.leftOut.add('panic-after-removal');
-    return {how: 'stop', message: end.message, hadStarted: true};
+  }
+
+  idOf(member: string): MemberId | undefined {
+    return this.status.idOf(member);
   }
 
   recorded(event: TimelineEvent): void {
     if (isNoteAbout(event, 'snapshot-installed')) this.status.installed(event.member, event.about.index);
-  }
-
-  private wasRemoved(member: string): boolean {
-    const {cluster} = this;
-    const {calls, removedPeerUrls} = cluster.recorder;
-    const id = this.status.idOf(member);
-    return (
-      calls.some(({method, request}) => method === 'Cluster/MemberRemove' && request['id'] === id) ||
-      [cluster.urls(member).peerUrl, cluster.otherPeerUrl(member)].some((url) => removedPeerUrls.has(url))
-    );
   }
 
   startLineage(): void {

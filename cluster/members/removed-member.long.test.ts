@@ -3,7 +3,7 @@ import {mkdtempSync, rmSync, writeFileSync} from 'node:fs';
 import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
-import {BLACK_BOX} from '../../history/engine.ts';
+import {BLACK_BOX, MODEL} from '../../history/engine.ts';
 import {runCase} from '../../library/run/simulate.ts';
 import {RealCluster} from '../real/real-cluster.ts';
 import {isPanicOfRemovedMember, REMOVED_DURING_STATUS} from './process-failure.ts';
@@ -37,19 +37,57 @@ test('a real member that panics like this without being removed is a finding', a
   expect(await ended).toMatchObject({how: 'panic', finding: {rule: 'member-exited', kind: 'violation'}});
 });
 
-test.each([
+const REMOVALS = [
   ['the operator', (member) => member.remove()],
   [
     'a client',
     async ({name}, client) =>
       client.memberRemove({id: (await client.memberList()).members.find((one) => one.name === name).id}),
   ],
-])('a member that %s has removed may panic at our own request for its status', async (_who, remove) => {
-  const run = await runCase({release: '3.5.16', engine: BLACK_BOX}, async ({cluster, client}) => {
+];
+
+const removing =
+  (remove, asks: boolean) =>
+  async ({cluster}) => {
     await cluster.sleep('6s');
-    await remove(cluster.members[2], client);
+    const [member] = await cluster.followers();
+    await member.client.status();
+    const removal = remove(member, (await cluster.leader()).client);
+    for (let count = 0; asks && count < 10; count++) {
+      await member.client
+        .with({timeout: '100ms'})
+        .status()
+        .catch(() => undefined);
+      await cluster.sleep('100ms');
+    }
+    await removal;
     await cluster.sleep('2s');
-  });
+  };
+
+const TOLERATED = {kind: 'excuse', name: 'panic-after-removal', bugs: ['#21966']};
+
+test.each(REMOVALS)('etcdsim does not ask a member for its status after %s has removed it', async (_who, remove) => {
+  const run = await runCase({release: '3.5.16', engine: BLACK_BOX, exemptions: false}, removing(remove, false));
   expect([run.failure, run.findings]).toEqual([undefined, []]);
-  expect(run.leftOut).toContainEqual({kind: 'excuse', name: 'panic-after-removal', bugs: ['#21966']});
+});
+
+test.each(REMOVALS.flatMap(([who, remove]) => [MODEL, BLACK_BOX].map((engine) => [who, engine.view, remove, engine])))(
+  'a member that %s has removed may panic, unless that exemption is off (%s)',
+  async (_who, _view, remove, engine) => {
+    const run = await runCase({release: '3.5.16', engine}, removing(remove, true));
+    expect([run.failure, run.findings]).toEqual([undefined, []]);
+    expect(run.leftOut).toContainEqual(TOLERATED);
+    const exemptions = {'panic-after-removal': false};
+    const strict = await runCase({release: '3.5.16', engine, exemptions}, removing(remove, true));
+    expect(strict.findings[0]).toMatchObject({
+      rule: 'member-exited',
+      error: expect.stringContaining(REMOVED_DURING_STATUS),
+    });
+    expect(strict.leftOut).not.toContainEqual(TOLERATED);
+  },
+);
+
+test('an exemption that does not exist is a mistake in the case', async () => {
+  const run = runCase({exemptions: {'panic-after-remove': false}}, async () => undefined);
+  await expect(run).rejects.toThrow(/there is no exemption.*panic-after-removal/);
 });

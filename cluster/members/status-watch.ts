@@ -3,9 +3,10 @@
 
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
-import {sleepUs} from '../../base/env/fiber.ts';
+import {condition, sleepUs, type Waitable} from '../../base/env/fiber.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {Client} from '../../server-core/client/client.ts';
+import {type MembersResponse, memberListRequest} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import type {StatusResponse} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {statusRequest} from '../../server-core/etcdserverpb/maintenance-messages.ts';
 import {ERR_INVALID_AUTH_TOKEN} from '../../server-core/rpctypes/errors.ts';
@@ -35,7 +36,7 @@ interface Seen {
 export class StatusWatch {
   /** See ClusterView.spareStatus(). */
   isSparing = false;
-  private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
+  private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder' | 'removalOf'>;
   private readonly writtenIndex: () => number | undefined;
   private readonly seen = new Map<string, Seen>();
   private readonly databaseBytes = new Map<string, number>();
@@ -45,7 +46,7 @@ export class StatusWatch {
   private readonly ids = new Map<string, MemberId>();
 
   /** `writtenIndex`: the highest index that any member has written; undefined: that is not known. */
-  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>, writtenIndex: () => number | undefined) {
+  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder' | 'removalOf'>, writtenIndex: () => number | undefined) {
     this.port = port;
     this.writtenIndex = writtenIndex;
   }
@@ -82,23 +83,60 @@ export class StatusWatch {
         client.close();
         client = connect();
       }
-      const atUs = this.port.nowUs();
-      const answer = yield* client.ask<StatusResponse>('/etcdserverpb.Maintenance/Status', statusRequest.make());
-      if (answer.kind === 'ok') {
-        if (isRunning()) this.note(member, atUs, answer.response);
-      } else if (answer.message === ERR_INVALID_AUTH_TOKEN.message) {
+      if (yield* this.mayAsk(client, member)) {
+        const hasValidToken = yield* this.ask(env, client, member, isRunning);
         // Up to 3.4.27, a member also rejects the login of a client that still has the invalid token (#12165).
-        client.close();
-        client = connect();
-      } else {
-        // Before all members are 3.0, there is only the v2 API.
-        const old = yield* v2StatusOf(env, member);
-        if (old !== undefined && isRunning()) this.noteIndex(member, {...old, atUs, applied: old.index, isV2: true});
+        if (!hasValidToken) {
+          client.close();
+          client = connect();
+        }
       }
       do yield* sleepUs(env.clock, INTERVAL_US);
       while (this.isSparing && isRunning() && !this.mayHaveNews(member));
     }
     client.close();
+  }
+
+  /** A member that has applied its own removal crashes at a request for its status. etcd #21966. */
+  private *mayAsk(client: Client, member: string): Fiber<boolean> {
+    const {port, ids} = this;
+    // Without its id, it is not known whether a removal means this member.
+    const mayBeMeant = !ids.has(member) && port.recorder.removals.count > 0;
+    let isListed = true;
+    if (mayBeMeant || port.removalOf(member) === 'unknown') {
+      const answer = yield* client.ask<MembersResponse>('/etcdserverpb.Cluster/MemberList', memberListRequest.make());
+      // A learner rejects this request, and a removed member is no learner any more.
+      const {header, members = []} = answer.kind === 'ok' ? answer.response : {};
+      if (header !== undefined) ids.set(member, header.memberId);
+      isListed = header === undefined || members.some(({id}) => id === header.memberId);
+    }
+    const removal = port.removalOf(member);
+    if (removal === 'done') this.seen.delete(member);
+    return isListed && (removal === undefined || removal === 'unknown');
+  }
+
+  /** A request can wait for its connection for a second, and must not be sent if the member is removed meanwhile. */
+  private removalFromNow(member: string): Waitable<unknown> {
+    const {removals} = this.port.recorder;
+    const {count} = removals;
+    const mayBeMeant = (): boolean => !this.ids.has(member) || this.port.removalOf(member) !== undefined;
+    return condition(removals.requested, () => removals.count > count && mayBeMeant());
+  }
+
+  /** False: the member has rejected the token. */
+  private *ask(env: Env, client: Client, member: string, isRunning: () => boolean): Fiber<boolean> {
+    const atUs = this.port.nowUs();
+    const options = {cancelled: this.removalFromNow(member)};
+    const answer = yield* client.ask<StatusResponse>('/etcdserverpb.Maintenance/Status', statusRequest.make(), options);
+    if (answer.kind === 'ok') {
+      if (isRunning()) this.note(member, atUs, answer.response);
+      return true;
+    }
+    if (answer.message === ERR_INVALID_AUTH_TOKEN.message) return false;
+    // Before all members are 3.0, there is only the v2 API.
+    const old = yield* v2StatusOf(env, member);
+    if (old !== undefined && isRunning()) this.noteIndex(member, {...old, atUs, applied: old.index, isV2: true});
+    return true;
   }
 
   /** The comparison with the model needs each new applied index, and the checks of leases need the roles. */

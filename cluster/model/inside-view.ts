@@ -1,7 +1,9 @@
 // cluster/model/inside-view.ts: what is known about the members of the model by looking into them: every step of raft,
 // every applied entry, and their stores. Looking changes no event of the run.
+
 import {must} from '../../base/assert.ts';
 import {type Promised, resolved} from '../../base/env/sync.ts';
+import type {MemberId} from '../../base/ids.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import {isOf0} from '../../server-core/release/release.ts';
@@ -17,7 +19,7 @@ import {judgeRebuilt} from '../evidence/rebuilt-state.ts';
 import {recordEnd} from '../evidence/record-end.ts';
 import type {ProgramPlace} from '../members/member-program.ts';
 import type {MembersView} from '../members/observed-cluster.ts';
-import type {EndOfRun, MemberEnd, MemberInsides, RestoreSpec, StartSpec} from '../port.ts';
+import type {EndOfRun, MemberInsides, RestoreSpec, StartSpec} from '../port.ts';
 import type {ModelMember} from './model-member.ts';
 import type {SimulatedOptions} from './simulated-options.ts';
 
@@ -66,8 +68,8 @@ export class InsideView implements MembersView, MemberInsides {
       : undefined;
   }
 
-  ended(_member: string, end: MemberEnd): MemberEnd {
-    return end;
+  idOf(member: string): MemberId | undefined {
+    return this.recording.ids.get(member);
   }
 
   /** Compares the database that a restore has written with its snapshot. */

@@ -2,6 +2,7 @@
 
 import type {FileData} from '../../base/env/file-image.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
+import type {Exemptions} from '../../history/exemptions.ts';
 import type {ProgramTls} from '../../history/go-program.ts';
 import type {ServerConfig, ServerDefects} from '../../server-core/server/config.ts';
 import type {LogLine} from '../../server-core/server/member-log.ts';
@@ -17,6 +18,7 @@ import type {RunView} from '../specification/run-view.ts';
 export interface SimulatedOptions extends WorldOptions {
   /** Default: the model, seen from inside. */
   readonly engine?: VirtualEngine | undefined;
+  readonly exemptions?: Exemptions | undefined;
   readonly disk?: Partial<DiskOptions>;
   /** Files that flags such as --auth-token name, by path. */
   readonly keyFiles?: ReadonlyMap<string, Uint8Array>;

@@ -48,6 +48,7 @@ import {DEADLINE_EXCEEDED} from '../../server-core/rpctypes/grpc-errors.ts';
 import {command, listMembers, rejection} from '../etcdctl/commands.ts';
 import type {V2Outcome} from '../etcdctl/v2-commands.ts';
 import {changeV2Members, leadsV2, listV2Members} from '../etcdctl/v2-commands.ts';
+import type {Removals} from '../evidence/removals.ts';
 import {versionsOf} from '../members/expectations.ts';
 import type {StepOf} from '../steps/steps.ts';
 
@@ -73,6 +74,8 @@ export interface ClusterChangesOptions {
   readonly speaksV2: () => boolean;
   /** Of all members. Their lists are compared with the changes that have succeeded. Absent: they are not. */
   readonly releases?: () => readonly string[];
+  /** Learns of each removal before it is requested. */
+  readonly removals: Removals;
   /** How long a change may take. */
   readonly stepUsMax: number;
 }
@@ -159,6 +162,9 @@ export class ClusterChanges {
     const {user, speaksV2} = this.options;
     const {list, changed} = this;
     let hasTried = false;
+    const {removals} = this.options;
+    if (kind === 'add' || kind === 'add-learner') removals.forget(peerUrl);
+    const removal = kind === 'remove' ? removals.request(peerUrl) : undefined;
     const failure = yield* this.again(
       env,
       function* (endpoints) {
@@ -188,6 +194,7 @@ export class ClusterChanges {
       },
       refused !== undefined,
     );
+    removal?.(failure !== undefined ? 'unknown' : refused === undefined ? 'done' : undefined);
     if (failure === undefined && refused === undefined) yield* this.confirm(env, change);
     return failure;
   }

@@ -98,7 +98,8 @@ export class Operator {
     const releases = () => options.members.all.map(({release}) => release);
     const speaksV2 = () => releases().some(isV2Only);
     const {stepUsMax} = this;
-    this.changes = new ClusterChanges({endpoints: () => this.endpoints, user, speaksV2, releases, stepUsMax});
+    const {removals} = options.port.recorder;
+    this.changes = new ClusterChanges({endpoints: () => this.endpoints, user, speaksV2, releases, removals, stepUsMax});
   }
 
   /** The program of the operator's machine. */

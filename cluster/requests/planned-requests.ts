@@ -1,5 +1,6 @@
 // cluster/requests/planned-requests.ts: starts each group of a plan's requests at its moment. When the faults end, it undoes
 // what would keep other clients from showing progress: authentication, alarms, and members that never start.
+
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import {type Fiber, sleepUs, until} from '../../base/env/fiber.ts';
@@ -13,8 +14,9 @@ import type {Members} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
 import type {CurrentStep} from '../steps/steps.ts';
 import {listIn} from './known-values.ts';
-import {apiCallsOf, type RequestGroup} from './request-schema.ts';
+import {apiCallsOf, type PlannedCall, type RequestGroup} from './request-schema.ts';
 import {Requester} from './requester.ts';
+import {noTarget, noteUnsent, PAUSED, TOO_LATE, whyPending} from './unsent-requests.ts';
 
 /** The machine of the client. */
 export const REQUESTS_HOST = 'requests';
@@ -55,8 +57,9 @@ export class PlannedRequests {
       candidates: () => members.names,
       awaitState: (state, proceed, _ofStep, {repeats}) => this.awaitState(state, proceed, repeats === true),
       begin: (group, targets) => {
-        if (!isPaused())
-          for (const member of targets) this.due.trySend((requester) => this.send(requester, group, member));
+        if (isPaused()) noteUnsent(port, group.calls, PAUSED);
+        else if (targets.length === 0) noteUnsent(port, group.calls, noTarget(group));
+        else for (const member of targets) this.due.trySend((requester) => this.send(requester, group, member));
       },
     });
   }
@@ -66,6 +69,8 @@ export class PlannedRequests {
     const canWait = ({when}: RequestGroup): boolean =>
       when?.state === undefined || offers(port.engine, needOfState(when.state));
     if (!groups.every(canWait)) port.recorder.leftOut.add('awaited-states');
+    for (const group of groups.filter((one) => !canWait(one)))
+      noteUnsent(port, group.calls, `these members do not show the state ${group.when?.state}`);
     port.program(REQUESTS_HOST, 'client', (env) => this.run(env));
     this.schedule.add(groups.filter(canWait));
   }
@@ -77,7 +82,9 @@ export class PlannedRequests {
   }
 
   heal(): void {
+    const {port} = this.options;
     this.schedule.stop();
+    for (const group of this.schedule.pending) noteUnsent(port, group.calls, whyPending(group, port.nowUs()));
     this.due.trySend((requester, env) => this.cleanUp(requester, env));
   }
 
@@ -100,12 +107,19 @@ export class PlannedRequests {
   }
 
   private *send(requester: Requester, {calls, roams}: RequestGroup, first: string): Fiber<void> {
-    if (roams === undefined) return yield* requester.sendAll(calls, first);
-    const {members, isHealed, isPaused} = this.options;
+    if (roams === undefined) return yield* this.sendTo(requester, calls, first);
+    const {port, members, isHealed, isPaused} = this.options;
     const {names} = members;
-    for (const [index, call] of calls.entries())
-      if (!isHealed() && !isPaused())
-        yield* requester.sendAll([call], names[(names.indexOf(first) + index) % names.length] ?? first);
+    for (const [index, call] of calls.entries()) {
+      if (isHealed() || isPaused()) noteUnsent(port, [call], isHealed() ? TOO_LATE : PAUSED);
+      else yield* this.sendTo(requester, [call], names[(names.indexOf(first) + index) % names.length] ?? first);
+    }
+  }
+
+  private *sendTo(requester: Requester, calls: readonly PlannedCall[], member: string): Fiber<void> {
+    const {port, isHealed} = this.options;
+    const unsent = yield* requester.sendAll(calls, member);
+    noteUnsent(port, unsent, isHealed() ? TOO_LATE : `${member} took no connection`);
   }
 
   private *cleanUp(requester: Requester, env: Env): Fiber<void> {

@@ -49,11 +49,11 @@ export class Requester {
     this.known = new KnownValues(options.port);
   }
 
-  /** Ends early if the member takes no connection. */
-  *sendAll(calls: readonly PlannedCall[], member: string): Fiber<void> {
+  /** Ends early if the member takes no connection, or the faults are over. Returns the calls that it has not made. */
+  *sendAll(calls: readonly PlannedCall[], member: string): Fiber<readonly PlannedCall[]> {
     const {env, links, known} = this;
     const {isHealed, port} = this.options;
-    for (const call of calls) {
+    for (const [at, call] of calls.entries()) {
       if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
       else if (call.op === 'read') links.existing(member)?.streams.get(keyOf(call))?.credit(call.bytes);
       else if (call.op === 'close') this.close(call, member);
@@ -61,14 +61,15 @@ export class Requester {
         if (isApiCall(call) && !known.hasMembers && namesMember(call.request))
           yield* this.ask({op: 'call', rpc: 'Cluster/MemberList'}, member);
         const link = yield* links.connected(member);
-        if (link === undefined) return port.trace.mark('requests: no connection');
-        if (isHealed()) return;
+        if (link === undefined) port.trace.mark('requests: no connection');
+        if (link === undefined || isHealed()) return calls.slice(at);
         if (call.op === 'http') link.endpoint.http('GET', call.path);
         else if (call.op === 'send') this.send(call, link);
         else yield* this.call(call, member);
       }
-      if (isHealed()) return;
+      if (isHealed()) return calls.slice(at + 1);
     }
+    return [];
   }
 
   /** Slow readers catch up, and nothing waits for a lock any more. */

@@ -95,6 +95,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     this.options = options;
     this.engine = options.engine ?? MODEL;
     this.isObserved = options.isObserved !== false;
+    this.recorder.exemptions = options.exemptions ?? true;
     this.addresses = new Map(options.addresses);
     this.sim = new World({...options, schedule: this.engine.schedule});
     this.trace = this.sim.trace;

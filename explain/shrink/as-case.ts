@@ -23,7 +23,7 @@ type Of<K extends Input['do']> = Extract<Input, {do: K}>;
 type Fields = Readonly<Record<string, unknown>>;
 
 export interface AsCaseOptions {
-  readonly plan: Pick<CasePlan, 'title' | 'cluster'>;
+  readonly plan: Pick<CasePlan, 'title' | 'cluster' | 'world'>;
   readonly seed: number;
   /** The answers that have the ids that the recorded cluster chose, such as `lease12.id`. */
   readonly owners: ReadonlyMap<string, string>;
@@ -56,6 +56,7 @@ export function asCaseFile(entries: readonly KeptEntry[], options: AsCaseOptions
       ...(Object.keys(flags).length === 0 ? {} : {flags}),
       seed,
     },
+    ...(plan.world?.exemptions !== undefined && {exemptions: plan.world.exemptions}),
     ...(Object.keys(clients.declared).length === 0 ? {} : {clients: clients.declared}),
     steps,
   };

@@ -39,6 +39,8 @@ export interface CaseOptions extends ClusterOptions, BinaryOptions {
   readonly notSimulated?: {readonly releases: string; readonly why: string};
   /** Why the case leaves a cluster that makes no progress although a quorum runs. No write and read are demanded at its end; all other checks apply. */
   readonly endsBroken?: string;
+  /** `false`: the checks tolerate no known bug of etcd. `{'panic-after-removal': false}` switches off one exemption. */
+  readonly exemptions?: boolean | Readonly<Record<string, boolean>>;
   /** Findings that the case accepts. They are printed and do not fail the case. */
   readonly accept?: readonly {readonly check: string; readonly why: string}[];
 }
@@ -81,6 +83,8 @@ export interface Finding {
   /** The last entry that the member had applied. */
   readonly appliedIndex?: number | undefined;
   readonly user?: string | undefined;
+  /** The RPC whose response is wrong, such as 'KV/RangeStream'. */
+  readonly rpc?: string | undefined;
   /** The kind of the operator's step. */
   readonly step?: string | undefined;
   /** What etcd itself said: the error of a request, or the last message of a member. */

@@ -12,6 +12,7 @@ import {AWAITED_STATE_NAMES} from '../../cluster/evidence/awaited-states.ts';
 import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
+import {exemptionsSchema} from '../../history/exemptions.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Step} from '../api/case.ts';
 import {FAULT_KINDS} from '../run/faults.ts';
@@ -42,7 +43,7 @@ const shift = z.union([
 ]);
 const release = z
   .string()
-  .regex(/^v?3\.\d+(\.\d+)?$/)
+  .regex(/^v?\d+\.\d+(\.\d+)?([-+][\w.+-]+)?$/)
   .meta({examples: ['3.5.16']});
 const flags = z.record(z.string(), z.union([z.string(), z.number(), z.boolean()]));
 /** m2, leader, follower, 'follower 2', or $old. */
@@ -352,6 +353,9 @@ export const caseFileSchema = z.strictObject({
   brokenAs: text.optional().describe('Part of the failure in those releases'),
   notSimulated: z.strictObject({releases: text, why: text}).optional(),
   endsBroken: text.optional().describe('Why the cluster makes no progress at the end, although a quorum runs'),
+  exemptions: exemptionsSchema
+    .optional()
+    .describe('false: the checks tolerate no known bug; {panic-after-removal: false} switches off one exemption'),
   accept: z.array(z.strictObject({check: text, why: text})).optional(),
   steps: z.array(step).min(1),
 });

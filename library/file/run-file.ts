@@ -14,7 +14,7 @@ import {
   repeatingOverrides,
   virtualEngineOf,
 } from '../../history/engine.ts';
-import {caseChangesIn} from '../../history/overrides.ts';
+import {caseChangesIn, hasNoExemptions} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {compareReleases, minorOf, releaseOf} from '../../server-core/release/release.ts';
@@ -83,6 +83,7 @@ export async function runCaseFile(name: string, given: CaseFileRun): Promise<Run
   const done = await runCase(
     {
       ...options,
+      ...(hasNoExemptions(overrides ?? []) && {exemptions: false}),
       seed,
       release,
       fixes,

@@ -343,7 +343,6 @@ export class Driver {
       });
     },
     'change-member': ({members, change}) => {
-      if (change.kind === 'remove') this.port.recorder.removedPeerUrls.add(change.peerUrl);
       // One endpoint: a learner rejects these calls, and new members are the last ones.
       const changes = this.changesThrough(() => this.servingOf(members).slice(0, 1));
       return this.operate<undefined>((env) => changes.member(env, change));
@@ -471,6 +470,7 @@ export class Driver {
       user: () => this.port.recorder.root,
       speaksV2: () =>
         [...this.specs].some(([name, {release}]) => isV2Only(release) && this.port.stateOf(name).kind === 'serving'),
+      removals: this.port.recorder.removals,
       stepUsMax: CHANGE_US_MAX,
     });
   }

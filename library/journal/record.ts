@@ -11,6 +11,7 @@ import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {availabilityOf} from '../../history/availability.ts';
 import {operationCounts} from '../../history/call-log.ts';
 import {overridesFor, scheduleOf, virtualEngineOf} from '../../history/engine.ts';
+import {exemptionsSchema} from '../../history/exemptions.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {RUN_RECORD_FORMAT, RUN_RECORD_VERSION} from '../../history/run-record.ts';
@@ -45,8 +46,14 @@ const casePlanSchema = z.strictObject({
   cluster: z.record(z.string(), z.string()),
   /** Files that flags name, in base64. */
   keyFiles: z.record(z.string(), z.string()),
-  /** Only if the case has a date, or TLS between binaries. */
-  world: z.strictObject({wallOffsetUs: z.int().optional(), hasPeerTls: z.boolean().optional()}).optional(),
+  /** Only if the case has a date, TLS between binaries, or exemptions of its own. */
+  world: z
+    .strictObject({
+      wallOffsetUs: z.int().optional(),
+      hasPeerTls: z.boolean().optional(),
+      exemptions: exemptionsSchema.optional(),
+    })
+    .optional(),
   /** Only if real clients took part. */
   served: servedWorldSchema.optional(),
   /** Number of kernel events until the end. */

@@ -1,5 +1,6 @@
 // library/run/case-world.ts: what the options of a case say about its virtual world: the program of the members, their
 // files, and their clocks.
+
 import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
@@ -8,8 +9,10 @@ import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {MODEL, onBuilds, type VirtualEngine} from '../../history/engine.ts';
+import type {Exemptions} from '../../history/exemptions.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import type {CaseOptions} from '../api/case.ts';
+import {exemptionsOfCase} from './define-case.ts';
 
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const TLS_FILE_FLAG = /(?:cert|key|ca|crl)-file$/;
@@ -18,6 +21,7 @@ const TLS_FILE_FLAG = /(?:cert|key|ca|crl)-file$/;
 export interface CaseWorld {
   readonly wallOffsetUs?: number | undefined;
   readonly hasPeerTls?: boolean | undefined;
+  readonly exemptions?: Exemptions | undefined;
 }
 
 /** A binary from the command line replaces that of the case. Throws InputError. */
@@ -34,14 +38,19 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
 }
 
 /** Throws InputError. */
-export function worldOfCase({date, flags = {}}: CaseOptions, {program}: VirtualEngine): CaseWorld {
-  const tls = program === 'binary' && hasPeerTls(flags) ? {hasPeerTls: true} : {};
-  if (date === undefined) return tls;
+export function worldOfCase(options: CaseOptions, {program}: VirtualEngine): CaseWorld {
+  const {date, flags = {}} = options;
+  const exemptions = exemptionsOfCase(options);
+  const world = {
+    ...(program === 'binary' && hasPeerTls(flags) && {hasPeerTls: true}),
+    ...(exemptions !== undefined && {exemptions}),
+  };
+  if (date === undefined) return world;
   // A time without a zone would depend on the computer.
   const ms = /^\d{4}-\d\d-\d\d(?:T[\d:.]+Z)?$/.test(date) ? Date.parse(date) : Number.NaN;
   if (!(ms > 0 && ms < Date.UTC(2200, 0)))
     throw new InputError(`date ${date}: write it as 2026-06-01 or 2026-06-01T12:00:00Z, between 1970 and 2200`);
-  return {...tls, wallOffsetUs: ms * 1000 - WALL_EPOCH_US};
+  return {...world, wallOffsetUs: ms * 1000 - WALL_EPOCH_US};
 }
 
 /** The files that the members can read, by the path with which the case names them. Throws InputError. */

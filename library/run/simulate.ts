@@ -30,7 +30,7 @@ import {LimitExceeded, tooLong} from './case-limits.ts';
 import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
 import {ChangedRun} from './changed-run.ts';
 import {Cluster} from './cluster.ts';
-import {checkOptions} from './define-case.ts';
+import {checkOptions, exemptionsOfCase} from './define-case.ts';
 import {endless} from './endless-code.ts';
 import {ForeignCall, MemberExited} from './errors.ts';
 import {CaseEnd} from './judge-case.ts';
@@ -54,7 +54,7 @@ const NO_DIGEST = '0000000000000000';
 export interface ClusterOptions
   extends api.ClusterOptions,
     api.BinaryOptions,
-    Pick<api.CaseOptions, 'accept' | 'endsBroken'> {
+    Pick<api.CaseOptions, 'accept' | 'endsBroken' | 'exemptions'> {
   /** Without `etcd`. Default: the model, seen from inside. */
   readonly engine?: VirtualEngine;
   /** Deliberate defects of all members, to see what the checks find. */
@@ -177,6 +177,8 @@ async function runReal(
   const {RealCluster} = await import('../../cluster/real/real-cluster.ts');
   const {directory, seed = SEED, site, isBare = site !== undefined} = options;
   const port = await RealCluster.open(etcd, {directory, seed, site, isBare});
+  const exemptions = exemptionsOfCase(options);
+  port.recorder.exemptions = exemptions ?? true;
   const time = new RealTime(port, site?.patienceUs);
   try {
     const run = await runIn(
@@ -187,7 +189,8 @@ async function runReal(
       mode,
     );
     const traced = {marks: Object.fromEntries(port.marks), acts: []};
-    return {...run, keyFiles: new Map(), ...traced, digest: NO_DIGEST, eventCount: 0};
+    const world = exemptions === undefined ? {} : {world: {exemptions}};
+    return {...run, ...world, keyFiles: new Map(), ...traced, digest: NO_DIGEST, eventCount: 0};
   } finally {
     time.close();
     port.close();

@@ -80,6 +80,8 @@ export interface RunJobResult extends BasicResult, Documents, Covered {
   readonly programOutput?: string | undefined;
   /** Faults of the plan that did nothing; absent: none. */
   readonly idleFaults?: readonly string[] | undefined;
+  /** A line for each reason why requests of the plan were never sent. */
+  readonly unsentRequests?: readonly string[] | undefined;
   /** Of a case whose code has failed: the place, the message and a code frame. */
   readonly failureLines?: readonly string[] | undefined;
 }

@@ -12,6 +12,7 @@ import {withView} from '../../cluster/binary/current-view.ts';
 import {withCoverage} from '../../cluster/binary/etcd-functions.ts';
 import {idleFaults} from '../../cluster/faults/idle-faults.ts';
 import {findPlant} from '../../cluster/plants.ts';
+import {unsentRequests} from '../../cluster/requests/unsent-requests.ts';
 import {RunView} from '../../cluster/specification/run-view.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
 import {withRepeated} from '../../explain/repeat/repeat-record.ts';
@@ -129,6 +130,7 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     twin,
     executesChange: job.baseline && executesChange,
     idleFaults: idleFaults(run.timeline),
+    unsentRequests: unsentRequests(run.timeline),
     failureLines,
     notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
   };

@@ -60,7 +60,7 @@ const CHOICES: Readonly<Record<string, FlagChoice>> = {
       {'auto-compaction-mode': 'periodic', 'auto-compaction-retention': '5s'},
       {'auto-compaction-mode': 'revision', 'auto-compaction-retention': '100'},
     ],
-    fits: ({exemptions = true}, releases) => maySend('compacted-deletions', releases, {hasExemptions: exemptions}),
+    fits: ({exemptions}, releases) => maySend('compacted-deletions', releases, {hasExemptions: exemptions !== false}),
   },
   'corrupt-check-time': {values: flag('corrupt-check-time', '1s', '5s'), fits: hasOneRelease},
   'initial-corrupt-check': {values: flag(`${GATE}InitialCorruptCheck`, 'true'), fits: hasOneRelease},

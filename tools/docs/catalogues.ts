@@ -21,6 +21,7 @@ import type {Change} from '../../server-core/release/ledger/change.ts';
 import {LEDGER} from '../../server-core/release/ledger/ledger.ts';
 import {spelledOut} from '../../server-core/release/ledger/release-set.ts';
 import {ROOT} from '../source-files.ts';
+import {exemptionTable} from './exemptions.ts';
 import {code, plain, type Sections, tableOf} from './markdown.ts';
 
 const CASES = 'scenarios/cases';
@@ -50,6 +51,7 @@ export async function catalogueSections(): Promise<Sections> {
     ),
     'checks-of-clients': checkTable(true),
     'checks-of-members': checkTable(false),
+    exemptions: exemptionTable(),
     'known-bugs': tableOf(
       ['id', 'what goes wrong', 'releases'],
       [...KNOWN_BUGS].map(([id, bug]) => [code(id), titleCell(id, bug, cases), releasesOf(bug)]),

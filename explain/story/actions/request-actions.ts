@@ -4,10 +4,12 @@ import {type Fields, textOf} from '../../../cluster/generator/bindings.ts';
 import {sharedCodec} from '../../../cluster/generator/codec.ts';
 import type {TranscribedCall, TranscribedPage, Transcript} from '../../../cluster/members/transcript.ts';
 import {AUDIT_SYNC_KEY} from '../../../cluster/steps/audit-settings.ts';
+import {isExit} from '../../../history/findings/same-failure.ts';
 import {isServedPlan} from '../../../library/journal/record.ts';
 import {counted} from '../../../reports/format.ts';
 import {plainRequest, plainResponse, requestTypeOf, responseTypeOf, rpcNameOf, valueAt} from '../../script/messages.ts';
 import {cut} from '../causality/phrases.ts';
+import {hasCrashedIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
 import {durationText, type ListedAction} from './action.ts';
 import {MessageText} from './message-text.ts';
@@ -35,10 +37,32 @@ function storeResult(rpc: string, response: Fields): string {
 const isSync = ({host, method, requests: [first]}: TranscribedCall): boolean =>
   host === 'operator' && method.endsWith('/Range') && Object(first?.message).key === AUDIT_SYNC_KEY;
 
+/**
+ * The list omits the requests with which etcdsim looks at the cluster, except for those at which a member has crashed: the
+ * member had not answered them, and its stack is that of their RPC, or it has no stack and no request of the test to blame.
+ */
+function crashingOwnCalls({finding, record}: Seen, {calls}: Transcript): TranscribedCall[] {
+  const exit = record.findings.find((one) => isExit(one) && one.error === finding.error);
+  if (!isExit(finding) || exit?.atUs === undefined) return [];
+  const {member, atUs, stack} = exit;
+  const startUs = record.timeline.findLast(
+    (one) => one.kind === 'start' && one.member === member && one.atUs < atUs,
+  )?.atUs;
+  const unanswered = calls.filter(({member: asked, requests: [request], responses, failure}) => {
+    const isSent = request !== undefined && request.atUs >= (startUs ?? 0) && request.atUs < atUs;
+    return asked === member && isSent && responses.length === 0 && (failure?.atUs ?? atUs) >= atUs;
+  });
+  const suspects = unanswered.filter(({method}) => stack === undefined || hasCrashedIn(rpcNameOf(method), [exit]));
+  return stack === undefined && suspects.some(({purpose}) => purpose === 'test') ? [] : suspects;
+}
+
 export function requestActions(seen: Seen, transcript: Transcript, untilUs: number): ListedAction[] {
   const {record, steps} = seen;
+  const own = crashingOwnCalls(seen, transcript);
   const calls = transcript.calls.filter(
-    (call) => call.purpose === 'test' && sharedCodec().names.includes(rpcNameOf(call.method)) && !isSync(call),
+    (call) =>
+      ((call.purpose === 'test' && !isSync(call)) || own.includes(call)) &&
+      sharedCodec().names.includes(rpcNameOf(call.method)),
   );
   const texts = new MessageText(steps, isServedPlan(record.plan) || record.program !== undefined);
   for (const {method, requests, responses} of transcript.calls) {
@@ -110,7 +134,8 @@ class RequestWriter {
     return this.namesMembers ? [`to ${member}`] : [];
   }
 
-  private sentText({method, member, token, requiresLeader}: TranscribedCall, message: object, stream?: string): string {
+  private sentText(call: TranscribedCall, message: object, stream?: string): string {
+    const {method, member, token, requiresLeader, purpose} = call;
     const rpc = rpcNameOf(method);
     return [
       `${rpc} ${this.texts.of(requestTypeOf(rpc), plainRequest(method, message))}`,
@@ -118,6 +143,7 @@ class RequestWriter {
       ...this.to(member),
       ...(token === undefined ? [] : [this.texts.caller(token)]),
       ...(requiresLeader ? ['requires a leader'] : []),
+      ...(purpose === 'aside' ? ['sent by etcdsim itself'] : []),
     ].join(', ');
   }
 
