@@ -16,6 +16,7 @@ import {NO_WEIGHTS} from '../../scenarios/search/draw.ts';
 import {isAboutUsers} from '../cause/failure.ts';
 import type {Effort, ShrinkLimits, Trial, Witness} from './best-plan.ts';
 import {BestPlan} from './best-plan.ts';
+import {ListedPhases} from './listed-phases.ts';
 import {makeReliable, narrowStalls, untilFailure} from './make-reliable.ts';
 import {withPinnedFunctions} from './pin-functions.ts';
 import type {Change} from './plan-changes.ts';
@@ -47,8 +48,7 @@ import {
 } from './plan-changes.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
 import {singleProgramFaults} from './program-changes.ts';
-import {fitRepetitions, repeatEnd} from './repeat-end.ts';
-import {callsOf, withSilentClients} from './request-changes.ts';
+import {withSilentClients} from './request-changes.ts';
 import {shrinkAudits} from './shrink-audit.ts';
 import {RequestShrinker} from './shrink-requests.ts';
 import {endsInCrash, withNextCrash} from './without-chance.ts';
@@ -61,27 +61,7 @@ export interface ShrunkPlan extends Witness {
   readonly hasNeededSteps: boolean;
 }
 
-interface Turn {
-  readonly reliable: number;
-  readonly removal: number;
-}
-
 const ROUNDS_MAX = 4;
-/** The shares of the limits at which the phases of a listed plan end. */
-const LARGE_PARTS_SHARE = 0.4;
-const TURNS: readonly Turn[] = [
-  {reliable: 0.45, removal: 0.7},
-  {reliable: 0.8, removal: 0.92},
-];
-const REPEATING_SHARE = 0.6;
-const REPEATED_CUTS_SHARE = 0.7;
-const TURNS_OF_REPEATED: readonly Turn[] = [
-  {reliable: 0.75, removal: 0.87},
-  {reliable: 0.9, removal: 0.95},
-];
-/** With more than these, a plan is large. */
-const FEW_FAULTS = 3;
-const MANY_CALLS = 60;
 /** Each cut loses the seeds that would fail later, so it must be worth it. */
 const CUT_SHARE = 0.85;
 const SHORT_GAP_US = 100_000;
@@ -150,74 +130,14 @@ class Shrinker {
       if (!this.record.findings.some(isExit)) requests.removeEnd();
       requests.removeBeginning();
     };
-    if (!this.repeats) search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(cutLargeParts));
-    // A plan that is still large has lost its failure with each cut, and would lose it with most other removals too.
-    if (!this.repeats && this.isLarge && search.seemsNarrow)
-      search.within(REPEATING_SHARE, () => repeatEnd(search, this.endUs, 0));
-    if (this.repeats) this.finishWithRepetitions(requests);
-    else this.finishWithoutRepetitions(requests);
-  }
-
-  private get repeats(): boolean {
-    return this.plan.repeat !== undefined;
-  }
-
-  private get isLarge(): boolean {
-    return this.plan.faults.length > FEW_FAULTS || callsOf(this.plan).length > MANY_CALLS;
-  }
-
-  private finishWithoutRepetitions(requests: RequestShrinker): void {
-    const {search} = this;
-    search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => requests.removeSubjects()));
-    if (search.isBinary) {
-      search.within(LARGE_PARTS_SHARE, () => search.withOneSeed(() => this.removeFrom('faults')));
-      this.takeTurns(requests);
-      return;
-    }
-    if (this.plan.faults.length > 0) makeReliable(search, this.endUs);
-    const isFinished = search.within(REPEATING_SHARE, () => this.roundsOfListed(requests));
-    this.repeatIfRare();
-    if (this.repeats) this.takeTurns(requests, TURNS_OF_REPEATED);
-    else if (!isFinished) this.roundsOfListed(requests);
-  }
-
-  /** With repetitions, the failure survives most removals. One seed is enough to get to a cheap plan. */
-  private finishWithRepetitions(requests: RequestShrinker): void {
-    const {search} = this;
-    const cut = (): void => {
-      requests.removeSubjects();
-      this.removeFrom('faults');
-      requests.remove();
-    };
-    search.within(REPEATED_CUTS_SHARE, () => search.withOneSeed(cut));
-    this.takeTurns(requests, TURNS_OF_REPEATED);
-  }
-
-  /** A reliable failure shrinks in fewer runs, and a small one is easier to make reliable. So the two take turns. */
-  private takeTurns(requests: RequestShrinker, turns: readonly Turn[] = TURNS): void {
-    const {search} = this;
-    const rounds = (): void => this.roundsOfListed(requests);
-    let finished: Plan | undefined;
-    for (const shares of turns) {
-      search.within(shares.reliable, () => this.makeReliable());
-      if (this.plan === finished) return;
-      const work = (): void => (search.isFrequent ? search.withNewSeeds(rounds) : search.withOneSeed(rounds));
-      finished = search.within(shares.removal, work) ? this.plan : undefined;
-    }
-    this.makeReliable();
-    search.isEarly = finished === undefined;
-  }
-
-  private makeReliable(): void {
-    if (this.repeats) fitRepetitions(this.search);
-    makeReliable(this.search, this.endUs);
-    this.repeatIfRare();
-  }
-
-  private repeatIfRare(): void {
-    const {search} = this;
-    if (this.repeats || this.isLarge || search.isCostly || search.isFrequent) return;
-    repeatEnd(search, this.endUs, search.sample.rate);
+    new ListedPhases(search, {
+      cutLargeParts,
+      removeSubjects: () => requests.removeSubjects(),
+      removeFaults: () => this.removeFrom('faults'),
+      removeRequests: () => requests.remove(),
+      removeAll: () => this.roundsOfListed(requests),
+      endUs: () => this.endUs,
+    }).run();
   }
 
   private roundsOfListed(requests: RequestShrinker): void {
@@ -240,7 +160,7 @@ class Shrinker {
       requests.simplify();
       const simpler = [...this.plan.faults.flatMap((_, index) => simplerFault(index)), ...SIMPLER];
       this.each(search.isBinary ? simpler.map((choices) => choices.map(forAnyTiming)) : simpler);
-      if (!this.repeats && this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
+      if (this.plan.repeat === undefined && this.endUs + REST_US < CUT_SHARE * this.plan.safetyUs)
         search.attempt((plan) => untilFailure(plan, this.endUs), 'once');
       if (this.plan === before) break;
     }

@@ -1,8 +1,8 @@
 // The title of a finding about one response names its RPC.
 
 import {expect, test} from 'vitest';
-import {checkRun} from '../checkers/check-run.ts';
-import {guaranteeOf} from './guarantees.ts';
+import {checkRun} from '../../checkers/check-run.ts';
+import {guaranteeOf} from '../../reports/guarantees.ts';
 
 const read = (request: object, response: object) => ({
   id: 0,

@@ -1,9 +1,9 @@
 // Requests of a plan that are never sent are reported, each with its reason.
 
 import {expect, test} from 'vitest';
-import {parsePlan} from '../../scenarios/plan/plan.ts';
-import {runPlan} from '../../scenarios/plan/run-plan.ts';
-import {unsentRequests} from './unsent-requests.ts';
+import {unsentRequests} from '../../cluster/requests/unsent-requests.ts';
+import {parsePlan} from './plan.ts';
+import {runPlan} from './run-plan.ts';
 
 const m1 = {who: 'named', names: ['m1']};
 const put = {op: 'call', rpc: 'KV/Put', request: {key: 'a', value: '1'}};
