@@ -90,6 +90,14 @@ test('the time limit ends a thread that never answers, and a scenario without a 
   });
 });
 
+test.each([
+  [undefined, 'search/2'],
+  [3_600_000, 'ok/1'],
+])('after 40 minutes of a limit of %s ms, the second run is %s', async (timeMs, second) => {
+  const {out} = await campaign(['search', 'ok'], {seconds: () => 2_400, limits: {stopAfter: 10, timeMs}});
+  expect(runsIn(out)?.slice(0, 2)).toEqual(['search/1', second]);
+});
+
 test('--min-runs', async () => {
   const withMinimum = async (minRuns: number) => (await campaign(['ok'], {limits: {stopAfter: 10, minRuns}})).line;
   expect(await withMinimum(3)).toBe('PASSED  3 runs, no failure');

@@ -19,6 +19,7 @@ port.on('message', (job: Job) => port.postMessage(answer(job)));
 function answer(job: Job): WorkerAnswer<JobResult> {
   switch (job.scenario) {
     case 'ok':
+    case 'search':
     case 'self-check':
       return {kind: 'result', result: resultOf(job, [])};
     case 'violation': {
