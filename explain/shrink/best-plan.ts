@@ -8,6 +8,7 @@ import type {Transcript} from '../../cluster/members/transcript.ts';
 import {apiCallsOf, requestCountOf} from '../../cluster/requests/request-schema.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
+import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
@@ -121,9 +122,14 @@ const lengthOf = (run: Witness): number =>
 const shortestFirst = (runs: readonly Witness[]): Witness[] => runs.toSorted((a, b) => lengthOf(a) - lengthOf(b));
 const choosesLeader = ({cluster, requests}: Plan): boolean =>
   cluster.memberCount > 1 && apiCallsOf(requests).some(({rpc}) => rpc === 'Maintenance/MoveLeader');
-/** Without the choice of the leader or a stall, most seeds can still fail by chance, which a few runs do not tell from all. */
-const aidsOf = (plan: Plan): number =>
-  Number(choosesLeader(plan)) + plan.faults.filter((one) => one.kind === 'function' && one.how === 'stall').length;
+const aidsOf = (plan: Plan): number[] => [
+  Number(choosesLeader(plan)),
+  plan.faults.filter((one) => one.kind === 'function' && one.how === 'stall').length,
+  repetitionCountOf(plan),
+];
+/** Without the choice of the leader, a stall or some repetitions, many seeds still fail, which a few runs do not tell from all. */
+const lacksAid = (plan: Plan, before: Plan): boolean =>
+  aidsOf(before).some((count, at) => (aidsOf(plan)[at] ?? 0) < count);
 const partsOf = ({faults, steps, requests}: Plan): number => faults.length + steps.length + requestCountOf(requests);
 
 export class BestPlan {
@@ -208,7 +214,7 @@ export class BestPlan {
     const witnesses: Witness[] = [];
     // Runs with repetitions cost more, and more repetitions can make up for a change that was accepted by luck.
     const usual = plan.repeat === undefined ? WITNESSES : WITNESSES - 1;
-    const wanted = aidsOf(plan) < aidsOf(this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
+    const wanted = lacksAid(plan, this.best.plan) ? WITNESSES_WITHOUT_AID : usual;
     for (let passes = 0; witnesses.length < wanted; ) {
       const run = this.run(plan, this.newSeed++, 'once');
       if (run !== undefined) witnesses.push(run);
@@ -279,11 +285,6 @@ export class BestPlan {
     this.frequency = 'unknown';
     this.samples.set(best.plan, sample);
     return true;
-  }
-
-  /** The changed plan becomes the best one if it is reliable too. */
-  attemptAsOften(change: Change): boolean {
-    return this.attemptMoreOften(change, RELIABLE_RATE);
   }
 
   private get rate(): number {

@@ -24,8 +24,19 @@ export function repeatEnd(search: BestPlan, endUs: number, rate: number): void {
   let bestRate = rate;
   for (const plan of transcript === undefined ? [] : repeatingPlans(run, transcript, untilUs)) {
     if (search.attemptMoreOften(() => plan, bestRate)) bestRate = search.sample.rate;
-    if (search.best !== run && bestRate >= USABLE_RATE) return;
+    if (search.best !== run && bestRate >= USABLE_RATE) break;
   }
+  if (search.best !== run) dropUselessRepetitions(search);
+}
+
+/**
+ * If seeds fail only in the first repetition, the guess has helped by what it has removed. Without repetitions, runs cost less,
+ * and faults can be tied to their moments.
+ */
+function dropUselessRepetitions(search: BestPlan): void {
+  const {witnesses, rate} = search.sample;
+  const isEarly = ({plan, record}: Witness): boolean => repetitionAt(plan, failureUsOf(record)) === 0;
+  if (witnesses.length > 1 && witnesses.every(isEarly)) search.attemptMoreOften(withCount(1), rate / 2);
 }
 
 /** A finding about a lost write has the time of that write. The fault that loses it comes later. */
@@ -59,18 +70,19 @@ const withIntervalsTimes =
 
 /** As many repetitions as most seeds need, and no more. */
 export function fitRepetitions(search: BestPlan): void {
-  const count = repetitionCountOf(search.best.plan);
-  const needed = repetitionsPerFailure(search);
-  const wanted = Math.ceil(FAILURES_WANTED * needed);
-  if (!search.isReliable) {
-    const more = [withSlowDisk, withIntervalsTimes(0.5), withCount(Math.max(wanted, 2 * count))];
-    more.some((change) => search.attemptMoreOften(change));
+  dropUselessRepetitions(search);
+  const {plan} = search.best;
+  if (plan.repeat === undefined) return;
+  const count = repetitionCountOf(plan);
+  const wanted = Math.ceil(FAILURES_WANTED * repetitionsPerFailure(search));
+  if (search.isReliable) {
+    const fewer = [...(2 * wanted <= count ? [withCount(wanted)] : []), withIntervalsTimes(2)];
+    search.withNewSeeds(() => fewer.some((change) => search.attempt(change)));
     return;
   }
-  const fewer = [
-    ...(needed === 1 ? [withCount(1)] : []),
-    ...(2 * wanted <= count ? [withCount(wanted)] : []),
-    withIntervalsTimes(2),
-  ];
-  fewer.some((change) => search.attemptAsOften(change));
+  // The test that a slow disk shows no other bug takes a dozen runs, which only a lone member can afford.
+  const slower = plan.cluster.memberCount === 1 ? [withSlowDisk] : [];
+  [...slower, withIntervalsTimes(0.5), withCount(Math.max(wanted, 2 * count))].some((change) =>
+    search.attemptMoreOften(change),
+  );
 }
