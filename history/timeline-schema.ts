@@ -1,7 +1,7 @@
 // history/timeline-schema.ts: the events of timeline.ts in a run record.
 import {z} from 'zod';
 import {operatorStepSchema} from './operator-step-schema.ts';
-import {unexpectedResponseSchema} from './unexpected-response.ts';
+import {RESPONSE_PROBLEMS} from './unexpected-response.ts';
 
 const count = z.int().min(0);
 const atUs = z.int().min(0);
@@ -33,7 +33,14 @@ const noteAbout = z.discriminatedUnion('kind', [
   }),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
-  unexpectedResponseSchema,
+  z.strictObject({
+    kind: z.literal('unexpected-response'),
+    method: z.string(),
+    problem: z.enum(RESPONSE_PROBLEMS),
+    watch: z.int().min(0).optional(),
+    end: z.string().optional(),
+    next: z.string().optional(),
+  }),
   z.strictObject({kind: z.literal('unsent-requests'), count: z.int().min(1), reason: z.string()}),
 ]);
 

@@ -1,30 +1,30 @@
 // history/unexpected-response.ts: a message of a member that has no place in any operation, call or watch, or that a client library
 // discards. Recorders write it into the timeline, so that checkers/unexpected-responses.ts can report it.
-import {z} from 'zod';
 
-export const unexpectedResponseSchema = z.strictObject({
-  kind: z.literal('unexpected-response'),
+export const RESPONSE_PROBLEMS = [
+  'unrequested',
+  'undecodable',
+  'no-header',
+  'unknown-watch',
+  'watch-id-in-use',
+  'misplaced-events',
+  'fragment',
+  'after-end',
+] as const;
+
+export type ResponseProblem = (typeof RESPONSE_PROBLEMS)[number];
+
+export interface UnexpectedResponse {
+  readonly kind: 'unexpected-response';
   /** As in `Watch/Watch`. */
-  method: z.string(),
-  problem: z.enum([
-    'unrequested',
-    'undecodable',
-    'no-header',
-    'unknown-watch',
-    'watch-id-in-use',
-    'misplaced-events',
-    'fragment',
-    'after-end',
-  ]),
+  readonly method: string;
+  readonly problem: ResponseProblem;
   /** The id of the watch in the record, if it is about a recorded one. */
-  watch: z.int().min(0).optional(),
+  readonly watch?: number | undefined;
   /** With `after-end`: the kind of the watch's end, and that of the response after it. */
-  end: z.string().optional(),
-  next: z.string().optional(),
-});
-
-export type UnexpectedResponse = Readonly<z.infer<typeof unexpectedResponseSchema>>;
-export type ResponseProblem = UnexpectedResponse['problem'];
+  readonly end?: string | undefined;
+  readonly next?: string | undefined;
+}
 
 const WORDS: Readonly<Record<ResponseProblem, string>> = {
   unrequested: 'a response for which there was no request',

@@ -12,7 +12,7 @@ import {MODEL, onBuilds, type VirtualEngine} from '../../history/engine.ts';
 import type {Exemptions} from '../../history/exemptions.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import type {CaseOptions} from '../api/case.ts';
-import {exemptionsOfCase} from './define-case.ts';
+import {exemptionsOfCase} from './case-exemptions.ts';
 
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const TLS_FILE_FLAG = /(?:cert|key|ca|crl)-file$/;

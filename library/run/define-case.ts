@@ -3,11 +3,10 @@
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
-import {type Exemptions, exemptionsSchema} from '../../history/exemptions.ts';
-import {EXEMPTION_NAMES} from '../../history/left-out.ts';
 import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import type {Case, CaseBody, CaseOptions, ClusterOptions} from '../api/case.ts';
 import {isInRange, releasesIn} from '../file/release-range.ts';
+import {exemptionsOfCase} from './case-exemptions.ts';
 import {checkName} from './names.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
@@ -63,16 +62,6 @@ export function checkOptions(options: CaseOptions, place: string): void {
   exemptionsOfCase(options, place);
   if (appliesTo !== undefined) releasesIn(appliesTo, `${place}: appliesTo`);
   if (brokenIn !== undefined) releasesIn(brokenIn, `${place}: brokenIn`);
-}
-
-/** Undefined: the case has all of them. Throws InputError. */
-export function exemptionsOfCase({exemptions}: CaseOptions, place = 'cluster'): Exemptions | undefined {
-  if (exemptions === undefined) return undefined;
-  for (const name of typeof exemptions === 'object' ? Object.keys(exemptions ?? {}) : [])
-    checkName(name, EXEMPTION_NAMES, `${place}: exemptions: there is no exemption`);
-  const {data} = exemptionsSchema.safeParse(exemptions);
-  if (data === undefined) throw new InputError(`${place}: exemptions: write false, or {'panic-after-removal': false}`);
-  return data;
 }
 
 /** Releases of a range in which the case makes sense. */
