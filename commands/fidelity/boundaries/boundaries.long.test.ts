@@ -54,6 +54,11 @@ describe('cases', () => {
     const {options} = must((await loadCases(path))[0], 'a file has a case', {file});
     const broken = new Set(releasesIn(options.brokenIn ?? '', 'brokenIn'));
     const applies = new Set(releasesIn(options.appliesTo ?? '3.0-3.7', 'appliesTo'));
+    if (boundariesOf(change).length === 0) {
+      // A bug that every release has.
+      expect([...broken]).toEqual([...applies]);
+      return;
+    }
     const boundaries = boundariesOf(change).filter((pair) => pair.every((release) => applies.has(release)));
     expect(boundaries.length).toBeGreaterThan(0);
     const differing = boundaries.filter(([before, after]) => broken.has(before) !== broken.has(after));
