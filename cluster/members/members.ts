@@ -85,6 +85,11 @@ export class Member {
     return kind === 'starting' || kind === 'serving';
   }
 
+  /** A member that was added has no name in the member list until it starts. etcd: EtcdServer.publish. */
+  get listedName(): string {
+    return this.isInitial || this.startCount > 0 ? this.name : '';
+  }
+
   /** What its binary reports in /version. */
   get version(): string {
     return this.port.versionOf(this.release);

@@ -367,8 +367,8 @@ export class Operator {
       voters: endpoints.filter(({isVoter}) => isVoter),
       running,
       listed: members.all
-        .map(({name, peerUrl, membership}) =>
-          describeMember({name, peerUrls: [peerUrl], isLearner: membership === 'learner'}),
+        .map(({listedName, peerUrl, membership}) =>
+          describeMember({name: listedName, peerUrls: [peerUrl], isLearner: membership === 'learner'}),
         )
         .sort(),
       list: changes.list,

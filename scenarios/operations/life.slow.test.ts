@@ -122,6 +122,15 @@ test.each(['3.3.27', '3.5.33', '3.7.1'])(
   },
 );
 
+test.each(['3.5.33', '3.7.1'])('%s: a learner that was never started is listed without its name', (release) => {
+  const {findings, verdict} = run(release, [
+    {kind: 'wait-healthy'},
+    {kind: 'add', member: 'm4', release, learner: true},
+    {kind: 'wait-healthy'},
+  ]);
+  expect([findings, verdict]).toEqual([[], 'ok']);
+});
+
 describe('what the operator finds', () => {
   test('an expected error that does not occur', () => {
     const [finding] = run('3.5.16', [
