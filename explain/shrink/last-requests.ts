@@ -11,7 +11,6 @@ import {durationOfCalls} from './plan-moves.ts';
 import {PAUSE_US} from './without-beginning.ts';
 import {type Crash, endsInCrash, eventOf} from './without-chance.ts';
 
-const LAST_REQUESTS_MAX = 100;
 /** After a crash, so many requests stay to show what it has done. */
 const LATER_REQUESTS_MAX = 10;
 /** A shorter time between two requests is that of the client's own scheduling. */
@@ -29,14 +28,20 @@ export const sentOf = (written: readonly WrittenCall[]): SentCall[] =>
 
 /**
  * A plan in sequence for a lone member, except for the last requests before the crash, or else before the failure. Those
- * overlap as they did in the run. They, the crash and what follows it are the first repetition.
+ * overlap as they did in the run. They, the crash and what follows it are the first repetition. `countMax`: how many overlap.
  */
 export const lastRequestsAlone =
-  (run: Witness, written: readonly WrittenCall[], untilUs: number, crash: Crash | undefined): Change =>
+  (
+    run: Witness,
+    written: readonly WrittenCall[],
+    untilUs: number,
+    crash: Crash | undefined,
+    countMax: number,
+  ): Change =>
   (plan) => {
     const sent = sentOf(written);
     const raceUs = crash?.atUs ?? untilUs;
-    const last = sinceLastPause(sent.filter(({span}) => span.beginUs <= raceUs));
+    const last = sinceLastPause(sent.filter(({span}) => span.beginUs <= raceUs)).slice(-countMax);
     const firstUs = last[0]?.span.beginUs ?? raceUs;
     const past = written.slice(0, written.findLastIndex(({span}) => span !== undefined && span.beginUs < firstUs) + 1);
     const earlier = past.flatMap(({span, call}) => (span === undefined || span.beginUs < firstUs ? [call] : []));
@@ -80,7 +85,7 @@ function sinceLastPause(sent: readonly SentCall[]): SentCall[] {
     if (span.beginUs - busyUs >= PAUSE_US) from = at;
     busyUs = Math.max(busyUs, span.endUs);
   }
-  return sent.slice(from).slice(-LAST_REQUESTS_MAX);
+  return sent.slice(from);
 }
 
 /** A call waits for its response only if the run has sent the next one after that response. */

@@ -23,6 +23,9 @@ import {type Crash, crashesIn, endsInCrash, withSameLeader} from './without-chan
 
 /** In all repetitions of the last requests together, at first. */
 const REPEATED_REQUESTS = 300;
+/** How many of the last requests overlap as in the run. The fewer they are, the more often they can be repeated. */
+const FEW_LAST_REQUESTS = 8;
+const LAST_REQUESTS_MAX = 100;
 /** A crash and its restart cost as much as this many requests. */
 const REQUESTS_PER_CRASH = 15;
 const REPETITIONS_MIN = 6;
@@ -40,14 +43,14 @@ export function repeatingPlans(run: Witness, transcript: Transcript, untilUs: nu
   const {plan, record} = run;
   const written = writtenCalls(record, transcript, untilUs);
   const likely = allOf([...unlikelySubjects(record), onlyCalls(guessesFor(record).isOfKey)]);
-  const alone = (crash: Crash | undefined, less: Change): Change =>
-    allOf([lastRequestsAlone(run, written, untilUs, crash), less, filled]);
+  const alone = (crash: Crash | undefined, less: Change, countMax = LAST_REQUESTS_MAX): Change =>
+    allOf([lastRequestsAlone(run, written, untilUs, crash, countMax), less, filled]);
   const crash = crashesIn(record).findLast(({atUs}) => atUs <= untilUs);
   const nothing = allOf([]);
   const plain = allOf([likely, withPlainPuts]);
   const ofCrash =
     crash === undefined ? [] : [allOf([plain, withSlowDisk]), plain, nothing].map((less) => alone(crash, less));
-  const ofRequests = [alone(undefined, likely), alone(undefined, nothing)];
+  const ofRequests = [alone(undefined, likely, FEW_LAST_REQUESTS), alone(undefined, likely), alone(undefined, nothing)];
   const ofFaults = plan.steps.length > 0 ? [] : repeatingWithFaults(run, written, untilUs);
   const followsFault = record.timeline.some(
     (event) =>

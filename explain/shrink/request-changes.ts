@@ -63,6 +63,8 @@ export function simplerCalls(call: PlannedCall): PlannedCall[] {
     ...(rpc === 'KV/Txn' ? operationsIn(request).map((operation) => ({...call, ...operation})) : []),
     ...(isWorthBare ? [{...call, request: bare}] : []),
     ...withoutOne,
+    // Equal requests are one line in the list of actions.
+    ...(times > 2 && typeof request['value'] === 'object' ? [{...call, request: {...request, value: 'v'}}] : []),
     ...fewer.map((count) => ({...call, times: count})),
     ...simplerMessages(request).map((simpler) => ({...call, request: simpler})),
   ];

@@ -8,7 +8,7 @@ import {transcriptOf} from '../script/transcript-of.ts';
 import {EARLIER, withoutTheRest} from './plan-changes.ts';
 import {plansInSequence} from './plan-in-sequence.ts';
 import {withMemberCount, withShortGaps} from './plan-moves.ts';
-import {callsOf, withSilentClients} from './request-changes.ts';
+import {callsOf, simplerCalls, withSilentClients} from './request-changes.ts';
 import {shrinkPlan} from './shrink-plan.ts';
 
 const call = (rpc: string, request: object, options: object = {}) => ({op: 'call', rpc, request, ...options});
@@ -107,6 +107,12 @@ test('a run in sequence keeps the reads whose response is a stream', () => {
   const {record} = runPlan(plan, {seed: 1});
   const [sequence] = plansInSequence(record, transcriptOf(record), 3_900_000);
   expect(callsOf(sequence(plan)).filter(({op}) => op === 'call')).toEqual(calls);
+});
+
+test('many puts with numbered values can become equal ones', () => {
+  const puts = (value) => call('KV/Put', {key: 'k', value}, {times: 12});
+  expect(simplerCalls(puts({$: 'numbered', text: 'v'}))).toContainEqual(puts('v'));
+  expect(simplerCalls(puts('v'))).not.toContainEqual(puts('v'));
 });
 
 const timesOf = (plan: Plan | undefined) => [plan?.faults, plan?.requests].map((moves) => moves?.map(({atUs}) => atUs));
