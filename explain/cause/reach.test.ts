@@ -31,6 +31,12 @@ test('the v2 API stays on up to 3.5, and a release without it misses a failure o
   expect(on(planOf('3.4.23', {v2Users: 1}))).toBe('misses');
 });
 
+test('a run that has no verdict about the failure has not passed', () => {
+  const passed = resultOf(recordOf(planOf('3.5.16', {})));
+  const withUnknown = (check: string) => endingIn(exit, {...passed, findings: [{kind: 'unknown', check}]}, []);
+  expect([exit.check, 'expectation', 'linearizability'].map(withUnknown)).toEqual(['cut-short', 'cut-short', 'passes']);
+});
+
 test('a failpoint counts only if it was reached', () => {
   const fault = {
     kind: 'failpoint',

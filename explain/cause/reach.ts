@@ -53,6 +53,9 @@ export function endingIn(like: Finding, found: Result, needs: readonly string[],
   // What is found in the history afterwards has not cut the run short.
   if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true))
     return 'cut-short';
+  // Without its own verdict, the check that has failed before shows nothing, and neither does a case that could not go on.
+  if (found.findings.some(({kind, check}) => kind === 'unknown' && [like.check, 'expectation'].includes(check)))
+    return 'cut-short';
   if (!needs.every((one) => found.reached.includes(one))) return 'misses';
   return violations.length === 0 ? 'passes' : 'fails-otherwise';
 }

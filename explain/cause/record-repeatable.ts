@@ -8,7 +8,7 @@ import {virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {exactSymptomOf, isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
-import {runCaseAgain} from '../../library/file/run-file.ts';
+import {caseAppliesTo, runCaseAgain} from '../../library/file/run-file.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
 import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {costOf, spend} from '../repeat/budget.ts';
@@ -105,6 +105,7 @@ async function runAgain(
   try {
     const record = await runCaseAgain(original, {seed, fixes, onActs, ...(move && {release: move.to})});
     spend(costOf(record));
+    if (move !== undefined && !(await caseAppliesTo(recorded.scenario, move.to))) return undefined;
     // The code of a case can name its releases itself.
     const isMoved = move === undefined || (record.releases.includes(move.to) && !record.releases.includes(move.from));
     return isMoved ? record : undefined;

@@ -121,6 +121,12 @@ export async function runCaseAgain(record: RunRecord, changes: Partial<CaseFileR
   });
 }
 
+/** False: the case says that it makes no sense in this release, so passing there would show nothing. */
+export async function caseAppliesTo(name: string, release: string): Promise<boolean> {
+  const {options, title} = await namedCase(name);
+  return options.appliesTo === undefined || releasesIn(options.appliesTo, `${title}: appliesTo`).includes(release);
+}
+
 const byAge = (a: string, b: string): number => compareReleases(releaseOf(a), releaseOf(b));
 
 /** Without --release, a case runs on the newest of the given binaries in which it makes sense. */
