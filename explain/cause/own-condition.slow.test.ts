@@ -5,6 +5,7 @@ import {describe, expect, test} from 'vitest';
 import type {ActSubject} from '../../base/act.ts';
 import type {BugAct} from '../../history/acts.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {EXEMPTION_NAMES, leftOutOf} from '../../history/left-out.ts';
 import type {Operation} from '../../history/operation.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
 import {runCase} from '../../library/run/simulate.ts';
@@ -130,4 +131,10 @@ test('#18667 does not act in a transaction whose reads are valid, although its s
 test('an act that the member makes up for is withdrawn: #14370 without a crash', async () => {
   const {acts} = await runCase({members: 1, release: '3.5.4'}, async ({client}) => void (await client.put('a', '1')));
   expect(acts).toEqual([]);
+});
+
+test('each bug that an exemption tolerates can be named as the cause if that exemption is off', () => {
+  const ids = leftOutOf(EXEMPTION_NAMES).flatMap(({bugs = []}) => bugs.map((bug) => bug.replace('#', '')));
+  expect(ids).toContain('21966');
+  expect(ids.filter((id) => !KNOWN_BUGS.has(id))).toEqual([]);
 });

@@ -80,4 +80,14 @@ export const MEMBERSHIP_BUGS = {
     sources: '#20051 #20340 #20387; membership/cluster.go: PromoteMember',
     case: 'removed-learner-20340',
   },
+  '21966': {
+    title: 'A removed member panics at a request for its status',
+    releases: '3.4-',
+    affects: 'Members that monitoring asks for their status in the second between their removal and their exit.',
+    workaround: 'None is needed: the member would have stopped a moment later.',
+    story: 'The status says whether the member is a learner, and the lookup panics if the member list lacks it.',
+    sources: '#21966; membership/cluster.go: IsLocalMemberLearner',
+    notShown: 'it is a finding only if the exemption panic-after-removal is switched off',
+    isOpen: true,
+  },
 } as const satisfies KnownBugs;

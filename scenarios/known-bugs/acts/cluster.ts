@@ -130,4 +130,8 @@ export const CLUSTER_ACTS: ActRules = {
   'v2-entries-in-3.7': {
     say: ({member, entry}) => `${member} exits at ${entry}, a v2 request that its release cannot read`,
   },
+  21966: {
+    say: ({member}) =>
+      `${member} is asked for its status after its removal, and panics because it is not in its member list`,
+  },
 };
