@@ -18,6 +18,7 @@ export interface Problem {
 export interface SchemaNode {
   readonly type?: string;
   readonly properties?: Readonly<Record<string, SchemaNode>>;
+  readonly propertyNames?: SchemaNode;
   readonly required?: readonly string[];
   readonly additionalProperties?: SchemaNode | boolean;
   readonly items?: SchemaNode;
@@ -46,7 +47,7 @@ export function problemsOf(issues: readonly z.core.$ZodIssue[], root: SchemaNode
   return issues.flatMap(deepest).flatMap((issue): Problem[] => {
     if (issue.code === 'unrecognized_keys') {
       const place = nodeAt(root, issue.path, value);
-      const names = Object.keys(place?.properties ?? {});
+      const names = place?.propertyNames?.enum?.map(String) ?? Object.keys(place?.properties ?? {});
       return issue.keys.map((key) => ({at: placeOf([...issue.path, key]), message: unknownName(names, key)}));
     }
     const at = placeOf(issue.path);
@@ -169,7 +170,9 @@ function optionFor(node: SchemaNode, value: unknown): SchemaNode {
     );
   // In anyOf, the kind of value decides: `stop: m1`, `stop: {member: m1}`.
   const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
-  const objects = isObject ? node.anyOf?.filter(({properties}) => properties !== undefined) : undefined;
+  const objects = isObject
+    ? node.anyOf?.filter((one) => (one.properties ?? one.propertyNames) !== undefined)
+    : undefined;
   return (node.oneOf ?? objects)?.find(fits) ?? node;
 }
 

@@ -63,6 +63,11 @@ test('all mistakes are reported at once, in plain words', () => {
   ]);
 });
 
+test('a wrong name of an exemption gets the nearest one', () => {
+  const plan = {planVersion: 1, cluster: {release: '3.6.0'}, exemptions: {'paused-leadr': false}};
+  expect(mistakesIn(plan).join()).toContain('there is no such setting; the nearest is paused-leader');
+});
+
 test('settings that do not go together are among them, also next to a section with a mistake', () => {
   const steps = [
     {kind: 'stop', member: 'm9'},
