@@ -163,11 +163,13 @@ export interface TableOptions {
   readonly isExplained: boolean;
   /** The shipped cases of `all`, which share one row. */
   readonly inTurns: readonly string[];
+  /** The user has written the plan. In drawn plans, faults without effect are usual. */
+  readonly isOwnPlan: boolean;
 }
 
 /** Many runs: a table by scenario, then the failures. */
 export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions): string[] {
-  const {outcome, store, page, isExplained, inTurns} = options;
+  const {outcome, store, page, isExplained, inTurns, isOwnPlan} = options;
   const lines: string[] = [];
   if (end.stoppedBy !== undefined)
     lines.push(`${stopLine(end)}${store.hasAllLines ? ` All results so far are saved in ${store.out}.` : ''}`);
@@ -179,6 +181,7 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
   lines.push(
     ...(isVerbose() ? statisticsLines(tally) : []),
     ...coverageLines(tally.leftOut),
+    ...(isOwnPlan || isVerbose() ? incompleteLines(tally) : []),
     ...tally.warnings.flatMap(({rule, message, run, runCount}) => [
       warningLine({rule, message}),
       `  in ${counted(runCount, 'run')}, such as ${run}; --fail-on warning shrinks it`,
@@ -200,6 +203,16 @@ export function campaignLines(tally: Tally, end: RunsEnd, options: TableOptions)
     );
   }
   return lines;
+}
+
+function incompleteLines({incomplete}: Tally): string[] {
+  if (incomplete === undefined) return [];
+  const {scenario, seed, lines} = incomplete.example;
+  return [
+    `${counted(incomplete.runCount, 'run')} did less than planned, such as ${listedName(scenario)} seed ${seed}:`,
+    ...lines.slice(0, IDLE_FAULTS_SHOWN).map((line) => `  ${line}`),
+    ...(lines.length > IDLE_FAULTS_SHOWN ? [`  … and ${lines.length - IDLE_FAULTS_SHOWN} more`] : []),
+  ];
 }
 
 const statisticsLines = (tally: Tally): string[] => [

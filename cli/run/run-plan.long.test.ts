@@ -50,6 +50,15 @@ test('a failpoint that was not reached is printed, and is no finding', () => {
   expect(stdout).toMatch(/^fault without effect: failpoint defragBeforeCopy was not reached by m[123]$/m);
 });
 
+test('with several seeds, the runs in which requests were not sent are counted', () => {
+  const calls = [{op: 'call', rpc: 'KV/Put', request: {key: 'a'}}];
+  const requests = [{atUs: 1_000_000, when: {state: 'snapshot-sent'}, target: {who: 'leader'}, calls}];
+  const plan = planFile('unsent.json', {planVersion: 1, cluster: {release: '3.6.0'}, safetyUs: 2_000_000, requests});
+  expect(etcdsim('run', '--plan', plan, '--seeds', '1..2').stdout).toContain(
+    '2 runs did less than planned, such as unsent seed 1:\n  1 request was not sent: the group waited in vain for snapshot-sent',
+  );
+});
+
 test.each([
   [['--plan', join(ROOT, 'package.json')], 'package.json: not an etcdsim plan: "planVersion" is missing'],
   [

@@ -97,7 +97,8 @@ export async function runSeeds(runs: SeedsToRun, given: SeedsOutput): Promise<nu
   const print = (lines: readonly string[]): void => {
     for (const line of given.json === true ? [] : lines) console.log(line);
   };
-  print(campaignLines(tally, end, {...early, store, isExplained, inTurns: runs.inTurns ?? []}));
+  const isOwnPlan = planFileIn(runs.base.overrides) !== undefined;
+  print(campaignLines(tally, end, {...early, store, isExplained, inTurns: runs.inTurns ?? [], isOwnPlan}));
   for (const line of finished.advice) console.error(`warning: ${line}`);
   if (isExplained && given.json !== true && first?.finding.check === 'program')
     announceProgram(first, finished.programOutput);
@@ -233,6 +234,7 @@ function documentOf({results: {tally}, end, guide, digests}: Finished, given: Do
     causes: causes.map(causeDocument),
     explanations: Object.fromEntries(causes.map((cause) => [labelOf(cause), cause.explanation?.lines])),
     leftOut: tally.leftOut,
+    incomplete: tally.incomplete,
     warnings: tally.warnings.length === 0 ? undefined : tally.warnings,
     skipped: tally.skipped.size === 0 ? undefined : Object.fromEntries(tally.skipped),
     marks: Object.fromEntries([...tally.marks].sort(([a], [b]) => (a < b ? -1 : 1))),

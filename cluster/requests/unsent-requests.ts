@@ -6,19 +6,19 @@ import type {TimelineEvent} from '../../history/timeline.ts';
 import type {ClusterPort} from '../port.ts';
 import type {PlannedCall, RequestGroup} from './request-schema.ts';
 
-export const TOO_LATE = 'the phase with faults ended before their turn';
+export const TOO_LATE = 'the phase with faults ended first';
 export const PAUSED = 'the operator had paused the traffic';
 
 export function noTarget({target}: RequestGroup): string {
   if (target.who === 'named') return `${target.names.join(' or ')} was no member`;
-  return target.who === 'leader' ? 'there was no leader' : 'no member fitted their target';
+  return target.who === 'leader' ? 'there was no leader' : 'no member fitted the target';
 }
 
 /** For a group that has not begun when the faults end. */
 export function whyPending({atUs, when, target}: RequestGroup, nowUs: number): string {
   const leader = target.who === 'next-leader' ? 'a new leader' : undefined;
   const awaited = [when?.label ?? when?.step, when?.state, leader].filter((one) => one !== undefined);
-  return awaited.length > 0 && atUs <= nowUs ? `they waited in vain for ${awaited.join(', then ')}` : TOO_LATE;
+  return awaited.length > 0 && atUs <= nowUs ? `the group waited in vain for ${awaited.join(', then ')}` : TOO_LATE;
 }
 
 function countOf(call: PlannedCall): number {

@@ -66,6 +66,13 @@ export interface CountedWarning {
   readonly runCount: number;
 }
 
+/** Runs that have done less than their plan says: a fault had no effect, or requests were not sent. */
+export interface IncompleteRuns {
+  readonly runCount: number;
+  /** Of the one with the lowest seed. */
+  readonly example: {readonly scenario: string; readonly seed: number; readonly lines: readonly string[]};
+}
+
 /** The order in which failures are listed. */
 const VERDICTS = ['violation', 'error', 'unknown'] as const;
 /** Failures that are kept for each scenario and verdict; the others are counted. */
@@ -91,6 +98,7 @@ export class Tally {
   readonly skipped = new Map<string, string>();
   /** Those of them that are skipped for a mistake of ours, which must not pass for the usual lack of a binary or a flag. */
   readonly mistaken = new Set<string>();
+  incomplete: IncompleteRuns | undefined;
   private readonly warned = new Map<string, CountedWarning>();
   private readonly inTurns: ReadonlySet<string>;
   private readonly rows: ReadonlyMap<string, ScenarioTotals>;
@@ -215,6 +223,15 @@ export class Tally {
     for (const [mark, count] of Object.entries(result.marks)) increase(this.marks, mark, count);
     for (const pair of result.pairs ?? []) this.pairs.add(pair);
     if (result.verdict === 'ok') for (const {name} of result.leftOut ?? []) increase(this.leftOutCounts, name, 1);
+    this.addIncomplete(result);
+  }
+
+  private addIncomplete({scenario, seed, idleFaults = [], unsentRequests = []}: JobResult): void {
+    const own = {scenario, seed, lines: [...idleFaults, ...unsentRequests]};
+    if (own.lines.length === 0) return;
+    const {runCount = 0, example = own} = this.incomplete ?? {};
+    const isEarlier = (seed - example.seed || scenario.localeCompare(example.scenario)) < 0;
+    this.incomplete = {runCount: runCount + 1, example: isEarlier ? own : example};
   }
 
   private keep(failure: FailedRun): void {

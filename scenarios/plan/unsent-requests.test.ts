@@ -26,12 +26,12 @@ test.each([
   [
     'the state does not come',
     [group(2_200_000, {when: {state: 'snapshot-sent'}})],
-    ['1 request was not sent: they waited in vain for snapshot-sent'],
+    ['1 request was not sent: the group waited in vain for snapshot-sent'],
   ],
   [
     'too late',
     [group(9_000_000), group(2_200_000, {calls: [put, {op: 'sleep', us: 900_000}, put]})],
-    ['2 requests were not sent: the phase with faults ended before their turn'],
+    ['2 requests were not sent: the phase with faults ended first'],
   ],
 ])('%s', (_name, requests, lines) => {
   const cluster = {release: '3.7.5', memberCount: 1};
