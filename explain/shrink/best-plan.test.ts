@@ -42,6 +42,12 @@ test('a change that moves the failure to other seeds is found, with seeds that t
   expect(search.witnesses.map(({seed}) => seed % 2 === 0 && seed > 160)).toEqual([true, true, true]);
 });
 
+test('a plan that has nothing left to repeat loses `repeat`, so that it can be run as a file', () => {
+  const {search} = searchOf(() => true);
+  expect(search.attempt((one) => ({...keys(1)(one), repeat: {fromUs: 1_000_000, everyUs: 1_000}}))).toBe(true);
+  expect(search.best.plan).toEqual(keys(1)(plan));
+});
+
 test('a failure of every seed needs one run to reject a change, and that change is not tried again', () => {
   const {search, seeds} = searchOf((keyCount) => keyCount > 1);
   expect([search.attempt(keys(1)), seeds.length]).toEqual([false, 1]);

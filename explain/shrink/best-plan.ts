@@ -12,6 +12,7 @@ import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 import {validPlan} from '../../scenarios/plan/valid-plan.ts';
 import {Budget, costOf} from '../repeat/budget.ts';
 import type {Change} from './plan-changes.ts';
+import {withoutEmptyRepeat} from './plan-moves.ts';
 
 /** Runs the plan with the seed. Returns the record if it fails in the same way. A run with more events than `eventCountMax` does not count. */
 export type Trial = (plan: Plan, seed: number, eventCountMax?: number) => RunRecord | undefined;
@@ -351,7 +352,7 @@ export class BestPlan {
     const before = this.rejected.get(difference);
     const hasFewerParts = before !== undefined && partsOf(this.best.plan) < before.parts;
     const isHopeless = before !== undefined && this.cost > RETRY_SHARE * before.cost && !hasFewerParts;
-    const plan = set === '' || isHopeless || this.tried.has(text) ? undefined : validPlan(changed);
+    const plan = set === '' || isHopeless || this.tried.has(text) ? undefined : validPlan(withoutEmptyRepeat(changed));
     return plan && {plan, text, difference};
   }
 

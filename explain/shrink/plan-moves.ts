@@ -50,6 +50,13 @@ export function withRepetitionCount({repeat, ...plan}: Plan, count: number): Pla
   return {...plan, ...(count > 1 && {repeat}), safetyUs: repeat.fromUs + count * repeat.everyUs};
 }
 
+/** A plan file must not have `repeat` with nothing to repeat. */
+export function withoutEmptyRepeat(plan: Plan): Plan {
+  const {repeat, ...once} = plan;
+  const isUsed = repeat !== undefined && movesOf(plan).some(({atUs}) => atUs >= repeat.fromUs);
+  return isUsed && repeat.fromUs < plan.safetyUs ? plan : once;
+}
+
 /** No time between two moves, the end of a fault and the failure at `endUs` is longer than `gapUs`. */
 export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
   const ends = plan.faults.flatMap(({atUs, durationUs, when}) => (when === undefined ? [atUs + durationUs] : []));
