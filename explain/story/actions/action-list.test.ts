@@ -5,6 +5,7 @@ import {tmpdir} from 'node:os';
 import {join} from 'node:path';
 import {expect, onTestFinished, test} from 'vitest';
 import {must} from '../../../base/assert.ts';
+import {StepRecording} from '../../../cluster/evidence/step-recording.ts';
 import {runCaseFile} from '../../../library/file/run-file.ts';
 import {plain, type Story} from '../../../reports/story/story.ts';
 import {parsePlan} from '../../../scenarios/plan/plan.ts';
@@ -12,7 +13,9 @@ import {runPlan} from '../../../scenarios/plan/run-plan.ts';
 import {failedRunIn} from '../../cause/failure.ts';
 import {explainRun} from '../../explain.ts';
 import {Budget} from '../../repeat/budget.ts';
+import {transcriptOf} from '../../script/transcript-of.ts';
 import {caseStory} from '../case-story.ts';
+import {actionList} from './action-list.ts';
 import {clusterActions} from './cluster-actions.ts';
 
 const withoutTimes = (story: Story | undefined) => story?.actions?.map((line) => line.replace(/^ *[\d.]+ s {2}/, ''));
@@ -70,6 +73,27 @@ test('the story of a case has the compaction and the revisions as they were sent
     ),
     expect.stringMatching(/^FAILURE: .*compacted/),
   ]);
+});
+
+test('equal requests show each way in which they have ended', () => {
+  const put = {op: 'call', rpc: 'KV/Put', request: {key: 'p', value: 'v', lease: 7}};
+  const target = {who: 'named', names: ['m1']};
+  const grant = {op: 'call', rpc: 'Lease/LeaseGrant', request: {ID: 7, TTL: 2}};
+  const puts = Array.from({length: 8}, () => [put, {op: 'sleep', us: 600_000}]).flat();
+  const plan = parsePlan(
+    {
+      planVersion: 1,
+      cluster: {release: '3.6.14', memberCount: 1},
+      traffic: {clientCount: 1, operationsPerSecond: 0.001, watcherCount: 0, leaseHolderCount: 0},
+      requests: [{atUs: 2_000_000, target, calls: [grant, ...puts]}],
+      safetyUs: 8_000_000,
+    },
+    'plan',
+  );
+  const {record} = runPlan(plan, {seed: 1});
+  const finding = {check: 'model', kind: 'violation', rule: 'stale-read', message: 'wrong', atUs: 7_900_000};
+  const text = actionList({record, finding, steps: new StepRecording()}, transcriptOf(record)).lines.join('\n');
+  expect(text).toMatch(/7 times KV\/Put .* -> ok \(\d\) and error ".*lease not found" \(\d\)/);
 });
 
 test('a crash is said once, and the exit that is the failure is left to the last line', () => {

@@ -86,10 +86,23 @@ function withoutRepeats(actions: readonly ListedAction[]): ListedAction[] {
     const areAllStored = first.rpc === 'KV/Put' && run.every(({result}) => result?.short.startsWith('revision'));
     if (areAllStored) return [{...last, atUs: first.atUs, text: `${run.length} times ${first.text}`}];
     return [
-      {...first, endUs: run.at(-2)?.endUs, result: run.at(-2)?.result, text: `${run.length - 1} times ${first.text}`},
+      {
+        ...first,
+        endUs: run.at(-2)?.endUs,
+        result: resultOfAll(run.slice(0, -1)),
+        text: `${run.length - 1} times ${first.text}`,
+      },
       last,
     ];
   });
+}
+
+/** That of the last request, unless they have ended in different ways: then it would hide a write that was acknowledged. */
+function resultOfAll(run: readonly ListedAction[]): ListedAction['result'] {
+  const ways = groupBy(run, ({result}) => /^(?:error.*|no response|given up)/.exec(result?.short ?? '')?.[0] ?? 'ok');
+  if (ways.size === 1) return run.at(-1)?.result;
+  const text = listed([...ways].map(([way, some]) => `${way} (${some.length})`));
+  return {short: text, full: text};
 }
 
 /** Says where a request overlaps an earlier one, and where nothing happens for long. */
