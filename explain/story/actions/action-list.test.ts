@@ -17,6 +17,7 @@ import {transcriptOf} from '../../script/transcript-of.ts';
 import {caseStory} from '../case-story.ts';
 import {actionList} from './action-list.ts';
 import {clusterActions} from './cluster-actions.ts';
+import {withLastRepetition} from './last-repetition.ts';
 
 const withoutTimes = (story: Story | undefined) => story?.actions?.map((line) => line.replace(/^ *[\d.]+ s {2}/, ''));
 
@@ -94,6 +95,23 @@ test('equal requests show each way in which they have ended', () => {
   const finding = {check: 'model', kind: 'violation', rule: 'stale-read', message: 'wrong', atUs: 7_900_000};
   const text = actionList({record, finding, steps: new StepRecording()}, transcriptOf(record)).lines.join('\n');
   expect(text).toMatch(/7 times KV\/Put .* -> ok \(\d\) and error ".*lease not found" \(\d\)/);
+});
+
+test('repetitions that have waited for their member are listed once, and counted', () => {
+  const calls = ['KV/Put', 'KV/Range'].map((rpc) => ({op: 'call', rpc, request: {key: 'a'}}));
+  const requests = [{atUs: 1_000_000, target: {who: 'all'}, calls}];
+  const repeat = {fromUs: 1_000_000, everyUs: 10_000};
+  const plan = parsePlan({planVersion: 1, cluster: {release: '3.6.14'}, requests, repeat, safetyUs: 2_000_000}, 'plan');
+  const ofClients = Array.from({length: 8}, (_, at) => {
+    const {rpc} = calls[at % 2];
+    return {atUs: 1_101_000 + at, kind: 'request', rpc, text: rpc};
+  });
+  expect(withLastRepetition({ofCluster: [], ofClients}, plan, 1_102_000).map(({text}) => text)).toEqual([
+    expect.stringContaining('REPEAT'),
+    'the next 2 requests were sent 3 times just before, too',
+    'KV/Put',
+    'KV/Range',
+  ]);
 });
 
 test('a crash is said once, and the exit that is the failure is left to the last line', () => {

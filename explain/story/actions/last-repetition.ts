@@ -7,6 +7,9 @@ import type {Plan} from '../../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionAt, repetitionCountOf} from '../../../scenarios/plan/repetitions.ts';
 import {durationText, type ListedAction} from './action.ts';
 
+/** The list can have two repetitions by design. */
+const BACKLOG_MIN = 3;
+
 interface Actions {
   readonly ofCluster: readonly ListedAction[];
   readonly ofClients: readonly ListedAction[];
@@ -35,8 +38,24 @@ export function withLastRepetition(actions: Actions, plan: Plan | undefined, unt
   return [
     ...(faults.length > 0 ? ofCluster.flatMap(ofLast) : ofCluster),
     {atUs: fromUs, kind: 'remark', text},
-    ...ofClients.flatMap((one) =>
-      one.rpc === undefined || rpcs.has(one.rpc) || faults.length > 0 ? ofLast(one) : one,
+    ...withoutBacklog(
+      ofClients.flatMap((one) => (one.rpc === undefined || rpcs.has(one.rpc) || faults.length > 0 ? ofLast(one) : one)),
+      untilUs,
     ),
   ];
+}
+
+/** Repetitions wait while their member takes no connection, and are then sent together. The list has the last of them. */
+function withoutBacklog(actions: readonly ListedAction[], untilUs: number): readonly ListedAction[] {
+  const sent = actions
+    .filter(({isRepeated, atUs}) => isRepeated === true && atUs < untilUs)
+    .toSorted((a, b) => a.atUs - b.atUs);
+  const isPeriod = (length: number): boolean => sent.every(({text}, at) => text === sent[at % length]?.text);
+  const period = sent.findIndex((_, at) => isPeriod(at + 1)) + 1;
+  // Equal requests in a row become one line anyway.
+  if (period < 2 || sent.length < BACKLOG_MIN * period) return actions;
+  const count = Math.floor(sent.length / period) - 1;
+  const omitted = new Set(sent.slice(0, count * period));
+  const text = `the next ${period} requests were sent ${counted(count, 'time')} just before, too`;
+  return [{atUs: sent[0]?.atUs ?? 0, kind: 'remark', text}, ...actions.filter((one) => !omitted.has(one))];
 }
