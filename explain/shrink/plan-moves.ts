@@ -6,7 +6,7 @@ import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
 import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
-import {repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
+import {isRepeated, repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 
 export type Move = Fault | RequestGroup;
 
@@ -53,7 +53,7 @@ export function withRepetitionCount({repeat, ...plan}: Plan, count: number): Pla
 /** A plan file must not have `repeat` with nothing to repeat. */
 export function withoutEmptyRepeat(plan: Plan): Plan {
   const {repeat, ...once} = plan;
-  const isUsed = repeat !== undefined && movesOf(plan).some(({atUs}) => atUs >= repeat.fromUs);
+  const isUsed = repeat !== undefined && movesOf(plan).some((move) => isRepeated(move, plan));
   return isUsed && repeat.fromUs < plan.safetyUs ? plan : once;
 }
 
