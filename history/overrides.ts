@@ -12,6 +12,14 @@ export interface PlanOverride {
   readonly value: unknown;
 }
 
+/** The program in `driver/`, compiled with the Go client of one build. The hash identifies it, and the path is where it was. */
+export interface Driver {
+  readonly file: string;
+  readonly sha256: string;
+  /** The build tags that it was compiled with, which name the parts of the client that not every build has. */
+  readonly features: readonly string[];
+}
+
 /** A binary of etcd for the virtual world. The hash identifies it, and the path is where it was. */
 export interface Build {
   readonly file: string;
@@ -33,6 +41,9 @@ export interface Build {
   readonly hasFailpoints?: true;
   /** It was built with -race. Absent in the records of etcdsim 0.5.0 and earlier. */
   readonly hasRaceDetector?: true;
+  readonly driver?: Driver;
+  /** Why there is no driver. Both are absent if the command had no use for one. */
+  readonly withoutDriver?: string;
 }
 
 /** '3.8.0-alpha.0 (commit c34dc7ee)'. Two builds of a release differ at least in their hashes. */
@@ -107,8 +118,9 @@ export const buildOverride = (release: string, build: Build): PlanOverride => ({
 
 /** A record is the user's input, so the value may have any form. */
 function buildIn(value: unknown): Build {
-  const {file, sha256, source, processor, version, commit, goMinor, flags, gates, hasFailpoints, hasRaceDetector} =
-    Object(value) as Readonly<Record<string, unknown>>;
+  const fields: Readonly<Record<string, unknown>> = Object(value);
+  const {file, sha256, source, processor, version, commit, goMinor, flags, gates} = fields;
+  const {hasFailpoints, hasRaceDetector, driver, withoutDriver} = fields;
   return {
     file: String(file),
     sha256: String(sha256),
@@ -121,7 +133,14 @@ function buildIn(value: unknown): Build {
     ...(Array.isArray(gates) && {gates: gates.map(String)}),
     ...(hasFailpoints === true && {hasFailpoints}),
     ...(hasRaceDetector === true && {hasRaceDetector}),
+    ...(driver !== undefined && {driver: driverIn(driver)}),
+    ...(typeof withoutDriver === 'string' && {withoutDriver}),
   };
+}
+
+function driverIn(value: unknown): Driver {
+  const {file, sha256, features}: Readonly<Record<string, unknown>> = Object(value);
+  return {file: String(file), sha256: String(sha256), features: Array.isArray(features) ? features.map(String) : []};
 }
 
 /** This program is a client of the members. */

@@ -2,7 +2,7 @@
 
 import {createHash} from 'node:crypto';
 import {accessSync, constants, statSync} from 'node:fs';
-import {delimiter} from 'node:path';
+import {delimiter, dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
 import {FileNotNamed, InputError} from '../../base/input-error.ts';
@@ -25,6 +25,9 @@ import {unsupportedPlatform} from './binary-flags.ts';
 
 /** Further places of binaries, for records from another computer. Threads and child processes inherit it. */
 export const BINARIES_VARIABLE = 'ETCDSIM_BINARIES';
+
+/** The name of the driver's file. A copy of a build has it next to etcd, like etcdctl. */
+export const DRIVER_NAME = 'etcdsim-driver';
 
 /** etcd maps 10 GiB for its database. This is checked early, because below it Node's own threads can abort too. */
 const ADDRESS_BYTES_OF_MEMBER = 13e9;
@@ -130,6 +133,31 @@ export function locateBuild(build: Build): string {
       `this run needs the binary of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ${file} ` +
         `${whyNotUsed(file, sha256)}${given}. ` +
         'Give that binary with --binary PATH, or try a failure on another one: replay RECORD --binary PATH',
+    ),
+  );
+}
+
+/**
+ * The path of the file with the hash of the build's driver. Like etcd's tools, it may also lie next to a binary that the
+ * user has named. Throws InputError: another file would give another run.
+ */
+export function locateDriver(build: Build): string {
+  const {driver, withoutDriver, version} = build;
+  if (driver === undefined)
+    throw new InputError(
+      printable(
+        `this run needs the Go client of etcd ${version}, but ${withoutDriver ?? 'this command does not build it'}`,
+      ),
+    );
+  const {file, sha256} = driver;
+  const beside = join(dirname(locateBuild(build)), DRIVER_NAME);
+  const found = namedFileWith(sha256, file) ?? (sha256Of(beside) === sha256 ? beside : undefined);
+  if (found !== undefined) return requireGoProgram(found);
+  throw new FileNotNamed(
+    printable(
+      `this run needs the driver for the Go client of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ` +
+        `${file} ${whyNotUsed(file, sha256)}. Give that file with --binary PATH, ` +
+        'or try a failure on the client of another build: replay RECORD --binary PATH',
     ),
   );
 }
