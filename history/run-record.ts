@@ -133,6 +133,7 @@ const finding = z.strictObject({
   rule: optional(z.string()),
   excuse: optional(z.enum(Object.keys(EXCUSES) as ExcuseName[])),
   member: optional(z.string()),
+  program: optional(z.string()),
   key: optional(z.string()),
   watch: optional(count),
   lease: optional(z.string()),

@@ -67,8 +67,8 @@ export function judgeRun(run: FinishedRun): Judgement {
   const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
   const evidence = {...withTrustedLog(evidenceIn(run), differences), ...(warnings.length === 0 ? {} : {warnings})};
   const excuse = damagedQuorum(run);
-  const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed]).map((one) =>
-    excused(one, excuse),
+  const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed, ...recorder.reported]).map(
+    (one) => excused(one, excuse),
   );
   const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine : undefined;
   // A race is one whatever else has happened in its run.

@@ -1,9 +1,12 @@
 // cluster/evidence/recorder.ts: records the history: calls, responses, and events of members.
 
-import {must} from '../../base/assert.ts';
+import {assert, must} from '../../base/assert.ts';
 import type {InputError} from '../../base/input-error.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {Exemptions} from '../../history/exemptions.ts';
+import {checkNamed} from '../../history/findings/checks.ts';
+import type {Finding} from '../../history/findings/finding.ts';
+import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import {noteOf} from '../../history/notes.ts';
@@ -69,6 +72,7 @@ export class Recorder {
     (event) => this.event(event),
   );
   private readonly unexpectedKinds = new Set<string>();
+  private readonly reportedBySignature = new Map<string, Finding>();
   private readonly passwords: string[] = [];
   private made: OpenOperation[] = [];
   private forgottenCount = 0;
@@ -175,6 +179,18 @@ export class Recorder {
     if (this.unexpectedKinds.has(kind)) return;
     this.unexpectedKinds.add(kind);
     this.event(noteOf(this.now(), member, {kind: 'unexpected-response', ...response}));
+  }
+
+  /** Takes a finding of an independent check at any time, and the run goes on. Only the first of each failure is kept. */
+  report(found: Finding): void {
+    const {check} = found;
+    assert(checkNamed(check).independent !== undefined, 'only an independent finding lets its run go on', {check});
+    const signature = exactSignatureOf(found);
+    if (!this.reportedBySignature.has(signature)) this.reportedBySignature.set(signature, found);
+  }
+
+  get reported(): readonly Finding[] {
+    return [...this.reportedBySignature.values()];
   }
 
   /** The release of a member that runs. */

@@ -24,6 +24,7 @@ const KEPT = [
   'atEvent',
   'operations',
   'member',
+  'program',
   'key',
   'watch',
   'lease',

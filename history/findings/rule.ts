@@ -5,6 +5,8 @@ import type {RaceAccess} from './race-report.ts';
 /** What a finding is about. Code reads these fields and the name of the rule, never the sentence. */
 export interface Subject {
   readonly member?: string | undefined;
+  /** The client or proxy of etcd that stands between callers and members, such as `grpc-proxy`. */
+  readonly program?: string | undefined;
   readonly key?: string | undefined;
   /** The id of a watch of the record. */
   readonly watch?: number | undefined;

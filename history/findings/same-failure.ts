@@ -22,6 +22,7 @@ export type Identity = Pick<
   | 'watch'
   | 'excuse'
   | 'member'
+  | 'program'
   | 'accesses'
 >;
 
@@ -41,11 +42,11 @@ export function identityOf({
   watch,
   excuse,
   member,
+  program,
   accesses,
 }: Identity): Identity {
-  const known = Object.entries({step, rpc, expectation, error, detail, reason, watch, excuse, member}).filter(
-    ([, value]) => value !== undefined,
-  );
+  const fields = {step, rpc, expectation, error, detail, reason, watch, excuse, member, program};
+  const known = Object.entries(fields).filter(([, value]) => value !== undefined);
   const innermost = accesses?.map(({kind, stack}) => ({kind, stack: stack.slice(0, LISTED_FRAMES_MAX)}));
   return {rule, check, message, ...Object.fromEntries(known), ...(innermost && {accesses: innermost})};
 }
@@ -65,11 +66,11 @@ const joined = (...parts: readonly (string | undefined)[]): string => parts.filt
 
 /** Users' accept files have hashes of signatures, so the signature of a released rule never changes. */
 export function signatureOf(finding: Identity): string {
-  const {check, rule, step, expectation, excuse} = finding;
+  const {check, rule, program, step, expectation, excuse} = finding;
   // The message of a failed simulator is the error that it threw.
   const thrown = check === 'simulator' ? finding.message : assertionOf(finding);
   if (thrown !== undefined) return joined(check, masked(thrown));
-  return joined(check, rule, step, expectation, excuse, errorOf(finding));
+  return joined(check, rule, program, step, expectation, excuse, errorOf(finding));
 }
 
 /** Also tells apart the failures of one rule. Baselines do not use it: a change can rename the function in which both builds crash. */

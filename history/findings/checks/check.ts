@@ -37,6 +37,15 @@ export type CheckGroup =
   | 'raft'
   | 'other';
 
+/**
+ * An independent finding does not end its run and hides no other finding. It is counted, accepted, compared and shrunk
+ * by itself (history/findings/independent.ts). The value says whether it fails its run.
+ * - `violation`: it always does.
+ * - `difference`: only if the user names it. Otherwise it is among the `differences` of the record.
+ * - `warning`: only with `--fail-on warning`. Otherwise it is among the `warnings` of the record.
+ */
+export type Independence = 'violation' | 'difference' | 'warning';
+
 /** How other code treats the findings of a check. */
 interface Traits {
   readonly topic: Topic;
@@ -52,6 +61,7 @@ interface Traits {
   readonly isBroad?: boolean;
   /** A finding ends the steps of a plan or the code of a case, so the rest of the run does not happen. */
   readonly endsRun?: boolean;
+  readonly independent?: Independence;
 }
 
 export interface Check extends Traits {

@@ -54,6 +54,12 @@ export const CLUSTER_CHECKS = {
     needs: 'inside',
     harm: 'outage',
   }),
+  'intermediary-crash': exit(
+    'A client or a proxy of etcd *crashed*',
+    'its Go client and its proxies do not crash, whatever the cluster and their callers do',
+    FAILURES,
+    {independent: 'violation'},
+  ),
   'cluster-life': outage('A step of the operator *did not work*', 'documented steps of an operator work', MEMBERS, {
     group: 'operations',
     isBroad: true,

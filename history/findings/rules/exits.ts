@@ -7,6 +7,14 @@ interface Exit {
   readonly error: string;
 }
 
+interface IntermediaryExit {
+  readonly program: 'clientv3' | 'grpc-proxy' | 'gateway';
+  readonly error: string;
+  /** Of the goroutine that has panicked. */
+  readonly stack: string | undefined;
+  readonly atUs: number;
+}
+
 interface OnHost {
   readonly host: string;
 }
@@ -23,6 +31,10 @@ export const EXIT_RULES = {
       }: Exit & {readonly release: string | undefined; readonly said?: string; readonly stack?: string | undefined}) =>
         `${member} exited unexpectedly: ${said}`,
     ),
+    ({error, stack}) => crashSiteOf(error, stack),
+  ),
+  'intermediary-exited': withDetail(
+    rule('intermediary-crash', ({program, error}: IntermediaryExit) => `${program} exited unexpectedly: ${error}`),
     ({error, stack}) => crashSiteOf(error, stack),
   ),
   'data-race': rule(
