@@ -1,0 +1,45 @@
+// The driver puts etcd's Go client under etcdsim's requests. It serves etcd's API, and makes each call with the public
+// methods of clientv3, as an application would. It judges nothing: etcdsim records what its callers see, and reads
+// from its output what the client has done (report.go).
+package main
+
+import (
+	"flag"
+	"fmt"
+	"math"
+	"net"
+	"os"
+	"strings"
+
+	"google.golang.org/grpc"
+)
+
+// settings are the flags of the driver.
+type settings struct {
+	listenAddress string
+	endpoints     []string
+	// A lease that a caller has renewed is kept alive until the caller ends that stream.
+	keepsAlive bool
+}
+
+func readSettings(args []string) settings {
+	var given settings
+	flags := flag.NewFlagSet("clientv3", flag.ExitOnError)
+	flags.StringVar(&given.listenAddress, "listen-addr", "", "where callers reach the driver")
+	endpoints := flags.String("endpoints", "", "the members, as host:port")
+	flags.BoolVar(&given.keepsAlive, "keep-alive", false, "use KeepAlive for each lease that a caller renews")
+	_ = flags.Parse(args) // ExitOnError
+	given.endpoints = strings.Split(*endpoints, ",")
+	return given
+}
+
+func main() {
+	given := readSettings(os.Args[1:])
+	listener, err := net.Listen("tcp", given.listenAddress)
+	if err == nil {
+		handler := grpc.UnknownServiceHandler(newDriver(given).serve)
+		err = grpc.NewServer(handler, grpc.MaxRecvMsgSize(math.MaxInt32)).Serve(listener)
+	}
+	fmt.Fprintln(os.Stderr, err)
+	os.Exit(1)
+}
