@@ -7,7 +7,7 @@ import {z} from 'zod';
 import {must} from '../base/assert.ts';
 import {fingerprintOf} from '../base/host/fingerprint.ts';
 import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
-import {buildsIn, planFileIn} from '../history/overrides.ts';
+import {buildOverride, buildsIn, choiceOf, type PlanOverride, planFileIn} from '../history/overrides.ts';
 import {COST} from '../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../reports/baseline/differential-summary.ts';
 import {BUILD_NAME, CHANGE_FIELDS, type Change, NIGHTLY_CHANGE, type NightlyChange} from './baseline/change/change.ts';
@@ -43,7 +43,7 @@ export const SPEC_SCHEMA = z.object({
       /** Its release, and the release of the binary in whose place it runs. */
       release: z.string(),
       replaces: z.string(),
-      /** etcd is the same file, but etcdctl or etcdutl is not. */
+      /** etcd is the same file, but etcdctl, etcdutl or the driver is not. */
       hasOtherTools: z.literal(true).optional(),
       ...CHANGE_FIELDS,
     })
@@ -87,8 +87,22 @@ export interface RunKey {
 }
 
 /** Equal for all shards of one campaign, and for a campaign that is continued with other limits or another state. */
-export const campaignKey = ({shard: _shard, limits: _limits, nightlyChange: _change, ...rest}: CampaignSpec): string =>
-  fingerprintOf(rest);
+export function campaignKey({shard: _shard, limits: _limits, nightlyChange: _change, ...rest}: CampaignSpec): string {
+  const drivers = driverHashesOf(rest);
+  return fingerprintOf({...rest, overrides: withoutDrivers(rest.overrides), ...(drivers.length > 0 && {drivers})});
+}
+
+/** Of a driver, only the hash must agree: each machine has its own cache, and its own reason if it has no driver. */
+export const driverHashesOf = ({overrides}: Pick<CampaignSpec, 'overrides'>): string[] =>
+  Object.values(buildsIn(overrides) ?? {}).flatMap(({driver}) => driver?.sha256 ?? []);
+
+export const withoutDrivers = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  overrides.map((override) => {
+    const choice = choiceOf(override);
+    if (choice.kind !== 'build') return override;
+    const {driver: _driver, withoutDriver: _reason, ...build} = choice.build;
+    return buildOverride(choice.release, build);
+  });
 
 /** The scenario that finds the most, and has the largest part of a campaign. */
 export const SEARCH = 'search';

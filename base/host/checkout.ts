@@ -2,7 +2,8 @@
 import {existsSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 
-function ancestorsOf(folder: string): string[] {
+/** The folder itself comes first. */
+export function ancestorsOf(folder: string): string[] {
   return dirname(folder) === folder ? [folder] : [folder, ...ancestorsOf(dirname(folder))];
 }
 

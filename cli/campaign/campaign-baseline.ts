@@ -3,7 +3,7 @@
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
-import {hashOfBuild} from '../../commands/pull-request/kept-builds.ts';
+import {haveSamePrograms} from '../../commands/pull-request/kept-builds.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
 import type {Change} from '../../runs/baseline/change/change.ts';
@@ -36,7 +36,7 @@ export function baselineOf(
   requireSameDetector(tested, build);
   const compared = compareBuilds(tested, build);
   const change = changeOf({build: tested, baseline: build}, compared, diff);
-  const hasOtherTools = compared.kind === 'same-file' && hashOfBuild(tested.file) !== hashOfBuild(build.file);
+  const hasOtherTools = compared.kind === 'same-file' && !haveSamePrograms(tested, build);
   const {sha256, version, commit} = build;
   const inSpec = {
     build: {sha256, version, ...(commit !== undefined && {commit})},
@@ -47,8 +47,12 @@ export function baselineOf(
   };
   const lacked = missingRestoreTool(replaces, tested) === undefined ? missingRestoreTool(release, build) : undefined;
   const ofTool = lacked === undefined ? [] : [`A failure after a restore cannot be compared: ${lacked.message}.`];
+  const ofDriver =
+    tested.driver === undefined || build.withoutDriver === undefined
+      ? []
+      : [`A failure through the Go client cannot be compared with the baseline, because ${build.withoutDriver}.`];
   const difference = `${named(tested)}; ${hasOtherTools ? 'only its tools differ from the baseline' : differenceText(compared, build, change)}`;
-  return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool]};
+  return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool, ...ofDriver]};
 }
 
 /** The detector changes the code of every function and the order of goroutines, and only one build could have a data race. */

@@ -13,6 +13,7 @@ import {counted} from '../../reports/format.ts';
 import {shellWord} from '../../reports/reproduce.ts';
 import {readFound} from '../../runs/causes/found.ts';
 import {type ClaimedFolder, claimCampaignFolder, removeUnfinishedExplanations} from '../../runs/output/claim-folder.ts';
+import {keepDrivers} from '../../runs/output/kept-drivers.ts';
 import {printReport} from '../../runs/output/write-reports.ts';
 import {readAccepted} from '../../runs/results/accepted-failures.ts';
 import {CampaignResults, type ResultsOptions} from '../../runs/results/campaign-results.ts';
@@ -92,6 +93,7 @@ export async function campaignCommand(
       return lockFolder(out);
     });
     const claimed = await writing(out, () => claimCampaignFolder(out, specFor));
+    await writing(out, () => keepDrivers(wanted.specFor(undefined).overrides, out));
     if (tonight !== undefined && !claimed.isContinued) writeLastBuild(out, tonight.last);
     const notes = [...aimNotes(claimed.file.spec, tonight), ...wanted.notes];
     return await runIn(claimed, {...wanted, notes, earlier, stored, threadCount, startedMs, isReview}, given, queue);
@@ -128,6 +130,7 @@ async function runIn(
   {
     local,
     notes,
+    driversMs,
     earlier,
     stored,
     threadCount,
@@ -147,7 +150,7 @@ async function runIn(
   const {spec, seconds: secondsBefore} = claimed.file;
   const print = json || isReview ? console.error : console.log;
   // From the start of the process: loading and checking the input are a part of the command.
-  const seconds = (): number => secondsBefore + (performance.now() - startedMs) / 1000;
+  const seconds = (): number => secondsBefore + (performance.now() - startedMs - driversMs) / 1000;
   // Workers do not have the state.
   const jobOf = jobsWithFolders(spec, {out, local, stored: queue === undefined ? stored : []});
   const reproduce = (run: RunKey, isVaried = false): string => {

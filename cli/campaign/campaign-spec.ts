@@ -7,13 +7,14 @@ import {InputError} from '../../base/input-error.ts';
 import {findPlant} from '../../cluster/plants.ts';
 import {codeName} from '../../explain/repeat/code-commit.ts';
 import {engineOf, optionForBinary, releasesWithBinary} from '../../history/engine.ts';
-import {binaryOverride, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../../history/overrides.ts';
+import {type Build, binaryOverride, NO_EXEMPTIONS_OVERRIDE, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {checkedBinary, type LocalFiles} from '../../runs/local-files.ts';
 import {withShippedCases} from '../../runs/shipped-cases.ts';
 import {type CampaignSpec, firstSeedOf, isOwnBaseline} from '../../runs/spec.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
+import {mayCampaignUseDriver, useDriver, useDrivers} from '../options/driver-option.ts';
 import {overridesOf, type PlanGiven, viewOverride} from '../options/plan-options.ts';
 import {type ProgramGiven, programOverrides} from '../options/program-option.ts';
 import {oneSeedNote, parseBinary, parseCount, parseRelease, parseSeeds, parseTimeLimitMs} from '../options/values.ts';
@@ -54,6 +55,8 @@ export interface WantedCampaign {
   readonly local: LocalFiles;
   /** What the user must know about it. */
   readonly notes: readonly string[];
+  /** The time that went into drivers, which does not count for --time. */
+  readonly driversMs: number;
 }
 
 const DEFAULT_TIME = '10m';
@@ -86,8 +89,8 @@ export async function wantedCampaign(
     throw new InputError('--plant and --real-time cannot be combined: plants are defects of simulated members');
   const diff = await givenDiff(given);
   const binaries = await Promise.all(given.etcd.map(parseBinary).map(checkedBinary));
-  const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
-  const builds = viewOverride({etcd: given.etcd, builds: await useBinaries(given.binary ?? [], before?.[1])});
+  const {before, chosen, driversMs} = await buildsOf(typed, given);
+  const builds = viewOverride({etcd: given.etcd, builds: chosen});
   const baseline = before && baselineOf(before, builds, diff);
   const engine = engineOf({
     overrides: [...builds, ...binaries.map(({release, path}) => binaryOverride(release, path))],
@@ -130,6 +133,26 @@ export async function wantedCampaign(
       baseline: baseline?.build,
     },
     notes: [...(baseline?.notes ?? []), ...notes, oneSeedNote(given.seeds)].filter((note) => note !== undefined),
+    driversMs,
+  };
+}
+
+interface CampaignBuilds {
+  readonly before: [string, Build] | undefined;
+  readonly chosen: readonly PlanOverride[];
+  readonly driversMs: number;
+}
+
+/** Those of --baseline and --binary. Throws InputError. */
+async function buildsOf(typed: readonly string[], given: SpecArguments): Promise<CampaignBuilds> {
+  const [before] = given.baseline === undefined ? [] : await buildsAt([given.baseline], '--baseline');
+  const chosen = await useBinaries(given.binary ?? [], before?.[1]);
+  if (chosen.length === 0 || !mayCampaignUseDriver(typed, given)) return {before, chosen, driversMs: 0};
+  const startedMs = performance.now();
+  return {
+    chosen: await useDrivers(chosen),
+    before: before && [before[0], await useDriver(before[1], {isBaseline: true})],
+    driversMs: performance.now() - startedMs,
   };
 }
 

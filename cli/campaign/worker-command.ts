@@ -16,6 +16,7 @@ import type {CampaignSpec} from '../../runs/spec.ts';
 import {Stopper} from '../../runs/stopper.ts';
 import {EXIT_OK} from '../exit-code.ts';
 import {buildsAt, useBinaries} from '../options/binary-option.ts';
+import {useDriver, useDrivers} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {parseBinary, parseTimeLimitMs} from '../options/values.ts';
 import {pauseBusy} from '../output/busy.ts';
@@ -80,11 +81,12 @@ export async function workerCommand(cases: readonly string[], given: WorkerArgum
 
 async function ownFiles(cases: readonly string[], {etcd, binary = [], baseline}: WorkerArguments): Promise<OwnFiles> {
   const [before] = baseline === undefined ? [] : await buildsAt([baseline], '--baseline');
-  const builds = Object.values(buildsIn(await useBinaries(binary)) ?? {});
+  const builds = Object.values(buildsIn(await useDrivers(await useBinaries(binary))) ?? {});
   const binaries = await Promise.all(etcd.map(parseBinary).map(({release, path}) => findEtcd(path, release)));
   const byHash = (paths: readonly string[]) => new Map(paths.map((path) => [hashOfFile(path), path]));
   return {
-    baseline: before?.[1],
+    baseline: before && (await useDriver(before[1], {isBaseline: true})),
+    builds,
     cases: byHash([...shippedCaseFiles(), ...withShippedCases(cases).map((name) => name.replace(/#\d+$/, ''))]),
     binaries: byHash([...binaries.map(({path}) => path), ...builds.map(({file}) => file)]),
   };

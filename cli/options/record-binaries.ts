@@ -5,18 +5,26 @@ import {statSync} from 'node:fs';
 import {basename, join, resolve} from 'node:path';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
-import {rememberProgram, requireGoProgram, sha256Of} from '../../cluster/binary/build-file.ts';
+import {
+  inspectBuild,
+  namedFileWith,
+  rememberProgram,
+  requireGoProgram,
+  sha256Of,
+} from '../../cluster/binary/build-file.ts';
 import {ETCD, programsOf, type RecordedProgram, startedIn} from '../../explain/fix/record-programs.ts';
 import {type Replacement, replacePrograms} from '../../explain/fix/replace-programs.ts';
 import {requireSameProcessor} from '../../explain/repeat/other-processor.ts';
-import {buildsIn} from '../../history/overrides.ts';
+import {type Build, buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {usesDriver} from '../../history/uses-driver.ts';
 import {differenceOption, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
 import {programBytes} from '../../sim/linux/executable/program-bytes.ts';
 import {announce, useBinaries} from './binary-option.ts';
+import {useDriver, useDrivers} from './driver-option.ts';
 
 const isFile = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isFile() === true;
 const isFolder = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isDirectory() === true;
@@ -42,15 +50,26 @@ function nameFiles(paths: readonly string[]): string[] {
   return files;
 }
 
+/** The same source and the same Go give the same driver, so a record from another computer may not need its copy. */
+async function rebuildDrivers({plan}: RunRecord, builds: readonly Build[]): Promise<void> {
+  for (const {driver, ...build} of usesDriver(plan) ? builds : []) {
+    const file = namedFileWith(build.sha256, build.file);
+    const isMissing = driver !== undefined && namedFileWith(driver.sha256, driver.file) === undefined;
+    // The rest of the record's build is not trusted to choose what is compiled.
+    if (isMissing && file !== undefined) await useDriver(inspectBuild(file, `--binary ${file}`));
+  }
+}
+
 /** Throws InputError if the record does not have one of these programs. */
 async function useRecorded(record: RunRecord, path: string, paths: readonly string[]): Promise<void> {
-  const recorded = [...Object.values(buildsIn(record.overrides ?? []) ?? {}), ...startedIn(record)];
+  const ofRecord = Object.values(buildsIn(record.overrides ?? []) ?? {});
+  const recorded = [...ofRecord, ...ofRecord.flatMap(({driver}) => driver ?? []), ...startedIn(record)];
   const isRecorded = (hash: string | undefined): boolean => recorded.some(({sha256}) => sha256 === hash);
   const exact = paths.filter((one) => isRecorded(sha256Of(one)));
   nameFiles(exact);
   const builds = buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {};
   const other = Object.values(builds).find(({sha256}) => !isRecorded(sha256));
-  if (other === undefined) return;
+  if (other === undefined) return rebuildDrivers(record, ofRecord);
   const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(record)];
   throw new InputError(
     `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
@@ -82,7 +101,8 @@ async function replacementBy(record: RunRecord, path: string, paths: readonly st
   const files = paths.flatMap((one) =>
     lacksEtcd(one) ? filesIn(one, names) : isOtherProgram(one, others) ? [one] : [],
   );
-  const builds = buildsIn(await useBinaries(paths.filter((one) => !lacksEtcd(one) && !files.includes(one)))) ?? {};
+  const chosen = await useBinaries(paths.filter((one) => !lacksEtcd(one) && !files.includes(one)));
+  const builds = buildsIn(usesDriver(record.plan) ? await useDrivers(chosen) : chosen) ?? {};
   const replacement = replacePrograms(
     programs,
     {builds, files: nameFiles(files), folders: paths.flatMap(foldersOf)},

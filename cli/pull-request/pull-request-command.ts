@@ -10,8 +10,8 @@ import {requireSupervisor} from '../../cluster/binary/build-file.ts';
 import {carriedAccepts} from '../../commands/pull-request/carried-accepts.ts';
 import {type Change, hasCode, readChange} from '../../commands/pull-request/change.ts';
 import {type CiJob, ciJobOf} from '../../commands/pull-request/ci-job.ts';
-import {BUILDS_FOLDER, hashOfBuild, keepBuild} from '../../commands/pull-request/kept-builds.ts';
-import {BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
+import {BUILDS_FOLDER, type BuildFiles, haveSamePrograms, keepBuild} from '../../commands/pull-request/kept-builds.ts';
+import {type BuildCommand, BuildInterrupted, Worktree} from '../../commands/pull-request/worktree.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
 import type {Build} from '../../history/overrides.ts';
 import {logLine} from '../../reports/campaign/terminal.ts';
@@ -24,6 +24,7 @@ import {type CampaignArguments, campaignCommand} from '../campaign/campaign-comm
 import {limitsOf} from '../campaign/campaign-spec.ts';
 import {EXIT_OK, EXIT_UNKNOWN} from '../exit-code.ts';
 import {buildsAt} from '../options/binary-option.ts';
+import {mayCampaignUseDriver, useDriver} from '../options/driver-option.ts';
 import {parseJobs} from '../options/jobs.ts';
 import {PROW_JUNIT, reportNothingToTest} from './pull-request-output.ts';
 
@@ -38,6 +39,7 @@ interface PullRequestArguments extends Omit<CampaignArguments, 'out'> {
 interface Job {
   readonly given: PullRequestArguments;
   readonly out: string;
+  readonly needsDriver: boolean;
   readonly say: (line: string) => void;
 }
 
@@ -82,7 +84,7 @@ export async function pullRequestCommand(names: readonly string[], given: PullRe
   const accepted = new AcceptedFailures([...listed, ...carried.map(({name}) => name)]);
   if (existsSync(given.state)) say(`uses the failures and plans of the campaigns in ${given.state} (--state)`);
 
-  const job = {given, out, say};
+  const job = {given, out, say, needsDriver: mayCampaignUseDriver(names, given)};
   let builds: Builds | NoCampaign;
   try {
     builds =
@@ -153,7 +155,7 @@ function changeLines({base, source, commits, files, uncommitted, isShallow}: Cha
   ];
 }
 
-async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds | NoCampaign> {
+async function ownBuilds({given, out, say, needsDriver}: Job, change: Change): Promise<Builds | NoCampaign> {
   const {build: command = '', built = 'bin/etcd', binary: older = []} = given;
   // A job with a wrong base must not be green for every pull request.
   if (change.files.length === 0 && change.commits.length === 0)
@@ -162,20 +164,25 @@ async function ownBuilds({given, out, say}: Job, change: Change): Promise<Builds
     );
   if (!hasCode(change, command)) return {reason: 'the change touches no code of the binary'};
   requireSupervisor('--build');
+  const addDriver: BuildCommand['addDriver'] = async (file, signal) =>
+    needsDriver ? useDriver({file}, {signal}) : {file};
   const worktree = new Worktree(change);
   try {
     say('building the change');
-    const tested = await worktree.build('change', {command, built});
+    const tested = await worktree.build('change', {command, built, addDriver});
     say('building the base');
-    const baseline = await worktree.build('base', {command, built});
-    const builds = kept({binary: [tested], baseline, isOfChange: true}, out);
+    const baseline = await worktree.build('base', {command, built, addDriver});
+    const builds = kept([tested], baseline, true, out);
     return 'reason' in builds ? builds : {...builds, binary: [...older, ...builds.binary]};
   } finally {
     worktree.close();
   }
 }
 
-async function finishedBuilds({given, out}: Job, change: Change | undefined): Promise<Builds | NoCampaign> {
+async function finishedBuilds(
+  {given, out, needsDriver}: Job,
+  change: Change | undefined,
+): Promise<Builds | NoCampaign> {
   const buildsOf = async (paths: readonly string[], option: string): Promise<Build[]> =>
     (await buildsAt(paths, option)).map(([, build]) => build);
   const tested = await buildsOf(given.binary ?? [], '--binary');
@@ -186,12 +193,19 @@ async function finishedBuilds({given, out}: Job, change: Change | undefined): Pr
     change !== undefined &&
     change.files.length > 0 &&
     (!hasCode(change) || (isAt(change.base, baseline) && tested.some((one) => isAt(change.head, one))));
-  return kept({binary: tested.map(({file}) => file), baseline: baseline.file, isOfChange}, out);
+  if (!needsDriver) return kept(tested, baseline, isOfChange, out);
+  const withDrivers = [];
+  for (const one of tested) withDrivers.push(await useDriver(one));
+  return kept(withDrivers, await useDriver(baseline, {isBaseline: true}), isOfChange, out);
 }
 
-function kept({binary, baseline, isOfChange}: Builds, out: string): Builds | NoCampaign {
-  if (binary.every((one) => hashOfBuild(one) === hashOfBuild(baseline)))
-    return {reason: 'both builds are the same file'};
+function kept(
+  binary: readonly BuildFiles[],
+  baseline: BuildFiles,
+  isOfChange: boolean,
+  out: string,
+): Builds | NoCampaign {
+  if (binary.every((one) => haveSamePrograms(one, baseline))) return {reason: 'both builds are the same file'};
   return {binary: binary.map((one) => keepBuild(one, out)), baseline: keepBuild(baseline, out), isOfChange};
 }
 

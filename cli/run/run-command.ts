@@ -27,6 +27,7 @@ import type {Repeated, RunRecord} from '../../history/run-record.ts';
 import {releaseNamed} from '../../library/file/release-range.ts';
 import {caseNames, namedCase, releaseOn} from '../../library/file/run-file.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
+import {untestedClientLine} from '../../reports/untested-client.ts';
 import {allInOrder} from '../../runs/all.ts';
 import {planOrRecord, readPlan} from '../../runs/jobs/plan-file.ts';
 import {reportableOverrides, requireReportable} from '../../runs/jobs/robustness-write.ts';
@@ -43,6 +44,7 @@ import type {Search} from '../compat/known-bug-fields.ts';
 import {defaultsOfSchedule1} from '../compat/schedule-1.ts';
 import {exitCodeOf} from '../exit-code.ts';
 import {useBinaries} from '../options/binary-option.ts';
+import {mayUseDriver, namesSearch, useDrivers} from '../options/driver-option.ts';
 import {parseJobs, threadsForRuns} from '../options/jobs.ts';
 import {overridesOf, releaseOverride, viewOverride} from '../options/plan-options.ts';
 import {inPlaceOf, type ProgramGiven, programOverrides, requireBinaryFor} from '../options/program-option.ts';
@@ -121,15 +123,18 @@ const ONE_SIMULATED_RUN =
 export async function runCommand(names: readonly string[], typed: RunArguments): Promise<number> {
   const program = programOverrides(typed);
   const schedule = typed.schedule === '1' ? [scheduleOverride(1)] : [];
+  const named = withShippedCases(names);
+  const binaries = await useBinaries(typed.binary ?? []);
   const builds = [
-    ...(await useBinaries(typed.binary ?? [])),
+    ...(binaries.length > 0 && mayUseDriver(named, typed) ? await useDrivers(binaries) : binaries),
     ...schedule,
     ...countedDifference(typed),
     ...countedRace(typed),
     ...chosenWarnings(typed),
   ];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
-  const named = withShippedCases(names);
+  const untested = namesSearch(named) ? untestedClientLine(builds) : undefined;
+  if (untested !== undefined) console.error(untested);
   const ofSchedule = typed.schedule === '1' ? defaultsOfSchedule1(named, real) : {};
   const release = typed.release === undefined ? {} : {release: parseRelease(typed.release, real, 'v2-and-v3')};
   return runGiven(named, {...ofSchedule, ...withPath(typed, real), ...release, builds, program});

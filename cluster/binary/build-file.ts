@@ -156,8 +156,8 @@ export function locateDriver(build: Build): string {
   throw new FileNotNamed(
     printable(
       `this run needs the driver for the Go client of etcd ${version} with the SHA-256 ${sha256.slice(0, 16)}…, but ` +
-        `${file} ${whyNotUsed(file, sha256)}. Give that file with --binary PATH, ` +
-        'or try a failure on the client of another build: replay RECORD --binary PATH',
+        `${file} ${whyNotUsed(file, sha256)}. A campaign keeps it in drivers/ of its output folder. ` +
+        'Give that file with --binary PATH, or try a failure on the client of another build: replay RECORD --binary PATH',
     ),
   );
 }

@@ -1,31 +1,44 @@
-// commands/pull-request/kept-builds.ts: copies of builds, with their tools. A record replays only on the file that made
-// it, and the user's next build replaces that file.
+// commands/pull-request/kept-builds.ts: copies of builds, with their tools and drivers. A record replays only on the file
+// that made it, and the user's next build replaces that file.
 import {dirname, join, sep} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import {cacheFolder} from '../../cluster/binary/binary-cache.ts';
-import {sha256Of} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, sha256Of} from '../../cluster/binary/build-file.ts';
+import {NO_DRIVER_FILE} from '../../cluster/binary/driver/find-driver.ts';
 import {addToCache, isCached, PROGRAMS} from '../../deployment/binaries/cache-entry.ts';
+import type {Build} from '../../history/overrides.ts';
 
 /** In the output folder. */
 export const BUILDS_FOLDER = 'builds';
 
-function programsOf(etcd: string): Map<string, string> {
+export type BuildFiles = Pick<Build, 'file' | 'driver' | 'withoutDriver'>;
+
+function programsOf({file: etcd, driver}: BuildFiles): Map<string, string> {
   const paths = PROGRAMS.map((name): [string, string] => [name, name === 'etcd' ? etcd : join(dirname(etcd), name)]);
+  if (driver !== undefined) paths.push([DRIVER_NAME, driver.file]);
   return new Map(paths.filter(([, path]) => sha256Of(path) !== undefined));
 }
 
-/** It covers the tools too, because a change of etcdutl alone can break a restore. */
-export const hashOfBuild = (etcd: string): string =>
-  fingerprintOf([...programsOf(etcd)].map(([name, path]) => [name, sha256Of(path)]));
+const hashOfBuild = (build: BuildFiles): string =>
+  fingerprintOf([...programsOf(build)].map(([name, path]) => [name, sha256Of(path)]));
 
-/** Returns the path of the copy of etcd. Throws InputError. */
-export function copyBuild(etcd: string, folder: string): string {
-  if (!isCached(folder)) addToCache(folder, {programs: programsOf(etcd)}, `the copy of ${etcd}`);
-  return join(folder, 'etcd');
+/**
+ * A change of etcdutl alone can break a restore, and some packages of the client are only in the driver. A driver that
+ * only the baseline lacks is no change of etcd.
+ */
+export const haveSamePrograms = (tested: BuildFiles, baseline: BuildFiles): boolean =>
+  hashOfBuild(baseline.driver === undefined ? {file: tested.file} : tested) === hashOfBuild(baseline);
+
+/** Returns the same build in this folder. Throws InputError. */
+export function copyBuild(build: BuildFiles, folder: string): BuildFiles {
+  const {file, driver, withoutDriver} = build;
+  const texts = withoutDriver === undefined ? {} : {[NO_DRIVER_FILE]: `${withoutDriver}\n`};
+  if (!isCached(folder)) addToCache(folder, {programs: programsOf(build), texts}, `the copy of ${file}`);
+  return {...build, file: join(folder, 'etcd'), ...(driver && {driver: {...driver, file: join(folder, DRIVER_NAME)}})};
 }
 
-/** Returns a path that lasts as long as the output folder. Releases and images are in the cache already. */
-export const keepBuild = (etcd: string, out: string): string =>
-  etcd.startsWith(cacheFolder('') + sep)
-    ? etcd
-    : copyBuild(etcd, join(out, BUILDS_FOLDER, hashOfBuild(etcd).slice(0, 12)));
+/** Returns a path of etcd that lasts as long as the output folder. Releases and images are in the cache already. */
+export const keepBuild = (build: BuildFiles, out: string): string =>
+  build.file.startsWith(cacheFolder('') + sep)
+    ? build.file
+    : copyBuild(build, join(out, BUILDS_FOLDER, hashOfBuild(build).slice(0, 12))).file;

@@ -12,13 +12,15 @@ import {askGit, git, withoutRepository} from '../../base/host/git.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import type {Change} from './change.ts';
-import {copyBuild} from './kept-builds.ts';
+import {type BuildFiles, copyBuild} from './kept-builds.ts';
 
 export interface BuildCommand {
   /** A line of the shell. */
   readonly command: string;
   /** The program that it makes, from the folder in which it runs. */
   readonly built: string;
+  /** Is called while the worktree is at the program's commit. */
+  readonly addDriver: (program: string, signal: AbortSignal) => Promise<BuildFiles>;
 }
 
 export class BuildInterrupted extends Error {}
@@ -32,6 +34,7 @@ export class Worktree {
   private readonly stopSignals = onEndSignals((signal) => this.interrupt(signal));
   private readonly folder = realpathSync(mkdtempSync(join(tmpdir(), 'etcdsim-build-')));
   private readonly tree = join(this.folder, 'etcd');
+  private readonly interruption = new AbortController();
   private isAdded = false;
   /** Of the running command. */
   private group: number | undefined;
@@ -42,8 +45,8 @@ export class Worktree {
     process.on('exit', this.close);
   }
 
-  /** Returns a copy of the program, which lasts until close(). Throws InputError and BuildInterrupted. */
-  async build(side: 'change' | 'base', {command, built}: BuildCommand): Promise<string> {
+  /** Returns a copy of the build, which lasts until close(). Throws InputError and BuildInterrupted. */
+  async build(side: 'change' | 'base', {command, built, addDriver}: BuildCommand): Promise<BuildFiles> {
     const {head, base, uncommitted, prefix} = this.change;
     const commit = side === 'base' ? base : head;
     this.checkOut(commit);
@@ -62,7 +65,9 @@ export class Worktree {
     const program = [join(cwd, built), join(cwd, built, 'etcd')].find((path) => isFile(path));
     if (program === undefined)
       throw new InputError(`${place}: has not made ${built} for ${what}; name the program that it makes with --built`);
-    return copyBuild(program, join(this.folder, side));
+    const build = await addDriver(program, this.interruption.signal);
+    if (this.signal !== undefined) throw new BuildInterrupted(`${this.signal} has ended the build of ${what}`);
+    return copyBuild(build, join(this.folder, side));
   }
 
   readonly close = (): void => {
@@ -103,6 +108,7 @@ export class Worktree {
 
   private interrupt(signal: NodeJS.Signals): void {
     this.signal ??= signal;
+    this.interruption.abort();
     this.kill('SIGTERM');
     setTimeout(() => this.kill('SIGKILL'), GRACE_MS).unref();
   }

@@ -1,12 +1,14 @@
 // explain/fix/record-programs.ts: all programs that a record executes, and the build that each came from. Whatever
 // starts another kind of program adds it to programsOf(), and `replay --binary` then replaces it like the others.
+
 import {basename, dirname, join} from 'node:path';
-import {namedFileWith, sha256Of, whyOtherProcessor} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, namedFileWith, sha256Of, whyOtherProcessor} from '../../cluster/binary/build-file.ts';
 import {restoreTools} from '../../cluster/binary/tool-commands.ts';
 import {allMovesOf, stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import type {ProgramFile} from '../../history/case-changes.ts';
 import {type Build, buildsIn, programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {usesDriver} from '../../history/uses-driver.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
 import {walkJournal} from '../../library/journal/walk-journal.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
@@ -24,6 +26,7 @@ export type RecordedProgram = ProgramFile &
     | {readonly use: 'member'; readonly origin: Origin}
     /** etcdsim takes it from the folder of the members' binary. The record has at most the beginning of its hash. */
     | {readonly use: 'tool'; readonly origin: Origin}
+    | {readonly use: 'driver'; readonly origin: Origin}
     /** A case or the user has started it: a proxy, a tool, or a Go program of the user. */
     | {readonly use: 'started'; readonly origin: Origin | undefined}
   );
@@ -91,7 +94,7 @@ function originOf(
 export function programsOf(record: RunRecord): RecordedProgram[] {
   const releases = isTestPlan(record.plan) ? [] : releasesRunIn(record);
   const builds = Object.entries(buildsIn(record.overrides ?? []) ?? {}).filter(([name]) => releases.includes(name));
-  const ofBuilds = builds.flatMap(([release, {file, sha256}]): RecordedProgram[] => {
+  const ofBuilds = builds.flatMap(([release, {file, sha256, driver}]): RecordedProgram[] => {
     const hashes = recordedTools(record, release);
     const names = toolsNeeded(record, release).flatMap(
       (tools) => tools.find((one) => hashes.has(one)) ?? tools.slice(0, 1),
@@ -99,7 +102,11 @@ export function programsOf(record: RunRecord): RecordedProgram[] {
     const tools = [...new Set(names)].map((name): RecordedProgram => {
       return {use: 'tool', file: join(dirname(file), name), sha256: hashes.get(name) ?? '', origin: {release, name}};
     });
-    return [{use: 'member', file, sha256, origin: {release, name: ETCD}}, ...tools];
+    const drivers: RecordedProgram[] =
+      driver !== undefined && usesDriver(record.plan)
+        ? [{use: 'driver', file: driver.file, sha256: driver.sha256, origin: {release, name: DRIVER_NAME}}]
+        : [];
+    return [{use: 'member', file, sha256, origin: {release, name: ETCD}}, ...tools, ...drivers];
   });
   const started = startedIn(record).map(
     (one): RecordedProgram => ({...one, use: 'started', origin: originOf(one, builds, record)}),
@@ -115,6 +122,7 @@ export function areProgramsAtHand(record: RunRecord): boolean {
     if (build === undefined) return namedFileWith(sha256, file) !== undefined;
     const etcd = whyOtherProcessor(build) === undefined ? namedFileWith(build.sha256, build.file) : undefined;
     if (etcd === undefined || use === 'member') return etcd !== undefined;
+    if (use === 'driver' && namedFileWith(sha256, file) !== undefined) return true;
     return sha256Of(join(dirname(etcd), basename(file)))?.startsWith(sha256) === true;
   });
 }

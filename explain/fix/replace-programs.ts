@@ -7,7 +7,7 @@ import {must} from '../../base/assert.ts';
 import {namedPaths} from '../../base/host/named-files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
-import {rememberProgram, requireGoProgram, sha256Of} from '../../cluster/binary/build-file.ts';
+import {DRIVER_NAME, rememberProgram, requireGoProgram, sha256Of} from '../../cluster/binary/build-file.ts';
 import type {ReplacedProgram} from '../../history/case-changes.ts';
 import type {Build} from '../../history/overrides.ts';
 import {listed} from '../../reports/format.ts';
@@ -87,9 +87,11 @@ function pairFiles(
     const named = free.filter((one) => basename(one.file) === name);
     const isTool = (one: string): boolean => TOOLS.includes(one);
     const [program, other] =
-      named.length > 0 || isTool(name) ? named : free.filter((one) => !isTool(basename(one.file)));
+      named.length > 0 || isTool(name) || name === DRIVER_NAME
+        ? named
+        : free.filter((one) => !isTool(basename(one.file)));
     if (program !== undefined && other === undefined) paired.set(program, file);
-    else if (programs.some((one) => one.use === 'tool' && one.origin.name === name))
+    else if (programs.some((one) => one.use !== 'started' && one.origin.name === name))
       throw new InputError(
         `--binary ${file}: the steps of ${place} take ${name} from the folder of etcd, so give a folder with both`,
       );
@@ -109,6 +111,7 @@ function pairFiles(
 function fileInBuild(program: RecordedProgram, build: Build | undefined, given: GivenPrograms): string | undefined {
   const {name = basename(program.file)} = program.origin ?? {};
   if (name === ETCD) return build?.file;
+  if (program.use === 'driver') return build?.driver?.file;
   const near = build === undefined ? [] : [join(dirname(build.file), name)];
   const isAllowed = (file: string): boolean => TOOLS.includes(name) || namedPaths(program.sha256).includes(file);
   const inFolders = given.folders.map((folder) => join(folder, name));
@@ -124,7 +127,7 @@ const recordedCopies = (recorded: readonly RecordedProgram[], {builds, folders}:
   Object.values(builds).flatMap((build) =>
     recorded.flatMap(({origin, sha256}) => {
       const file = join(dirname(build.file), origin?.name ?? ETCD);
-      const isNamed = TOOLS.includes(basename(file)) || folders.includes(dirname(file));
+      const isNamed = [...TOOLS, DRIVER_NAME].includes(basename(file)) || folders.includes(dirname(file));
       return isNamed && sha256Of(file) === sha256 ? [file] : [];
     }),
   );
@@ -164,6 +167,11 @@ export function replacePrograms(
   if (tool !== undefined && lacking !== undefined)
     throw new InputError(
       `--binary ${lacking.file}: the steps of ${place} need ${nameOf(tool)}; build it into ${dirname(lacking.file)}`,
+    );
+  const {build: driverless} = builds.get(missing.find(({use}) => use === 'driver')?.origin?.release ?? '') ?? {};
+  if (driverless !== undefined)
+    throw new InputError(
+      `--binary ${driverless.file}: ${place} runs etcd's Go client, and that of this build cannot be tested, because ${driverless.withoutDriver}`,
     );
   return {
     builds: new Map([...builds].filter(([release]) => isOfReplacedBuild(release))),

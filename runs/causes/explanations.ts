@@ -23,7 +23,10 @@ export const folderOfCause = (name: string): string => `${CAUSES_FOLDER}/${print
 
 /** A record replays only with the same etcdsim and the same binaries. */
 const programsOf = ({code, overrides}: CampaignSpec): string =>
-  fingerprintOf([code, Object.values(buildsIn(overrides) ?? {}).map(({sha256}) => sha256)]);
+  fingerprintOf([
+    code,
+    Object.values(buildsIn(overrides) ?? {}).map(({sha256, driver}) => sha256 + (driver?.sha256 ?? '')),
+  ]);
 
 export const canContinue = ({isCutShort, triedIn, fruitlessCount = 0}: SavedExplanation, {id}: CampaignSpec): boolean =>
   isCutShort === true && triedIn !== id && fruitlessCount < FRUITLESS_MAX;

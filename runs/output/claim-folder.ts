@@ -15,8 +15,9 @@ import {COVER_PROFILE} from '../../reports/campaign/cover-profile.ts';
 import {listed} from '../../reports/format.ts';
 import {DRAFTS_FOLDER} from '../causes/explanations.ts';
 import type {Found} from '../causes/found.ts';
-import type {CampaignSpec} from '../spec.ts';
+import {type CampaignSpec, driverHashesOf, withoutDrivers} from '../spec.ts';
 import {LAST_BUILD_FILE} from '../state/last-build.ts';
+import {DRIVERS_FOLDER} from './kept-drivers.ts';
 import {isFinished, MANIFEST_FILE, type Manifest, readManifest, writeManifest} from './manifest.ts';
 import {RESULTS_FILE} from './result-line.ts';
 import {RUNS_FOLDER} from './result-store.ts';
@@ -31,6 +32,7 @@ const OWN_NAMES = [
   'causes',
   'causes.json',
   'replays',
+  DRIVERS_FOLDER,
   LAST_BUILD_FILE,
   RUNS_FOLDER,
   RESULTS_FILE,
@@ -110,7 +112,8 @@ function requireSame(out: string, before: CampaignSpec, spec: CampaignSpec): voi
     'contents of cases': ({cases}) => cases,
     binaries: ({binaries}) => binaries,
     'the baseline or the diff': ({baseline}) => [baseline],
-    settings: ({overrides, plant}) => [overrides, plant],
+    "the driver of etcd's Go client": driverHashesOf,
+    settings: ({overrides, plant}) => [withoutDrivers(overrides), plant],
     seeds: ({seeds}) => seeds,
     [`--shard (${before.shard.index}/${before.shard.count})`]: ({shard}) => shard,
   };

@@ -8,6 +8,7 @@ import {COST, type CostSummary} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
+import {untestedClientLine} from '../../reports/untested-client.ts';
 import {skippedLines} from '../all.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -21,7 +22,7 @@ import type {Manifest} from '../output/manifest.ts';
 import {isFinished} from '../output/manifest.ts';
 import {aimOf} from '../schedule/weights.ts';
 import type {CampaignSpec} from '../spec.ts';
-import {hasOnlyCost, isOwnBaseline, isPart, scenariosOf} from '../spec.ts';
+import {hasOnlyCost, isOwnBaseline, isPart, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
@@ -208,6 +209,10 @@ function stillOpenWarnings(causes: ReturnType<typeof unchecked>): string[] {
 function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSummary | undefined): string[] {
   const {accepted, file} = input;
   const warnings = stillOpenWarnings(unchecked(input, entries));
+  const untested = scenariosOf(input.file.spec).includes(SEARCH)
+    ? untestedClientLine(input.file.spec.overrides)
+    : undefined;
+  if (untested !== undefined) warnings.push(untested);
   if (file.spec.baseline?.isTooDifferent === true)
     warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
   for (const [name, why] of input.tally.skipped)

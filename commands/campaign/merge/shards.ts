@@ -9,7 +9,7 @@ import {listed} from '../../../reports/format.ts';
 import type {Manifest} from '../../../runs/output/manifest.ts';
 import {isFinished, MANIFEST_FILE, readManifest} from '../../../runs/output/manifest.ts';
 import type {CampaignSpec} from '../../../runs/spec.ts';
-import {campaignKey} from '../../../runs/spec.ts';
+import {campaignKey, driverHashesOf, withoutDrivers} from '../../../runs/spec.ts';
 
 export interface Shard {
   readonly folder: string;
@@ -34,7 +34,8 @@ const PARTS: Readonly<Record<string, (spec: CampaignSpec) => unknown>> = {
   'the contents of its cases': ({cases}) => cases,
   'its binaries': ({binaries}) => binaries,
   'its baseline': ({baseline}) => baseline ?? null,
-  'its settings': ({overrides, plant}) => [overrides, plant],
+  "the driver of etcd's Go client": driverHashesOf,
+  'its settings': ({overrides, plant}) => [withoutDrivers(overrides), plant],
   'its seeds': ({seeds}) => seeds,
   'the number of shards': ({shard}) => shard.count,
 };

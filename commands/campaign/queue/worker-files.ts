@@ -1,6 +1,7 @@
 // commands/campaign/queue/worker-files.ts: whether a worker can take part in a campaign, and with which of its files.
 // Guarantee: a campaign cannot make a worker execute anything but its own shipped cases, and the cases and binaries on
 // its command line.
+
 import {writeFileSync} from 'node:fs';
 import {basename, extname, join} from 'node:path';
 import {isCasePath} from '../../../base/case-path.ts';
@@ -8,12 +9,15 @@ import {InputError} from '../../../base/input-error.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import {type Build, binariesIn, buildOverride, choiceOf, type PlanOverride} from '../../../history/overrides.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
+import {DRIVERS_FOLDER} from '../../../runs/output/kept-drivers.ts';
 import {type CampaignSpec, SPEC_SCHEMA, scenariosOf} from '../../../runs/spec.ts';
 
 /** What the user gave to the worker: paths by their hash. */
 export interface OwnFiles {
   readonly cases: ReadonlyMap<string, string>;
   readonly binaries: ReadonlyMap<string, string>;
+  /** Those of --binary, with their drivers. */
+  readonly builds?: readonly Build[];
   readonly baseline?: Build | undefined;
 }
 
@@ -69,9 +73,20 @@ function withOwnBuild(override: PlanOverride, own: OwnFiles): PlanOverride {
   if (choice.kind !== 'build') return override;
   const {release, build} = choice;
   const file = own.binaries.get(build.sha256);
-  if (file !== undefined) return buildOverride(release, {...build, file});
+  if (file !== undefined) return buildOverride(release, {...build, file, ...ownDriver(release, build, own)});
   throw new InputError(
     `it needs etcd ${release} with SHA-256 ${short(build.sha256)}; give the worker that binary with --binary PATH`,
+  );
+}
+
+/** Throws InputError: with another driver, a seed would give another run. */
+function ownDriver(release: string, {sha256, driver}: Build, {builds = []}: OwnFiles): Pick<Build, 'driver'> {
+  if (driver === undefined) return {};
+  const own = builds.find((one) => one.sha256 === sha256);
+  if (own?.driver?.sha256 === driver.sha256) return {driver: own.driver};
+  throw new InputError(
+    `it needs the driver for the Go client of etcd ${release} with SHA-256 ${short(driver.sha256)}; ` +
+      `copy it from ${DRIVERS_FOLDER}/ in the campaign's --out folder into the folder of the worker's binary`,
   );
 }
 
