@@ -8,6 +8,7 @@ import {InputError} from '../base/input-error.ts';
 import {LIMITS, limitText} from '../base/limits.ts';
 import {joinedText} from '../base/parse-memory.ts';
 import {operationCounts} from '../history/call-log.ts';
+import {countFindings, countingIn} from '../history/counted-findings.ts';
 import {exemptionsIn} from '../history/exemptions.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import type {LeftOut} from '../history/left-out.ts';
@@ -213,7 +214,8 @@ function createRunRecordChecker({place, budget}: CheckHistoryOptions): HistoryRe
       const found = isPartial
         ? []
         : checkRun(evidenceOf(record, exemptionsIn(record.plan)), budget ?? SWEEP_STEPS_MAX_DEFAULT);
-      const {findings, accepted} = withoutAccepted([...found, ...checkProgram(record)], record.accept);
+      const counted = countFindings([...found, ...checkProgram(record)], countingIn(record.overrides ?? []));
+      const {findings, accepted} = withoutAccepted(counted.findings, record.accept);
       const recorded = recordedOnly(record, findings);
       return {
         format: 'etcdsim',

@@ -5,6 +5,7 @@
 import {assert} from '../base/assert.ts';
 import {excused} from '../history/findings/excuse.ts';
 import type {Finding} from '../history/findings/finding.ts';
+import {isIndependent} from '../history/findings/independent.ts';
 import type {LeftOutName} from '../history/left-out.ts';
 import type {WatchLog} from '../history/watch-log.ts';
 import {checkAuthAnswers} from './auth/check-answers.ts';
@@ -57,14 +58,18 @@ export function checkRunWithGaps(
 ): Finding[] {
   const generations = splitByGeneration(evidence).map((one, at) => (at === 0 ? withPast(one) : one));
   const findings = checkGenerations(evidence, generations, SWEEP_STEPS_MAX_DEFAULT, leftOut);
-  for (const generation of findings.length === 0 ? generations : []) {
+  for (const generation of findings.every(isIndependent) ? generations : []) {
     const {leases = []} = generation;
     const excuses = leases.length === 0 ? [] : excusesInEffect({...generation, leases});
     if (hasEndlessTime(generation)) excuses.push('endless-ttl');
     for (const excuse of excuses) {
       const withoutExcuses = [...(generation.withoutExcuses ?? []), excuse];
       const strict = checkGeneration({...generation, withoutExcuses}, SWEEP_STEPS_MAX_DEFAULT, new Set());
-      if (strict.some((one) => one.kind === 'violation' && exemptionFor(one, evidence) === undefined))
+      if (
+        strict.some(
+          (one) => one.kind === 'violation' && !isIndependent(one) && exemptionFor(one, evidence) === undefined,
+        )
+      )
         leftOut.add(excuse);
     }
   }

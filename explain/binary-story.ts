@@ -6,7 +6,7 @@ import {writeText} from '../base/host/files.ts';
 import {InputError} from '../base/input-error.ts';
 import {changedPlaces, withCoverage} from '../cluster/binary/etcd-functions.ts';
 import {overridesFor, virtualEngineOf} from '../history/engine.ts';
-import {isDifference, isRace} from '../history/findings/same-failure.ts';
+import {isIndependent} from '../history/findings/independent.ts';
 import {namesOfReleases} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Story} from '../reports/story/story.ts';
@@ -44,13 +44,12 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
   const places = Object.values(engine.binaries)
     .slice(-1)
     .flatMap((build) => changedPlaces(build, changed ?? [], ran));
-  // The model cannot run the user's program, and has no data races.
+  // The model cannot run the user's program, and has neither data races nor proxies.
   const isTried =
     changed === undefined &&
     story.cause.kind === 'new' &&
     small.program === undefined &&
-    !isRace(story.guarantee) &&
-    !small.findings.some(isDifference);
+    !isIndependent(story.guarantee);
   const {runCount = 0, diagnosis = undefined} = isTried ? await tryOnModel([small, original]) : {};
   const binary = {
     builds: namesOfReleases(story.run.releases, overridesFor(engine)),

@@ -3,8 +3,8 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
-import {isRaceOfProgram} from '../history/counted-race.ts';
-import {isRace} from '../history/findings/same-failure.ts';
+import {isRaceOfProgram} from '../history/findings/data-race.ts';
+import {isIndependent} from '../history/findings/independent.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Story} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';
@@ -222,8 +222,8 @@ const REPAIR_TRIALS = 80;
 function finished(small: Small, failure: Diagnosis, search: Search): Small {
   const budget = search.budget.until(REPAIR);
   if (failure.cure === undefined || failure.cure.kind === 'later-release') {
-    // A data race has not ended the run, so its harm would have shown already.
-    const isHarmless = isHidden(small.finding) && !isRace(small.finding) && small.kept === undefined;
+    // An independent finding has not ended the run, so its harm would have shown already.
+    const isHarmless = isHidden(small.finding) && !isIndependent(small.finding) && small.kept === undefined;
     const harmful = isHarmless && small.plan.repeat === undefined ? withLaterHarm(small, budget) : small;
     if (failure.cure === undefined || isRegressionTest(harmful, failure)) return {...small, ...harmful};
   }

@@ -1,7 +1,9 @@
 // history/engine.ts: what executes a run. Three questions are separate: which clock the members run on, which program
 // they are, and whether etcdsim can look into them. Faults and checks declare what they need, and the engine says what
 // it offers.
+
 import {SCHEDULE_VERSION, type ScheduleVersion} from '../base/schedule-version.ts';
+import {type Counting, countingIn} from './counted-findings.ts';
 import type {GoProgram} from './go-program.ts';
 import {
   BLACK_BOX_OVERRIDE,
@@ -9,48 +11,38 @@ import {
   binariesIn,
   buildOverride,
   buildsIn,
-  differenceIn,
-  differenceOverride,
   isBlackBox,
   type PlanOverride,
   programIn,
   programOverride,
-  raceIn,
-  raceOverride,
+  type Selection,
   scheduleIn,
   scheduleOverride,
-  type WarningChoice,
-  warningChoiceIn,
+  selectionOverride,
   warningsOverride,
 } from './overrides.ts';
 
 /** Plain data, so that it can be sent to another thread. */
 export type Engine =
-  | {
+  | (Counting & {
       readonly clock: 'virtual';
       readonly program: 'model';
       readonly view: 'inside' | 'outside';
       /** Releases that a case may name although the model does not know them. Each behaves like the nearest known one. */
       readonly newer?: readonly string[];
-      readonly warnings?: WarningChoice;
       /** Absent: the newest. */
       readonly schedule?: ScheduleVersion;
-    }
-  | {
+    })
+  | (Counting & {
       readonly clock: 'virtual';
       readonly program: 'binary';
       readonly view: 'outside';
       /** By the name that plans have for each: its version, with a number if there are several builds of it. */
       readonly binaries: Readonly<Record<string, Build>>;
-      /** A difference from the model that counts as a violation, so that it can be shrunk, replayed and bisected. */
-      readonly difference?: string | undefined;
-      /** The only data race that counts, for the same purposes. */
-      readonly race?: string | undefined;
       /** The user's program, which is a client in the runs of plans. */
       readonly client?: GoProgram | undefined;
-      readonly warnings?: WarningChoice;
       readonly schedule?: ScheduleVersion;
-    }
+    })
   | {
       readonly clock: 'real';
       readonly program: 'binary';
@@ -71,17 +63,15 @@ export const BLACK_BOX: VirtualEngine = {...MODEL, view: 'outside'};
 /** Real processes in the virtual world. */
 export const onBuilds = (
   binaries: Readonly<Record<string, Build>>,
-  difference?: string,
+  only?: readonly Selection[],
   client?: GoProgram,
-  race?: string,
 ): VirtualEngine => ({
   clock: 'virtual',
   program: 'binary',
   view: 'outside',
   binaries,
-  ...(difference === undefined ? {} : {difference}),
+  ...(only === undefined ? {} : {only}),
   ...(client === undefined ? {} : {client}),
-  ...(race === undefined ? {} : {race}),
 });
 
 /** Real processes in real time. */
@@ -121,10 +111,8 @@ export function virtualEngineOf(run: WithOverrides): VirtualEngine {
   const {overrides = []} = run;
   const builds = buildsIn(overrides);
   const ofModel = isBlackBox(overrides) ? BLACK_BOX : MODEL;
-  const plain =
-    builds === undefined ? ofModel : onBuilds(builds, differenceIn(overrides), programIn(overrides), raceIn(overrides));
-  const warnings = warningChoiceIn(overrides);
-  const engine = warnings === undefined ? plain : {...plain, warnings};
+  const plain = builds === undefined ? ofModel : onBuilds(builds, undefined, programIn(overrides));
+  const engine = {...plain, ...countingIn(overrides)};
   const schedule = scheduleOf(run);
   return schedule === SCHEDULE_VERSION ? engine : {...engine, schedule};
 }
@@ -134,17 +122,12 @@ export function overridesFor(engine: VirtualEngine): PlanOverride[] {
   const ofAll = [
     ...(engine.schedule === undefined ? [] : [scheduleOverride(engine.schedule)]),
     ...(engine.warnings === undefined ? [] : [warningsOverride(engine.warnings)]),
+    ...(engine.only ?? []).map(selectionOverride),
   ];
   if (engine.program === 'model') return engine.view === 'outside' ? [BLACK_BOX_OVERRIDE, ...ofAll] : ofAll;
   const builds = Object.entries(engine.binaries).map(([release, build]) => buildOverride(release, build));
-  const {difference, race, client} = engine;
-  return [
-    ...builds,
-    ...ofAll,
-    ...(difference === undefined ? [] : [differenceOverride(difference)]),
-    ...(race === undefined ? [] : [raceOverride(race)]),
-    ...(client === undefined ? [] : [programOverride(client)]),
-  ];
+  const {client} = engine;
+  return [...builds, ...ofAll, ...(client === undefined ? [] : [programOverride(client)])];
 }
 
 /** The user's program that the engine runs with each plan. */

@@ -1,5 +1,5 @@
 // history/failed-start.ts: whether a run has failed before it tested anything.
-import {isRace} from './findings/same-failure.ts';
+import {isIndependentViolation} from './findings/independent.ts';
 import type {RunRecord} from './run-record.ts';
 
 /** Has any request succeeded? */
@@ -9,7 +9,7 @@ export const hasServed = ({operations, calls = []}: Pick<RunRecord, 'operations'
 /** No request has succeeded, or the operator has not got past the first step. */
 export function hasFailedAtStart(record: RunRecord): boolean {
   const {verdict, findings, timeline} = record;
-  if (findings.every(isRace)) return false;
+  if (findings.every(isIndependentViolation)) return false;
   if (verdict !== 'violation' && !findings.some(({rule}) => rule === 'thread-spins')) return false;
   const [first, second] = timeline.filter((event) => event.kind === 'note' && event.about?.kind === 'step');
   const isInFirstStep = first !== undefined && second === undefined && findings[0]?.step === 'wait-healthy';

@@ -66,7 +66,16 @@ export function namesOfReleases(releases: readonly string[], overrides: readonly
   });
 }
 
-/** What becomes of the warnings about the requests of the user's program. */
+/** The words of `--fail-on` that select an independent finding. Each is stored after `engine:`. */
+export const SELECTED_AS = ['difference', 'race', 'finding'] as const;
+
+/** An independent finding that counts while others do not. `selectionOf` in counted-findings.ts makes it from a finding. */
+export interface Selection {
+  readonly as: (typeof SELECTED_AS)[number];
+  readonly about: string;
+}
+
+/** What becomes of warnings. */
 export interface WarningChoice {
   /** They are failures. */
   readonly fails: boolean;
@@ -81,8 +90,7 @@ export type Choice =
   | {readonly kind: 'binary'; readonly release: string; readonly file: string}
   | {readonly kind: 'build'; readonly release: string; readonly build: Build}
   | {readonly kind: 'program'; readonly program: GoProgram}
-  | {readonly kind: 'difference'; readonly about: string}
-  | {readonly kind: 'race'; readonly about: string}
+  | {readonly kind: 'selection'; readonly selection: Selection}
   | ({readonly kind: 'warnings'} & WarningChoice)
   | {readonly kind: 'schedule'; readonly version: ScheduleVersion}
   | {readonly kind: 'case-changes'; readonly changes: CaseChanges}
@@ -91,8 +99,7 @@ export type Choice =
 const PLAN_FILE = 'plan:';
 const ETCD_BINARY = 'etcd:';
 const BUILD = 'binary:';
-const DIFFERENCE = 'engine:difference';
-const RACE = 'engine:race';
+const ENGINE = 'engine:';
 const PROGRAM = 'engine:program';
 const WARNINGS = 'engine:warnings';
 const SCHEDULE = 'engine:schedule';
@@ -164,17 +171,13 @@ function warningChoiceOf(value: unknown): WarningChoice {
 /** The model is observed only from outside. */
 export const BLACK_BOX_OVERRIDE: PlanOverride = {path: 'engine:view', value: 'outside'};
 
-/** The differences from the model that have this `expectation` are violations. */
-export const differenceOverride = (about: string): PlanOverride => ({path: DIFFERENCE, value: about});
+export const selectionOverride = ({as, about}: Selection): PlanOverride => ({path: `${ENGINE}${as}`, value: about});
 
-export const differenceIn = (overrides: readonly PlanOverride[]): string | undefined =>
-  overrides.map(choiceOf).find((choice) => choice.kind === 'difference')?.about;
+export const selectionsIn = (overrides: readonly PlanOverride[]): Selection[] =>
+  overrides.map(choiceOf).flatMap((choice) => (choice.kind === 'selection' ? [choice.selection] : []));
 
-/** Of the data races, only the one with this `expectation` is a violation. */
-export const raceOverride = (about: string): PlanOverride => ({path: RACE, value: about});
-
-export const raceIn = (overrides: readonly PlanOverride[]): string | undefined =>
-  overrides.map(choiceOf).find((choice) => choice.kind === 'race')?.about;
+export const withoutSelections = (overrides: readonly PlanOverride[]): PlanOverride[] =>
+  overrides.filter((override) => choiceOf(override).kind !== 'selection');
 
 /** The run has the schedule of an earlier etcdsim. */
 export const scheduleOverride = (version: ScheduleVersion): PlanOverride => ({path: SCHEDULE, value: version});
@@ -199,8 +202,8 @@ export const hasNoExemptions = (overrides: readonly PlanOverride[]): boolean =>
   overrides.some(({path, value}) => path === NO_EXEMPTIONS_OVERRIDE.path && value === false);
 
 export function choiceOf({path, value}: PlanOverride): Choice {
-  if (path === DIFFERENCE) return {kind: 'difference', about: String(value)};
-  if (path === RACE) return {kind: 'race', about: String(value)};
+  const as = SELECTED_AS.find((word) => path === `${ENGINE}${word}`);
+  if (as !== undefined) return {kind: 'selection', selection: {as, about: String(value)}};
   if (path === SCHEDULE) return {kind: 'schedule', version: value === 1 ? 1 : SCHEDULE_VERSION};
   if (path === WARNINGS) return {kind: 'warnings', ...warningChoiceOf(value)};
   if (path === CASE_CHANGES) return {kind: 'case-changes', changes: caseChangesOf(value)};
@@ -219,11 +222,9 @@ export function buildsIn(overrides: readonly PlanOverride[]): Readonly<Record<st
   return given.length === 0 ? undefined : Object.fromEntries(given.map(({release, build}) => [release, build]));
 }
 
-/** The same as overrides, with the difference, the race and the warnings that count in their runs, and their schedule. */
+/** The same as overrides, with the selected findings and the warnings that count in their runs, and their schedule. */
 export const buildOverridesIn = (overrides: readonly PlanOverride[]): PlanOverride[] =>
-  overrides.filter((override) =>
-    ['build', 'difference', 'race', 'warnings', 'schedule'].includes(choiceOf(override).kind),
-  );
+  overrides.filter((override) => ['build', 'selection', 'warnings', 'schedule'].includes(choiceOf(override).kind));
 
 /** Paths of the binaries that the overrides name for real time, by release; undefined: the run is simulated. */
 export function binariesIn(overrides: readonly PlanOverride[]): Readonly<Record<string, string>> | undefined {

@@ -1,11 +1,19 @@
 // reports/reproduce.ts: commands that reproduce a run, quoted for a shell.
+
 import {argumentFor} from '../base/case-path.ts';
 import {CODE_VERSION} from '../base/code-version.ts';
 import {RECORD_FILE} from '../base/run-files.ts';
-import {isRaceOfProgram} from '../history/counted-race.ts';
 import {engineOf, offers} from '../history/engine.ts';
+import {isRaceOfProgram} from '../history/findings/data-race.ts';
 import type {GoProgram} from '../history/go-program.ts';
-import {type Choice, choiceOf, NO_EXEMPTIONS_OVERRIDE, planFileIn} from '../history/overrides.ts';
+import {
+  type Choice,
+  choiceOf,
+  NO_EXEMPTIONS_OVERRIDE,
+  planFileIn,
+  selectionOverride,
+  selectionsIn,
+} from '../history/overrides.ts';
 import type {RunRecord} from '../history/run-record.ts';
 
 /** What the commands on a page depend on, as the user's shell takes it. */
@@ -70,9 +78,9 @@ export function optionsFor({overrides = []}: Pick<RunRecord, 'overrides'>): stri
   return [...choices.filter((choice) => !isProgram(choice)), ...choices.filter(isProgram)].map(optionFor);
 }
 
-/** Without it, the plan of a record that has failed by a difference from the model passes on every build, and any data race fails it. */
-export const differenceOption = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
-  optionsFor({overrides: overrides.filter((one) => ['difference', 'race'].includes(choiceOf(one).kind))});
+/** Without it, the plan of a record that has failed by a difference from the model passes on every build, and any other independent finding fails it. */
+export const selectionOptions = ({overrides = []}: Pick<RunRecord, 'overrides'>): string[] =>
+  optionsFor({overrides: selectionsIn(overrides).map(selectionOverride)});
 
 function programOptions({file, args, variables, files, replicas, keys = {}, localPorts, tls}: GoProgram): string {
   const words = [
@@ -98,8 +106,7 @@ function optionFor(choice: Exclude<Choice, {kind: 'case-changes'}>): string {
       ...choice.off.map((rule) => `--accept warning=${shellWord(rule)}`),
     ].join(' ');
   if (choice.kind === 'black-box') return '--black-box';
-  if (choice.kind === 'difference') return `--fail-on ${shellWord(`difference=${choice.about}`)}`;
-  if (choice.kind === 'race') return `--fail-on ${shellWord(`race=${choice.about}`)}`;
+  if (choice.kind === 'selection') return `--fail-on ${shellWord(`${choice.selection.as}=${choice.selection.about}`)}`;
   const {path, value} = choice;
   if (path === NO_EXEMPTIONS_OVERRIDE.path && value === false) return '--no-exemptions';
   const option = typeof value === 'string' ? OWN_OPTIONS[path] : undefined;

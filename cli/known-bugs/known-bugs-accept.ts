@@ -11,7 +11,8 @@ import {repeatableOf} from '../../explain/cause/record-repeatable.ts';
 import {repeatRecord} from '../../explain/repeat/repeat-record.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isRace, isSameFailure} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {isSameFailure} from '../../history/findings/same-failure.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {guaranteeOf} from '../../reports/guarantees.ts';
@@ -47,11 +48,13 @@ async function linesFor(path: string, hash: boolean): Promise<string[]> {
   const again = namingFindings(repeated ?? record).filter((one) => isSameFailure(finding, one));
   const naming = finding.detail === undefined && again.length > 0 ? again : namingFindings(record);
   const nameOf = (one: Finding): string => printedNameOf(nameOfFinding(one, record.scenario));
-  const names = bugs ?? naming.filter((one) => !isRace(one)).map(nameOf);
+  const names = bugs ?? naming.filter((one) => !isIndependent(one)).map(nameOf);
   const commentOf = (name: string): string =>
     `${KNOWN_BUGS.get(name)?.title ?? guaranteeOf(finding).title} (etcd ${record.releases.join(', ')})`;
-  const races = record.findings.filter(isRace).map((one) => `${nameOf(one)}  # ${printable(one.message)}`);
-  return [...names.map((name) => `${name}  # ${printable(commentOf(name))}`), ...races];
+  const independent = namingFindings(record)
+    .filter(isIndependent)
+    .map((one) => `${nameOf(one)}  # ${printable(one.message)}`);
+  return [...names.map((name) => `${name}  # ${printable(commentOf(name))}`), ...independent];
 }
 
 interface Cause {

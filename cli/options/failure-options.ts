@@ -46,6 +46,11 @@ const FAIL_ON = {
     old: '--fail-on-difference <what>',
   },
   race: {form: 'race=FUNCTIONS', meaning: 'this data race, and no other one', field: 'failOnRace'},
+  finding: {
+    form: 'finding=WHAT',
+    meaning: 'this finding, such as a crash of a proxy, and no other one of those that let a run go on',
+    field: 'failOnFinding',
+  },
 } as const satisfies Record<string, Value>;
 
 const FILE = 'FILE';

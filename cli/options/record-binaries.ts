@@ -19,7 +19,7 @@ import {type Build, buildsIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {usesDriver} from '../../history/uses-driver.ts';
-import {differenceOption, shellWord} from '../../reports/reproduce.ts';
+import {selectionOptions, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
 import {programBytes} from '../../sim/linux/executable/program-bytes.ts';
@@ -70,7 +70,7 @@ async function useRecorded(record: RunRecord, path: string, paths: readonly stri
   const builds = buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {};
   const other = Object.values(builds).find(({sha256}) => !isRecorded(sha256));
   if (other === undefined) return rebuildDrivers(record, ofRecord);
-  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...differenceOption(record)];
+  const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...selectionOptions(record)];
   throw new InputError(
     `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
       (isFailureOfBinaries(record)

@@ -1,6 +1,6 @@
 // cli/options/warning-options.ts: `--fail-on warning` and `--accept warning`, for `run`, `campaign` and `serve`.
 
-import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
+import {WARNING_RULE_NAMES} from '../../history/findings/independent.ts';
 import {type PlanOverride, warningsOverride} from '../../history/overrides.ts';
 import {checkName} from '../../library/run/names.ts';
 
@@ -12,7 +12,7 @@ export interface WarningsGiven {
 /** The names of the rules. Throws InputError. */
 export function ignoredWarnings({ignoreWarning = []}: WarningsGiven): string[] {
   const names = ignoreWarning.flatMap((text) => text.split(','));
-  for (const name of names) checkName(name, TRAFFIC_RULE_NAMES, '--accept warning: there is no rule');
+  for (const name of names) checkName(name, WARNING_RULE_NAMES, '--accept warning: there is no rule');
   return names;
 }
 

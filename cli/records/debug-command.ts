@@ -15,7 +15,7 @@ import {programIn} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
-import {debugLine, differenceOption, optionsFor, scenarioWord, shellWord} from '../../reports/reproduce.ts';
+import {debugLine, optionsFor, scenarioWord, selectionOptions, shellWord} from '../../reports/reproduce.ts';
 import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {hasDwarf} from '../../sim/linux/executable/go-table.ts';
 import {EXIT_ERROR, EXIT_UNKNOWN} from '../exit-code.ts';
@@ -50,7 +50,7 @@ function wantedByRestart(args: readonly string[]): WantedStop {
 function searchLine(record: RunRecord, path: string): string {
   if (isServedPlan(record.plan)) return `${programName()} serve --binary BUILD, with your client`;
   const what = isCasePlan(record.plan) ? scenarioWord(record.scenario) : `--plan ${shellWord(path)}`;
-  return [programName(), 'run', what, '--binary BUILD', ...differenceOption(record), '--seeds 1..20'].join(' ');
+  return [programName(), 'run', what, '--binary BUILD', ...selectionOptions(record), '--seeds 1..20'].join(' ');
 }
 
 function requireBinaries(record: RunRecord, path: string): void {

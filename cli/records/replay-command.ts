@@ -8,7 +8,7 @@ import {isOfThisCode} from '../../explain/repeat/code-commit.ts';
 import type {Played} from '../../explain/repeat/repeat-record.ts';
 import {playRecord} from '../../explain/repeat/repeat-record.ts';
 import {conclude} from '../../history/conclusion.ts';
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../history/findings/independent.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, readCasePlan} from '../../library/journal/record.ts';
@@ -119,6 +119,6 @@ function print({scenario, seed, verdict, findings, differences = [], releases}: 
   const etcd = releases.length === 0 ? '' : `, etcd ${releases.join(', ')}`;
   console.log(`${listedName(scenario)} seed ${seed}: ${verdictWords({verdict, findings})}${etcd}`);
   // A campaign offers the replay of a run that passes, and only differs from the model.
-  const shown = findings.every(isRace) ? [...findings, ...differences] : findings;
+  const shown = findings.every(isIndependentViolation) ? [...findings, ...differences] : findings;
   for (const {check, message} of shown) console.log(`${check}: ${message}`);
 }

@@ -32,7 +32,7 @@ describe.runIf(go && binary)('a program with the race detector', () => {
 
   function run(parts: readonly string[], race?: string) {
     const program = inspectProgram({command: ['./detector', ...parts], variables: {}, files: [], directory});
-    return runStored(PLAN, {seed: 1, engine: onBuilds(builds(), undefined, program, race)});
+    return runStored(PLAN, {seed: 1, engine: onBuilds(builds(), race && [{as: 'race', about: race}], program)});
   }
 
   beforeAll(() => {
@@ -64,7 +64,7 @@ describe.runIf(go && binary)('a program with the race detector', () => {
   });
 
   test('a build without the detector can neither show a race nor be the baseline of one with it', () => {
-    const engine = onBuilds(builds(), undefined, undefined, TABLE);
+    const engine = onBuilds(builds(), [{as: 'race', about: TABLE}]);
     expect(() => runStored(PLAN, {seed: 1, engine})).toThrow('no binary was built with -race');
     const {file, sha256} = inspectProgram({command: ['./detector'], variables: {}, files: [], directory});
     const racing = onBuilds({'3.5.16': {file, sha256, version: '3.5.16'}});

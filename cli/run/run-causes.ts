@@ -4,7 +4,7 @@ import {join, relative} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {listedName} from '../../base/case-path.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {oldSignatureOf} from '../../history/legacy/findings.ts';
 import type {CampaignReport, ReportedRun} from '../../reports/campaign/campaign-report.ts';
 import {counted} from '../../reports/format.ts';
@@ -48,7 +48,7 @@ export function listedCauses(
   const named = tally.failures.flatMap((run) =>
     causes
       .failuresOf(run.line)
-      .map(({name, finding}) => ({run: isRace(finding) ? {...run, finding} : run, group: name})),
+      .map(({name, finding}) => ({run: isIndependent(finding) ? {...run, finding} : run, group: name})),
   );
   const rankOf = (run: FailedRun): number => (explained.has(keyOfRun(run)) ? 0 : 1);
   return entriesOf({...options, id: options.spec.id, found})

@@ -16,11 +16,9 @@ import {
   binaryOverride,
   buildOverridesIn,
   buildsIn,
-  differenceOverride,
   NO_EXEMPTIONS_OVERRIDE,
   planFileIn,
   programIn,
-  raceOverride,
   scheduleOverride,
 } from '../../history/overrides.ts';
 import type {Repeated, RunRecord} from '../../history/run-record.ts';
@@ -51,6 +49,7 @@ import {inPlaceOf, type ProgramGiven, programOverrides, requireBinaryFor} from '
 import type {PathGiven} from '../options/release-path.ts';
 import {withPath} from '../options/release-path.ts';
 import {namesAll, scenarioNames, shippedCasesIn} from '../options/scenario-names.ts';
+import {selectionOverrides} from '../options/selection-options.ts';
 import type {SeedRange} from '../options/values.ts';
 import {
   oneSeedNote,
@@ -89,6 +88,7 @@ export interface RunArguments extends PathGiven, ProgramGiven, WarningsGiven {
   readonly program?: readonly PlanOverride[];
   readonly failOnDifference?: string;
   readonly failOnRace?: string;
+  readonly failOnFinding?: string;
   readonly schedule?: '1' | '2';
   readonly compare?: boolean;
   readonly shrink?: boolean;
@@ -128,8 +128,7 @@ export async function runCommand(names: readonly string[], typed: RunArguments):
   const builds = [
     ...(binaries.length > 0 && mayUseDriver(named, typed) ? await useDrivers(binaries) : binaries),
     ...schedule,
-    ...countedDifference(typed),
-    ...countedRace(typed),
+    ...selectionOverrides(typed),
     ...chosenWarnings(typed),
   ];
   const real = [...(typed.etcd ?? []).map((text) => parseBinary(text).release), ...Object.keys(buildsIn(builds) ?? {})];
@@ -145,19 +144,6 @@ function chosenWarnings(typed: RunArguments): PlanOverride[] {
   if (overrides.length > 0 && typed.binary === undefined)
     throw new InputError('--fail-on warning and --accept warning are for Go programs, which need --binary PATH');
   return overrides;
-}
-
-function countedDifference({failOnDifference, binary = []}: RunArguments): PlanOverride[] {
-  if (failOnDifference === undefined) return [];
-  if (binary.length === 0)
-    throw new InputError('--fail-on difference: only a binary can differ from the model; add --binary PATH');
-  return [differenceOverride(failOnDifference)];
-}
-
-function countedRace({failOnRace, binary = []}: RunArguments): PlanOverride[] {
-  if (failOnRace === undefined) return [];
-  if (binary.length === 0) throw new InputError('--fail-on race: only a binary has data races; add --binary PATH');
-  return [raceOverride(failOnRace)];
 }
 
 /** `given` has whole releases, and a path in the form of `--path`. */

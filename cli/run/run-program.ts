@@ -74,7 +74,7 @@ function addCluster(run: Command): void {
 }
 
 function addFailures(run: Command): void {
-  addFailOn(run, ['warning', 'difference', 'race']);
+  addFailOn(run, ['warning', 'difference', 'race', 'finding']);
   addAccept(run, ['file', 'warning'])
     .addOption(
       hiddenOption('--schedule <version>', '1: order the events as etcdsim 0.3.0 did, to repeat its runs').choices([

@@ -8,8 +8,8 @@ import type {Status} from '../../commands/serve/control/control.ts';
 import {statusLines} from '../../commands/serve/control/control.ts';
 import type {CommandEnd} from '../../commands/serve/control/user-command.ts';
 import {type Conclusion, conclude, type Evidence} from '../../history/conclusion.ts';
-import {TRAFFIC_RULE_NAMES} from '../../history/findings/rules/program-traffic.ts';
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isRace} from '../../history/findings/data-race.ts';
+import {isWarning} from '../../history/findings/independent.ts';
 import type {LeftOut} from '../../history/left-out.ts';
 import {PROGRAM} from '../../history/program-log.ts';
 import {verdictOf} from '../../history/verdict.ts';
@@ -52,7 +52,7 @@ interface Ready extends Status {
 export function aboutEtcd(run: ServedRun): ServedRun {
   const findings = run.findings.filter((one) => one.check !== 'program' && !(isRace(one) && one.member === PROGRAM));
   if (findings.length === run.findings.length) return run;
-  const mistakes = run.findings.filter(({rule}) => TRAFFIC_RULE_NAMES.some((name) => name === rule));
+  const mistakes = run.findings.filter((one) => one.check === 'program' && isWarning(one));
   return {...run, findings, warnings: [...run.warnings, ...mistakes], verdict: verdictOf(findings)};
 }
 
@@ -215,8 +215,8 @@ function lastLineOf(ending: Ending): string {
     sentences.push(`Your command (${printable(words[0] ?? '')}) ${how}.`);
   }
   if (ending.reported !== undefined) sentences.push(`Your test has reported a failure: ${printable(ending.reported)}.`);
-  if (run.warnings.length > 0)
-    sentences.push(`The requests of your program show ${counted(run.warnings.length, 'mistake')}.`);
+  const mistakeCount = run.warnings.filter(({check}) => check === 'program').length;
+  if (mistakeCount > 0) sentences.push(`The requests of your program show ${counted(mistakeCount, 'mistake')}.`);
   if (mistake !== undefined) sentences.push(`Your input has a mistake: ${mistake}.`);
   else if (one?.state === 'failed') sentences.push(`Your case failed: ${one.failure}.`);
   if (chaos?.steps === 'failed') sentences.push('A step of the scenario did not succeed.');

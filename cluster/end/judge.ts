@@ -6,8 +6,7 @@ import {checkProgram} from '../../checkers/program.ts';
 import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/run-evidence.ts';
 import {checkKindsAnswered} from '../../checkers/unanswered-kinds.ts';
 import type {ClusterLog} from '../../history/cluster-log.ts';
-import {withDifference} from '../../history/counted-difference.ts';
-import {withRaces} from '../../history/counted-race.ts';
+import {countFindings} from '../../history/counted-findings.ts';
 import {hasServed} from '../../history/failed-start.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding as makeFinding} from '../../history/findings/finding.ts';
@@ -60,26 +59,26 @@ export function judgeRun(run: FinishedRun): Judgement {
   const {cluster} = run;
   const {engine, recorder} = run.port;
   for (const name of notApplicable(engine, run.faults)) recorder.leftOut.add(name);
-  const {warnings, failed} = ofProgramTraffic(run);
   // What a history shows after a failure of the simulator proves nothing.
   const failures = run.watched.filter(({kind, rule}) => kind === 'error' || rule === 'thread-spins');
-  const isInDoubt = failures.length > 0 || (run.port.unsupported ?? []).length > 0;
+  const unsupported = run.port.unsupported ?? [];
+  const isInDoubt = failures.length > 0 || unsupported.length > 0;
   const differences = isInDoubt || run.history === 'cut' ? hangsAtStart(run) : (run.port.differences?.() ?? []);
-  const evidence = {...withTrustedLog(evidenceIn(run), differences), ...(warnings.length === 0 ? {} : {warnings})};
-  const excuse = damagedQuorum(run);
-  const found = (failures.length > 0 ? failures : [...allFindings(run, evidence), ...failed, ...recorder.reported]).map(
-    (one) => excused(one, excuse),
+  const checked = withTrustedLog(evidenceIn(run), differences);
+  const counting = engine.clock === 'virtual' ? engine : {};
+  const {findings: found, warnings} = countFindings(
+    failures.length > 0 ? failures : allFindings(run, checked),
+    counting,
   );
-  const counted = engine.clock === 'virtual' && engine.program === 'binary' ? engine : undefined;
-  // A race is one whatever else has happened in its run.
-  const findings = withRaces(inDoubt(found, run.port.unsupported ?? []), run.port.races?.() ?? [], counted?.race);
+  const excuse = damagedQuorum(run);
+  const blamed = inDoubt(
+    found.map((one) => excused(one, excuse)),
+    unsupported,
+  );
+  // Nothing that has happened in the run excuses a data race or a difference.
+  const {findings} = countFindings([...blamed, ...(run.port.races?.() ?? []), ...differences], counting);
+  const evidence = {...checked, ...(warnings.length > 0 && {warnings}), ...(differences.length > 0 && {differences})};
   const leftOut = leftOutOf(recorder.leftOut);
-  if (differences.length > 0)
-    return {
-      findings: withDifference({findings, differences}, counted?.difference),
-      evidence: {...evidence, differences},
-      leftOut,
-    };
   if (cluster === undefined) return {findings, evidence, leftOut};
   return {
     leftOut,
@@ -92,15 +91,6 @@ export function judgeRun(run: FinishedRun): Judgement {
 function withTrustedLog(evidence: JudgedRecord, differences: readonly Finding[]): JudgedRecord {
   const {applied: _, ...withoutLog} = evidence;
   return differences.some(({expectation}) => expectation === OTHER_REVISION) ? withoutLog : evidence;
-}
-
-/** The mistakes in the requests of the user's program, as the user wants to have them. */
-function ofProgramTraffic({port, history}: FinishedRun): Record<'warnings' | 'failed', Finding[]> {
-  const {engine, machines, recorder} = port;
-  const {fails = false, off = []} = (engine.clock === 'virtual' ? engine.warnings : undefined) ?? {};
-  const all = history === 'cut' ? [] : (machines?.clients.rules.judge(recorder.timeline) ?? []);
-  const found = all.filter(({rule}) => !off.includes(rule));
-  return fails ? {warnings: [], failed: found} : {warnings: found, failed: []};
 }
 
 function hangsAtStart({port, watched}: FinishedRun): Finding[] {
@@ -156,7 +146,9 @@ function allFindings(run: FinishedRun, evidence: JudgedRecord): Finding[] {
   // A case says itself which of its requests must succeed.
   const isPlan = history === 'whole' && run.faults !== undefined;
   const unanswered = isPlan ? checkKindsAnswered(evidence, run.port.nowUs()) : [];
-  return [...ofEtcd, ...unanswered, ...checkProgram(evidence)];
+  const {machines, recorder} = run.port;
+  const mistakes = history === 'cut' ? [] : (machines?.clients.rules.judge(recorder.timeline) ?? []);
+  return [...ofEtcd, ...unanswered, ...recorder.reported, ...checkProgram(evidence), ...mistakes];
 }
 
 /** Acknowledged writes that are lost, if a run with a finding has not become idle. */

@@ -1,10 +1,13 @@
 // cluster/end/judged-parts.ts: judges the history of a long run while it grows, and then lets the run forget that part.
 // judge.ts checks the last part, and adds the findings of the others.
+
 import {checkRunWithGaps} from '../../checkers/check-run.ts';
 import {HistoryParts, type Remainder} from '../../checkers/history-parts.ts';
 import {evidenceOf, type JudgedRecord, type RunEvidence} from '../../checkers/run-evidence.ts';
 import {operationCounts} from '../../history/call-log.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {signatureOf} from '../../history/findings/same-failure.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
 import type {WatchRecording} from '../evidence/record-watch.ts';
 import type {ClusterPort} from '../port.ts';
@@ -60,9 +63,9 @@ export class JudgedParts {
       complete = this.history.complete(first, skipped);
       return complete;
     };
-    const known = new Set(this.findings.map(({check, kind}) => `${check} ${kind}`));
+    const known = new Set(this.findings.map(keyOf));
     const all = [...checkRunWithGaps(part, skipped, withPast), ...others];
-    const found = all.filter(({check, kind}) => !known.has(`${check} ${kind}`));
+    const found = all.filter((one) => !known.has(keyOf(one)));
     this.findings.push(...found);
     this.listener(part.earlier === undefined ? complete : part, found);
     return complete;
@@ -81,6 +84,9 @@ export class JudgedParts {
     for (const watch of kept) all.push(shortened(watch, watches.get(watch)));
   }
 }
+
+/** What a later part finds with the same key may only follow from the earlier finding. */
+const keyOf = (found: Finding): string => `${isIndependent(found) ? signatureOf(found) : found.check} ${found.kind}`;
 
 /** Removes the responses before the last complete one. The watch still receives, so it is changed in place. */
 function shortened(watch: WatchRecording, checkedThrough = Number.MAX_SAFE_INTEGER): WatchRecording {

@@ -4,8 +4,8 @@ import {assert, must} from '../../base/assert.ts';
 import type {InputError} from '../../base/input-error.ts';
 import type {CallOutcome, LoggedCall} from '../../history/call-log.ts';
 import type {Exemptions} from '../../history/exemptions.ts';
-import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {exactSignatureOf} from '../../history/findings/same-failure.ts';
 import type {LeaseLog, LeaseRenewal} from '../../history/lease-log.ts';
 import type {LeftOutName} from '../../history/left-out.ts';
@@ -183,8 +183,8 @@ export class Recorder {
 
   /** Takes a finding of an independent check at any time, and the run goes on. Only the first of each failure is kept. */
   report(found: Finding): void {
-    const {check} = found;
-    assert(checkNamed(check).independent !== undefined, 'only an independent finding lets its run go on', {check});
+    const {rule} = found;
+    assert(isIndependent(found), 'only an independent finding lets its run go on', {rule});
     const signature = exactSignatureOf(found);
     if (!this.reportedBySignature.has(signature)) this.reportedBySignature.set(signature, found);
   }

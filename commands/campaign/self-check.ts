@@ -1,7 +1,9 @@
 // commands/campaign/self-check.ts: before a campaign says that it found nothing, it shows that it can find something: a
 // deliberate defect, through the same threads, clients and checks.
+
 import type {Finding} from '../../history/findings/finding.ts';
-import {isRace, isWrongData} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {isWrongData} from '../../history/findings/same-failure.ts';
 import {buildOverridesIn, buildsIn, type PlanOverride, planFileOverride} from '../../history/overrides.ts';
 import type {RunJob} from '../../runs/jobs/job.ts';
 import {decidingFinding} from '../../runs/jobs/job-result.ts';
@@ -74,8 +76,12 @@ export async function selfCheck(
     onResult: (result) => {
       runCount++;
       isFound ||= result.verdict === 'violation' && result.findings.some(showsDefect);
-      // A data race does not keep a build from showing the defect.
-      if (release !== undefined && ['violation', 'unknown'].includes(result.verdict) && !result.findings.every(isRace))
+      // An independent finding does not keep a build from showing the defect.
+      if (
+        release !== undefined &&
+        ['violation', 'unknown'].includes(result.verdict) &&
+        !result.findings.every(isIndependent)
+      )
         failures.push({...decidingFinding(result), atUs: result.findings[0]?.atUs});
     },
   });

@@ -1,8 +1,10 @@
 // commands/debug/first-stop.ts: where the debugger begins in a record: at the exit, at the hold or at the request that the
 // finding is about, or where the user says.
+
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isExit, isRace} from '../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../history/findings/independent.ts';
+import {isExit} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isServedPlan} from '../../library/journal/record.ts';
@@ -77,7 +79,7 @@ function usualStop(record: RunRecord): FirstStop {
   const atFinding = stopAtTime(machines, Math.max(0, atUs - 1), 'just before the finding');
   if (isTestPlan(record.plan)) return atHold(record, atUs) ?? atFailureOfProgram(record, atFinding);
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
-  if (isRace(found)) return atFinding;
+  if (isIndependentViolation(found)) return atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);
   const [hold, request] = [atHold(record, atUs), atRequest(record, found, members)];
   // The author of a case has placed its holds, and asks why a step has failed.

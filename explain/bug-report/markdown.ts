@@ -4,7 +4,7 @@
 import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
@@ -101,7 +101,8 @@ const headingOf = (title: string): string =>
 /** The events, the whole stack of a panic, and the end of the log. */
 function evidenceOf({stack, ...finding}: Finding, story: Story | undefined): string[] {
   // The stack of the model is ours, and says nothing about etcd.
-  const panic = stack !== undefined && !isRace(finding) && story?.lastLines !== undefined ? stack.split('\n') : [];
+  const panic =
+    stack !== undefined && !isIndependent(finding) && story?.lastLines !== undefined ? stack.split('\n') : [];
   return [
     ...(story === undefined ? [] : ['These events led to it:', block(eventLines(story))]),
     ...(panic.length === 0 ? [] : ['The stack:', block(panic.map((line) => line.replace('\t', '    ')))]),
@@ -126,7 +127,7 @@ export function markdownReport({finding, story, environment, replay, recordName,
   const {rule, source} = guaranteeOf(finding);
   const isPromised = !isOnlyExpected(finding.check) && finding.check !== 'expectation';
   const guarantee = isPromised ? [`${promiseOf(finding.check)}: ${rule} (${source}).`] : [];
-  const report = isRace(finding) ? ['', ...(finding.stack ?? '').split('\n')] : [];
+  const report = isIndependent(finding) && finding.stack !== undefined ? ['', ...finding.stack.split('\n')] : [];
   const found = [
     'etcdsim has found it in this form:',
     block([finding.message, ...report]),

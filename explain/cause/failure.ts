@@ -4,7 +4,8 @@ import type {BugAct} from '../../history/acts.ts';
 import {type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
 import {checkNamed, rankOf} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isAlike, isRace, isWrongData} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
@@ -63,10 +64,9 @@ export interface Diagnosis {
 export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | undefined {
   const violations = findings.filter(({kind}) => kind === 'violation');
   const [first] = violations;
-  // A data race comes before other findings only if the user has asked for it.
-  return first !== undefined && isRace(first)
-    ? first
-    : violations.toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
+  // An independent finding comes before other violations only if the engine has selected it.
+  if (first !== undefined && isIndependent(first)) return first;
+  return violations.filter((one) => !isIndependent(one)).toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
 }
 
 /** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */
@@ -94,7 +94,9 @@ export function withFirstFinding(run: FailedRun): FailedRun {
   const violations = run.record.findings.filter(({kind}) => kind === 'violation');
   const [first = run.finding] = violations;
   // That the keys differ says no more than the wrong data itself.
-  const rule = violations.find((one) => isHidden(one) && one.atEvent !== undefined && one.rule !== 'keys-differ');
+  const rule = violations.find(
+    (one) => isHidden(one) && !isIndependent(one) && one.atEvent !== undefined && one.rule !== 'keys-differ',
+  );
   return rule === undefined || isHidden(first) || !isWrongData(first)
     ? {...run, finding: first}
     : {...run, finding: rule, kept: first};

@@ -3,6 +3,7 @@
 
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {isAlike} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -47,8 +48,9 @@ export type Likeness = (like: Finding, other: Finding) => boolean;
 
 /** How a run ends that may have the failure of `like`. `needs`: see needsOf(). */
 export function endingIn(like: Finding, found: Result, needs: readonly string[], isLike: Likeness = isAlike): Ending {
-  const violations = found.findings.filter(({kind}) => kind === 'violation');
-  if (violations.some((other) => isLike(like, other))) return 'fails';
+  const all = found.findings.filter(({kind}) => kind === 'violation');
+  if (all.some((other) => isLike(like, other))) return 'fails';
+  const violations = all.filter((one) => !isIndependent(one));
   if (isBroken(found)) return 'broken';
   // What is found in the history afterwards has not cut the run short.
   if (violations.some(({check, atEvent}) => atEvent !== undefined || checkNamed(check).endsRun === true))

@@ -4,6 +4,7 @@
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {BugAct} from '../../history/acts.ts';
+import {failuresAmong} from '../../history/counted-findings.ts';
 import {virtualEngineOf} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {exactSymptomOf, isAlike, isWrongData} from '../../history/findings/same-failure.ts';
@@ -21,7 +22,7 @@ import {endingIn, needsOf, resultOf} from './reach.ts';
 import type {Difference, Repeatable} from './repeatable.ts';
 
 export interface RecordedRun extends Repeatable {
-  /** The one that the Repeatable is about comes first. */
+  /** Of one failure. The one that the Repeatable is about comes first. */
   readonly violations: readonly [Finding, ...Finding[]];
   /** The same run as the failure of one violation, which only its exact symptom repeats. All share their experiments. */
   readonly about: (violation: Finding) => Repeatable;
@@ -31,10 +32,11 @@ export interface RecordedRun extends Repeatable {
 const hasExactSymptom: Likeness = (like, other) =>
   isWrongData(like) ? isAlike(like, other) : exactSymptomOf(like) === exactSymptomOf(other);
 
-const violationsOf = ({findings}: RunRecord, first: Finding): RecordedRun['violations'] => [
-  first,
-  ...findings.filter((one) => one.kind === 'violation' && one !== first),
-];
+function violationsOf({findings}: RunRecord, first: Finding): RecordedRun['violations'] {
+  const failures = failuresAmong(findings.filter(({kind}) => kind === 'violation'));
+  const own = failures.find((violations) => violations.includes(first)) ?? [];
+  return [first, ...own.filter((one) => one !== first)];
+}
 
 /** Throws InputError if the run did not fail, or if its case no longer fails in the same way. */
 export async function repeatableOf(record: RunRecord, path: string): Promise<RecordedRun> {

@@ -1,8 +1,10 @@
 // explain/fix/recorded-failure.ts: the failure of a record as a reproduction, on its own programs or on others.
+
 import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isAlike, isRace, symptomOf} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {isAlike, symptomOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {
   commonSituation,
@@ -32,9 +34,9 @@ export interface RecordOptions {
   readonly onRun?: (run: RecordedRun) => void;
 }
 
-/** A race that the build has always had would keep every failure from being fixed. */
-export function withoutOtherRaces<Run extends TriedRun>(run: Run, symptom: string): Run {
-  const findings = run.findings.filter((one) => !isRace(one) || symptomOf(one) === symptom);
+/** An independent finding that the build has always had, such as a data race, would keep every failure from being fixed. */
+export function withoutOtherIndependent<Run extends TriedRun>(run: Run, symptom: string): Run {
+  const findings = run.findings.filter((one) => !isIndependent(one) || symptomOf(one) === symptom);
   return findings.length === run.findings.length ? run : {...run, findings, verdict: verdictOf(findings)};
 }
 
@@ -74,12 +76,12 @@ export async function reproductionOf(
     throw new InputError(
       `${place}: only the code of its case can show this failure; run ${recorded.scenario} --binary PATH --seeds 1..20`,
     );
-  const isSame = (finding: Finding): boolean =>
-    recorded.findings.some((one) => one.kind === 'violation' && isAlike(one, finding));
+  const own = isIndependent(main) ? [main] : recorded.findings.filter(({kind}) => kind === 'violation');
+  const isSame = (finding: Finding): boolean => own.some((one) => isAlike(one, finding));
   const runOf = (record: RunRecord, isShifted: boolean): RecordedRun => {
     const {seed, verdict, findings} = record;
     const situation = [...situationIn(record), ...programsStartedIn(record, place)];
-    const run = withoutOtherRaces({seed, verdict, findings, situation, record}, symptomOf(main));
+    const run = withoutOtherIndependent({seed, verdict, findings, situation, record}, symptomOf(main));
     return isShifted ? withoutOtherAssertions(run, isSame) : run;
   };
   return {

@@ -5,7 +5,7 @@ import {whyOtherProcessor} from '../../cluster/binary/build-file.ts';
 import {type Build, buildsIn, programIn} from '../../history/overrides.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan, isServedPlan} from '../../library/journal/record.ts';
-import {differenceOption, scenarioWord, shellWord} from '../../reports/reproduce.ts';
+import {scenarioWord, selectionOptions, shellWord} from '../../reports/reproduce.ts';
 import {HOST} from '../../sim/linux/processors/processors.ts';
 
 /** What messages call a record that has no path. */
@@ -20,7 +20,7 @@ function adviceFor(record: RunRecord, place: string, builds: readonly Build[]): 
   const ofPath = builds.some((build) => matching(build) === 'PATH') ? ', or on a release that you name' : '';
   const same = `the same etcd for ${HOST.name}${ofPath}`;
   if (isServedPlan(plan)) return `Or run your clients on ${same}: etcdsim serve ${binaries.join(' ')}`;
-  const options = [...binaries, ...differenceOption(record)];
+  const options = [...binaries, ...selectionOptions(record)];
   const command = (file: string): string => `etcdsim run ${file} ${options.join(' ')} --seeds 1..20`;
   if (isCasePlan(plan)) return `Or try its case on ${same}: ${command(scenarioWord(scenario))}`;
   const ofPlan = command(place === UNSAVED_RECORD ? 'RECORD' : shellWord(place));

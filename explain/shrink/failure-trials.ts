@@ -3,8 +3,9 @@
 
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {masked} from '../../history/findings/masked.ts';
-import {isAlike, isRace, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
+import {isAlike, isSameFailure, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -148,8 +149,8 @@ export class FailureTrials {
 
   /**
    * Does the trial have an exit or a finding that the original run lacks? In a run that continues, further broken rules
-   * of raft are tolerated: many follow from the first one, and they differ with each seed. So are data races, which
-   * change nothing in a run.
+   * of raft are tolerated: many follow from the first one, and they differ with each seed. So are independent findings,
+   * which are failures of their own.
    */
   private hasOtherFailure(record: RunRecord): boolean {
     const {original, demands} = this;
@@ -158,12 +159,12 @@ export class FailureTrials {
     const continues = demands.addsHarm === true || original.plan.continues === true;
     // Which rule between members stops a run with wrong data depends on timing. The experiment with the cause shows that it is the same failure.
     const isAnyRule = this.failure?.cure !== undefined && isWrongData(original.finding) && original.kept === undefined;
-    const known = violationsIn(original.record);
+    const known = violationsIn(original.record).filter((one) => !isIndependent(one));
     // A run of binaries goes on with a wrong store, which can break any check.
     if (original.engine.program === 'binary' && known.some(isWrongData) && known.length > 1) return false;
     return violationsIn(record).some(
       (one) =>
-        !isRace(one) &&
+        !isIndependent(one) &&
         !((continues || isAnyRule) && isHidden(one)) &&
         !known.some((like) => isAlike(like, one) || (isWrongData(one) && like.check === one.check)),
     );
@@ -211,6 +212,7 @@ export class FailureTrials {
  * requests tell them apart, so a smaller run must still show each of them.
  */
 function keepsWarnings({finding, record: first}: FailedRun, {warnings = []}: RunRecord): boolean {
-  const before = finding.check === 'program' ? (first.warnings ?? []) : [];
+  const isOfExit = finding.check === 'program' && !isIndependent(finding);
+  const before = isOfExit ? (first.warnings ?? []).filter(({check}) => check === 'program') : [];
   return before.every((one) => warnings.some(({rule}) => rule === one.rule));
 }

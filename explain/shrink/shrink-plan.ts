@@ -3,8 +3,9 @@
 // Guarantee: the result was run, and failed for the same reason. It is the smallest plan that was tried, not the smallest possible one.
 
 import {partsByHalves, withoutPart} from '../../base/halves.ts';
-import {isRaceOfProgram} from '../../history/counted-race.ts';
+import {isRaceOfProgram} from '../../history/findings/data-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {isExit} from '../../history/findings/same-failure.ts';
 import {notesAbout} from '../../history/notes.ts';
 import {programIn} from '../../history/overrides.ts';
@@ -89,7 +90,9 @@ class Shrinker {
     const {search} = this;
     const {program, findings} = this.record;
     const isOfProgram = (one: Finding): boolean => one.check === 'program' || isRaceOfProgram(one, this.record);
-    if (program !== undefined && findings.every(isOfProgram)) this.shrinkForProgram();
+    // Other independent findings have nothing to do with the failure that is shrunk.
+    const own = findings.filter((one, at) => at === 0 || !isIndependent(one));
+    if (program !== undefined && own.every(isOfProgram)) this.shrinkForProgram();
     else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
     else if (this.plan.steps.some(({kind}) => kind === 'audit')) this.shrinkAudited();
     else this.shrinkDrawn();
@@ -401,7 +404,7 @@ class Shrinker {
 
 /** Only a later finding is about requests. Without writes it can disappear, and with it a reason to fail on a fixed release. */
 const hasSideFinding = ({findings: [first, ...others]}: RunRecord): boolean =>
-  first?.operations === undefined && others.some(({operations}) => operations !== undefined);
+  first?.operations === undefined && others.some((one) => one.operations !== undefined && !isIndependent(one));
 
 /** The clients that join those of little traffic, one kind at a time. Those that the findings are about come first. */
 function clientsToTry({traffic}: Plan, {findings}: RunRecord): Change[] {

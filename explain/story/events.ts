@@ -3,6 +3,7 @@
 
 import {checkNamed} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Picture, StoryEvent} from '../../reports/story/story.ts';
@@ -146,8 +147,8 @@ export function entryOfStory(seen: Seen): Picture['entry'] {
 const START_US = 500_000;
 
 /** The title, as headline() takes it, for a member that exits soon after its binary was replaced; undefined: none did. */
-export function startFailure(record: RunRecord, {check}: Finding): string | undefined {
-  if (checkNamed(check).topic !== 'exit') return undefined;
+export function startFailure(record: RunRecord, found: Finding): string | undefined {
+  if (checkNamed(found.check).topic !== 'exit' || isIndependent(found)) return undefined;
   const {timeline} = record;
   for (const event of timeline) {
     if (event.kind !== 'stop' || event.how !== 'panic') continue;

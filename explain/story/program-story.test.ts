@@ -147,6 +147,9 @@ test('a violation by etcd comes before the failure of the program', () => {
 
 test('the story has the warnings about the requests, directly below its title', async () => {
   const record = await recorded(async (_, cluster) => exit(cluster, 1));
-  const {story} = told({...record, warnings: [{rule: 'watch-gap', message: 'the program has missed events'}]});
+  const {story} = told({
+    ...record,
+    warnings: [{check: 'program', rule: 'watch-gap', message: 'the program has missed events'}],
+  });
   expect(programLines(story)[1]).toBe('A mistake in its requests (watch-gap): the program has missed events.');
 });

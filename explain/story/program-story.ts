@@ -67,10 +67,12 @@ export function programStory(
     original,
     small,
     picture: pictureOf(record, events),
-    warnings: (record.warnings ?? originalRun.warnings)?.map(({rule, message}) => ({
-      rule,
-      message: printable(message),
-    })),
+    warnings: (record.warnings ?? originalRun.warnings)
+      ?.filter(({check}) => check === 'program')
+      .map(({rule, message}) => ({
+        rule,
+        message: printable(message),
+      })),
     output: record.program?.output.trimEnd().split(/\r?\n/).filter(Boolean).map(lineText),
   };
 }

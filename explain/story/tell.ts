@@ -1,7 +1,7 @@
 // explain/story/tell.ts: makes the document of a failure (reports/story/story.ts) from the run that shows it.
 
 import type {Transcript} from '../../cluster/members/transcript.ts';
-import {isRaceOfProgram} from '../../history/counted-race.ts';
+import {isRaceOfProgram} from '../../history/findings/data-race.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
 import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';

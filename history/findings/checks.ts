@@ -25,7 +25,9 @@ const CHECKS = {
     guarantee: 'the same committed entries give the same responses, events and stored state as in the model',
     source: 'The model of the release',
     isBroad: true,
-  },
+    independent: 'difference',
+    selectedAs: 'difference',
+  } satisfies Check,
   'baseline-outcomes': {
     ...NO_GUARANTEE,
     title: 'The build does what *the baseline never does*',
@@ -56,6 +58,8 @@ const CHECKS = {
     source: 'The Go Memory Model',
     harm: 'hidden',
     isBroad: true,
+    independent: 'violation',
+    selectedAs: 'race',
   } satisfies Check,
   // These say why a run has no verdict about etcd, or repeat the verdict of another program.
   simulator: NO_GUARANTEE,
@@ -85,9 +89,5 @@ const RANKS: Readonly<Record<Harm, number>> = {
   hidden: 5,
 };
 
-/** Any violation by etcd may be why the user's program has failed. A data race may have done no harm in its run. */
-const LAST_CHECKS: readonly string[] = ['program', 'data-race'];
-
-/** Users care most about the findings with the lowest rank. */
-export const rankOf = (name: string): number =>
-  LAST_CHECKS.includes(name) ? RANKS.hidden + 1 + LAST_CHECKS.indexOf(name) : RANKS[checkNamed(name).harm];
+/** Users care most about the findings with the lowest rank. Any violation by etcd may be why the user's program has failed. */
+export const rankOf = (name: string): number => (name === 'program' ? RANKS.hidden + 1 : RANKS[checkNamed(name).harm]);

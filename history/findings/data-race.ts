@@ -1,9 +1,16 @@
 // history/findings/data-race.ts: a report of Go's race detector as a finding. Two reports are the same race if their accesses are in the
 // same two functions, whichever came first. So a race stays the same when lines move, and when other callers lead to it.
+import type {RunRecord} from '../run-record.ts';
 import type {StackFrame} from '../timeline.ts';
 import {plainFunctionName} from './crash-site.ts';
 import {type Finding, finding} from './finding.ts';
 import type {RaceAccess, RaceReport} from './race-report.ts';
+
+export const isRace = ({check}: {readonly check: string}): boolean => check === 'data-race';
+
+/** Is it a race of the user's program, and so no fault of etcd? */
+export const isRaceOfProgram = (found: Finding, {program, members}: Pick<RunRecord, 'program' | 'members'>): boolean =>
+  isRace(found) && program !== undefined && !members.includes(found.member ?? '');
 
 /** A program's own module need not have a host name, so Go's packages are listed. */
 // biome-ignore format: a table

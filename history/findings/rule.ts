@@ -1,4 +1,5 @@
 // history/findings/rule.ts: what a rule is: one way in which a check can fail, with the facts that show it and the sentence for them.
+import type {Independence} from './checks/check.ts';
 import type {CheckName} from './checks.ts';
 import type {RaceAccess} from './race-report.ts';
 
@@ -73,6 +74,10 @@ export interface Rule<Facts> {
   readonly detail?: (facts: Facts) => string | undefined;
   /** The `rpc` of its findings. */
   readonly rpc?: (facts: Facts) => string | undefined;
+  /** For a rule that is independent although the other rules of its check are not. */
+  readonly independent?: Independence;
+  /** The title of its cause in a campaign. Absent: the title of its check, and its detail. */
+  readonly title?: (finding: Subject) => readonly [words: string, fact: string | undefined];
 }
 
 /** `say` names the facts that a check must give. Those of Subject and Evidence are kept in the finding; the others are only for the sentence. */
@@ -90,4 +95,10 @@ export const rule = <Facts>(
 export const withDetail = <Facts>(plain: Rule<Facts>, detail: (facts: Facts) => string | undefined): Rule<Facts> => ({
   ...plain,
   detail,
+});
+
+/** The fact follows the words after a colon, and is cut if it is long. */
+export const withTitle = <Facts>(plain: Rule<Facts>, title: NonNullable<Rule<Facts>['title']>): Rule<Facts> => ({
+  ...plain,
+  title,
 });

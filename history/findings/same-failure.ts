@@ -2,8 +2,10 @@
 // - signature: the same failure with other members, numbers, keys and times. It groups runs, and two builds are compared by it. With the
 //   finding's `detail`, it is the exact signature, which an accept file lists.
 // - symptom: also the same if clients send other requests, as they do in a run that is shrunk or has a fix.
+
 import {checkNamed} from './checks.ts';
 import type {Finding} from './finding.ts';
+import {isDifference, isIndependent} from './independent.ts';
 import {masked} from './masked.ts';
 import type {RuleName} from './rules.ts';
 
@@ -64,8 +66,8 @@ const errorOf = ({error = ''}: Identity): string =>
 
 const joined = (...parts: readonly (string | undefined)[]): string => parts.filter(Boolean).join(': ');
 
-/** Users' accept files have hashes of signatures, so the signature of a released rule never changes. */
-export function signatureOf(finding: Identity): string {
+/** The signature without the detail. Users' accept files have hashes of it, so that of a released rule never changes. */
+export function outlineOf(finding: Identity): string {
   const {check, rule, program, step, expectation, excuse} = finding;
   // The message of a failed simulator is the error that it threw.
   const thrown = check === 'simulator' ? finding.message : assertionOf(finding);
@@ -73,17 +75,20 @@ export function signatureOf(finding: Identity): string {
   return joined(check, rule, program, step, expectation, excuse, errorOf(finding));
 }
 
-/** Also tells apart the failures of one rule. Baselines do not use it: a change can rename the function in which both builds crash. */
-export const exactSignatureOf = (finding: Identity): string => joined(signatureOf(finding), finding.detail);
+/** Also tells apart the failures of one rule. */
+export const exactSignatureOf = (finding: Identity): string => joined(outlineOf(finding), finding.detail);
+
+/**
+ * It lacks the detail, because a change can rename the function in which both builds crash. But a run can have several
+ * independent findings that differ only in their detail, and one of them must not stand for another. The detail of a
+ * difference is only the value that the binary has.
+ */
+export const signatureOf = (finding: Identity): string =>
+  isIndependent(finding) && !isDifference(finding) ? exactSignatureOf(finding) : outlineOf(finding);
 
 /** Is `other` the failure `like`? A record of an earlier version has no details, so there any will do. */
 export const isSameFailure = (like: Identity, other: Identity): boolean =>
   signatureOf(like) === signatureOf(other) && (like.detail === undefined || like.detail === other.detail);
-
-/** Does it only say that a binary differs from the model? */
-export const isDifference = ({check}: Pick<Finding, 'check'>): boolean => check === 'model';
-
-export const isRace = ({check}: {readonly check: string}): boolean => check === 'data-race';
 
 /** Did a member exit, whether a general check or the code of a case noticed it? `error` has its last message. */
 export const isExit = ({rule, error}: Identity): boolean =>
@@ -91,8 +96,8 @@ export const isExit = ({rule, error}: Identity): boolean =>
 
 /** Did a client receive wrong data from the KV service? Which check notices it depends on what clients send next. */
 export function isWrongData({check}: Pick<Finding, 'check'>): boolean {
-  const {harm} = checkNamed(check);
-  return harm === 'lost-write' || harm === 'wrong-data';
+  const {harm, independent} = checkNamed(check);
+  return independent === undefined && (harm === 'lost-write' || harm === 'wrong-data');
 }
 
 /** Rules that are a symptom together, apart from the other rules of their check. */
@@ -118,7 +123,8 @@ export function symptomOf(finding: Identity): string {
   if (named !== undefined) return named[0];
   if (isWrongData(finding)) return 'wrong data';
   // A plan with fewer steps can show the same failure in another one.
-  if (checkNamed(check).isBroad) return signatureOf({...finding, step: undefined, excuse: undefined});
+  if (checkNamed(check).isBroad || isIndependent(finding))
+    return signatureOf({...finding, step: undefined, excuse: undefined});
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }
 

@@ -33,8 +33,8 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
   const ofCase = onBuilds(
     findBuilds(paths.map((path) => ({path: pathOrCached(path, directory, `binary ${path}`), place: `binary ${path}`}))),
   );
-  const {schedule, warnings} = engine;
-  return {...ofCase, ...(schedule && {schedule}), ...(warnings && {warnings})};
+  const {schedule, warnings, only} = engine;
+  return {...ofCase, ...(schedule && {schedule}), ...(warnings && {warnings}), ...(only && {only})};
 }
 
 /** Throws InputError. */

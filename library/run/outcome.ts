@@ -4,8 +4,10 @@ import {AssertionError} from 'node:assert';
 import {basename} from 'node:path';
 import {inspect, stripVTControlCharacters} from 'node:util';
 import {printable} from '../../base/printable.ts';
+import type {Engine} from '../../history/engine.ts';
 import {type Excuse, excused} from '../../history/findings/excuse.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {isWait, ruleOfStepFailure} from '../../history/findings/rules/operator.ts';
 import type {VerdictKind} from '../../history/verdict.ts';
 import {verdictOf, withoutAccepted} from '../../history/verdict.ts';
@@ -38,6 +40,7 @@ export function outcomeOf(
   run: Pick<CaseRun, 'failure' | 'virtualUs'> & {
     readonly findings: readonly Finding[];
     readonly excuse?: Excuse;
+    readonly engine?: Engine;
     readonly endOfCodeUs?: number;
   },
   {accept = []}: CaseOptions,
@@ -49,8 +52,10 @@ export function outcomeOf(
     hasFailed || voidsFailure(counted) ? undefined : failureFinding(run.failure, run.endOfCodeUs ?? run.virtualUs);
   const own = thrown && excused(thrown, run.excuse);
   const causes = isWithoutAnswer(run.failure) ? counted.filter(({check}) => check === 'panic') : [];
-  const others = counted.filter((finding) => !causes.includes(finding));
-  const findings = [...causes, ...(own === undefined ? [] : [own]), ...others];
+  const hasSelection = run.engine?.clock === 'virtual' && run.engine.only !== undefined;
+  const selected = hasSelection ? counted.filter(isIndependent) : [];
+  const others = counted.filter((finding) => !causes.includes(finding) && !selected.includes(finding));
+  const findings = [...selected, ...causes, ...(own === undefined ? [] : [own]), ...others];
   const verdict = verdictOf(findings);
   const first = findings.find(({kind}) => kind === verdict);
   // `brokenAs` can name the step that failed because of the exit.

@@ -67,7 +67,7 @@ export function findingList(page: RunPage): HTMLElement | undefined {
 /** Differences and warnings do not change the verdict, so they have lists of their own. */
 export const remarkLists = ({head: {differences = [], warnings = []}}: RunPage): HTMLElement[] => [
   ...remarkList(differences, {sign: '≠', name: 'difference', label: 'Differences from the model'}),
-  ...remarkList(warnings, {sign: '!', name: 'warning', label: 'Warnings about your program'}),
+  ...remarkList(warnings, {sign: '!', name: 'warning', label: 'Warnings'}),
 ];
 
 function remarkList(

@@ -1,11 +1,12 @@
 // runs/causes/campaign-causes.ts: the causes of a campaign while it runs. It gets each failed run, and gives out the work that finds their causes.
-// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its data races.
+// It makes no run itself. Guarantee: every failed run is counted exactly once, under its cause or as one that waits, and so is each of its independent findings.
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
 import type {Cure} from '../../explain/cause/failure.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
-import {isDifference, isRace, signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
+import {selectionOf} from '../../history/counted-findings.ts';
+import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
@@ -267,11 +268,10 @@ export class CampaignCauses {
     // The seed of a small plan draws another plan.
     const job =
       run.replayOf !== undefined && !isCase ? undefined : (this.options.jobOf?.(run) ?? jobOf(spec, run, local ?? {}));
-    const difference = isDifference(run.finding) ? run.finding.expectation : undefined;
     const about = spec.baseline === undefined ? undefined : signatureOf(run.finding);
     const again = job && {...job, baseline: undefined};
-    const race = isRace(run.finding) ? run.finding.expectation : undefined;
-    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, difference, race, about};
+    const only = selectionOf(run.finding);
+    return {scenario: run.scenario, record: run.record && join(out, run.record), job: again, only, about};
   }
 
   /** After --stop-after, the verdict is certain, and the time is for the explanations. */

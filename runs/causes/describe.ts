@@ -6,7 +6,8 @@ import {listedName} from '../../base/case-path.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {cutInside} from '../../explain/story/causality/phrases.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
-import {assertionOf, isRace} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
+import {assertionOf} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import type {BaselineComparison, ReportedCause} from '../../reports/campaign/campaign-report.ts';
@@ -105,7 +106,7 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
-  const hasWholeMessage = isDifferenceEntry(entry) || (finding !== undefined && isRace(finding));
+  const hasWholeMessage = finding !== undefined && isIndependent(finding);
   const said =
     cure === undefined &&
     likes.every(({experiment}) => experiment === undefined) &&

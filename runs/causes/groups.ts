@@ -1,5 +1,6 @@
 // runs/causes/groups.ts: failed runs under one name. All are counted, and only the shortest are kept, so a group does not grow with a campaign.
-import {isDifference, isRace, symptomOf} from '../../history/findings/same-failure.ts';
+import {isDifference, isIndependent} from '../../history/findings/independent.ts';
+import {symptomOf} from '../../history/findings/same-failure.ts';
 import type {Alike, Group, KeptRun} from './found.ts';
 
 /** Seeds that are kept for each cause. */
@@ -13,9 +14,9 @@ export const keyOfRun = ({
 }: Pick<KeptRun, 'scenario' | 'release' | 'seed' | 'replayOf'>): string =>
   `${scenario} ${release} ${seed} ${replayOf}`.trimEnd();
 
-/** A run counts under each of its data races, and under its other failure. */
+/** A run counts under each of its independent findings, and under its other failure. */
 export const keyOfFailure = (run: KeptRun): string =>
-  isRace(run.finding) ? `${keyOfRun(run)} ${run.findingName}` : keyOfRun(run);
+  isIndependent(run.finding) ? `${keyOfRun(run)} ${run.findingName}` : keyOfRun(run);
 
 /** Its runs have passed, and only differ from the model. */
 export const isOfDifference = ({counts}: Group): boolean => counts.some(({like}) => onlyDiffers(like));

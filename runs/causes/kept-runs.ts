@@ -1,8 +1,11 @@
 // runs/causes/kept-runs.ts: under which findings the line of a run counts. A failed run counts once, and once more for each
-// data race. What the baseline has too never stands for it, and what only follows from its first difference is no further cause.
+// independent finding. What the baseline has too never stands for it, and what only follows from its first difference is no further cause.
+
 import {must} from '../../base/assert.ts';
-import {type Identity, isDifference, isRace, signatureOf} from '../../history/findings/same-failure.ts';
-import {differenceOverride} from '../../history/overrides.ts';
+import {failuresAmong, selectionOf} from '../../history/counted-findings.ts';
+import {isDifference, isIndependent} from '../../history/findings/independent.ts';
+import {type Identity, isSameFailure, signatureOf} from '../../history/findings/same-failure.ts';
+import {selectionOverride} from '../../history/overrides.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {keyOfLine, type ResultLine} from '../output/result-line.ts';
 import {type AcceptedFailures, namingFindings} from '../results/accepted-failures.ts';
@@ -54,7 +57,7 @@ function byReason(differing: readonly KeptRun[], {accepted}: Context): KeptRun[]
 
 function ofDifferences(line: ResultLine, context: Context): KeptRun[] {
   const all = (line.differences ?? []).map((one) => {
-    const option = optionsFor({overrides: [differenceOverride(one.expectation ?? '')]});
+    const option = optionsFor({overrides: [selectionOverride(must(selectionOf(one), 'a difference is independent'))]});
     return keptRunOf({...line, reproduce: [line.reproduce, ...option].join(' ')}, [one], context);
   });
   // One that every run has must hide no other, and without a baseline nothing says which that is.
@@ -66,15 +69,20 @@ function ofDifferences(line: ResultLine, context: Context): KeptRun[] {
 }
 
 export function keptRunsOf(line: ResultLine, context: Context): KeptRun[] {
-  const differing = ofDifferences(line, context);
-  if (line.verdict !== 'violation') return differing;
+  if (line.verdict !== 'violation') return ofDifferences(line, context);
   const all = line.findings ?? [line as Identity];
-  const others = all.filter((one) => !isRace(one));
+  const uncounted = line.differences?.filter((one) => !all.some((like) => isSameFailure(like, one)));
+  const differing = ofDifferences({...line, differences: uncounted ?? []}, context);
+  const others = all.filter((one) => !isIndependent(one));
   const ofOthers = others.length === 0 ? differing : ofViolations(line, others, differing, context);
-  const races = all.filter(isRace).map((one) => keptRunOf(line, [one], context));
-  if (races.length === 0) return ofOthers;
-  // The run is accepted only if each of its failures is.
-  const failures = [...ofOthers.filter((one) => !onlyDiffers(one)), ...races]
+  const independent = failuresAmong(all.filter(isIndependent))
+    .map((same) => keptRunOf(line, same, context))
+    .map((one) => (isDifference(one.finding) ? {...one, failsOnDifference: true} : one));
+  if (independent.length === 0) return ofOthers;
+  // The run is accepted only if each of its failures is. A hash of etcdsim 0.7 can stand for several of them.
+  const {isAccepted} = keptRunOf(line, all, context);
+  const failures = [...ofOthers.filter((one) => !onlyDiffers(one)), ...independent]
+    .map((one) => (isAccepted ? {...one, isAccepted} : one))
     .toSorted((a, b) => Number(a.isAccepted) - Number(b.isAccepted))
     .map((one, at) => (at === 0 ? one : {...one, isFurther: true}));
   return [...failures, ...ofOthers.filter(onlyDiffers)];
@@ -87,8 +95,7 @@ function ofViolations(
   context: Context,
 ): KeptRun[] {
   const own = all.filter((one) => verdictIn(line, one) !== 'old');
-  const kept = keptRunOf(line, own.length > 0 ? own : all, context);
-  const failed = isDifference(kept.finding) ? {...kept, failsOnDifference: true} : kept;
+  const failed = keptRunOf(line, own.length > 0 ? own : all, context);
   if (own.length === 0) return [failed, ...differing.filter(({twinVerdict}) => twinVerdict !== 'old')];
   const {first = '', verdicts = {}} = line.twin ?? {};
   const isIntended = differing.some(({finding, isAccepted}) => isAccepted && signatureOf(finding) === first);

@@ -1,11 +1,13 @@
 // runs/causes/names.ts: the names of causes. Accept files, states and folders contain them, so they depend on no seed, shard or sentence of ours.
+
 import {basename} from 'node:path';
 import {fingerprintOf} from '../../base/host/fingerprint.ts';
 import type {Diagnosis} from '../../explain/cause/failure.ts';
+import {isRace} from '../../history/findings/data-race.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {RULES} from '../../history/findings/rules.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
-import {assertionOf, isRace, signatureOf} from '../../history/findings/same-failure.ts';
+import {assertionOf, outlineOf} from '../../history/findings/same-failure.ts';
 import type {Measure} from '../../reports/baseline/cost-summary.ts';
 import type {Named} from '../../reports/campaign/named.ts';
 import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
@@ -60,7 +62,7 @@ export function nameOfFinding(finding: Identity, scenario: string): string {
     return `${OF_CASE}${file}-${place ?? slugOf(masked(assertion))}`.replace(/-$/, '');
   }
   if (isRace(finding)) return nameOfRace(finding);
-  const rest = slugOf(signatureOf(finding).slice(`${check}: ${rule}`.length));
+  const rest = slugOf(outlineOf(finding).slice(`${check}: ${rule}`.length));
   return withDetail(rest === '' ? rule : `${rule}-${rest}`, finding.detail);
 }
 

@@ -1,10 +1,10 @@
 // Data races in a campaign whose runs are made up: each is a cause of its own, which hides no other and is hidden by none.
+
 import {expect, test} from 'vitest';
 import {checkProgram} from '../../checkers/program.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
-import {failedByRace} from '../../history/counted-race.ts';
+import {failedBy, selectionOf} from '../../history/counted-findings.ts';
 import {overridesFor, virtualEngineOf} from '../../history/engine.ts';
-import {identityOf, signatureOf} from '../../history/findings/same-failure.ts';
 import {RACE_OUTPUT} from '../../history/findings/testing/race-output.ts';
 import {inventedRace, shelfFrame} from '../../history/findings/testing/races.ts';
 import {buildOverride} from '../../history/overrides.ts';
@@ -12,36 +12,14 @@ import {annotationLines} from '../../reports/campaign/annotations.ts';
 import {optionsFor} from '../../reports/reproduce.ts';
 import {verdictOfPair} from '../baseline/runs/judge-pair.ts';
 import {AcceptedFailures, acceptedLines, parseAccepted} from '../results/accepted-failures.ts';
-import {CampaignResults} from '../results/campaign-results.ts';
-import {NO_STATE} from '../state/state.ts';
-import {attributeAll, fakeFile, fakeLines, fakeSpec, STALE} from '../testing/fake-shards.ts';
+import {attributeAll, STALE} from '../testing/fake-shards.ts';
+import {BASELINE, madeUpCampaign} from '../testing/made-up-campaign.ts';
 import {nameOfFinding} from './names.ts';
 
 const OLD = inventedRace('(*Shelf).Add', '(*Shelf).Take');
 const NEW = inventedRace([shelfFrame('count', 20), shelfFrame('(*Shelf).Sell', 41)], 'Open');
 const WRONG = {...STALE, kind: 'violation'};
 const nameOf = (finding) => nameOfFinding(finding, 'swarm');
-const BUILD = {sha256: 'ab'.repeat(32), version: '3.4.20'};
-const BASELINE = {build: BUILD, release: '3.4.20', replaces: '3.4.20', changed: []};
-
-/** `runs`: the findings of the first seeds, and those that the baseline has with that seed. */
-function campaign(runs, {accept = [], baseline = undefined} = {}) {
-  const spec = fakeSpec({baseline});
-  const results = new CampaignResults({
-    ...{out: '.', spec, state: NO_STATE, stateFolder: undefined, program: 'etcdsim', command: ''},
-    failOn: baseline === undefined ? 'any' : 'new',
-    accepted: new AcceptedFailures(accept),
-    local: baseline && {baseline: {...BUILD, file: 'etcd'}},
-  });
-  for (const [at, line] of [...fakeLines(spec, (seed) => runs[seed - 1]?.findings[0])].entries()) {
-    const {findings, old = []} = runs[at] ?? {};
-    const twin = baseline && {verdicts: Object.fromEntries(old.map((one) => [signatureOf(one), 'old']))};
-    results.add(
-      findings === undefined ? line : {...line, findings: findings.map(identityOf), twin, executesChange: true},
-    );
-  }
-  return {causes: results.causes, report: () => results.report(fakeFile(spec))};
-}
 
 test('a name has both functions, and tells apart those that differ only in capitals', () => {
   expect(nameOf(OLD)).toMatch(/^data-race\.shelf-shelf-add-and-shelf-shelf-take-[\da-f]{4}$/);
@@ -51,7 +29,7 @@ test('a name has both functions, and tells apart those that differ only in capit
 });
 
 test('a run counts under each of its races and under its other failure, but only once in the totals', () => {
-  const {causes, report} = campaign([{findings: [WRONG, OLD, NEW]}, {findings: [OLD]}], {accept: [nameOf(OLD)]});
+  const {causes, report} = madeUpCampaign([{findings: [WRONG, OLD, NEW]}, {findings: [OLD]}], {accept: [nameOf(OLD)]});
   attributeAll(causes, {cure: undefined, certainty: 'unknown'});
   const rows = report().causes.map(({name, status, runs}) => [name, [status, runs.length]]);
   expect(Object.fromEntries(rows)).toEqual({
@@ -74,9 +52,11 @@ test('a run is accepted only if each of its races and its other failure are', ()
 });
 
 test('a race is old once the baseline has shown it, and the other race of its run is compared by itself', () => {
-  const {causes, report} = campaign([{findings: [OLD, NEW]}, {findings: [OLD], old: [OLD]}], {baseline: BASELINE});
+  const {causes, report} = madeUpCampaign([{findings: [OLD, NEW]}, {findings: [OLD], old: [OLD]}], {
+    baseline: BASELINE,
+  });
   const task = causes.take(60, {explains: false});
-  expect(task).toMatchObject({kind: 'compare', name: nameOf(NEW), run: {race: NEW.expectation}});
+  expect(task).toMatchObject({kind: 'compare', name: nameOf(NEW), run: {only: {as: 'race', about: NEW.expectation}}});
   expect(causes.take(60, {explains: false})).toBeUndefined();
   expect(report().causes.find(({name}) => name === nameOf(OLD)).comparison.verdict).toBe('old');
   expect(report().change.executedCount).toBe(2);
@@ -109,15 +89,15 @@ test.each([
   ['nowhere, if it is in no changed function', [['shelf.Close', 20]], undefined],
 ])('a race is annotated %s', (_, changed, expected) => {
   const lines = changed.map(([name, line]) => ({file: 'server/shelf/shelf.go', line, function: name, addresses: []}));
-  const {report} = campaign([{findings: [NEW]}], {baseline: {...BASELINE, diff: {lines, warnings: []}}});
+  const {report} = madeUpCampaign([{findings: [NEW]}], {baseline: {...BASELINE, diff: {lines, warnings: []}}});
   const annotation = annotationLines(report()).find((one) => one.includes(`${nameOf(NEW)}::`));
   expect(/file=server\/shelf\/shelf\.go,line=(\d+)/.exec(annotation ?? 'missing')?.[1]).toBe(expected?.toString());
   expect(annotation).toContain('shelf.count (shelf.go:20)');
 });
 
 test('the record of one race keeps other failures, and its engine and command name that race', () => {
-  const record = {findings: [WRONG, OLD, NEW], overrides: [buildOverride('3.4.20', {...BUILD, file: 'etcd'})]};
-  const counted = failedByRace(record, NEW.expectation);
+  const record = {findings: [WRONG, OLD, NEW], overrides: [buildOverride('3.4.20', {...BASELINE.build, file: 'etcd'})]};
+  const counted = failedBy(record, selectionOf(NEW));
   expect([mainFinding(record), mainFinding(counted), counted.findings]).toEqual([WRONG, NEW, [NEW, WRONG]]);
   const overrides = overridesFor(virtualEngineOf(counted));
   expect(optionsFor({overrides})).toContain("--fail-on 'race=shelf.Open and shelf.count'");

@@ -1,11 +1,12 @@
 // runs/causes/save-causes.ts: writes causes.json, and the seeds of each cause.
+
 import {existsSync, rmdirSync, rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {namesIn, readText, writeText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {CAUSES_FOLDER} from '../../explain/save-explanation.ts';
-import {failedByRace} from '../../history/counted-race.ts';
-import {isDifference, isRace} from '../../history/findings/same-failure.ts';
+import {failedBy, selectionOf} from '../../history/counted-findings.ts';
+import {isDifference} from '../../history/findings/independent.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import {counted} from '../../reports/format.ts';
 import {smallCaseOf} from '../state/replay.ts';
@@ -42,8 +43,7 @@ function wholeRunOf({runs}: Group, out: string): Group['small'] {
   const path = join(out, run.record);
   try {
     const record = decodeRunRecord(readText(path), path);
-    const {expectation = ''} = run.finding;
-    return smallCaseOf(isRace(run.finding) ? failedByRace(record, expectation) : record, run.scenario);
+    return smallCaseOf(failedBy(record, selectionOf(run.finding)), run.scenario);
   } catch (error) {
     // The report says so if a cause has nothing to replay.
     if (error instanceof InputError) return undefined;

@@ -1,7 +1,9 @@
 // runs/causes/save-replay.ts: the result of a replay as causes.json has it. The record of a failed one goes to its folder.
+
 import {join} from 'node:path';
 import {writeText} from '../../base/host/files.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {assertionOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {replayLine, reproduceLine} from '../../reports/reproduce.ts';
 import {lineOf} from '../output/result-line.ts';
@@ -38,7 +40,10 @@ export function saveReplay(
     ? reproduceLine({...job, overrides: [...job.overrides]}, program)
     : replayLine({program, record});
   const line = {...lineOf(run, reproduce), release};
-  const failed = keptRunOf({...line, folder: pathInside(out, folder)}, line.findings ?? [], context);
+  const {findings = []} = line;
+  // Another failure of the same run must not hide an independent one that is still there.
+  const sought = findings.filter((one) => isIndependent(one) && symptomOf(one) === small.symptom);
+  const failed = keptRunOf({...line, folder: pathInside(out, folder)}, sought.length > 0 ? sought : findings, context);
   // A small case can show what clients notice of a failure that was found in another way.
   const isSame =
     isNameOfFinding(name) && assertionOf(failed.finding) === undefined && symptomOf(failed.finding) === small.symptom;

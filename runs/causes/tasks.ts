@@ -11,10 +11,10 @@ import {atPace, explanationEvents} from '../../explain/repeat/budget.ts';
 import type {FolderChoice} from '../../explain/repeat/run-folder.ts';
 import {runFolder} from '../../explain/repeat/run-folder.ts';
 import {explainRecord, type Known} from '../../explain/save-explanation.ts';
-import {failedByDifference} from '../../history/counted-difference.ts';
-import {failedByRace} from '../../history/counted-race.ts';
+import {failedBy} from '../../history/counted-findings.ts';
 import {engineOf} from '../../history/engine.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
+import type {Selection} from '../../history/overrides.ts';
 import {decodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
@@ -41,10 +41,8 @@ export interface RunSource {
   readonly scenario: string;
   readonly record: string | undefined;
   readonly job: Job | undefined;
-  /** The run has passed, and this difference from the model is what counts. */
-  readonly difference?: string | undefined;
-  /** Of its findings, this data race is what counts. */
-  readonly race?: string | undefined;
+  /** Of its independent findings, this one is what counts, even if the run has passed. */
+  readonly only?: Selection | undefined;
   /** The signature of the violation that counts, if the run has several. */
   readonly about?: string | undefined;
 }
@@ -154,9 +152,7 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
   const {record: path, job} = run;
   const text = path !== undefined && existsSync(path) ? readText(path) : job && (await runJob(job)).record;
   if (text === undefined) return undefined;
-  const decoded = decodeRunRecord(text, placeOf(run));
-  const counted = run.race === undefined ? decoded : failedByRace(decoded, run.race);
-  const record = run.difference === undefined ? counted : failedByDifference(counted, run.difference);
+  const record = failedBy(decodeRunRecord(text, placeOf(run)), run.only);
   // The record of another machine names the file of its case as it was there.
   if (job === undefined || isPartJob(job) || !isCasePlan(record.plan)) return record;
   return {...record, scenario: job.caseFile ?? job.scenario};

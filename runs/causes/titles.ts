@@ -1,6 +1,8 @@
 // runs/causes/titles.ts: the title of a cause. It fits into a line beside its status and its rate, and tells the cause from the others.
+
 import {listedName} from '../../base/case-path.ts';
-import {assertionOf, type Identity, isDifference, isRace} from '../../history/findings/same-failure.ts';
+import {isDifference, ruleNamed} from '../../history/findings/independent.ts';
+import {assertionOf, type Identity} from '../../history/findings/same-failure.ts';
 import type {ReportedCause} from '../../reports/campaign/campaign-report.ts';
 import {TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {nameText} from '../../reports/campaign/named.ts';
@@ -15,14 +17,15 @@ export const withoutPreamble = (error: string): string => error.replace(PREAMBLE
 /** `told`: the title from a story or from an earlier night. It gets the facts of the finding, unless it has some. */
 export function titleOf(finding: Identity, scenario: string, told?: string): string {
   if (told?.includes(': ') === true) return told;
-  const {rule, detail, reason, expectation} = finding;
+  const {rule, program, detail, reason, expectation} = finding;
   const error = withoutPreamble(finding.error ?? '');
   const general = guaranteeOf(finding).title;
   const withFact = (title: string, fact: string | undefined): string =>
     fact ? `${title}: ${clipped(fact.replaceAll(/\s+/g, ' '), TITLE_LENGTH_MAX)}` : title;
   const assertion = assertionOf(finding);
   if (assertion !== undefined) return withFact(told ?? `The case ${listedName(scenario)} failed`, assertion);
-  if (isRace(finding)) return withFact('Data race', expectation);
+  const ofRule = ruleNamed(rule)?.title?.({...finding, error});
+  if (ofRule !== undefined) return withFact(...ofRule);
   if (reason !== undefined) return withFact('A response differs from the model', reason);
   if (isDifference(finding)) return withFact('The binary differs from the model', expectation);
   if (rule === 'member-exited' && error && (told ?? general).startsWith(general))
@@ -33,7 +36,8 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   const title = told === undefined || isOfExit ? general : told;
   // A title that names the request can have the detail already, and an audit has only the name of its expectation.
   if (finding.rpc !== undefined && detail !== undefined && title.includes(` ${detail}`)) return title;
-  return withFact(title, detail ?? (error || (finding.rpc === undefined ? expectation : undefined)));
+  const fact = detail ?? (error || (finding.rpc === undefined ? expectation : undefined));
+  return withFact(title, [program, fact].filter(Boolean).join(', '));
 }
 
 /** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */

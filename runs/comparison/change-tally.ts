@@ -2,7 +2,7 @@
 // order in which they arrive.
 
 import {groupBy} from '../../base/group-by.ts';
-import {passesButForRaces} from '../../history/counted-race.ts';
+import {passesOtherwise} from '../../history/counted-findings.ts';
 import {signatureOf} from '../../history/findings/same-failure.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
 import {type BehaviourChange, rpcOf} from '../../reports/baseline/differential-summary.ts';
@@ -44,7 +44,7 @@ export class ChangeTally {
       return;
     }
     // A run that differs from the model is made on the baseline even if it has not executed the change.
-    if (!passesButForRaces({verdict, findings: line.findings}) || !(executesChange === true || effect === 'behaviour'))
+    if (!passesOtherwise({verdict, findings: line.findings}) || !(executesChange === true || effect === 'behaviour'))
       return;
     this.counts.executedCount++;
     if (effect === 'identical' || effect === 'timing') this.counts[`${effect}Count`]++;

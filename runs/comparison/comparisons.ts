@@ -4,7 +4,7 @@
 // Guarantee: a cause is new if one of its runs is, and old only if every run that is kept is. So an old bug hides no new
 // one with the same finding. A data race is known by its functions, so it is old as soon as the baseline has shown it.
 
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../history/findings/independent.ts';
 import type {BaselineComparison} from '../../reports/campaign/campaign-report.ts';
 import {bySameSeed, type Compared} from '../baseline/runs/compare-failure.ts';
 import type {Group, KeptRun} from '../causes/found.ts';
@@ -41,7 +41,7 @@ export class Comparisons {
 
   /** The runs of the cause that are worth such a comparison now, the best first. */
   candidates(group: Group, isQuick: boolean): KeptRun[] {
-    if (group.comparison?.verdict === 'new' || this.oldRaceOf(group) || this.running.has(group)) return [];
+    if (group.comparison?.verdict === 'new' || this.oldIndependentOf(group) || this.running.has(group)) return [];
     if (isQuick) return group.runs.filter((run) => run.twinVerdict === undefined && !this.triedOf(group, run));
     const failedCountOf = ({comparison}: Tried): number => comparison?.failedCount ?? 0;
     return (this.tried.get(group) ?? [])
@@ -70,9 +70,9 @@ export class Comparisons {
 
   /** After a run has joined the cause. */
   update(group: Group): void {
-    const oldRace = this.oldRaceOf(group);
-    if (oldRace !== undefined) group.comparison = oldRace;
-    if (oldRace !== undefined || group.comparison?.verdict === 'new') return;
+    const old = this.oldIndependentOf(group);
+    if (old !== undefined) group.comparison = old;
+    if (old !== undefined || group.comparison?.verdict === 'new') return;
     const ofSameSeed = group.counts.map(({like}) => like.twinVerdict && bySameSeed(like.twinVerdict, like.difference));
     const found = decisive([...ofSameSeed, ...(this.tried.get(group) ?? []).map(({comparison}) => comparison)]);
     const waits = group.runs.some((run) => (run.twinVerdict ?? this.triedOf(group, run)?.comparison) === undefined);
@@ -80,9 +80,9 @@ export class Comparisons {
     else group.comparison = found?.verdict === 'undecided' ? {...found, isUnfinished: true} : undefined;
   }
 
-  /** If the cause is a data race: what shows that the baseline has it too. */
-  private oldRaceOf(group: Group): BaselineComparison | undefined {
-    if (!group.counts.some(({like}) => isRace(like.finding))) return undefined;
+  /** If the cause is an independent violation, whose name is exact: what shows that the baseline has it too. */
+  private oldIndependentOf(group: Group): BaselineComparison | undefined {
+    if (!group.counts.some(({like}) => isIndependentViolation(like.finding))) return undefined;
     if (group.counts.some(({like}) => like.twinVerdict === 'old')) return bySameSeed('old');
     return this.tried.get(group)?.find(({comparison}) => comparison?.verdict === 'old')?.comparison;
   }

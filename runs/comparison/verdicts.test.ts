@@ -128,7 +128,7 @@ test('in a merge, the shard that has shown a cause to be new decides', () => {
 
 test('differences from the model fail the job if they are new and not accepted, or undecided with --fail-on undecided', () => {
   const differences = [differs('Range kvs'), differs('Put header')];
-  const answerTo = ({run}) => (run.difference === 'Range kvs' ? NEW : RARE);
+  const answerTo = ({run}) => (run.only.about === 'Range kvs' ? NEW : RARE);
   const judged = (given) => campaign({differences, answerTo, ...given});
   expect(judged({}).line).toBe('FAILED  1 new cause in 30 runs; 1 undecided: response-differs-put-header');
   const accepted = judged({accept: ['response-differs-range-kvs']});

@@ -6,14 +6,10 @@ import {createHash} from 'node:crypto';
 import {readText} from '../../base/host/files.ts';
 import {InputError} from '../../base/input-error.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
+import {failuresAmong} from '../../history/counted-findings.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {
-  assertionOf,
-  exactSignatureOf,
-  type Identity,
-  isRace,
-  signatureOf,
-} from '../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../history/findings/independent.ts';
+import {assertionOf, exactSignatureOf, type Identity, signatureOf} from '../../history/findings/same-failure.ts';
 import {oldAcceptedText} from '../../history/legacy/findings.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {minorOf} from '../../server-core/release/release.ts';
@@ -48,12 +44,7 @@ function hashOf(findings: readonly Finding[], minor: string, text: typeof textOf
 const violationsIn = ({findings}: Pick<RunRecord, 'findings'>): readonly Finding[] =>
   findings.filter(({kind}) => kind === 'violation');
 
-/** Each data race is a failure of its own, and all other violations together are one. */
-function failuresIn(run: Pick<RunRecord, 'findings'>): (readonly Finding[])[] {
-  const violations = violationsIn(run);
-  const others = violations.filter((one) => !isRace(one));
-  return [...(others.length === 0 ? [] : [others]), ...violations.filter(isRace).map((one) => [one])];
-}
+const failuresIn = (run: Pick<RunRecord, 'findings'>): (readonly Finding[])[] => failuresAmong(violationsIn(run));
 
 /**
  * The violations that name a run: the main finding of each failure, and those that differ from it only in their detail. Accepting
@@ -118,10 +109,14 @@ export class AcceptedFailures {
     const failures = failuresIn({findings});
     if (verdict !== 'violation' || plant !== undefined || failures.length === 0) return false;
     const isListed = (some: readonly Finding[]) => this.listedHashes(some, releases).length > 0;
+    const main = mainFinding({findings});
+    // In the hashes of etcdsim 0.7 and earlier, a warning or a difference that counts is one of the other violations.
+    const together = violationsIn({findings}).filter((one) => !isIndependentViolation(one));
     return failures.every((violations) => {
       const naming = namingFindings({findings: violations});
       if (this.names.length > 0 && naming.every((one) => this.hasFinding(one, scenario))) return true;
-      if (cause !== undefined && this.hasCause(cause) && !violations.some(isRace)) return true;
+      if (cause !== undefined && this.hasCause(cause) && violations.some((one) => one === main)) return true;
+      if (violations.every((one) => together.includes(one)) && isListed(together)) return true;
       return isListed(violations) || violations.every((finding) => isListed([finding]));
     });
   }

@@ -16,7 +16,7 @@ import {
 } from '../../explain/fix/moved-places.ts';
 import {planForBuilds, withShiftedCode, withShiftedMoves} from '../../explain/fix/other-build.ts';
 import {PASSES_MAX, passesNeeded, QUIET_NIGHTS_MIN, type Rate, withCauseSeen} from '../../explain/fix/rate.ts';
-import {withoutOtherAssertions, withoutOtherRaces} from '../../explain/fix/recorded-failure.ts';
+import {withoutOtherAssertions, withoutOtherIndependent} from '../../explain/fix/recorded-failure.ts';
 import {FixTrials, type Reproduction, type TriedRun} from '../../explain/fix/try-fix.ts';
 import {engineOf, releasesWithBinary} from '../../history/engine.ts';
 import type {Finding} from '../../history/findings/finding.ts';
@@ -247,7 +247,7 @@ class SeedsOfReplay implements Reproduction<ReplayedRun> {
     this.seedCount++;
     for (const {job: usual, release} of this.variants) {
       const job = isShifted ? shiftedJob(usual, seed, folder) : usual;
-      const whole = withoutOtherRaces(await runJob({...job, baseline: undefined, seed}), small.symptom);
+      const whole = withoutOtherIndependent(await runJob({...job, baseline: undefined, seed}), small.symptom);
       const result = isShifted ? withoutOtherAssertions(whole, (finding) => this.isSame(finding)) : whole;
       const {verdict, findings, situation} = result;
       this.eventCount += result.work ?? result.eventCount;

@@ -32,7 +32,8 @@ export function missingTool({steps}: Plan, builds: Readonly<Record<string, Build
 export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undefined {
   if (engine.program === 'model' || engine.clock === 'real') return undefined;
   const hasDetector = (): boolean => Object.values(engine.binaries).some((one) => hasRaceDetector(locateBuild(one)));
-  if (engine.race !== undefined && engine.client === undefined && !hasDetector())
+  const needsDetector = engine.only?.some(({as}) => as === 'race') === true;
+  if (needsDetector && engine.client === undefined && !hasDetector())
     return new SetupProblem('--fail-on race: no binary was built with -race, so none can show a data race');
   return missingTool(plan, engine.binaries) ?? problemIn(() => requireFlags(plan, engine.binaries));
 }

@@ -1,7 +1,8 @@
 // tools/bench/race-detector.ts: what Go's race detector adds to the CPU time of a run of the search.
+
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
-import {isRace} from '../../history/findings/same-failure.ts';
+import {isIndependent} from '../../history/findings/independent.ts';
 import {runJob} from '../../runs/jobs/run-job.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {cpuSeconds} from './against-real.ts';
@@ -19,7 +20,7 @@ async function secondsOfRun(path: string, seed: number): Promise<number> {
     hasNoPage: true,
   });
   // A race does not shorten a run, but another failure does.
-  const failure = findings.find((one) => !isRace(one));
+  const failure = findings.find((one) => !isIndependent(one));
   if (failure !== undefined) throw new Error(`a run of the benchmark has failed: ${failure.message}`);
   return cpuSeconds() - before;
 }

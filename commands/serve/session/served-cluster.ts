@@ -15,7 +15,7 @@ import type {StartSpec} from '../../../cluster/port.ts';
 import {SimulatedCluster} from '../../../cluster/simulated/simulated-cluster.ts';
 import {codeName} from '../../../explain/repeat/code-commit.ts';
 import {overridesFor, releasesWithBinary, type VirtualEngine} from '../../../history/engine.ts';
-import {TRAFFIC_RULE_NAMES} from '../../../history/findings/rules/program-traffic.ts';
+import {WARNING_RULE_NAMES} from '../../../history/findings/independent.ts';
 import type {Client} from '../../../library/api/client.ts';
 import type {LeaderOptions} from '../../../library/api/cluster.ts';
 import {releaseInCase} from '../../../library/file/release-range.ts';
@@ -93,7 +93,7 @@ export async function startServing(options: api.ServeOptions = {}): Promise<Serv
     throw new InputError(`serve: seed: ${seed} is no whole number from 0 on`);
   if (out !== undefined) requireFolder(out, '--out');
   const {failOnWarning: fails = false, ignoreWarnings: off = []} = options;
-  for (const name of off) checkName(name, TRAFFIC_RULE_NAMES, 'serve: ignoreWarnings: there is no rule');
+  for (const name of off) checkName(name, WARNING_RULE_NAMES, 'serve: ignoreWarnings: there is no rule');
   const engine = {...engineOfCase(options), ...((fails || off.length > 0) && {warnings: {fails, off}})};
   const first = await firstStateOf(options);
   let cluster: ServedCluster | undefined;

@@ -3,7 +3,7 @@
 
 import {isDeepStrictEqual} from 'node:util';
 import type {LoggedCall} from '../../../history/call-log.ts';
-import {isDifference} from '../../../history/findings/same-failure.ts';
+import {isDifference} from '../../../history/findings/independent.ts';
 import {isReadOnly, type Operation} from '../../../history/operation.ts';
 import type {WatchLog} from '../../../history/watch-log.ts';
 import type {Seen} from '../seen.ts';

@@ -62,6 +62,8 @@ interface Traits {
   /** A finding ends the steps of a plan or the code of a case, so the rest of the run does not happen. */
   readonly endsRun?: boolean;
   readonly independent?: Independence;
+  /** Of an independent check: `--fail-on` selects a finding by this word and its `expectation`. Absent: by its symptom. */
+  readonly selectedAs?: 'race' | 'difference';
 }
 
 export interface Check extends Traits {

@@ -1,6 +1,6 @@
 // history/findings/rules/exits.ts: the rules for processes that ended on their own, members or programs of the tester, and for their data races.
 import {crashSiteOf} from '../crash-site.ts';
-import {type Names, rule, withDetail} from '../rule.ts';
+import {type Names, rule, withDetail, withTitle} from '../rule.ts';
 
 interface Exit {
   readonly member: string;
@@ -33,14 +33,20 @@ export const EXIT_RULES = {
     ),
     ({error, stack}) => crashSiteOf(error, stack),
   ),
-  'intermediary-exited': withDetail(
-    rule('intermediary-crash', ({program, error}: IntermediaryExit) => `${program} exited unexpectedly: ${error}`),
-    ({error, stack}) => crashSiteOf(error, stack),
+  'intermediary-exited': withTitle(
+    withDetail(
+      rule('intermediary-crash', ({program, error}: IntermediaryExit) => `${program} exited unexpectedly: ${error}`),
+      ({error, stack}) => crashSiteOf(error, stack),
+    ),
+    ({program, detail, error}) => [`${program} crashed${detail === undefined ? '' : ` in ${detail}`}`, error],
   ),
-  'data-race': rule(
-    'data-race',
-    ({member, later, earlier}: Names<'member' | 'later' | 'earlier'>) =>
-      `${member} has a data race: nothing orders a ${later} after a ${earlier}`,
+  'data-race': withTitle(
+    rule(
+      'data-race',
+      ({member, later, earlier}: Names<'member' | 'later' | 'earlier'>) =>
+        `${member} has a data race: nothing orders a ${later} after a ${earlier}`,
+    ),
+    ({expectation}) => ['Data race', expectation],
   ),
   'store-unreadable': rule(
     'panic',

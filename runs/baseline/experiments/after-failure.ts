@@ -2,7 +2,8 @@
 // for statistics, but it shows every time if one of the same requests is held at the change while another one happens.
 
 import type {Finding} from '../../../history/findings/finding.ts';
-import {isRace, isSameFailure} from '../../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../../history/findings/independent.ts';
+import {isSameFailure} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {timeOf} from '../runs/judge-pair.ts';
 import {type Baseline, PairedRuns} from '../runs/paired-runs.ts';
@@ -63,8 +64,10 @@ export async function experimentFor(
     queue.add(setsOfPairs(trace, near, (member) => concurrentFor(trace, member)));
   }
   const labs = labsOf({...subject, baseline: before});
-  // All data races break one rule.
-  const same = isRace(finding) ? {isAccepted: (one: Finding): boolean => !isSameFailure(finding, one)} : {};
+  // Independent findings that break one rule, as all data races do, are separate failures.
+  const same = isIndependentViolation(finding)
+    ? {isAccepted: (one: Finding): boolean => !isSameFailure(finding, one)}
+    : {};
   const search = new PartSearch({...labs, seed: record.seed, places, rule: finding.rule, ...same});
   for (let round = 0; round < ROUND_COUNT && search.found === undefined; round++)
     search.make(queue.take(ROUND_COST), []);

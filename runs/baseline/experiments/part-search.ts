@@ -1,9 +1,11 @@
 // runs/baseline/experiments/part-search.ts: makes some sets of experiments, has their odd outcomes examined, and keeps the findings with
 // their records. Guarantee: the plan of each record passes on the baseline, apart from what that is known to have too.
+
 import {narrowed} from '../../../base/halves.ts';
 import type {Unexpected} from '../../../cluster/experiments/experiment-schema.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {isDifference, signatureOf} from '../../../history/findings/same-failure.ts';
+import {isDifference} from '../../../history/findings/independent.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {problemsOf} from '../runs/judge-pair.ts';
 import {baselineHoldsOf} from './baseline-holds.ts';

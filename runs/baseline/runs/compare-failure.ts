@@ -1,6 +1,7 @@
 // runs/baseline/runs/compare-failure.ts: does the build before a change have the failure of a run too? The baseline first
 // makes the same run. If the builds part before the failure, both keep the past that they share, and get new futures.
 // Guarantee: the future in which the failure was found does not count, and neither does a run without a result.
+
 import {InputError} from '../../../base/input-error.ts';
 import {
   type FailedRun,
@@ -13,6 +14,7 @@ import {endingIn, resultOf} from '../../../explain/cause/reach.ts';
 import {reducedRun} from '../../../explain/explain.ts';
 import {Budget, COMPARISON_EVENTS, REDUCTION_EVENTS} from '../../../explain/repeat/budget.ts';
 import {REST_US, withoutTheRest} from '../../../explain/shrink/plan-changes.ts';
+import {passesOtherwise} from '../../../history/counted-findings.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
@@ -117,7 +119,7 @@ function futuresOf(like: Finding, runs: PairedRuns, fromUs: number): () => Promi
     try {
       const {record: before} = wholeRun(await runs.onBaseline({future}));
       const ending = endingIn(like, resultOf(before), []);
-      const hasResult = ending === 'passes' ? before.verdict === 'ok' : ending.startsWith('fails');
+      const hasResult = ending === 'passes' ? passesOtherwise(before) : ending.startsWith('fails');
       if (!hasResult) return `runs of the baseline have no result: ${before.findings[0]?.message}`;
       const {record} = wholeRun(await runs.onBuild({future}));
       return {fails: findingLike(like, record) !== undefined, baselineFails: ending === 'fails'};

@@ -3,9 +3,10 @@
 
 import {must} from '../../../base/assert.ts';
 import type {RunView} from '../../../cluster/specification/run-view.ts';
-import {racingFunctionsOf} from '../../../history/findings/data-race.ts';
+import {isRace, racingFunctionsOf} from '../../../history/findings/data-race.ts';
 import type {Finding} from '../../../history/findings/finding.ts';
-import {isRace, signatureOf} from '../../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../../history/findings/independent.ts';
+import {outlineOf, signatureOf} from '../../../history/findings/same-failure.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
@@ -74,22 +75,27 @@ function isAbout(finding: Finding, record: RunRecord, {sinceUs, atUs}: PairDiffe
   return isOfOperation || (atUs <= foundUs && foundUs <= atUs + RECORDING_US);
 }
 
-/** Also if the change has renamed or split one of its functions: then the baseline has, in the same moment, a race that the build lacks. */
-function hasSameRace(race: Finding, own: RunRecord, baseline: RunRecord): boolean {
-  const functions = racingFunctionsOf(race.accesses ?? []);
-  const isRenamed = (one: Finding): boolean =>
-    one.member === race.member &&
-    one.atUs === race.atUs &&
-    racingFunctionsOf(one.accesses ?? []).some((name) => functions.includes(name)) &&
-    !own.findings.some((kept) => signatureOf(kept) === signatureOf(one));
-  return baseline.findings.filter(isRace).some((one) => signatureOf(one) === signatureOf(race) || isRenamed(one));
+/** Could the two be one failure, if the change has renamed or split a function in which it occurs? */
+function mayBeRenamed(finding: Finding, other: Finding): boolean {
+  if (other.member !== finding.member || other.atUs !== finding.atUs) return false;
+  if (!isRace(finding)) return outlineOf(other) === outlineOf(finding);
+  const functions = racingFunctionsOf(finding.accesses ?? []);
+  return racingFunctionsOf(other.accesses ?? []).some((name) => functions.includes(name));
+}
+
+/** At any time. Or under its former name: then the baseline has, in the same moment, a finding that the build lacks. */
+function isInBaseline(finding: Finding, own: RunRecord, baseline: RunRecord): boolean {
+  const isIn = ({findings}: RunRecord, like: Finding): boolean =>
+    findings.some((one) => signatureOf(one) === signatureOf(like));
+  return isIn(baseline, finding) || baseline.findings.some((one) => mayBeRenamed(finding, one) && !isIn(own, one));
 }
 
 /** Undefined: this pair cannot tell, because a harmless change can tip an old race. */
 export function verdictOfPair(finding: Finding, pair: Pair): 'old' | 'new' | undefined {
   const [{record}, {record: other}] = pair;
+  if (isIndependentViolation(finding) && isInBaseline(finding, record, other)) return 'old';
   // Whether the detector notices a race depends on locks and pools that no output shows, so one pass proves nothing.
-  if (isRace(finding)) return hasSameRace(finding, record, other) ? 'old' : undefined;
+  if (isRace(finding)) return undefined;
   const foundUs = timeOf(finding, record);
   const partedUs = partingOf(viewsOf(pair))?.atUs ?? Number.POSITIVE_INFINITY;
   const isOfDifference = differencesOf(viewsOf(pair)).some((difference) => isAbout(finding, record, difference));

@@ -3,9 +3,10 @@
 
 import {hashText} from '../../../base/digest.ts';
 import {InputError} from '../../../base/input-error.ts';
-import {passesButForRaces} from '../../../history/counted-race.ts';
+import {passesOtherwise} from '../../../history/counted-findings.ts';
 import {hasFailedAtStart} from '../../../history/failed-start.ts';
-import {isRace, signatureOf} from '../../../history/findings/same-failure.ts';
+import {isIndependentViolation} from '../../../history/findings/independent.ts';
+import {signatureOf} from '../../../history/findings/same-failure.ts';
 import {differenceOf, differenceText, partingOf} from './first-difference.ts';
 import {
   type Effect,
@@ -30,11 +31,11 @@ export interface BaselineChoice extends Baseline {
 export interface SameSeedResult {
   /** By the signatures of the run's violations and differences. Absent: this pair cannot tell. */
   readonly verdicts?: Readonly<Record<string, 'old' | 'new'>>;
-  /** Of those that are neither old nor a data race, the one that showed first. */
+  /** Of those that are neither old nor an independent violation, the one that showed first. */
   readonly first?: string;
   /** Until then both builds were in step. */
   readonly partedUs?: number;
-  /** Of a run without a violation, apart from data races. */
+  /** Of a run without a violation, apart from independent ones. */
   readonly effect?: Effect['kind'];
   /** The first result that differs: its kind, such as `KV/Range kvs.lease`, a sentence, and its time. */
   readonly difference?: {readonly kind: string; readonly text: string; readonly atUs?: number};
@@ -55,7 +56,7 @@ export async function onBaselineToo(
     const runs = new PairedRuns(record, choice);
     const pair: Pair = [own, wholeRun(await runs.onBaseline())];
     if (pair.every((run) => hasFailedAtStart(run.record))) return 'both-fail-at-start';
-    const effect = passesButForRaces(record) ? await effectOf(pair, runs) : undefined;
+    const effect = passesOtherwise(record) ? await effectOf(pair, runs) : undefined;
     const difference = effect === undefined ? differenceOf(viewsOf(pair)) : effect.difference;
     return {
       ...(problems.length > 0 && verdictsOf(pair)),
@@ -84,6 +85,6 @@ function verdictsOf(pair: Pair): SameSeedResult {
     if (verdict !== undefined && !isHidden) verdicts[signature] ??= verdict;
   }
   const partedUs = partingOf(viewsOf(pair))?.atUs ?? record.statistics.simulatedUs;
-  const first = open.find(({finding}) => !isRace(finding));
+  const first = open.find(({finding}) => !isIndependentViolation(finding));
   return {verdicts, partedUs, ...(first !== undefined && {first: first.signature})};
 }

@@ -1,9 +1,11 @@
 // tools/bench/bugs/binary-confirmation.ts: which bug a failed run on a binary has found. Its plan must fail on a build with that bug
 // alone, and must not fail in that way on the clean build. These runs have processes of their own, so the campaign does not pay for them.
+
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {RECORD_FILE} from '../../../base/run-files.ts';
-import {exactSymptomOf, type Identity, isAlike, isDifference} from '../../../history/findings/same-failure.ts';
+import {isDifference} from '../../../history/findings/independent.ts';
+import {exactSymptomOf, type Identity, isAlike} from '../../../history/findings/same-failure.ts';
 import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import {type BuildWithBug, bugsOf, type ListedBuild} from './build-list.ts';
 import {resultsOf, startCommand} from './watched-campaign.ts';
