@@ -25,6 +25,7 @@ import type {RaftMessages} from './evidence/raft-messages.ts';
 import type {WatchRecording} from './evidence/record-watch.ts';
 import type {Recorder} from './evidence/recorder.ts';
 import type {RemovalState} from './evidence/removals.ts';
+import type {MemberTls} from './setup/member-tls.ts';
 import type {DiscoveryState, MemberState} from './setup/states.ts';
 
 /** A machine outside the cluster on which fibers run: clients, tools. */
@@ -149,9 +150,11 @@ export interface VirtualMachines {
 export interface GuestCommand {
   readonly host: string;
   readonly release: string;
-  readonly program: 'etcd' | 'etcdctl' | 'etcdutl';
+  readonly program: 'etcd' | 'etcdctl' | 'etcdutl' | 'driver';
   readonly args: readonly string[];
   readonly variables?: Readonly<Record<string, string>> | undefined;
+  /** In place of the shipped keys and certificates, by absolute path. They may be replaced while it runs. */
+  readonly givenFiles?: ReadonlyMap<string, Uint8Array> | undefined;
   printed(line: string): void;
 }
 
@@ -171,6 +174,14 @@ export interface Guests {
   machine(host: string): Machine;
   /** Kills what runs on that machine. Throws InputError if the program is missing. */
   start(command: GuestCommand): GuestProcess;
+}
+
+/** The listeners of binaries on the virtual clock. */
+export interface MemberListeners {
+  /** For the members that start from now on. */
+  tls: MemberTls | undefined;
+  /** Has the member's present process asked for a connection on this port? */
+  accepts(member: string, port: number): boolean;
 }
 
 /** What only the model offers, however it is observed. */
@@ -230,6 +241,7 @@ export interface ClusterPort extends ClusterHistory, ClusterView {
   readonly machines: VirtualMachines | undefined;
   /** Only for binaries on the virtual clock. */
   readonly guests?: Guests | undefined;
+  readonly listeners?: MemberListeners | undefined;
   /** Undefined if the members are binaries. */
   readonly model: ModelControls | undefined;
   /** Undefined if the members are seen only from outside. */

@@ -34,6 +34,10 @@ func readSettings(args []string) settings {
 }
 
 func main() {
+	if len(os.Args) > 1 && os.Args[1] == "callers" {
+		runCallers(os.Args[2:])
+		return
+	}
 	given := readSettings(os.Args[1:])
 	listener, err := net.Listen("tcp", given.listenAddress)
 	if err == nil {

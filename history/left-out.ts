@@ -38,6 +38,8 @@ const NOT_IDLE = 'the cluster was not idle at the end';
 const CHECKS = {
   history: check('the history', 'the members began with data, were a discovery service, or got unrecorded requests'),
   'program-tls': check('the requests of your program', 'TLS hides them'),
+  tls: check('TLS', 'it needs binaries on the virtual clock'),
+  'tls-callers': check('whom the listeners with TLS serve', 'the callers are part of the driver, which was not built'),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),
   'raft-steps': check('the single steps and timers of raft', NOT_SEEN),

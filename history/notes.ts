@@ -40,6 +40,8 @@ function textOf(about: NoteAbout): string {
     }
     case 'mark':
       return `${about.isFailure === true ? 'failure' : 'mark'}: ${about.text}`;
+    case 'tls':
+      return about.text;
     case 'unexpected-response':
       return describeUnexpected(about);
     case 'idle-fault':

@@ -32,6 +32,7 @@ const noteAbout = z.discriminatedUnion('kind', [
     lost: z.array(z.strictObject({path: z.string(), change: z.enum(['write', 'creation', 'rename', 'removal'])})),
   }),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
+  z.strictObject({kind: z.literal('tls'), text: z.string()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
   z.strictObject({
     kind: z.literal('unexpected-response'),

@@ -145,6 +145,8 @@ export type NoteAbout =
   | {readonly kind: 'go-variables'; readonly set: readonly string[]; readonly missing: readonly string[]}
   /** The user's program or test has marked this moment. `isFailure`: it has failed there. */
   | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
+  /** A certificate is rotated or revoked, or callers have tried the listeners. Only people read `text`. */
+  | {readonly kind: 'tls'; readonly text: string}
   | UnexpectedResponse
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string}

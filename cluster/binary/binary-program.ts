@@ -29,6 +29,7 @@ import type {SimulatedOptions} from '../model/simulated-options.ts';
 import type {MemberEnd, StartSpec} from '../port.ts';
 import type {Launch} from '../setup/deployment.ts';
 import {splitEnvironment} from '../setup/environment.ts';
+import type {MemberTls} from '../setup/member-tls.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import {isRejectedByModel} from '../setup/unsimulated-flags.ts';
 import {flagsOfBinary, unsupportedPlatform} from './binary-flags.ts';
@@ -39,7 +40,7 @@ import {GuestPrograms} from './guest-programs.ts';
 import {isAboutFlags, isDiskExit, reasonOfExit} from './last-words.ts';
 import {markOfLine, snapshotOfLine} from './logged-situations.ts';
 import {ProcessOutput} from './process-output.ts';
-import {tlsFiles, withTlsListener} from './program-tls.ts';
+import {tlsForProgram} from './program-tls.ts';
 import {RaceLog} from './race-log.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from './real-flags.ts';
 import {SupervisedTools} from './supervised-tools.ts';
@@ -68,6 +69,7 @@ export class BinaryProgram implements MemberProgram {
   /** What the members asked for and the supervisor does not emulate. */
   readonly unsupported = new Set<string>();
   readonly userMachines: Machine[] = [];
+  tls: MemberTls | undefined;
   private readonly cluster: ProgramPlace;
   private readonly builds: Readonly<Record<string, Build>>;
   private readonly options: SimulatedOptions;
@@ -95,8 +97,8 @@ export class BinaryProgram implements MemberProgram {
     this.cluster = cluster;
     this.builds = builds;
     this.options = options;
-    const files = [...(options.keyFiles ?? []), ...tlsFiles(options.programTls)];
-    this.files = new Map(files.map(([path, bytes]) => [posix.resolve('/', path), bytes]));
+    this.tls = options.programTls && tlsForProgram(options.programTls);
+    this.files = new Map([...(options.keyFiles ?? [])].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
     this.races = new RaceLog(() => cluster.nowUs());
     this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), this.races, options.wallOffsetUs);
     this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release), this.races);
@@ -208,9 +210,11 @@ export class BinaryProgram implements MemberProgram {
   }
 
   private launchOf(machine: string, spec: StartSpec): Launch {
-    const {cluster, files} = this;
+    const {cluster} = this;
     const {deployment} = this.options;
-    const flags = withTlsListener(this.flagsOf(machine, spec), this.options.programTls);
+    const files = new Map(this.files);
+    const plain = this.flagsOf(machine, spec);
+    const flags = this.tls?.launchOf(machine, spec.release, plain, files) ?? plain;
     if (deployment === undefined) {
       const own = flagsOfBinary(flags, spec.release, this.buildOf(spec.release), TUNING_FLAGS);
       return {args: argumentsOf(own), variables: splitEnvironment(spec.flags).variables, files};
@@ -272,7 +276,11 @@ export class BinaryProgram implements MemberProgram {
   }
 
   isServing(name: string): boolean {
-    return this.running.get(name)?.accepting.has(CLIENT_PORT) === true;
+    return this.accepts(name, CLIENT_PORT);
+  }
+
+  accepts(name: string, port: number): boolean {
+    return this.running.get(name)?.accepting.has(port) === true;
   }
 
   addUserMachine(name: string): void {

@@ -14,7 +14,7 @@ import type {GuestCommand, GuestProcess, Guests} from '../port.ts';
 import {CERTIFICATE_FILES} from '../setup/certificates.ts';
 import {KEY_FILES} from '../setup/token-key.ts';
 import {unsupportedPlatform} from './binary-flags.ts';
-import {locateBuild, requireGoProgram} from './build-file.ts';
+import {locateBuild, locateDriver, requireGoProgram} from './build-file.ts';
 import {coverageOf, functionSpecOf} from './etcd-functions.ts';
 import {reasonOfExit} from './last-words.ts';
 import {ProcessOutput} from './process-output.ts';
@@ -53,10 +53,17 @@ export class GuestPrograms implements Guests {
     return machine;
   }
 
-  start({host, release, program, args, variables, printed}: GuestCommand): GuestProcess {
-    const etcd = locateBuild(this.buildOf(release));
-    const path =
-      program === 'etcd' ? etcd : requireGoProgram(toolNextTo(etcd, {name: 'a command', release, tools: [program]}));
+  private pathOf(program: GuestCommand['program'], release: string): string {
+    const build = this.buildOf(release);
+    if (program === 'driver') return locateDriver(build);
+    const etcd = locateBuild(build);
+    return program === 'etcd'
+      ? etcd
+      : requireGoProgram(toolNextTo(etcd, {name: 'a command', release, tools: [program]}));
+  }
+
+  start({host, release, program, args, variables, givenFiles = FILES, printed}: GuestCommand): GuestProcess {
+    const path = this.pathOf(program, release);
     const machine = this.machine(host);
     const [serves, ended] = [new Promised<void>(), new Promised<string>()];
     const watchRaces = this.races.watch(host, path);
@@ -69,7 +76,7 @@ export class GuestPrograms implements Guests {
       path,
       argv: [program, ...args],
       variables: {...unsupportedPlatform(release), ...variables},
-      files: FILES,
+      files: givenFiles,
       savesWakeUps: true,
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),

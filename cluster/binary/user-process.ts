@@ -16,9 +16,9 @@ import {CannotSupervise} from '../../sim/linux/tracing/native.ts';
 import {ThreadSpins} from '../../sim/linux/tracing/thread.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
+import {TLS_PORTS} from '../setup/member-tls.ts';
 import {ProcessOutput} from './process-output.ts';
 import {cannotRunProgram, locateProgram, withoutEtcd} from './program-file.ts';
-import {TLS_PORT} from './program-tls.ts';
 import type {RaceLog} from './race-log.ts';
 
 const USUAL_VARIABLES = {HOME: '/tmp', PATH: PROGRAMS_FOLDER};
@@ -47,7 +47,7 @@ const USUAL_PORTS: Readonly<Record<number, number>> = {2379: 0, 22379: 1, 32379:
 function forwarded(port: number, {localPorts, tls}: GoProgram, endpoints: readonly string[]): string | undefined {
   const index = localPorts?.includes(port) === true ? localPorts.indexOf(port) : USUAL_PORTS[port];
   const address = index === undefined ? undefined : endpoints[index % endpoints.length]?.replace(/^\w+:\/\//, '');
-  return tls === undefined ? address : address?.replace(/\d+$/, String(TLS_PORT));
+  return tls === undefined ? address : address?.replace(/\d+$/, String(TLS_PORTS.client));
 }
 
 /** Certificates for tests name localhost, and not our members. */

@@ -3,13 +3,13 @@
 
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
-import type {TimelineEvent} from '../../history/timeline.ts';
+import type {FaultEvent, TimelineEvent} from '../../history/timeline.ts';
 import type {StateMoment} from '../evidence/moments.ts';
 import type {FaultScene} from './fault-effects.ts';
 import {applyFault} from './fault-effects.ts';
 import {obstacleTo} from './fault-needs.ts';
 import {FaultSchedule} from './fault-schedule.ts';
-import {type Fault, isClientFault} from './fault-schema.ts';
+import type {Fault} from './fault-schema.ts';
 import {isClientFaultKind} from './fault-settings.ts';
 import {noteIdleFault} from './idle-faults.ts';
 import {replicaFor, replicasAmong} from './replica-faults.ts';
@@ -84,7 +84,7 @@ export class Nemesis {
 
   begin(fault: Fault, targets: readonly string[]): void {
     const {port} = this.options;
-    const {recorder, trace} = port;
+    const {trace} = port;
     const {step} = this.schedule;
     if (targets.length === 0) {
       noteIdleFault(port, `${fault.kind} found no ${fault.target.who}`);
@@ -97,26 +97,28 @@ export class Nemesis {
       if (step !== undefined) this.situations.add(interruptionOf(port, fault.kind, target, step));
     }
     const {lift: liftEffect, ...settings} = applyFault(fault, targets, this.options);
-    const atUs = port.nowUs();
-    trace.event('nemesis', `${fault.kind} ${targets.join(',')} ${settings.detail}`);
     const awaited = this.awaited.get(fault);
-    const event = {
-      kind: 'fault' as const,
-      atUs,
-      fault: fault.kind,
-      members: [...targets],
-      ...settings,
-      ...(awaited && {awaited}),
-    };
+    const facts = {fault: fault.kind, members: [...targets], ...settings, ...(awaited && {awaited})};
+    this.hold(facts, fault.durationUs, liftEffect);
+  }
+
+  /** Records a fault that has just been applied, and lifts it after its time or with all others. */
+  hold(facts: Omit<FaultEvent, 'kind' | 'atUs'>, durationUs: number, liftEffect: Lift): void {
+    const {port} = this.options;
+    const {recorder, trace} = port;
+    const atUs = port.nowUs();
+    const subject = `${facts.fault} ${facts.members.join(',')}`;
+    trace.event('nemesis', `${subject} ${facts.detail}`);
+    const event: FaultEvent = {kind: 'fault', atUs, ...facts};
     const lift: Lift = () => {
       if (!this.active.delete(lift)) return;
       liftEffect();
-      trace.event('nemesis', `${fault.kind} ${targets.join(',')} has ended`);
+      trace.event('nemesis', `${subject} has ended`);
       // A fault of the program records itself, from the moment at which it has acted.
-      if (!isClientFault(fault)) recorder.event({...event, untilUs: port.nowUs()});
+      if (!isClientFaultKind(facts.fault)) recorder.event({...event, untilUs: port.nowUs()});
     };
     this.active.set(lift, event);
-    port.at(atUs + fault.durationUs, lift);
+    port.at(atUs + durationUs, lift);
   }
 
   /** Faults that have not ended, and so are not in the timeline yet. A finding can stop a run during them. */

@@ -10,11 +10,11 @@ import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {BinaryProgram} from '../binary/binary-program.ts';
 import {ProgramConnection} from '../binary/program-connection.ts';
 import {needsBinary} from '../binary/program-file.ts';
-import {TLS_PORT} from '../binary/program-tls.ts';
 import type {UserProcess} from '../binary/user-process.ts';
 import type {CallId, FaultedProgram, Replicas} from '../evidence/program-activity.ts';
 import {isOfEarlierVersion} from '../faults/operator-calls.ts';
 import type {ClusterPort, Signal} from '../port.ts';
+import {TLS_PORTS} from '../setup/member-tls.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import type {GateTap} from './gate.ts';
 import type {OutsideHistory} from './history.ts';
@@ -206,7 +206,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
     const c = ++this.connectionCount;
     const number = clients.get(process) ?? clients.size;
     clients.set(process, number);
-    if (port.network.targetOf(socket.remoteAddress) === `${member}:${TLS_PORT}`) {
+    if (port.network.targetOf(socket.remoteAddress) === `${member}:${TLS_PORTS.client}`) {
       this.callCount++;
       return socket;
     }

@@ -387,6 +387,10 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return this.binaries?.guests;
   }
 
+  get listeners(): ClusterPort['listeners'] {
+    return this.binaries;
+  }
+
   get unsupported(): readonly string[] {
     return [...(this.binaries?.unsupported ?? [])];
   }

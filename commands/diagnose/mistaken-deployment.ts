@@ -2,8 +2,8 @@
 import type {KeyObject} from 'node:crypto';
 import {argumentsOf} from '../../cluster/binary/real-flags.ts';
 import type {Deployment, Launch, MemberStart} from '../../cluster/setup/deployment.ts';
-import {derivedKey} from '../../deployment/tls/derived-key.ts';
-import {issued} from '../../deployment/tls/reissue.ts';
+import {derivedKey} from '../../cluster/tls/derived-key.ts';
+import {issued, type Limits} from '../../cluster/tls/reissue.ts';
 import {formsIn} from '../../server-core/release/flag-forms.ts';
 import type {BadCertificate, Mistake} from './trouble.ts';
 
@@ -17,7 +17,10 @@ function peerFiles({machine, names}: MemberStart, fault: BadCertificate | undefi
   // A member compares the address from which a peer connects with its certificate.
   names.sources.set(machine, address);
   const hosts = fault === 'other-name' ? ['other'] : fault === 'no-name' ? ['192.0.2.1'] : [machine, address];
-  const limits = {hasExpired: fault === 'expired', isForServersOnly: fault === 'server-only'};
+  const limits: Limits = {
+    ...(fault === 'expired' && {notAfterMs: Date.UTC(2000, 0)}),
+    ...(fault === 'server-only' && {onlyFor: 'server'}),
+  };
   return {
     'peer-trusted-ca-file': issued(ours.commonName, {key: ours.key, issuer: ours}).toString(),
     'peer-cert-file': issued(machine, {key, issuer, hosts}, limits).toString(),

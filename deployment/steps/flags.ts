@@ -4,13 +4,13 @@ import {must} from '../../base/assert.ts';
 import {InputError} from '../../base/input-error.ts';
 import {ALWAYS_GIVEN} from '../../cluster/setup/environment.ts';
 import {configOfFlags} from '../../cluster/setup/start-flags.ts';
+import type {FlagRefusal} from '../../cluster/tls/flag-conflicts.ts';
+import {tlsRefusal} from '../../cluster/tls/flag-conflicts.ts';
 import type {FlagForm} from '../../server-core/release/flag-forms.ts';
 import {flagsWith, formsIn, formsOf} from '../../server-core/release/flag-forms.ts';
 import {flagNamed, hasFlagNamed} from '../../server-core/release/flags.ts';
 import {parseDuration} from '../../server-core/server/flag-values.ts';
 import {flagsInScope, qualifyFlags} from '../../server-core/server/qualify-flags.ts';
-import type {FlagRefusal} from '../tls/flag-conflicts.ts';
-import {tlsRefusal} from '../tls/flag-conflicts.ts';
 
 /** Flags by name, without dashes. `3.6:max-learners`: a setting of a configuration that only this later minor reads. */
 export type UserFlags = Readonly<Record<string, string>>;

@@ -1,11 +1,11 @@
 // A look-alike differs from its original only in the key and the signature.
 import {X509Certificate} from 'node:crypto';
 import {expect, test} from 'vitest';
+import {derivedKey, kindOf} from '../../cluster/tls/derived-key.ts';
+import {issued} from '../../cluster/tls/reissue.ts';
 import {certificateFaults} from '../../commands/upgrade/tls/certificate-faults.ts';
 import {authority, certificate, NOW, named} from '../../commands/upgrade/tls/testing/certificates.ts';
-import {derivedKey, kindOf} from './derived-key.ts';
 import {LookAlikes} from './look-alikes.ts';
-import {issued} from './reissue.ts';
 
 const [root, middle] = [authority(), authority(2030, 'middle')].map((pem) => new X509Certificate(pem));
 const FIELDS = ['subject', 'subjectAltName', 'keyUsage', 'validFrom', 'validTo', 'serialNumber', 'ca'];

@@ -26,7 +26,7 @@ import {failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
 import {goTest} from './go-test.ts';
 import {markdownReport, titleOf} from './markdown.ts';
-import {memberFlags} from './member-flags.ts';
+import {memberFlags, tlsLines} from './member-flags.ts';
 import {shellScript} from './shell-script.ts';
 
 /** Each trial executes all of them several times. */
@@ -120,15 +120,20 @@ function environmentOf(record: RunRecord, {starts}: Transcript, engine: VirtualE
     ...(plant === undefined ? [] : [`deliberate defect of etcdsim: ${plant}`]),
     `cluster: ${counted(members.length, 'member')}`,
     ...[...new Set(flags)].map((line) => `flags: ${line}`),
+    ...tlsLinesOf(record),
     `etcdsim: ${codeVersion}`,
   ];
 }
+
+const tlsLinesOf = (record: RunRecord): string[] =>
+  record.plan['tls'] === undefined ? [] : tlsLines(record, parseRecordedPlan(record.plan, 'the record'));
 
 /** What no script has, whatever the failure needs. */
 function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Finding): string | undefined {
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
+  if (finding.check === 'tls') return 'their members have no certificates';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
     return 'the run has too many requests';
   if (new Set(starts.map(({spec}) => spec.release)).size > 1) return 'the members run more than one release';

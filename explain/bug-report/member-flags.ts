@@ -4,7 +4,10 @@ import {flagsOfBinary} from '../../cluster/binary/binary-flags.ts';
 import {argumentsOf, flagsOfStart, TUNING_FLAGS} from '../../cluster/binary/real-flags.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {splitEnvironment} from '../../cluster/setup/environment.ts';
+import {tlsFlagsOf} from '../../cluster/tls/tls-flags.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import type {Plan} from '../../scenarios/plan/plan.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {type Action, MOVED, nameInPeerUrl, variablesUsedBy} from '../script/script.ts';
 
@@ -29,6 +32,12 @@ export function memberFlags(spec: StartSpec, engine: VirtualEngine): MemberFlags
       ? Object.fromEntries(own.filter(([name]) => hasFlagNamed(release, name)))
       : flagsOfBinary(Object.fromEntries(own), release, build, TUNING_FLAGS);
   return {args: argumentsOf(flags), variables: splitEnvironment(spec.flags).variables};
+}
+
+/** The line with the flags that the field `tls` has given the members, if it has applied. */
+export function tlsLines({leftOut = []}: RunRecord, plan: Plan | undefined): string[] {
+  if (plan?.tls === undefined || leftOut.some(({name}) => name === 'tls')) return [];
+  return [`TLS: ${argumentsOf(tlsFlagsOf(plan.tls, plan.cluster.release, {})).join(' ')}`];
 }
 
 /** The members of --initial-cluster, each with the name of its peer URL. */

@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {BETWEEN_PEERS} from '../../cluster/faults/fault-scope.ts';
 import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
+import {withEachChange, withTlsMembers} from '../../cluster/tls/tls-schema.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {isRepeated, repetitionCountOf} from '../../scenarios/plan/repetitions.ts';
 
@@ -30,10 +31,13 @@ export function withEachMove(plan: Plan, change: <One extends Move>(move: One) =
 export const withMovesBefore = (plan: Plan, endUs: number): Plan =>
   withEachMove(plan, (move) => (move.atUs < endUs ? move : undefined));
 
+const withTlsTimes = (plan: Plan, timeOf: (us: number) => number): Plan =>
+  withEachChange(plan, (change) => ({...change, atUs: timeOf(change.atUs)}));
+
 /** The moves from `fromUs` on, and the end, come earlier. */
 export function shifted(plan: Plan, fromUs: number, byUs: number): Plan {
   const timeOf = (us: number): number => (us < fromUs ? us : us - byUs);
-  const moved = withEachMove(plan, (move) => ({...move, atUs: timeOf(move.atUs)}));
+  const moved = withEachMove(withTlsTimes(plan, timeOf), (move) => ({...move, atUs: timeOf(move.atUs)}));
   return plan.repeat === undefined ? {...moved, safetyUs: plan.safetyUs - byUs} : withRepetitionsAt(moved, timeOf);
 }
 
@@ -62,11 +66,12 @@ export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
   const ends = plan.faults.flatMap(({atUs, durationUs, when}) => (when === undefined ? [atUs + durationUs] : []));
   const {repeat} = plan;
   const limits = repeat === undefined ? [endUs] : [repeat.fromUs, repeat.fromUs + repeat.everyUs];
-  const times = [...movesOf(plan).map(({atUs}) => atUs), ...ends, ...limits].toSorted((a, b) => a - b);
+  const begins = [...movesOf(plan), ...(plan.tls?.changes ?? [])].map(({atUs}) => atUs);
+  const times = [...begins, ...ends, ...limits].toSorted((a, b) => a - b);
   const savedUs = (untilUs: number): number =>
     times.reduce((sum, us, at) => sum + Math.max(0, Math.min(us, untilUs) - (times[at - 1] ?? us) - gapUs), 0);
   const timeOf = (us: number): number => us - savedUs(us);
-  const short = withEachMove(plan, (move) => {
+  const short = withEachMove(withTlsTimes(plan, timeOf), (move) => {
     const atUs = timeOf(move.atUs);
     return 'durationUs' in move && move.when === undefined
       ? {...move, atUs, durationUs: timeOf(move.atUs + move.durationUs) - atUs}
@@ -79,7 +84,7 @@ export function withShortGaps(plan: Plan, endUs: number, gapUs: number): Plan {
 export function withMemberCount(plan: Plan, memberCount: number): Plan | undefined {
   if (memberCount >= plan.cluster.memberCount || plan.steps.length > 0) return undefined;
   const nameOf = (name: string): string => `m${((Number(name.slice(1)) - 1) % memberCount) + 1}`;
-  const aimed = withEachMove(plan, (move) => {
+  const aimed = withEachMove(withTlsMembers(plan, nameOf), (move) => {
     const {target} = move;
     if (target.who === 'replica' || target.who === 'lock-holder') return move;
     if (memberCount === 1 && 'kind' in move && BETWEEN_PEERS.includes(move.kind)) return undefined;

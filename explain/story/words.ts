@@ -2,6 +2,7 @@
 import type {SentMessage} from '../../cluster/evidence/step-recording.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {ClientFaultKind} from '../../cluster/faults/fault-settings.ts';
+import type {CertificateFault} from '../../cluster/tls/tls-schema.ts';
 import {listed} from '../../reports/format.ts';
 
 type FaultWords = readonly [name: string, one: string, several: string];
@@ -34,7 +35,9 @@ const FAULTS: Readonly<Record<string, FaultWords>> = {
   'ignored-directory-fsync': ['ignored fsync', 'has a disk that ignores fsync', 'have disks that ignore fsync'],
   clock: ['clock change', 'has a wrong clock', 'have wrong clocks'],
   failpoint: ['crash at a failpoint', 'stops at a failpoint', 'stop at a failpoint'],
-} satisfies Record<Exclude<Fault['kind'], ClientFaultKind> | 'silence-member', FaultWords>;
+  'expire-certificate': ['expired certificate', 'has a certificate that expires', 'have certificates that expire'],
+  'revoke-certificate': ['revoked certificate', 'has its certificate revoked', 'have their certificates revoked'],
+} satisfies Record<Exclude<Fault['kind'], ClientFaultKind> | 'silence-member' | CertificateFault, FaultWords>;
 
 /** 'power cut' */
 export const faultWords = (kind: string): string => FAULTS[kind]?.[0] ?? kind;

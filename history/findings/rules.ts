@@ -19,6 +19,7 @@ import {PROGRAM_TRAFFIC_RULES} from './rules/program-traffic.ts';
 import {PROTOCOL_RULES} from './rules/protocol.ts';
 import {RAFT_RULES} from './rules/raft.ts';
 import {REBUILT_RULES} from './rules/rebuilt.ts';
+import {TLS_RULES} from './rules/tls.ts';
 import {UNSIMULATED_RULES} from './rules/unsimulated.ts';
 import {UPGRADE_RULES} from './rules/upgrade.ts';
 import {V2_RULES} from './rules/v2.ts';
@@ -35,6 +36,7 @@ export const RULES = {
   ...V2_RULES,
   ...CLUSTER_RULES,
   ...AUTH_RULES,
+  ...TLS_RULES,
   ...WATCH_RULES,
   ...PROTOCOL_RULES,
   ...ORDER_RULES,

@@ -7,6 +7,7 @@ import {faultProblems} from '../../cluster/faults/fault-problems.ts';
 import {requestProblems} from '../../cluster/requests/request-problems.ts';
 import type {Problem} from '../../cluster/setup/problems.ts';
 import type {StepKind} from '../../cluster/steps/steps.ts';
+import {tlsProblems} from '../../cluster/tls/tls-problems.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import type {FlagOutcome, Flags} from '../../server-core/server/qualify-flags.ts';
@@ -39,6 +40,8 @@ export function settingProblems(plan: Partial<Plan>): Problem[] {
     const ofSteps = stepProblems(initialNames({cluster}), steps);
     problems.push(...ofSteps.map(({index, message}) => ({at: `steps.${index}`, message})));
     problems.push(...v2Problems({...plan, cluster, steps}));
+    if (plan.tls !== undefined)
+      problems.push(...tlsProblems(plan.tls, releasesOf({cluster, steps}), {...cluster.flags, ...cluster.binaryFlags}));
   }
   return problems;
 }

@@ -13,6 +13,7 @@ import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
 import {releaseSchema, stepSchema} from '../../cluster/steps/steps.ts';
+import {tlsSchema} from '../../cluster/tls/tls-schema.ts';
 import {trafficSchema} from '../../cluster/traffic/traffic-schema.ts';
 import {exemptionsSchema} from '../../history/exemptions.ts';
 import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
@@ -122,6 +123,9 @@ export const planSchema = z.strictObject({
     .describe(
       'short experiments, one after the other, each on an emptied cluster; the clients wait until they are done',
     ),
+  tls: tlsSchema
+    .optional()
+    .describe('only for --binary: the members also listen with TLS, and callers check whom they serve'),
   subset: z
     .array(z.string())
     .optional()

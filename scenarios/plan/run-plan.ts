@@ -184,7 +184,7 @@ function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () 
 
 /** The simulated world of a plan. */
 function simulatedClusterOf(
-  {cluster, world, faults, experiments}: Plan,
+  {cluster, world, faults, experiments, tls}: Plan,
   {seed, traced = false, plant, fixes = [], log, stacks, steps, transcript, moments, engine, overrides}: RunOptions,
   more: Pick<SimulatedOptions, 'isMetered' | 'isObserved'> = {},
 ): SimulatedCluster {
@@ -196,7 +196,9 @@ function simulatedClusterOf(
     engine: chosen,
     ...(programTls && {programTls, wallOffsetUs: programTls.validFromMs * 1_000 - WALL_EPOCH_US}),
     failpoints: [...new Set(faults.flatMap((fault) => (fault.kind === 'failpoint' ? [fault.name] : [])))],
-    hasPeerTls: chosen.program === 'binary' && hasPeerTls({...cluster.flags, ...cluster.binaryFlags}),
+    hasPeerTls:
+      chosen.program === 'binary' &&
+      (tls?.peerAuth !== undefined || hasPeerTls({...cluster.flags, ...cluster.binaryFlags})),
     seed,
     traced,
     scheduling: {

@@ -22,6 +22,8 @@ import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts'
 import {PlannedRequests, REQUESTS_HOST} from '../../cluster/requests/planned-requests.ts';
 import {joinFlags} from '../../cluster/setup/unsimulated-flags.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
+import {type RunTls, startTls} from '../../cluster/tls/run-tls.ts';
+import {disturbs} from '../../cluster/tls/tls-schema.ts';
 import {startBackground} from '../../cluster/traffic/background-traffic.ts';
 import {trafficClient} from '../../cluster/traffic/traffic-client.ts';
 import {userOfClient} from '../../cluster/traffic/users.ts';
@@ -65,6 +67,7 @@ export class Run implements EndingRun {
   readonly liveness: Liveness;
   readonly end: RunEnd;
   readonly program: PlanProgram | undefined;
+  private readonly tls: RunTls | undefined;
   mode: Mode = 'draw';
   /** The operator wants no traffic for a while. */
   private isPaused = false;
@@ -101,6 +104,7 @@ export class Run implements EndingRun {
     const {requests: groups} = this.moves;
     const faulted = [...clientHosts, ...(this.program?.names ?? []), ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
+    this.tls = plan.tls && startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
     this.end = new RunEnd(port, this);
@@ -133,7 +137,7 @@ export class Run implements EndingRun {
       port,
       members: this.members,
       steps: plan.steps,
-      hasFaults: plan.faults.length > 0,
+      hasFaults: plan.faults.length > 0 || plan.tls?.changes?.some(disturbs) === true,
       startUsMax: this.startUsMax,
       setClientEndpoints: (serving) => {
         for (const client of clients) client.setEndpoints(serving.map(clientAddress));
@@ -180,7 +184,10 @@ export class Run implements EndingRun {
     const named = discovery === undefined ? known : [member.name];
     return {
       release: member.release,
-      flags: flagsOf(cluster, this.port.engine.program === 'binary' ? member.release : undefined),
+      flags: {
+        ...this.tls?.plainListeners,
+        ...flagsOf(cluster, this.port.engine.program === 'binary' ? member.release : undefined),
+      },
       discovery,
       initialCluster: named.map((name) => ({name, peerUrl: this.members.named(name).peerUrl})),
       forceNewCluster: isForced(member, this.port.recorder.timeline),
@@ -300,6 +307,7 @@ export class Run implements EndingRun {
     this.mode = 'probe';
     liveness.heal();
     this.nemesis.heal();
+    this.tls?.heal();
     this.requests?.heal();
     port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
     return {
@@ -314,7 +322,8 @@ export class Run implements EndingRun {
   }
 
   *awaitClients(): Phases<boolean> {
-    return this.program === undefined || (yield* this.program.finish());
+    if (this.program !== undefined && !(yield* this.program.finish())) return false;
+    return this.tls === undefined || (yield* this.tls.finish());
   }
 
   isIdle = (): boolean => this.liveness.isIdle();

@@ -35,5 +35,7 @@ export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undef
   const needsDetector = engine.only?.some(({as}) => as === 'race') === true;
   if (needsDetector && engine.client === undefined && !hasDetector())
     return new SetupProblem('--fail-on race: no binary was built with -race, so none can show a data race');
+  if (plan.tls !== undefined && engine.client?.tls !== undefined)
+    return new SetupProblem("tls: the members already have the certificates for your program; remove the plan's `tls`");
   return missingTool(plan, engine.binaries) ?? problemIn(() => requireFlags(plan, engine.binaries));
 }

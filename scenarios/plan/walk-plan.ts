@@ -4,6 +4,7 @@ import type {Experiment, Move} from '../../cluster/experiments/experiment-schema
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import type {PlannedCall, RequestGroup} from '../../cluster/requests/request-schema.ts';
 import type {Step} from '../../cluster/steps/steps.ts';
+import {withTlsMembers} from '../../cluster/tls/tls-schema.ts';
 import type {Plan} from './plan-schema.ts';
 
 /** Each function returns what takes the place of its argument. */
@@ -83,7 +84,7 @@ function walkExperiment(experiment: Experiment, visitor: Visitor): Experiment {
 export function walkPlan(plan: Plan, visitor: Visitor): Plan {
   const {cluster, faults, steps, requests, experiments} = plan;
   return {
-    ...plan,
+    ...withTlsMembers(plan, (name) => walkMember(name, visitor)),
     cluster: {...cluster, release: walkRelease(cluster.release, visitor)},
     faults: faults.map((fault) => walkTarget(fault, visitor)),
     steps: steps.map((step) => walkStep(step, visitor)),

@@ -11,7 +11,7 @@ import type {RunRecord} from '../../../history/run-record.ts';
 import type {Note, TimelineEvent} from '../../../history/timeline.ts';
 import {counted, listed} from '../../../reports/format.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
-import {memberFlags} from '../../bug-report/member-flags.ts';
+import {memberFlags, tlsLines} from '../../bug-report/member-flags.ts';
 import {lossText} from '../causality/interrupted.ts';
 import {isOfEtcd} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
@@ -57,6 +57,7 @@ export function clusterLines(record: RunRecord, {starts}: Transcript, plan: Plan
   return [
     `cluster: ${counted(count, 'member')} of etcd ${first.spec.release}`,
     ...flags.map(([release, line]) => `flags${flagsByRelease.size > 1 ? ` of ${release}` : ''}: ${line}`),
+    ...tlsLines(record, plan),
     ...(settings.length === 0 ? [] : [`settings: ${settings.join(', ')}`]),
   ];
 }
@@ -151,6 +152,7 @@ function noteActions({atUs, member, about, stack = []}: Note, isExperiment: bool
       },
     ];
   }
+  if (about?.kind === 'tls') return [{atUs, kind: 'step', text: about.text}];
   if (about?.kind === 'stalls')
     return about.stalls.slice(-STALLS_SHOWN).flatMap(([fromUs, delayUs, place]): ListedAction[] => {
       const {name = '', stack: [frame] = []} = about.places[place] ?? {};

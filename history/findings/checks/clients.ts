@@ -109,6 +109,12 @@ export const CLIENT_CHECKS = {
     'a login succeeds with the right password, and only with it; its token is valid until it ends',
     'etcd documentation, "Authentication"',
   ),
+  tls: other(
+    'A listener did not follow its *settings for TLS*',
+    "a caller whom the member's settings refuse gets no answer on any listener, and every other caller is served",
+    'etcd documentation, "Transport security model"',
+    {group: 'permissions', isBroad: true, independent: 'violation'},
+  ),
   protocol: other(
     'A member sent a response that *no client can use*',
     'each response belongs to a request or to an open watch, and has the fields that the API describes',

@@ -10,6 +10,7 @@ import {OPERATOR_RULES} from '../../../history/findings/rules/operator.ts';
 import {PROGRAM_TRAFFIC_RULES} from '../../../history/findings/rules/program-traffic.ts';
 import {RAFT_RULES} from '../../../history/findings/rules/raft.ts';
 import {REBUILT_RULES} from '../../../history/findings/rules/rebuilt.ts';
+import {TLS_RULES} from '../../../history/findings/rules/tls.ts';
 import {UNSIMULATED_RULES} from '../../../history/findings/rules/unsimulated.ts';
 import {UPGRADE_RULES} from '../../../history/findings/rules/upgrade.ts';
 import type {RuleName} from '../../../history/findings/rules.ts';
@@ -102,6 +103,7 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
   ...because('it is about the end of a process, or about a data race', EXIT_RULES),
   ...because('it is about a limit of the simulation', UNSIMULATED_RULES),
   ...because('it is about what a program sends', PROGRAM_TRAFFIC_RULES),
+  ...because('the callers of a plan with TLS make their own connections, without a recorder', TLS_RULES),
   ...because('an audit compares the responses to its own requests, without a recorder', AUDIT_RULES),
   ...because('the operator judges the responses to its own requests, without a recorder', OPERATOR_RULES),
   ...because('`upgrade` judges the responses to its own requests, without a recorder', UPGRADE_RULES),

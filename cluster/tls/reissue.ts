@@ -1,13 +1,13 @@
-// deployment/tls/reissue.ts: a certificate with another key. It edits the ASN.1 of the original, so that all else
+// cluster/tls/reissue.ts: a certificate with another key. It edits the ASN.1 of the original, so that all else
 // stays byte for byte, including what a library would refuse to write. RFC 5280, 4.1.
 import {createPublicKey, type KeyObject, X509Certificate} from 'node:crypto';
 import {isIPv4} from 'node:net';
-import forge from 'node-forge';
+import type forge from 'node-forge';
+import asn1 from 'node-forge/lib/asn1.js';
 import {must} from '../../base/assert.ts';
 import {signatureOf} from './derived-key.ts';
 
 type Node = forge.asn1.Asn1;
-const {asn1} = forge;
 const {Class, Type} = asn1;
 
 export interface Issuer {
@@ -62,7 +62,9 @@ const encoded = (one: Node): string => asn1.toDer(one).getBytes();
 const decoded = (bytes: Buffer): Node => asn1.fromDer(bytes.toString('latin1'));
 
 const nameOf = (commonName: string): Node =>
-  sequence(node(Type.SET, [sequence(oid(OID.commonName), node(Type.UTF8, forge.util.encodeUtf8(commonName)))]));
+  sequence(
+    node(Type.SET, [sequence(oid(OID.commonName), node(Type.UTF8, Buffer.from(commonName).toString('latin1')))]),
+  );
 const altNameOf = (host: string): Node =>
   isIPv4(host) ? tagged(TAG.ipAddress, String.fromCharCode(...host.split('.').map(Number))) : tagged(TAG.dnsName, host);
 const extension = (id: string, value: Node): Node => sequence(oid(id), node(Type.OCTETSTRING, encoded(value)));
@@ -70,29 +72,58 @@ const extension = (id: string, value: Node): Node => sequence(oid(id), node(Type
 export const reissued = (original: X509Certificate, changes: Changes): X509Certificate =>
   signed(partsOf(partsOf(decoded(original.raw))[0]), changes);
 
-const SERVER_AUTH = '1.3.6.1.5.5.7.3.1';
+const USAGES = {server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2'} as const;
+/** A later time needs four digits for its year. RFC 5280, 4.1.2.5. */
+const UTC_TIME_END_MS = Date.UTC(2050, 0);
+const FAR_END_MS = Date.UTC(2199, 11, 31);
+
+export interface Limits {
+  /** Both are whole seconds, in milliseconds since 1970. */
+  readonly notBeforeMs?: number;
+  readonly notAfterMs?: number;
+  readonly onlyFor?: keyof typeof USAGES | undefined;
+  readonly serial?: number;
+}
+
+function timeOf(ms: number): Node {
+  const digits = new Date(ms).toISOString().replaceAll(/\D/g, '').slice(0, 14);
+  return ms < UTC_TIME_END_MS ? node(Type.UTCTIME, `${digits.slice(2)}Z`) : node(Type.GENERALIZEDTIME, `${digits}Z`);
+}
+
+const integer = (value: number): Node => node(Type.INTEGER, asn1.integerToDer(value).getBytes());
 
 /** One without an original, by default for every usage and date. Without hosts, it is that of a CA. */
 export function issued(
   commonName: string,
   changes: Changes & {readonly issuer: Required<Issuer>},
-  {hasExpired = false, isForServersOnly = false} = {},
+  {notBeforeMs = 0, notAfterMs = FAR_END_MS, onlyFor, serial: number}: Limits = {},
 ): X509Certificate {
-  const end = hasExpired ? node(Type.UTCTIME, '000101000000Z') : node(Type.GENERALIZEDTIME, '21991231000000Z');
-  const usages = isForServersOnly
-    ? [extension(OID.usages, sequence(node(Type.OID, asn1.oidToDer(SERVER_AUTH).getBytes())))]
-    : [];
-  const validity = sequence(node(Type.UTCTIME, '700101000000Z'), end);
+  const usages = onlyFor === undefined ? [] : [extension(OID.usages, sequence(oid(USAGES[onlyFor])))];
+  const validity = sequence(timeOf(notBeforeMs), timeOf(notAfterMs));
   const purpose =
     changes.hosts === undefined
       ? extension(OID.constraints, sequence(node(Type.BOOLEAN, '\xff')))
       : extension(OID.altNames, sequence());
   const version = tagged(TAG.version, [node(Type.INTEGER, '\x02')]);
-  // A list of revoked certificates has only serial numbers, so it must not be a usual one.
-  const serial = node(Type.INTEGER, 'etcdsim');
+  // A list of revoked certificates has only serial numbers, so the default must not be a usual one.
+  const serial = number === undefined ? node(Type.INTEGER, 'etcdsim') : integer(number);
   const open = sequence();
   const extensions = tagged(TAG.extensions, [sequence(purpose, ...usages)]);
   return signed([version, serial, open, open, validity, nameOf(commonName), open, extensions], changes);
+}
+
+/** In DER, because etcd reads no PEM since 3.6. RFC 5280, 5.1. */
+export function revocationList(serials: readonly number[], issuer: Required<Issuer>): Uint8Array {
+  const {hash, algorithm} = algorithmLike(undefined, issuer.key);
+  const entries = serials.map((serial) => sequence(integer(serial), timeOf(0)));
+  const fields = [integer(1), algorithm, nameOf(issuer.commonName), timeOf(0), timeOf(FAR_END_MS)];
+  return withSignature(sequence(...fields, sequence(...entries)), algorithm, hash, issuer.key);
+}
+
+function withSignature(body: Node, algorithm: Node, hash: string, key: KeyObject): Buffer {
+  const signature = Buffer.from(signatureOf(Buffer.from(encoded(body), 'latin1'), hash, key));
+  const whole = sequence(body, algorithm, node(Type.BITSTRING, `\0${signature.toString('latin1')}`));
+  return Buffer.from(encoded(whole), 'latin1');
 }
 
 function signed(fields: Node[], {key, issuer, hosts = []}: Changes): X509Certificate {
@@ -113,10 +144,7 @@ function signed(fields: Node[], {key, issuer, hosts = []}: Changes): X509Certifi
 
   const {hash, algorithm} = algorithmLike(fields[FIELD.algorithm], issuer.key);
   fields[FIELD.algorithm] = algorithm;
-  const body = sequence(...version, ...fields);
-  const signature = Buffer.from(signatureOf(Buffer.from(encoded(body), 'latin1'), hash, issuer.key));
-  const whole = sequence(body, algorithm, node(Type.BITSTRING, `\0${signature.toString('latin1')}`));
-  return new X509Certificate(Buffer.from(encoded(whole), 'latin1'));
+  return new X509Certificate(withSignature(sequence(...version, ...fields), algorithm, hash, issuer.key));
 }
 
 function algorithmLike(original: Node | undefined, key: KeyObject): {readonly hash: string; readonly algorithm: Node} {

@@ -1,5 +1,5 @@
-// deployment/tls/flag-conflicts.ts: the combinations of TLS flags with which a member exits. The runs have no TLS, so
-// they would not show them. etcd: embed.Config.Validate, tlsutil.GetTLSVersion, transport.TLSInfo.baseConfig.
+// cluster/tls/flag-conflicts.ts: the combinations of TLS flags with which a member exits. The model has no TLS, so
+// it would not show them. etcd: embed.Config.Validate, tlsutil.GetTLSVersion, transport.TLSInfo.baseConfig.
 
 export interface FlagRefusal {
   /** The flag without which it starts. */

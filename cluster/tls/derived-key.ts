@@ -1,4 +1,4 @@
-// deployment/tls/derived-key.ts: keys and signatures that follow from a label. They protect nothing. Random ones
+// cluster/tls/derived-key.ts: keys and signatures that follow from a label. They protect nothing. Random ones
 // would change the size of handshakes, so the same question would not give the same run twice.
 import {checkPrimeSync, createHash, createPrivateKey, type KeyObject, sign} from 'node:crypto';
 import {invert} from '@noble/curves/abstract/modular.js';
