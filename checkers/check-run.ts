@@ -118,6 +118,7 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   if (applied === undefined) skip('applied-log');
   if (finals === undefined) skip('final-states');
   if (beganWithData(evidence) && hasUsers(evidence)) skip('users-of-old-data');
+  if (evidence.through === 'clientv3' && hasUsers(evidence)) skip('tokens-of-client');
   if ((evidence.leases ?? []).length === 0) skip('leases');
   const findings = [
     ...checkLeases(evidence),

@@ -28,7 +28,8 @@ export class MemberKnowledge {
 
   /** Had the member applied at `beforeUs` everything that was acknowledged until `sinceUs`? It does not forget it until `untilUs`. */
   hasApplied(member: string | undefined, sinceUs: number, beforeUs: number, untilUs: number): boolean {
-    if (member === undefined) return false;
+    // The empty name stands for all members that are not known.
+    if (member === undefined || member === '') return false;
     // The last one, because it may follow a restart.
     const proof = this.answered
       .get(member)

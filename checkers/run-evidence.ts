@@ -63,6 +63,8 @@ export interface RunEvidence {
   readonly databaseRooms?: readonly DatabaseRoom[] | undefined;
   /** Simple tokens end when they were not used for this time. Absent: not known. */
   readonly tokenTtlUs?: number | undefined;
+  /** Some calls went through this client or proxy of etcd. */
+  readonly through?: RunRecord['through'];
   /** Of members that had applied everything. */
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: Settled | undefined;
@@ -93,6 +95,7 @@ export type JudgedRecord = Pick<
   | 'alarmChanges'
   | 'databaseRooms'
   | 'tokenTtlUs'
+  | 'through'
   | 'finalStates'
   | 'settled'
   | 'program'

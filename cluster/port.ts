@@ -5,6 +5,7 @@
 import type {Env} from '../base/env/env.ts';
 import type {Fiber, Waitable} from '../base/env/fiber.ts';
 import type {FileData} from '../base/env/file-image.ts';
+import type {Connection} from '../base/env/network.ts';
 import type {Promised} from '../base/env/sync.ts';
 import type {InputError} from '../base/input-error.ts';
 import type {Random} from '../base/random.ts';
@@ -150,12 +151,30 @@ export interface VirtualMachines {
 export interface GuestCommand {
   readonly host: string;
   readonly release: string;
+  /** `driver`: the program around the build's Go client. */
   readonly program: 'etcd' | 'etcdctl' | 'etcdutl' | 'driver';
   readonly args: readonly string[];
   readonly variables?: Readonly<Record<string, string>> | undefined;
   /** In place of the shipped keys and certificates, by absolute path. They may be replaced while it runs. */
   readonly givenFiles?: ReadonlyMap<string, Uint8Array> | undefined;
   printed(line: string): void;
+  /** Present: it lasts for the whole run, and its log and its stacks are shown like those of members. */
+  readonly service?: GuestService | undefined;
+}
+
+export interface GuestService {
+  /** Returns what it uses in place of a connection that it has dialled. */
+  dialled(connection: Connection): Connection;
+  /** Is called in the event in which it ends. Undefined: it was killed. */
+  ended(exit: GuestExit | undefined): void;
+}
+
+/** How a process has ended by itself. */
+export interface GuestExit {
+  /** Its last message, or its exit code. */
+  readonly reason: string;
+  readonly stack: string | undefined;
+  readonly output: string;
 }
 
 export interface GuestProcess {

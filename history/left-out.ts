@@ -40,6 +40,8 @@ const CHECKS = {
   'program-tls': check('the requests of your program', 'TLS hides them'),
   tls: check('TLS', 'it needs binaries on the virtual clock'),
   'tls-callers': check('whom the listeners with TLS serve', 'the callers are part of the driver, which was not built'),
+  'members-behind-proxy': check('what depends on the member that answers', 'grpc-proxy can answer from its cache'),
+  'tokens-of-client': check('the ends of tokens', 'clientv3 logs in again by itself'),
   progress: check('progress at the end', 'not demanded'),
   raft: check('the rules of raft', NOT_SEEN),
   'raft-steps': check('the single steps and timers of raft', NOT_SEEN),

@@ -14,6 +14,7 @@ import type {KeyValue, KvStep, Operation, StepResponse} from './operation.ts';
 import {programLogSchema} from './program-log.ts';
 import {placeCodeSchema, situationPartSchema} from './situation-schema.ts';
 import {type AlarmChange, alarmChangeSchema, type DatabaseRoom, databaseRoomSchema} from './space-log.ts';
+import {INTERMEDIARIES} from './through.ts';
 import type {TimelineEvent} from './timeline.ts';
 import {stackSchema, timelineEventSchema} from './timeline-schema.ts';
 import {keyValueSchema as keyValue, type WatchLog, watchLogSchema} from './watch-log.ts';
@@ -272,6 +273,8 @@ export const runRecordSchema = z.strictObject({
   leaseCheckpoints: optional(leaseCheckpointsSchema),
   /** Simple tokens end when they were not used for this time. Absent: there are no users or no such tokens, or it is not known. */
   tokenTtlUs: optional(timeUs),
+  /** Some calls went through this client or proxy of etcd, and are recorded as their callers saw them. */
+  through: optional(z.enum(INTERMEDIARIES)),
   /** State changes of the members, and what each held from time to time; absent: not recorded. */
   cluster: optional(clusterLogSchema),
   /** Virtual time, and counts of events, operations and coverage points. */

@@ -36,6 +36,7 @@ const FAULT_FAMILIES = {
   'delay-request': 'network',
   'lose-response': 'network',
   'silence-member': 'network',
+  'refuse-streams': 'network',
   compact: 'other',
   'expire-tokens': 'other',
   'fill-quota': 'other',

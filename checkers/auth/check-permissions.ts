@@ -49,6 +49,8 @@ export function checkPermissions(evidence: RunEvidence): Finding[] {
     const watch = 'entries' in asked ? asked.id : undefined;
     return [findingOf<BreachRule>({...first, user: asked.user, watch, more: same.length - 1})];
   });
+  // The history shows the caller's token, and clientv3 uses tokens of its own.
+  if (evidence.through === 'clientv3') return [...found, ...checkLogins(calls, [], timeline)];
   return [
     ...found,
     ...checkLogins(calls, operations, timeline),

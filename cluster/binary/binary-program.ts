@@ -101,7 +101,16 @@ export class BinaryProgram implements MemberProgram {
     this.files = new Map([...(options.keyFiles ?? [])].map(([path, bytes]) => [posix.resolve('/', path), bytes]));
     this.races = new RaceLog(() => cluster.nowUs());
     this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), this.races, options.wallOffsetUs);
-    this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release), this.races);
+    this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release), this.races, {
+      logged: (machine, line) => this.logOf(machine, line),
+      beforeRun: options.stacks && (() => this.dumpIfDue()),
+    });
+  }
+
+  /** A line of a program that is no member. */
+  private logOf({name, clock}: Machine, line: string): void {
+    const times = {atUs: this.cluster.nowUs(), wallUs: clock.wallUs()};
+    this.options.log?.({member: name, release: '', flags: {}, ...times, line});
   }
 
   private buildOf(release: string): Build {
@@ -248,7 +257,7 @@ export class BinaryProgram implements MemberProgram {
     const {stacks} = this.options;
     if (stacks === undefined || this.hasDumped || this.cluster.nowUs() <= stacks.atUs) return;
     this.hasDumped = true;
-    for (const [member, {process}] of [...this.running, ...this.users]) {
+    for (const [member, {process}] of [...this.running, ...this.users, ...this.guests.services]) {
       const text = process.dump();
       if (text !== undefined) stacks.receive(member, text);
     }
@@ -292,17 +301,15 @@ export class BinaryProgram implements MemberProgram {
   /** Starts a Go program of the user on such a machine, which has no process. Throws InputError. */
   startUser(name: string, spec: Omit<UserProcessSpec, 'beforeRun' | 'races'>): UserProcess {
     const {cluster, options} = this;
-    const {log, stacks} = options;
     const machine = cluster.sim.machine(name);
-    const source = {member: name, release: '', flags: {}};
     const process = new UserProcess(machine, {
       ...spec,
       races: this.races,
       printed: (line) => {
         spec.printed(line);
-        log?.({...source, atUs: cluster.nowUs(), wallUs: machine.clock.wallUs(), line});
+        this.logOf(machine, line);
       },
-      beforeRun: stacks && (() => this.dumpIfDue()),
+      beforeRun: options.stacks && (() => this.dumpIfDue()),
     });
     this.users.set(name, process);
     this.noteUnrecognised(name, process.path, nameOfProgram(spec.program));

@@ -2,13 +2,13 @@
 // bytes go on, so that a fault can hold them back or cut the connection at exactly that call.
 import {gunzipSync} from 'node:zlib';
 import {concatBytes} from '../../base/byte-string.ts';
-import type {Fiber, Waitable} from '../../base/env/fiber.ts';
+import {type Fiber, Signal, type Waitable} from '../../base/env/fiber.ts';
 import {type Connection, type Frame, NetworkError} from '../../base/env/network.ts';
 import {Fifo} from '../../base/fifo.ts';
 import {ProtocolError} from '../wire/byte-queue.ts';
 import {ClientConnection} from '../wire/client-connection.ts';
 import {FrameCutter, type Portion} from '../wire/frame-cutter.ts';
-import {FRAME} from '../wire/http2-frames.ts';
+import {FRAME, resetFrame} from '../wire/http2-frames.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
 
 export interface ConnectionOwner extends PayloadTap {
@@ -55,6 +55,9 @@ export class ProgramConnection implements Connection {
   private readonly streams = new Set<number>();
   private readonly heldStreams = new Map<number, HeldStream>();
   private isReporting = false;
+  /** The resets of streams that the program has yet to get. */
+  private readonly refusals: Uint8Array[] = [];
+  private readonly refused = new Signal();
 
   constructor(socket: Connection, owner: ConnectionOwner) {
     this.socket = socket;
@@ -63,8 +66,11 @@ export class ProgramConnection implements Connection {
     this.remoteAddress = socket.remoteAddress;
     this.ended = socket.ended;
     this.receive = {
-      ready: () => socket.receive.ready(),
-      park: (task) => socket.receive.park(task),
+      ready: () => this.hasRefusal || socket.receive.ready(),
+      park: (task) => {
+        socket.receive.park(task);
+        this.refused.park(task);
+      },
       take: () => this.take(),
     };
     // One write can have several calls, and a fault can cut the connection at any of them.
@@ -127,8 +133,26 @@ export class ProgramConnection implements Connection {
     this.flush();
   }
 
+  private get hasRefusal(): boolean {
+    return this.refusals.length > 0 && this.calls?.takesFrame === true;
+  }
+
+  private nextFrame(): Frame | undefined {
+    if (!this.hasRefusal) return this.socket.receive.take();
+    const payload = concatBytes(this.refusals.splice(0));
+    return {payload, sizeBytes: payload.length};
+  }
+
+  /** Ends a stream of gRPC in both directions, as a load balancer does that has no backend for it. */
+  refuse(id: number): void {
+    if (!this.streams.delete(id)) return;
+    this.forward([resetFrame(id, 'cancel')]);
+    this.refusals.push(resetFrame(id, 'refused'));
+    this.refused.notify();
+  }
+
   private take(): Frame | undefined {
-    const frame = this.isCut ? undefined : this.socket.receive.take();
+    const frame = this.isCut ? undefined : this.nextFrame();
     if (frame !== undefined) this.report('fromServer', frame.payload as Uint8Array);
     if (frame !== undefined && !this.isCut) return frame;
     this.forget(this.ending ?? 'closed');

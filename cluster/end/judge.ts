@@ -114,7 +114,7 @@ type SeenRun = Pick<FinishedRun, 'port' | 'history' | 'leaseCheckpoints' | 'toke
 
 export function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: SeenRun): JudgedRecord {
   const {watches} = port;
-  const {operations, timeline, calls, leases, program} = port.recorder;
+  const {operations, timeline, calls, leases, program, through} = port.recorder;
   const {seen, settled} = end;
   return {
     operations,
@@ -125,6 +125,7 @@ export function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: S
     ...(leases.length === 0 ? {} : {leases}),
     ...(leases.length === 0 || leaseCheckpoints === undefined ? {} : {leaseCheckpoints}),
     ...(tokenTtlUs === undefined ? {} : {tokenTtlUs}),
+    ...(through === undefined ? {} : {through: through.program}),
     ...(history === 'partial' ? {} : {...seen, ...(settled === undefined ? {} : {settled})}),
   };
 }

@@ -44,6 +44,8 @@ export interface FaultedProgram {
   hold(call: CallId): () => void;
   /** Resets the connection. A frame that is being reported does not arrive. */
   cut(c: number): void;
+  /** Ends a stream as unavailable, and keeps its connection. A message that is being reported does not arrive. */
+  refuse(call: CallId): void;
   /** Of Go programs on machines of their own. */
   readonly replicas?: Replicas;
 }

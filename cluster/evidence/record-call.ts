@@ -39,7 +39,8 @@ export const loggedMethod = (method: Method): string => method.slice(method.last
 /** The outcome of a call as the record has it. */
 export function callOutcomeOf(result: CallResult): CallOutcome {
   if (result.kind === 'ok') {
-    return {kind: 'ok', response: loggedFields(result.response), member: memberAt(result.endpoint)};
+    const member = memberAt(result.endpoint);
+    return {kind: 'ok', response: loggedFields(result.response), ...(member !== '' && {member})};
   }
   const {code, message, effect} = result;
   return {kind: 'error', error: `${code}: ${message}`, effect};
@@ -70,11 +71,12 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
   const calledUs = recorder.now();
   if (known !== undefined) {
     const id = recorder.call(client, known, calledUs, user);
-    return (result) => {
+    return (seen) => {
+      const result = ofMember(recorder, seen);
       const release =
         (result.kind === 'ok' ? recorder.releaseOf(memberAt(result.endpoint)) : undefined) ?? oldestRelease;
       const read = release === oldestRelease ? known : (readBy(release) ?? known);
-      recorder.returned(id, outcomeOf(read, withHeader(recorder, method, result)), read);
+      recorder.returned(id, outcomeOf(read, ofMember(recorder, withHeader(recorder, method, seen))), read);
     };
   }
   const logged = logCall(caller, loggedMethod(method), request);
@@ -83,7 +85,7 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
     for (const write of byMember) recorder.returned(write, BY_MEMBER);
     // The member has a session of its own for the call, which may renew the lease once.
     if (byMember.length > 0) recorder.renewing(sessionOf(request));
-    logged(callOutcomeOf(result));
+    logged(callOutcomeOf(ofMember(recorder, result)));
     if (result.kind === 'ok') {
       const {writes, granted} = afterAnswer(method, request, result.response);
       recordMemberWrites(caller, writes, calledUs);
@@ -92,6 +94,13 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
     if (method === '/etcdserverpb.Lease/LeaseGrant')
       recordGrant(recorder, request as LeaseGrantRequest, result, calledUs);
   };
+}
+
+/** The checks need the member that has answered, and not the client or proxy in between. */
+function ofMember({through}: Recorder, result: CallResult): CallResult {
+  if (result.kind === 'error') return result;
+  const endpoint = through?.memberBehind(result.endpoint, result.response);
+  return endpoint === undefined ? result : {...result, endpoint};
 }
 
 /** The chunks of a RangeStream can lack it. Such a response has no revision, and so no place among the operations. */

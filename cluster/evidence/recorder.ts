@@ -12,6 +12,7 @@ import type {LeftOutName} from '../../history/left-out.ts';
 import {noteOf} from '../../history/notes.ts';
 import type {KvRequest, Operation, Outcome} from '../../history/operation.ts';
 import type {ProgramLog} from '../../history/program-log.ts';
+import type {IntermediaryName} from '../../history/through.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {UnexpectedResponse} from '../../history/unexpected-response.ts';
 import type {User} from '../../server-core/client/credentials.ts';
@@ -42,6 +43,12 @@ type OpenCall = Omit<LoggedCall, 'returnUs' | 'outcome'> & {returnUs?: number; o
 
 type WritableLease = Omit<LeaseLog, 'lastSentUs'> & {readonly renewals: LeaseRenewal[]; lastSentUs?: number};
 
+export interface RecordedIntermediary {
+  readonly program: IntermediaryName;
+  /** The member whose response this endpoint has passed on. Empty: it is not known. Undefined: the endpoint is a member. */
+  memberBehind(endpoint: string, response: object): string | undefined;
+}
+
 export class Recorder {
   /** The current time in microseconds of virtual time. */
   readonly now: () => number;
@@ -56,6 +63,8 @@ export class Recorder {
   root: User | undefined;
   /** The user's program; undefined: none was started. */
   program: ProgramLog | undefined;
+  /** Undefined: all callers reach the members directly. */
+  through: RecordedIntermediary | undefined;
   /** What the run has skipped. Code that skips something adds it; the record lists it. */
   readonly leftOut = new Set<LeftOutName>();
   /** A problem of the set-up that the run has met. If the run then fails, that is no verdict about etcd. */

@@ -18,6 +18,8 @@ const AFTER_EXPIRY_US = 2_000_000;
 const RESUME_US = 5_000_000;
 /** Followers apply a compaction a little later than the member that has answered. */
 const AFTER_COMPACTION_US = 100_000;
+/** A client that does not wait between its attempts would otherwise take most of the run's time. */
+const REFUSALS_MAX = 500;
 const KEY_LENGTH_MAX = 60;
 
 export function actOnProgram(fault: ClientFault, scene: ProgramScene): void {
@@ -43,6 +45,8 @@ export function actOnProgram(fault: ClientFault, scene: ProgramScene): void {
       return compact(fault.holdUs, scene);
     case 'silence-member':
       return silenceMember(fault.holdUs, scene);
+    case 'refuse-streams':
+      return refuseStreams(fault.holdUs, scene);
     case 'expire-tokens':
       return resetPasswords(scene);
     case 'fill-quota':
@@ -81,6 +85,26 @@ function cutConnections(which: 'one' | 'all' | 'idle', scene: ProgramScene): voi
   for (const {c} of cut) program.cut(c);
   action.did(`${what} reset${trigger === undefined ? '' : ` at the ${described(trigger)}`}`);
   action.endAfter(0);
+}
+
+/** As behind a load balancer whose backends are all down. */
+function refuseStreams(holdUs: number | undefined, scene: ProgramScene): void {
+  const {activity, program, action, targets, replica} = scene;
+  let count = 0;
+  const refuse = (call: ProgramCall): void => {
+    if (!targets.includes(call.member) || !isOf(replica, call) || count++ >= REFUSALS_MAX) return;
+    action.doubt = undefined;
+    program.refuse(call);
+  };
+  action.did('its streams of watches and keep-alives end as unavailable', 'acting');
+  action.doubt = 'the program had no watch, and sent no keep-alive';
+  for (const call of [...activity.watchStreams]) refuse(call);
+  action.atEnd(
+    activity.listen(({side, call, moments, lease}) => {
+      if (side === 'request' && (moments.includes('watch') || lease !== undefined)) refuse(call);
+    }),
+  );
+  action.endAfter(holdUs);
 }
 
 /** As if its machine had lost power: no connection is closed, and nothing is answered. */

@@ -34,6 +34,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'delay-request': 'machines',
   'lose-response': 'machines',
   'silence-member': 'machines',
+  'refuse-streams': 'machines',
   'expire-tokens': 'machines',
   'fill-quota': 'machines',
 };

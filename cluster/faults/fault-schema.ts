@@ -104,6 +104,9 @@ export const faultSchema = z.discriminatedUnion('kind', [
   fault('silence-member').describe(
     'a member that your program uses, for a watch if it has one, is cut off from everything for holdUs; no connection is closed',
   ),
+  fault('refuse-streams').describe(
+    'for holdUs, the streams of watches and keep-alives of your program end as unavailable, as behind a load balancer without a backend',
+  ),
   fault('expire-tokens').describe(
     'the tokens of your program become invalid, because root sets the same passwords again',
   ),

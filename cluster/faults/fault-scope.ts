@@ -44,6 +44,7 @@ const TRAITS: Readonly<Record<Fault['kind'], Traits>> = {
   'delay-request': {scope: 'anything'},
   'lose-response': {scope: 'anything'},
   'silence-member': {scope: 'anything'},
+  'refuse-streams': {scope: 'anything'},
   'expire-tokens': {scope: 'anything'},
   'fill-quota': {scope: 'anything'},
 } satisfies Record<KindWithFamily, Traits>;

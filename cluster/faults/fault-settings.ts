@@ -63,6 +63,7 @@ const CLIENT_FAULT_SETTINGS = {
   'delay-request': {...moment('write', 'locked-write', 'watch', 'resume'), holdUs},
   'lose-response': moment('write', 'locked-write'),
   'silence-member': {holdUs},
+  'refuse-streams': {holdUs},
   'expire-tokens': {},
   'fill-quota': {holdUs},
 } as const;

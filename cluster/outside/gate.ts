@@ -12,7 +12,7 @@ import {type GrpcRules, messageLimitOf} from '../../server-core/api/message-limi
 import {type CallMetadata, type ClientPayload, clientFrame, clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {certificateToken} from '../../server-core/auth/certificate-token.ts';
 import {type Method, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
-import {undecodable, undecodableOnStream} from '../../server-core/rpctypes/grpc-errors.ts';
+import {CONNECTION_ERROR, undecodable, undecodableOnStream} from '../../server-core/rpctypes/grpc-errors.ts';
 import {LISTENER_PORTS, type ListenerName} from '../../server-core/server/listeners.ts';
 import {withUnknownBytes} from '../../server-core/server/unknown-bytes.ts';
 import type {SimNetwork} from '../../sim/network.ts';
@@ -138,6 +138,13 @@ export class Gate implements FaultedProgram {
     if (line === undefined) return;
     line.isCut = true;
     line.connection?.reset();
+  }
+
+  refuse({c, id}: CallId): void {
+    const line = this.lines.get(c);
+    if (line === undefined || !line.streams.has(id)) return;
+    this.forward(line, clientFrame({kind: 'cancel', id}, 0));
+    this.emit(line, {kind: 'end', id, error: CONNECTION_ERROR});
   }
 
   private connect(input: Connect): void {

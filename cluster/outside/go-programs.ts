@@ -8,7 +8,6 @@ import {noteOf} from '../../history/notes.ts';
 import {PROGRAM, PROGRAM_OUTPUT_MAX} from '../../history/program-log.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {BinaryProgram} from '../binary/binary-program.ts';
-import {ProgramConnection} from '../binary/program-connection.ts';
 import {needsBinary} from '../binary/program-file.ts';
 import type {UserProcess} from '../binary/user-process.ts';
 import type {CallId, FaultedProgram, Replicas} from '../evidence/program-activity.ts';
@@ -18,9 +17,9 @@ import {TLS_PORTS} from '../setup/member-tls.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import type {GateTap} from './gate.ts';
 import type {OutsideHistory} from './history.ts';
+import {ProgramConnections} from './program-connections.ts';
 import {REQUEST_LIMIT, RequestLimit} from './request-limit.ts';
 import {withRootPassword} from './root-password.ts';
-import {watchProgram} from './watch-program.ts';
 
 /** A line of output with this text marks its moment. Loggers put their own text in front of it. */
 const MARK = /etcdsim: mark (.+)/;
@@ -56,7 +55,6 @@ export class GoPrograms implements FaultedProgram, Replicas {
   private readonly binaries: BinaryProgram;
   private readonly history: OutsideHistory;
   private readonly recorded: GateTap;
-  private readonly watcher: GateTap;
   /** The latest process of each machine. */
   private readonly processes = new Map<string, UserProcess>();
   /** How each was started, and how many faults keep it down. */
@@ -64,14 +62,13 @@ export class GoPrograms implements FaultedProgram, Replicas {
   private readonly downCounts = new Map<string, number>();
   /** The processes that have dialled a member, with their numbers. */
   private readonly clients = new Map<UserProcess, number>();
-  private readonly connections = new Map<number, {readonly of: UserProcess; readonly to: ProgramConnection}>();
+  private readonly connections: ProgramConnections;
   /** The processes that must not fail. */
   private readonly judged = new Set<UserProcess>();
   private readonly limits = new WeakMap<UserProcess, RequestLimit>();
   /** The processes whose output already says that they are slowed down, and those that SIGSTOP has stopped. */
   private readonly slowed = new WeakSet<UserProcess>();
   private readonly stopped = new WeakSet<UserProcess>();
-  private connectionCount = 0;
   /** The one in the record: the first that has failed, or else the last that has started. */
   private shown: {readonly process: UserProcess; readonly endedUs?: number} | undefined;
 
@@ -82,7 +79,7 @@ export class GoPrograms implements FaultedProgram, Replicas {
     this.binaries = port.binaries;
     this.history = history;
     this.recorded = withRootPassword(port.recorder, port.isObserved ? history : undefined);
-    this.watcher = watchProgram(port, this);
+    this.connections = new ProgramConnections(port, this);
   }
 
   /** Does nothing if a program has this machine already. Throws InputError if something else has. */
@@ -172,12 +169,16 @@ export class GoPrograms implements FaultedProgram, Replicas {
     for (const name of replica === undefined ? running : [replica]) this.signal(name, isPaused ? 'SIGSTOP' : 'SIGCONT');
   }
 
-  hold({c, id}: CallId): () => void {
-    return this.connections.get(c)?.to.hold(id) ?? (() => undefined);
+  hold(call: CallId): () => void {
+    return this.connections.hold(call);
   }
 
   cut(c: number): void {
-    this.connections.get(c)?.to.cut();
+    this.connections.cut(c);
+  }
+
+  refuse(call: CallId): void {
+    this.connections.refuse(call);
   }
 
   /** Gives the recorder what the program has printed so far, and how it has ended. */
@@ -200,45 +201,32 @@ export class GoPrograms implements FaultedProgram, Replicas {
   }
 
   private dialled(process: UserProcess, socket: Connection): Connection {
-    const {port, recorded, watcher, clients, connections} = this;
+    const {port, recorded, clients} = this;
     const member = port.memberAt(socket.remoteAddress);
     if (member === undefined) return socket;
-    const c = ++this.connectionCount;
     const number = clients.get(process) ?? clients.size;
     clients.set(process, number);
     if (port.network.targetOf(socket.remoteAddress) === `${member}:${TLS_PORTS.client}`) {
       this.callCount++;
       return socket;
     }
-    this.history.joined(c, number);
-    port.machines.clients.rules.joined(c, number, process.machine.name);
-    const compared = port.tapOf(member);
-    const connection: ProgramConnection = new ProgramConnection(socket, {
-      sent: (payload) => {
-        if (isRequest(payload)) this.callCount++;
-        this.limit(process);
-        compared?.sent(payload);
-        recorded.sent(c, member, payload);
-        watcher.sent(c, member, payload);
-      },
-      received: (payload) => {
-        watcher.received(c, member, payload);
-        if (connection.isCut) return;
-        compared?.received(payload);
-        recorded.received(c, member, payload);
-      },
-      malformed: (method, problem) => compared?.malformed?.(method, problem),
-      closed: (how) => {
-        connections.delete(c);
-        for (const tap of [watcher, recorded]) tap.received(c, member, {kind: 'closed', how});
+    const {c, connection} = this.connections.add(socket, member, {
+      machine: process.machine,
+      number,
+      tap: {
+        sent: (line, to, payload) => {
+          if (isRequest(payload)) this.callCount++;
+          this.limit(process);
+          recorded.sent(line, to, payload);
+        },
+        received: (line, from, payload) => recorded.received(line, from, payload),
       },
       unreadable: (reason) => {
         const advice = reason.includes('TLS') ? '; for that, add --cert-file and --key-file, and use localhost' : '';
         process.refuse(`its requests to ${member} cannot be read, because ${reason}${advice}`);
       },
-      spawn: (fiber) => void process.machine.process?.spawn('send', fiber),
     });
-    connections.set(c, {of: process, to: connection});
+    this.history.joined(c, number);
     return connection;
   }
 
@@ -268,7 +256,8 @@ export class GoPrograms implements FaultedProgram, Replicas {
     this.endRules(process);
     const {recorder} = this.port;
     const atUs = this.port.nowUs();
-    for (const {of, to} of this.connections.values()) if (of === process) to.forget('closed');
+    const number = this.clients.get(process);
+    if (number !== undefined) this.connections.ended(number);
     for (const what of process.unsupported)
       recorder.event({kind: 'note', atUs, member: PROGRAM, text: `${what} is not supported, and gave an error`});
     this.obstacle ??= process.obstacle;

@@ -6,6 +6,7 @@ import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import {Endpoint} from '../../server-core/client/endpoint.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
+import type {Intermediary} from '../intermediary/intermediary.ts';
 import {OutsideHistory} from '../outside/history.ts';
 import type {ClusterPort} from '../port.ts';
 
@@ -31,18 +32,36 @@ export interface MemberLink {
 export class MemberLinks {
   private readonly env: Env;
   private readonly port: ClusterPort;
+  private readonly intermediary: Intermediary | undefined;
   private readonly history: OutsideHistory;
   private readonly links = new Map<string, MemberLink>();
   private connectionCount = 0;
 
-  constructor(env: Env, port: ClusterPort) {
+  constructor(env: Env, port: ClusterPort, intermediary?: Intermediary) {
     this.env = env;
     this.port = port;
+    this.intermediary = intermediary;
     this.history = new OutsideHistory(port, FIRST_PLANNED_CLIENT);
-    port.onMemberEnd((member) => {
+    port.onMemberEnd((member, {how}) => {
       const link = this.links.get(member);
       if (link !== undefined) link.isStale = true;
+      // A gateway only copies bytes, so it is up to its callers to notice that a member has gone silent.
+      if (intermediary?.name === 'gateway' && how === 'power-off') this.loseIntermediary();
     });
+    intermediary?.onEnd(() => this.loseIntermediary());
+  }
+
+  /** The streams that are open through the intermediary, by RPC and slot. */
+  get streamsThrough(): [string, ClientStream][] {
+    return [...this.links].flatMap(([name, {streams}]) => (this.isThrough(name) ? [...streams] : []));
+  }
+
+  private isThrough(name: string): boolean {
+    return this.intermediary?.isAt(name) === true;
+  }
+
+  private loseIntermediary(): void {
+    for (const [name, link] of this.links) if (this.isThrough(name)) link.isStale = true;
   }
 
   /** The link as it is, without connecting. */
@@ -53,7 +72,7 @@ export class MemberLinks {
   /** `member`: or the `host:port` of a server that is none. Undefined: it is down, or has not taken a connection in time. */
   *connected(member: string): Fiber<MemberLink | undefined> {
     const {env, port} = this;
-    const deadline = after(env.clock, isAddress(member) ? CONNECT_TO_OTHER_US : CONNECT_US);
+    const deadline = after(env.clock, isAddress(member) && !this.isThrough(member) ? CONNECT_TO_OTHER_US : CONNECT_US);
     const isUp = (): boolean => isAddress(member) || ['starting', 'serving'].includes(port.stateOf(member).kind);
     while (isUp() && !deadline.ready()) {
       const link = this.usable(member);
@@ -79,11 +98,12 @@ export class MemberLinks {
     const changed = new Signal();
     const endpoint = new Endpoint(env, isAddress(member) ? member : clientAddress(member), changed);
     const c = this.connectionCount++;
-    if (!isAddress(member))
+    const server = this.isThrough(member) ? this.intermediary?.name : isAddress(member) ? undefined : member;
+    if (server !== undefined)
       endpoint.tap = {
-        sent: (payload) => history.sent(c, member, payload),
-        received: (payload) => history.received(c, member, payload),
-        closed: () => history.received(c, member, {kind: 'closed', how: 'closed'}),
+        sent: (payload) => history.sent(c, server, payload),
+        received: (payload) => history.received(c, server, payload),
+        closed: () => history.received(c, server, {kind: 'closed', how: 'closed'}),
       };
     env.spawn(`connection to ${member}`, endpoint.run());
     const link = {endpoint, changed, streams: new Map(), isStale: false};

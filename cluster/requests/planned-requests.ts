@@ -10,6 +10,7 @@ import {needOfState} from '../faults/fault-needs.ts';
 import {FaultSchedule} from '../faults/fault-schedule.ts';
 import type {When} from '../faults/fault-schema.ts';
 import type {Fields} from '../generator/bindings.ts';
+import type {Intermediary} from '../intermediary/intermediary.ts';
 import type {Members} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
 import type {CurrentStep} from '../steps/steps.ts';
@@ -30,6 +31,7 @@ export interface PlannedRequestsOptions {
   readonly groups: readonly RequestGroup[];
   readonly port: ClusterPort;
   readonly members: Members;
+  readonly intermediary?: Intermediary | undefined;
   readonly timeoutUs: number;
   readonly isHealed: () => boolean;
   readonly isOver: () => boolean;

@@ -4,8 +4,10 @@ import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
 import type {CallEnd} from '../../server-core/client/endpoint.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
+import {ERR_AUTH_FAILED} from '../../server-core/rpctypes/errors.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import {type Fields, NEEDS_TOKEN} from '../generator/bindings.ts';
+import type {Intermediary} from '../intermediary/intermediary.ts';
 import type {ClusterPort} from '../port.ts';
 import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
 import {type MemberLink, MemberLinks} from './member-links.ts';
@@ -19,6 +21,8 @@ export interface RequesterOptions {
   readonly timeoutUs: number;
   /** No further call of the plan is sent. */
   readonly isHealed: () => boolean;
+  /** Takes the calls of sendAll(), except for HTTP. */
+  readonly intermediary?: Intermediary | undefined;
 }
 
 export interface Answer {
@@ -31,6 +35,9 @@ export interface Answer {
 }
 
 const keyOf = ({rpc, stream}: CallOf<'send' | 'read' | 'close'>): string => `${rpc} ${stream}`;
+
+/** The driver logs in by itself, with the password of the caller's last login. */
+const needsLogin = (error: string): boolean => NEEDS_TOKEN.test(error) || error === ERR_AUTH_FAILED.message;
 
 export class Requester {
   private readonly env: Env;
@@ -45,15 +52,16 @@ export class Requester {
   constructor(env: Env, options: RequesterOptions) {
     this.env = env;
     this.options = options;
-    this.links = new MemberLinks(env, options.port);
+    this.links = new MemberLinks(env, options.port, options.intermediary);
     this.known = new KnownValues(options.port);
   }
 
   /** Ends early if the member takes no connection, or the faults are over. Returns the calls that it has not made. */
-  *sendAll(calls: readonly PlannedCall[], member: string): Fiber<readonly PlannedCall[]> {
+  *sendAll(calls: readonly PlannedCall[], target: string): Fiber<readonly PlannedCall[]> {
     const {env, links, known} = this;
-    const {isHealed, port} = this.options;
+    const {isHealed, port, intermediary} = this.options;
     for (const [at, call] of calls.entries()) {
+      const member = call.op === 'http' ? target : (intermediary?.addressOf(target) ?? target);
       if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
       else if (call.op === 'read') links.existing(member)?.streams.get(keyOf(call))?.credit(call.bytes);
       else if (call.op === 'close') this.close(call, member);
@@ -72,8 +80,9 @@ export class Requester {
     return [];
   }
 
-  /** Slow readers catch up, and nothing waits for a lock any more. */
+  /** Slow readers catch up, and nothing waits for a lock any more, or has an intermediary renew its leases. */
   heal(): void {
+    for (const [key, stream] of this.links.streamsThrough) if (key.startsWith('Lease/')) stream.cancel();
     for (const stream of this.slow.splice(0)) stream.credit(EVERYTHING_BYTES);
     for (const cancel of this.detached) cancel();
     this.closeStale();
@@ -101,7 +110,7 @@ export class Requester {
         : yield* this.readAll(call, prepared, link);
       const {end} = answer;
       if (end?.kind === 'reply') return {end, fields: known.learn(call, prepared.method, end.response)};
-      const needsToken = mayLogIn && end?.kind === 'failure' && NEEDS_TOKEN.test(end.error.message);
+      const needsToken = mayLogIn && end?.kind === 'failure' && needsLogin(end.error.message);
       const login = needsToken ? known.loginFor(call) : undefined;
       if (login === undefined || (yield* this.ask(login, member)) === undefined) return answer;
     }

@@ -86,6 +86,7 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   private readonly members = new Map<string, Machine>();
   private readonly hosts: Machine[] = [];
   private readonly addresses: Map<string, MemberAddresses>;
+  private readonly lineageListeners: (() => void)[] = [];
   private faultHost: Host | undefined;
   private endOfHistory: Fingerprint | undefined;
 
@@ -214,6 +215,25 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return this.members.has(member) && Number(port) !== PEER_PORT ? member : undefined;
   }
 
+  /** The member that has this id now, if it has reported a status. */
+  memberWithId(id: unknown): string | undefined {
+    return id === undefined ? undefined : [...this.members.keys()].find((name) => this.view.idOf(name) === id);
+  }
+
+  onNewLineage(listener: () => void): void {
+    this.lineageListeners.push(listener);
+  }
+
+  override startLineage(isSame?: boolean): void {
+    for (const listener of this.lineageListeners) listener();
+    super.startLineage(isSame);
+  }
+
+  /** The history is over, and only the final states are still read. */
+  get hasEnded(): boolean {
+    return this.endOfHistory !== undefined;
+  }
+
   private servesGrpc(address: string): boolean {
     const [member = '', port] = this.network.targetOf(address).split(':');
     if (Number(port) === SECOND_CLIENT_PORT && !this.members.has(member)) return true;
@@ -245,7 +265,9 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   }
 
   private stopHosts(): void {
-    for (const {process} of [...this.hosts, ...(this.binaries?.userMachines ?? [])]) process?.pause();
+    const {through} = this.recorder;
+    const between = through === undefined ? [] : [this.sim.machine(through.program)];
+    for (const {process} of [...this.hosts, ...between, ...(this.binaries?.userMachines ?? [])]) process?.pause();
   }
 
   urls(member: string): MemberUrls {

@@ -60,6 +60,11 @@ export class ClientConnection implements Directions {
     if (this.protocol === undefined) this.early.push(bytes);
     else this.protocol.fromServer(bytes);
   }
+
+  /** Could the client get a frame of HTTP/2 now, without a part of another one before it? */
+  get takesFrame(): boolean {
+    return this.protocol instanceof GrpcCalls && this.protocol.takesFrame;
+  }
 }
 
 /** The messages in one direction of a gRPC call. */
@@ -116,6 +121,10 @@ class GrpcCalls implements Directions {
     const {frames} = this.server;
     frames.push(bytes);
     for (let frame = frames.next(); frame !== undefined; frame = frames.next()) this.takeOfServer(frame);
+  }
+
+  get takesFrame(): boolean {
+    return this.server.frames.isBetweenFrames;
   }
 
   private takeOfClient({type, flags, stream: id, body}: ReceivedFrame): void {

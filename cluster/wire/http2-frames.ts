@@ -64,6 +64,12 @@ export function encodeFrames(frames: readonly Http2Frame[]): Uint8Array {
   return bytes;
 }
 
+/** RFC 9113, section 7. */
+const RESET_CODES = {refused: 7, cancel: 8} as const;
+
+export const resetFrame = (stream: number, reason: keyof typeof RESET_CODES): Uint8Array =>
+  encodeFrames([{type: FRAME.reset, flags: 0, stream, body: writeUint32(new Uint8Array(4), 0, RESET_CODES[reason])}]);
+
 /** Yields frames without padding and priority, and a block of headers as one frame. */
 export class FrameReader {
   private readonly bytes = new ByteQueue();
@@ -74,6 +80,11 @@ export class FrameReader {
 
   push(chunk: Uint8Array): void {
     this.bytes.push(chunk);
+  }
+
+  /** After next() has returned undefined: could another frame follow now? */
+  get isBetweenFrames(): boolean {
+    return this.head === undefined && this.unfinished === undefined && this.bytes.length === 0;
   }
 
   /** Undefined until more bytes arrive. Throws ProtocolError. */

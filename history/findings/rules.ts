@@ -3,6 +3,7 @@
 import type {Rule} from './rule.ts';
 import {AUDIT_RULES} from './rules/audit.ts';
 import {AUTH_RULES} from './rules/auth.ts';
+import {CLIENT_RULES} from './rules/client.ts';
 import {CLUSTER_RULES} from './rules/cluster.ts';
 import {END_OF_RUN_RULES} from './rules/end-of-run.ts';
 import {EXIT_RULES} from './rules/exits.ts';
@@ -49,6 +50,7 @@ export const RULES = {
   ...MODEL_RULES,
   ...PROGRAM_TRAFFIC_RULES,
   ...EXPERIMENT_RULES,
+  ...CLIENT_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

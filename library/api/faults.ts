@@ -33,6 +33,7 @@ export type FaultKind =
   | DelayRequestFault
   | LoseResponseFault
   | SilenceMemberFault
+  | RefuseStreamsFault
   | ExpireTokensFault
   | FillQuotaFault;
 
@@ -310,6 +311,13 @@ export interface LoseResponseFault {
 /** A member that your program uses, for a watch if it has one, is cut off from everything. No connection is closed. */
 export interface SilenceMemberFault {
   readonly kind: 'silence-member';
+  /** How long it lasts. Default: until the fault ends. */
+  readonly hold?: Duration;
+}
+
+/** The streams of watches and keep-alives of your program end as unavailable, as behind a load balancer without a backend. */
+export interface RefuseStreamsFault {
+  readonly kind: 'refuse-streams';
   /** How long it lasts. Default: until the fault ends. */
   readonly hold?: Duration;
 }

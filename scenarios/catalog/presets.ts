@@ -7,6 +7,7 @@ export const search = presetScenario({
   promise: 'safety during all faults, and progress after them',
   memberCounts: [1, 1, 1, 3, 3],
   steps: {percent: 15, upgradePercent: 20},
+  hasIntermediaries: true,
 });
 
 export const randomRequests = presetScenario({

@@ -9,6 +9,7 @@ import {LIMITS} from '../../base/limits.ts';
 import {experimentsSchema, stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import {faultSchema} from '../../cluster/faults/fault-schema.ts';
 import {FILE_ROLES} from '../../cluster/faults/file-roles.ts';
+import {throughSchema} from '../../cluster/intermediary/through-schema.ts';
 import {requestGroupSchema} from '../../cluster/requests/request-schema.ts';
 import {withCloudConfig} from '../../cluster/setup/cloud-config.ts';
 import {DRAWN_US_MAX, HOUR_US, MEMBERS_MAX, oneIn, TIME_US_MAX, whole} from '../../cluster/setup/limits.ts';
@@ -108,6 +109,7 @@ export const planSchema = z.strictObject({
     .max(LIMITS.planRequests.value)
     .optional()
     .describe('groups of single requests, each with its time and its target'),
+  through: throughSchema.optional(),
   repeat: z
     .strictObject({
       fromUs: whole(0, TIME_US_MAX).describe(
@@ -186,4 +188,9 @@ export function releasesOf(plan: Pick<Plan, 'cluster' | 'steps' | 'experiments'>
 /** The oldest of them. */
 export function oldestReleaseOf(plan: Pick<Plan, 'cluster' | 'steps'>): string {
   return releasesOf(plan).reduce((a, b) => (compareReleases(releaseOf(a), releaseOf(b)) <= 0 ? a : b));
+}
+
+/** The newest of them, which is the build under test if there are several. */
+export function newestReleaseOf(plan: Pick<Plan, 'cluster' | 'steps'>): string {
+  return releasesOf(plan).reduce((a, b) => (compareReleases(releaseOf(a), releaseOf(b)) >= 0 ? a : b));
 }

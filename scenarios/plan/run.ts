@@ -12,6 +12,7 @@ import type {Moments} from '../../cluster/evidence/moments.ts';
 import {stepsIn} from '../../cluster/experiments/experiment-schema.ts';
 import {Experimenter, type ExperimentsObserver} from '../../cluster/experiments/experimenter.ts';
 import {Nemesis} from '../../cluster/faults/nemesis.ts';
+import {Intermediary} from '../../cluster/intermediary/intermediary.ts';
 import type {Member} from '../../cluster/members/members.ts';
 import {Members} from '../../cluster/members/members.ts';
 import {TesterPrograms} from '../../cluster/members/process-failure.ts';
@@ -42,6 +43,7 @@ import {Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
 import {initialNames, oldestReleaseOf, releasesOf} from './plan.ts';
 import {PlanProgram} from './plan-program.ts';
+import {newestReleaseOf} from './plan-schema.ts';
 import {type Moves, movesOfRun} from './repetitions.ts';
 
 type Mode = 'draw' | 'probe' | 'stop';
@@ -68,6 +70,7 @@ export class Run implements EndingRun {
   readonly end: RunEnd;
   readonly program: PlanProgram | undefined;
   private readonly tls: RunTls | undefined;
+  private readonly intermediary: Intermediary | undefined;
   mode: Mode = 'draw';
   /** The operator wants no traffic for a while. */
   private isPaused = false;
@@ -76,11 +79,8 @@ export class Run implements EndingRun {
   /** Microseconds that the limits for steps, progress and idle members allow for members that start. */
   private readonly startUsMax: number;
 
-  constructor(
-    plan: Plan,
-    port: ClusterPort,
-    {comparison, experiments: observer, transcript, moments: noted}: RunObservers = {},
-  ) {
+  constructor(plan: Plan, port: ClusterPort, observers: RunObservers = {}) {
+    const {experiments: observer, transcript} = observers;
     this.plan = plan;
     this.isPaused = plan.experiments !== undefined;
     this.port = port;
@@ -100,9 +100,12 @@ export class Run implements EndingRun {
     const clientHosts = Array.from({length: traffic.clientCount}, (_, i) => `c${i + 1}`);
     const program = clientOf(port.engine);
     this.program = program && new PlanProgram(plan, port, this.members, program);
+    const intermediary = intermediaryOf(plan, port, this.members);
+    this.intermediary = intermediary;
     this.moves = movesOfRun(plan, () => port.random('repetitions'));
     const {requests: groups} = this.moves;
-    const faulted = [...clientHosts, ...(this.program?.names ?? []), ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
+    const programHosts = [...(this.program?.names ?? []), ...(intermediary?.hosts ?? [])];
+    const faulted = [...clientHosts, ...programHosts, ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.tls = plan.tls && startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis});
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
@@ -132,8 +135,17 @@ export class Run implements EndingRun {
     this.requests =
       groups.length === 0
         ? undefined
-        : new PlannedRequests({groups, port, members: this.members, timeoutUs, ...moments});
-    this.operator = new Operator({
+        : new PlannedRequests({groups, port, members: this.members, intermediary, timeoutUs, ...moments});
+    this.operator = this.newOperator(clients, observers);
+    const {experiments} = plan;
+    const {members, nemesis, operator} = this;
+    this.experimenter =
+      experiments && new Experimenter(experiments, {port, members, nemesis, operator, transcript}, observer);
+  }
+
+  private newOperator(clients: readonly Client[], {comparison, transcript, moments: noted}: RunObservers): Operator {
+    const {plan, port} = this;
+    return new Operator({
       port,
       members: this.members,
       steps: plan.steps,
@@ -165,10 +177,6 @@ export class Run implements EndingRun {
       },
       comparison,
     });
-    const {experiments} = plan;
-    const {members, nemesis, operator} = this;
-    this.experimenter =
-      experiments && new Experimenter(experiments, {port, members, nemesis, operator, transcript}, observer);
   }
 
   private specOf(member: Member, names: readonly string[]): StartSpec {
@@ -309,6 +317,7 @@ export class Run implements EndingRun {
     this.nemesis.heal();
     this.tls?.heal();
     this.requests?.heal();
+    this.intermediary?.heal();
     port.recorder.event({kind: 'phase', atUs: port.nowUs(), phase: 'liveness'});
     return {
       limitUs: plan.livenessUs + revocationsUs(plan) + this.startUsMax,
@@ -322,8 +331,9 @@ export class Run implements EndingRun {
   }
 
   *awaitClients(): Phases<boolean> {
-    if (this.program !== undefined && !(yield* this.program.finish())) return false;
-    return this.tls === undefined || (yield* this.tls.finish());
+    for (const client of [this.program, this.intermediary, this.tls])
+      if (client !== undefined && !(yield* client.finish())) return false;
+    return true;
   }
 
   isIdle = (): boolean => this.liveness.isIdle();
@@ -341,6 +351,12 @@ export class Run implements EndingRun {
     // Binaries continue, so that the history shows the harm. But a broken cluster can stay busy without an end.
     return this.isOverBudget() && port.observed.length > 0;
   }
+}
+
+function intermediaryOf(plan: Plan, port: ClusterPort, {everyone}: Members): Intermediary | undefined {
+  const {through} = plan;
+  const members = everyone.map(({name}) => name);
+  return through && new Intermediary(port, {through, release: newestReleaseOf(plan), members});
 }
 
 /** The command line of every member. `release`: only flags that it has; simulated members of every release have all of these settings. */

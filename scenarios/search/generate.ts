@@ -21,6 +21,7 @@ import {call, put} from './space/calls.ts';
 import {configured, type Wishes} from './space/configuration.ts';
 import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
+import {type IntermediaryScene, withIntermediary} from './space/intermediaries.ts';
 import {quietTime, shortLease} from './space/loads.ts';
 import {fewOf, oneIn, type Percents} from './space/odds.ts';
 import {probes} from './space/probes.ts';
@@ -34,6 +35,8 @@ import {sessions, writeEpisode} from './space/volleys.ts';
 
 export interface ListedMix extends Mix {
   readonly topics?: Percents<TopicName>;
+  /** Some runs on binaries go through etcd's client or a proxy. */
+  readonly hasIntermediaries?: boolean;
 }
 
 /** What is decided before the tables are. */
@@ -125,7 +128,8 @@ function withScript(plan: Plan, {steps, faults, requests}: Script, engine: Engin
   return {...plan, steps, faults: possible(faults), requests: possible(requests)};
 }
 
-function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean): void {
+/** Returns the time at which the first leases and users exist. */
+function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean): number {
   const {releases} = frame;
   const {script, random, electionUs} = scene;
   // By then the members have a leader.
@@ -136,6 +140,7 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
   );
   script.add(sent(0, named('m1'), [...leases, put(random), ...(hasUsers ? setUpUsers(random) : [])]));
   script.wait(hasUsers ? SET_UP_US : SET_UP_US / 10);
+  const readyUs = script.nowUs;
   if (frame.origin !== undefined) {
     script.release = must(releases[0], 'a run has a release');
     script.step(...rollingSteps(script.release, {order: script.up, how: 'kill', leaderLast: false, downUs: 0}));
@@ -157,9 +162,10 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
       scene.until(script.nowUs + partUs, (script.hasOperator ? SITUATIONS_MAX / 10 : SITUATIONS_MAX) / partCount);
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
-  if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return;
+  if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return readyUs;
   script.lead(scene.member());
   writeEpisode(scene, quietTime(scene));
+  return readyUs;
 }
 
 /** `base` has the members and the length. */
@@ -194,12 +200,19 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const streamsRanges = releases.every((release) => isServed(release, '/etcdserverpb.KV/RangeStream'));
   const calls = callDrawer(topics, features, {hasUsers, streamsRanges}, random.stream('calls'));
   const script = new Script(plan, hasOperator ? 'all' : 'faults and requests', random.stream('moves'));
-  write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
+  const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
     {...plan, safetyUs, subset: [...new Set([...topics, ...faults, ...situations])]},
     script,
     engine,
   );
-  return constrained(withFlags(written, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
+  const between: IntermediaryScene = {
+    engine,
+    random: random.stream('intermediary'),
+    readyUs,
+    drawerOf: (own) => callDrawer(own, features, {hasUsers, streamsRanges}, random.stream('calls of intermediary')),
+  };
+  const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;
+  return constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
 }

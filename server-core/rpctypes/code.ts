@@ -23,6 +23,9 @@ export const CODE_NUMBERS = Object.freeze({
 /** The code of an error by name. */
 export type GrpcCode = keyof typeof CODE_NUMBERS;
 
+export const isGrpcCode = (name: unknown): name is GrpcCode =>
+  typeof name === 'string' && Object.hasOwn(CODE_NUMBERS, name);
+
 const NAMES = new Map<number, GrpcCode>(
   Object.entries(CODE_NUMBERS).map(([name, number]) => [number, name as GrpcCode]),
 );

@@ -24,6 +24,7 @@ const PROGRAM_FAULTS = [
   'delay-request',
   'lose-response',
   'silence-member',
+  'refuse-streams',
   'expire-tokens',
   'fill-quota',
 ];

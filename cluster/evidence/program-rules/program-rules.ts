@@ -16,6 +16,8 @@ const UNKNOWN_PROCESS = -1;
 
 export class ProgramRules {
   readonly locks = new Locks();
+  /** False: the program only passes on etcdsim's own requests, whose mistakes are deliberate. */
+  isOfUser = true;
   private readonly nowUs: () => number;
   private readonly operations: () => readonly Operation[];
   private readonly byProcess = new Recent<number, ClientCalls>();
@@ -83,7 +85,7 @@ export class ProgramRules {
   }
 
   judge(timeline: readonly TimelineEvent[]): Finding[] {
-    if (this.byProcess.size === 0) return [];
+    if (this.byProcess.size === 0 || !this.isOfUser) return [];
     const outages = new Outages(timeline);
     const counts = new Map<string, number>();
     // Several watches of one key can have the same fate.

@@ -3,6 +3,7 @@ import {checksWith} from './check.ts';
 
 const KV = 'etcd documentation, "KV API guarantees"';
 const WATCH = 'etcd documentation, "Watch API guarantees"';
+const GO_CLIENT = 'the documentation of the Go packages clientv3 and concurrency';
 const ROLES = 'etcd documentation, "Role-based access control"';
 
 const ANSWER = {needs: 'clients', harm: 'wrong-answer'} as const;
@@ -13,6 +14,14 @@ const lease = checksWith({...ANSWER, topic: 'lease', group: 'leases', shows: ['l
 const auth = checksWith({...ANSWER, topic: 'auth', group: 'permissions', shows: ['auth'], service: 'Auth'});
 const space = checksWith({...ANSWER, topic: 'space', group: 'api', shows: ['alarms']});
 const other = checksWith({...ANSWER, topic: 'other', group: 'other', shows: []});
+const client = checksWith({
+  ...ANSWER,
+  topic: 'other',
+  group: 'api',
+  shows: [],
+  isBroad: true,
+  independent: 'violation',
+});
 
 export const CLIENT_CHECKS = {
   durability: data('An acknowledged write was *lost*', 'a write that was acknowledged is never lost', KV, {
@@ -183,4 +192,20 @@ export const CLIENT_CHECKS = {
   ),
   'watch-end': watch('A watch received a response after its end', 'nothing follows the end of a watch', WATCH),
   'watch-delivery': watch('A watch *missed an event*', 'an open watch receives every event', WATCH),
+  'client-retries': client(
+    "etcd's Go client *repeats the wrong calls*",
+    'its Go client sends a write at most once, and repeats reads and logins with pauses',
+    GO_CLIENT,
+  ),
+  'client-recovery': client(
+    'A client or a proxy of etcd *did not recover*',
+    'its Go client resumes watches and keep-alives, and the client and the proxies work again when the cluster does',
+    GO_CLIENT,
+    {harm: 'outage', group: 'recovery'},
+  ),
+  'client-cleanup': client(
+    "etcd's Go client *keeps what was given up*",
+    'its Go client ends the calls, watches, keep-alives and waits for locks that an application has given up',
+    GO_CLIENT,
+  ),
 };

@@ -129,6 +129,11 @@ export const PROGRAM_FAULTS: ProgramFaults = {
     needs: 'requests',
     draw: (scene) => ({kind: 'cut-connections', ...next(scene), at: 'now', which: 'all'}),
   },
+  'streams are refused': {
+    count: 1,
+    needs: 'watches',
+    draw: (scene) => ({kind: 'refuse-streams', ...atOnce(scene), holdUs: seconds(scene, 0.1, 1)}),
+  },
   'tokens expire': {
     count: 1,
     needs: 'logins',

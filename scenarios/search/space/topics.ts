@@ -16,9 +16,9 @@ import {LEASE_SLOT_COUNT, leaseOp} from '../../../cluster/generator/lease.ts';
 import {maintenanceOp} from '../../../cluster/generator/maintenance.ts';
 import {largeResponseOp, watchOp} from '../../../cluster/generator/watch.ts';
 import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
-import {call, edgeRevision, endWatches, read, revisionAt, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
+import {call, edgeRevision, endWatches, read, revisionAt, sleep, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
 import {type Clients, drawHabits} from './habits.ts';
-import {oneIn} from './odds.ts';
+import {anyScale, oneIn} from './odds.ts';
 import {PROCEDURES} from './procedures.ts';
 import type {Entry} from './scene.ts';
 import {WORKS} from './works.ts';
@@ -122,6 +122,39 @@ function ofLearners(random: Random): PlannedCall[] {
   ];
 }
 
+const BRIEF_STREAM = 14;
+const BRIEF_IDS = 1_000;
+
+/** A watch that is cancelled within milliseconds, while events and notifications are on their way, beside others on its stream. */
+function ofBriefWatches(random: Random): PlannedCall[] {
+  const watch_id = random.between(1, BRIEF_IDS);
+  const message = (request: Fields): PlannedCall => ({op: 'send', rpc: WATCH, stream: BRIEF_STREAM, request});
+  const keys = random.pick([{}, {}, {key: 'idle', range_end: ''}]);
+  const company = [{...write(random), detached: true} as const, write(random), message({progress_request: {}})];
+  return [
+    ...(oneIn(random, 2) ? [watch(BRIEF_STREAM)] : []),
+    watch(BRIEF_STREAM, {...keys, watch_id}),
+    ...(oneIn(random, 4) ? [] : [sleep(anyScale(random, 1_000, 64_000))]),
+    ...random.shuffle([...company, message({cancel_request: {watch_id}})]),
+  ];
+}
+
+const KEEP_ALIVE_STREAM = 15;
+
+/** Several callers renew a few leases, and some give up. */
+function ofKeepAlives(random: Random): PlannedCall[] {
+  const slot = random.below(LEASE_SLOT_COUNT);
+  const stream = KEEP_ALIVE_STREAM + random.below(3);
+  const rpc = 'Lease/LeaseKeepAlive';
+  const renew = {op: 'send', rpc, stream, request: {ID: reference({$: 'lease', slot})}} as const;
+  return random.pick<PlannedCall[]>([
+    [{...call('Lease/LeaseGrant', {TTL: random.pick([2, 5, 600])}), bind: {kind: 'lease', slot}}, renew],
+    [renew],
+    [{...renew, requireLeader: true}],
+    [sleep(anyScale(random, 1_000, 512_000)), {op: 'close', rpc, stream, how: 'cancel'}],
+  ]);
+}
+
 export const TOPICS = {
   writes: {percent: 20, make: () => (_, random) => [write(random)]},
   keys: ofOps(35, kvOp),
@@ -142,6 +175,9 @@ export const TOPICS = {
   },
   schema: ofSchema(30, false),
   'unnamed values': ofSchema(2, true),
+  /** Runs through a client or a proxy can have these two. */
+  'brief watches': {percent: 0, make: () => (_, random) => ofBriefWatches(random)},
+  'keep-alives': {percent: 0, make: () => (_, random) => ofKeepAlives(random)},
 } as const satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;

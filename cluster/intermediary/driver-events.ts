@@ -1,0 +1,50 @@
+// cluster/intermediary/driver-events.ts: what the driver says about the client, one line each (driver/report.go).
+import {z} from 'zod';
+import {type GrpcCode, isGrpcCode} from '../../server-core/rpctypes/code.ts';
+
+const PREFIX = 'etcdsim: ';
+
+const id = z.int();
+const count = z.int();
+const text = z.string();
+const error = z.object({code: z.custom<GrpcCode>(isGrpcCode), message: text});
+
+const eventSchema = z.discriminatedUnion('event', [
+  /** The client sends the RPC of a call once more. `error`: of the attempt before; null: that has succeeded. */
+  z.object({event: z.literal('repeated'), method: text, error: error.nullable()}),
+  /** A unary call has failed while its caller still waited. `loginCount`: of the logins that the client has made for it. */
+  z.object({
+    event: z.literal('failed'),
+    method: text,
+    error,
+    attemptCount: count,
+    loginCount: count,
+    hasUser: z.boolean(),
+  }),
+  /** A stream to a member. `call`: that of a caller, for which it was opened; absent: the client shares it. */
+  z.object({event: z.literal('opened'), stream: id, client: id, call: id.optional(), method: text}),
+  z.object({event: z.literal('ended'), stream: id, error: error.nullable()}),
+  /** How many watches the member has on a stream, and how many the application wants for a call. */
+  z.object({event: z.literal('served-watches'), stream: id, count}),
+  z.object({event: z.literal('wanted-watches'), call: id, count}),
+  /** The channel of a watch was closed, although it is neither cancelled nor compacted. */
+  z.object({event: z.literal('watch-closed'), error: error.nullable(), requiresLeader: z.boolean()}),
+  /** A keep-alive on a stream, and its response. */
+  z.object({event: z.literal('renewing'), stream: id, lease: text}),
+  z.object({event: z.literal('renewed'), stream: id, lease: text, ttl: z.number()}),
+  /** The application has called KeepAlive or made a session, and its channel was closed. */
+  z.object({event: z.literal('keeping'), id, client: id, lease: text, requiresLeader: z.boolean()}),
+  z.object({event: z.literal('kept'), id, isGivenUp: z.boolean()}),
+  /** A call or a channel goes on after the end of its context, and has ended after all. */
+  z.object({event: z.literal('outlives'), id, what: text}),
+  z.object({event: z.literal('returned'), id}),
+  /** A wait for a lock or an election was given up after its key was stored. */
+  z.object({event: z.literal('abandoned'), method: text, key: text, deletionCount: count}),
+]);
+
+export type DriverEvent = z.infer<typeof eventSchema>;
+export type DriverEventOf<Name extends DriverEvent['event']> = Extract<DriverEvent, {readonly event: Name}>;
+
+/** Undefined: the line is from the client's log. */
+export const driverEventIn = (line: string): DriverEvent | undefined =>
+  line.startsWith(PREFIX) ? eventSchema.parse(JSON.parse(line.slice(PREFIX.length))) : undefined;

@@ -1,0 +1,53 @@
+// cluster/intermediary/promises/client-promises.ts: judges one process of the driver by what the documentation of clientv3
+// and of its package concurrency promises. history/findings/rules/client.ts has the source of each rule.
+import {SECOND_US} from '../../../base/time-units.ts';
+import type {Finding} from '../../../history/findings/finding.ts';
+import {type Phases, waitUntil} from '../../end/phases.ts';
+import type {ClusterPort} from '../../port.ts';
+import type {DriverEvent} from '../driver-events.ts';
+import {Cancellations} from './cancellations.ts';
+import {KeepAlives} from './keep-alives.ts';
+import type {ClientPromise, Moment} from './promise.ts';
+import {Reconnections} from './reconnections.ts';
+import {RETRIES} from './retries.ts';
+import {Watches} from './watches.ts';
+
+/** The client needs 12 s to notice a dead connection, and a call that it has to finish can wait on one. */
+const PATIENCE_US = 30 * SECOND_US;
+
+export class ClientPromises {
+  private readonly port: Pick<ClusterPort, 'nowUs' | 'recorder'>;
+  private readonly promises: readonly ClientPromise[] = [
+    RETRIES,
+    new Reconnections(),
+    new Watches(),
+    new KeepAlives(),
+    new Cancellations(),
+  ];
+
+  constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {
+    this.port = port;
+  }
+
+  private get now(): Moment {
+    return {program: 'clientv3', atUs: this.port.nowUs()};
+  }
+
+  take(event: DriverEvent): void {
+    for (const promise of this.promises) {
+      const found = promise.take(event, this.now);
+      if (found !== undefined) this.port.recorder.report(found);
+    }
+  }
+
+  /** Gives the client time to clean up, and reports what is left. False: the run has ended before. */
+  *finish(calmUs: number): Phases<boolean> {
+    const {port, promises} = this;
+    const untilUs = calmUs + Math.max(...promises.map((promise) => promise.calmUsMin?.() ?? 0));
+    if (untilUs > port.nowUs() && !(yield {untilUs})) return false;
+    const pending = (): Finding[] => promises.flatMap((promise) => promise.pending?.(this.now, calmUs) ?? []);
+    const end = yield* waitUntil(port, () => pending().length === 0, {limitUs: PATIENCE_US, isCostly: true});
+    if (end === 'late') for (const found of pending()) port.recorder.report(found);
+    return end !== 'run-ended';
+  }
+}

@@ -1,0 +1,98 @@
+// history/findings/rules/client.ts: what etcd's Go client and its proxies promise by themselves, beyond the answers of
+// members. The comment of each rule names the documentation that it comes from.
+import {describeBytes} from '../../../base/byte-string.ts';
+import {type Names, type Numbers, rule, withDetail} from '../rule.ts';
+
+type Of = Names<'program'> & Numbers<'atUs'>;
+type OfRpc = Of & Names<'rpc'>;
+
+const seconds = (us: number): string => `${(us / 1_000_000).toFixed(1)} s`;
+
+export const CLIENT_RULES = {
+  /** clientv3, retry.go, isSafeRetryMutableRPC: "write-at-most-once semantics". */
+  'write-repeated': rule(
+    'client-retries',
+    ({program, rpc, firstError}: OfRpc & {readonly firstError: string | undefined}) =>
+      `${program} sent ${rpc} again, although the attempt before ` +
+      (firstError === undefined ? 'had succeeded' : `may have been executed: it had ended with "${firstError}"`),
+  ),
+  /** clientv3, retry.go, isSafeRetryImmutableRPC: reads are retried while the error is Unavailable. */
+  'read-not-repeated': rule(
+    'client-retries',
+    ({program, rpc, error}: OfRpc & Names<'error'>) => `${program} gave up ${rpc} after one attempt, with "${error}"`,
+  ),
+  /** etcd documentation, "etcd v3 authentication design"; clientv3, shouldRefreshToken. */
+  'token-not-renewed': rule(
+    'client-retries',
+    ({program, rpc, error}: OfRpc & Names<'error'>) =>
+      `${program} has a name and a password, but returned "${error}" for ${rpc} without logging in again`,
+  ),
+  /** clientv3, Config.BackoffWaitBetween: the client waits before it retries an RPC. */
+  'reconnects-without-pause': withDetail(
+    rule(
+      'client-retries',
+      ({program, rpc, count, withinUs}: OfRpc & Numbers<'count' | 'withinUs'>) =>
+        `${program} opened ${rpc} ${count} times in ${Math.ceil(withinUs / 1_000)} ms, each time without a pause after it was unavailable`,
+    ),
+    ({rpc}) => rpc,
+  ),
+  /** clientv3, Watcher.Watch: it retries on recoverable errors for ever. */
+  'watch-not-resumed': rule(
+    'client-recovery',
+    ({program, error}: Of & Names<'error'>) => `${program} ended a watch because of a passing error: "${error}"`,
+  ),
+  /** clientv3, WatchResponse.Canceled: a watch that fails has a last response with an error. */
+  'watch-closed-silently': rule(
+    'client-recovery',
+    ({program}: Of) => `${program} closed the channel of a watch without an error, although its context had not ended`,
+  ),
+  /** clientv3, Lease.KeepAlive: it tries to keep the lease alive for ever. */
+  'keep-alive-closed-early': rule(
+    'client-recovery',
+    ({program, lease, leftUs}: Of & Names<'lease'> & Numbers<'leftUs'>) =>
+      `${program} stopped keeping lease ${lease} alive, although that had ${seconds(leftUs)} left and its context had not ended`,
+  ),
+  /** etcd documentation, "etcd client design", "gRPC proxy" and "etcd gateway": each fails over to other endpoints. */
+  'intermediary-unavailable': rule(
+    'client-recovery',
+    ({program, seconds: waited, lastError}: Of & Numbers<'seconds'> & Names<'lastError'>) =>
+      `the cluster made progress, but for ${waited} s no read through ${program} got an answer: ${lastError}`,
+  ),
+  /** clientv3, Watcher.Watch: cancelling the context releases the resources of a watch. */
+  'cancelled-watch-remains': rule(
+    'client-cleanup',
+    ({program, servedCount, wantedCount, agoUs}: Of & Numbers<'servedCount' | 'wantedCount' | 'agoUs'>) =>
+      `${program} has not cancelled a watch at its member: ${seconds(agoUs)} after the application's last change, ` +
+      `the number of watches on their stream is ${servedCount} instead of ${wantedCount}`,
+  ),
+  /** clientv3, Lease.KeepAlive; concurrency, Session.Done: after the channel is closed, the lease is not refreshed. */
+  'abandoned-lease-renewed': rule(
+    'client-cleanup',
+    ({program, lease, agoUs}: Of & Names<'lease'> & Numbers<'agoUs'>) =>
+      `${program} still renewed lease ${lease} ${seconds(agoUs)} after it had closed the last channel of its keep-alives`,
+  ),
+  /** concurrency, Session.Done: the channel closes when the lease expires. */
+  'keep-alive-not-closed': rule(
+    'client-cleanup',
+    ({program, lease, agoUs}: Of & Names<'lease'> & Numbers<'agoUs'>) =>
+      `the last renewal of lease ${lease} ran out ${seconds(agoUs)} ago, but ${program} has not closed the channel of its keep-alives`,
+  ),
+  /** concurrency, Mutex.Lock: if its context is cancelled, it tries to remove its entry. Campaign resigns. */
+  'abandoned-key-remains': withDetail(
+    rule(
+      'client-cleanup',
+      ({program, rpc, key}: OfRpc & Names<'key'>) =>
+        `the application gave up waiting in ${rpc}, but ${program} did not try to delete its key ${describeBytes(key)}`,
+    ),
+    ({rpc}) => rpc,
+  ),
+  /** clientv3, the package's documentation, Watcher.Watch and Lease.KeepAlive: calls and channels end with their contexts. */
+  'context-outlived': withDetail(
+    rule(
+      'client-cleanup',
+      ({program, what, agoUs}: Of & Names<'what'> & Numbers<'agoUs'>) =>
+        `in ${program}, ${what} has not ended ${seconds(agoUs)} after its context`,
+    ),
+    ({what}) => what.split(' ').at(-1),
+  ),
+};

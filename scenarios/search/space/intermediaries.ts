@@ -1,0 +1,116 @@
+// scenarios/search/space/intermediaries.ts: the table of what can stand between the listed requests and the members. A run
+// with one of them keeps all of its situations and faults. It gets more requests of the kinds for which a client has
+// state of its own, and the faults that are aimed at programs.
+import type {Random} from '../../../base/random.ts';
+import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
+import type {Engine} from '../../../history/engine.ts';
+import type {Build} from '../../../history/overrides.ts';
+import {INTERMEDIARIES, type IntermediaryName, type Through} from '../../../history/through.ts';
+import {isSince} from '../../../server-core/release/release.ts';
+import {newestReleaseOf, type Plan} from '../../plan/plan-schema.ts';
+import {drawFault} from './faults.ts';
+import {anyScale, oneIn} from './odds.ts';
+import {PROGRAM_FAULTS, type ProgramFaultEntry} from './program-faults.ts';
+import {sent} from './targets.ts';
+import type {TopicName} from './topics.ts';
+
+interface IntermediaryEntry {
+  /** Of the runs on a build that has it. */
+  readonly percent: number;
+  readonly isIn: (build: Build) => boolean;
+  /** Each is given in one run of so many. */
+  readonly flags: readonly {readonly name: string; readonly value: string; readonly oneIn: number}[];
+}
+
+/** The proxies have far more bugs than users, so they get few runs. */
+const ENTRIES: Readonly<Record<IntermediaryName, IntermediaryEntry>> = {
+  clientv3: {
+    percent: 33,
+    isIn: ({driver}) => driver !== undefined,
+    flags: [{name: 'keep-alive', value: 'true', oneIn: 2}],
+  },
+  'grpc-proxy': {
+    percent: 7,
+    isIn: () => true,
+    flags: [
+      {name: 'experimental-serializable-ordering', value: 'true', oneIn: 4},
+      {name: 'endpoints-auto-sync-interval', value: '1s', oneIn: 4},
+    ],
+  },
+  gateway: {percent: 2, isIn: () => true, flags: []},
+};
+
+/** The oldest minor that etcd supports, and for which the driver is built. */
+const FIRST_RELEASE = '3.5.0';
+const CLIENT_TOPICS: readonly TopicName[] = ['watches', 'brief watches', 'keep-alives', 'locks'];
+const REPLICA = {who: 'replica', number: 1} as const;
+const GROUP_COUNT_MAX = 8;
+const FAULT_COUNT_MAX = 4;
+
+/** The faults for logins and quotas make calls of their own, which the constraints of the listed requests do not know. */
+const fits = ({isLong}: ProgramFaultEntry, {kind}: Pick<Fault, 'kind'>): boolean =>
+  isLong !== true && kind !== 'expire-tokens' && kind !== 'fill-quota';
+
+export interface IntermediaryScene {
+  readonly engine: Engine;
+  readonly random: Random;
+  /** By then the cluster has its first leases and users. */
+  readonly readyUs: number;
+  /** Returns what draws about that many requests of these kinds. */
+  readonly drawerOf: (topics: readonly TopicName[]) => (count: number) => PlannedCall[];
+}
+
+function drawThrough(plan: Plan, {engine, random}: IntermediaryScene): Through | undefined {
+  if (engine.program === 'model' || engine.clock === 'real' || engine.client !== undefined) return undefined;
+  const release = newestReleaseOf(plan);
+  const build = engine.binaries[release];
+  if (build === undefined || !isSince(release, FIRST_RELEASE)) return undefined;
+  let lot = random.below(100);
+  const program = INTERMEDIARIES.find((name) => {
+    lot -= ENTRIES[name].percent;
+    return lot < 0;
+  });
+  if (program === undefined || !ENTRIES[program].isIn(build)) return undefined;
+  const flags = ENTRIES[program].flags.filter((flag) => oneIn(random, flag.oneIn));
+  return flags.length === 0
+    ? {program}
+    : {program, flags: Object.fromEntries(flags.map(({name, value}) => [name, value]))};
+}
+
+function drawFaults({cluster, safetyUs}: Plan, {random, readyUs}: IntermediaryScene): Fault[] {
+  const {memberCount, tickMs, electionTicks} = cluster;
+  const scene = {random, memberCount, replicas: 1, profile: undefined};
+  const atPrograms = Object.values(PROGRAM_FAULTS)
+    .map((entry) => ({entry, fault: entry.draw(scene)}))
+    .filter(({entry, fault}) => fits(entry, fault) && (memberCount > 1 || fault.target.who !== 'followers'))
+    .map(({entry, fault}) => ({item: fault, weight: entry.count}));
+  const some = Array.from({length: random.between(0, FAULT_COUNT_MAX)}, () => random.pickWeighted(atPrograms));
+  const setting = {random, electionUs: 1_000 * tickMs * electionTicks};
+  const stalls = oneIn(random, 2)
+    ? [{...drawFault('stalls', REPLICA, setting), atUs: readyUs, durationUs: safetyUs}]
+    : [];
+  return [...stalls, ...some.map((fault): Fault => ({...fault, atUs: random.between(readyUs, safetyUs - 1)}))];
+}
+
+function drawRequests({safetyUs}: Plan, {random, readyUs, drawerOf}: IntermediaryScene): RequestGroup[] {
+  const calls = drawerOf(random.shuffle(CLIENT_TOPICS).slice(0, 2));
+  return Array.from({length: random.between(GROUP_COUNT_MAX / 2, GROUP_COUNT_MAX)}, () =>
+    sent(random.between(readyUs, safetyUs - 1), {who: 'members', count: 1}, calls(anyScale(random, 4, 16))),
+  );
+}
+
+const inOrder = <Move extends {readonly atUs: number}>(moves: readonly Move[]): Move[] =>
+  moves.toSorted((a, b) => a.atUs - b.atUs);
+
+/** Most plans stay as they are. */
+export function withIntermediary(plan: Plan, scene: IntermediaryScene): Plan {
+  const through = scene.readyUs < plan.safetyUs ? drawThrough(plan, scene) : undefined;
+  if (through === undefined) return plan;
+  return {
+    ...plan,
+    through,
+    faults: inOrder([...plan.faults, ...drawFaults(plan, scene)]),
+    requests: inOrder([...(plan.requests ?? []), ...drawRequests(plan, scene)]),
+  };
+}
