@@ -1,5 +1,6 @@
 // commands/debug/debug.ts: replays a record up to its first stop, starts Delve, and gives it a new replay for each restart.
 // Guarantee: no process and no file outlives the command, however it ends.
+
 import {type ChildProcess, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {readFileSync, writeFileSync} from 'node:fs';
@@ -12,8 +13,10 @@ import {writeText} from '../../base/host/files.ts';
 import {ROOT} from '../../base/host/package-root.ts';
 import {InputError} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
+import {locateBuild, sha256Of} from '../../cluster/binary/build-file.ts';
 import {startWatchdog, type Watchdog} from '../../cluster/binary/watchdog.ts';
 import {folderOnDisk} from '../../cluster/real/temporary-root.ts';
+import {buildsIn} from '../../history/overrides.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isOn, type Lifetime} from '../../sim/linux/debugger/debug-session.ts';
@@ -71,7 +74,12 @@ class Debugging {
       const first = await this.replayTo(wanted);
       const {path} = first.process;
       this.request.requireReadable(path);
-      const {rules, warning} = findSources(tableOf(path) as GoTable, [process.cwd(), dirname(path)]);
+      // A driver lies in the cache, and has the source of its build.
+      const builds = Object.values(buildsIn(record.overrides ?? []) ?? {}).filter(
+        ({driver}) => driver?.sha256 === sha256Of(path),
+      );
+      const near = [path, ...builds.map((build) => locateBuild(build))].map((file) => dirname(file));
+      const {rules, warning} = findSources(tableOf(path) as GoTable, [process.cwd(), ...near]);
       console.log(firstLine(first.process, first.nowUs, first.why));
       if (warning !== undefined) console.log(printable(warning));
       const commands = writeCommands(rules, options.init, this.folder);

@@ -1,10 +1,13 @@
 // commands/debug/sources.ts: where this computer has the source files that a binary names. With -trimpath, those names
 // begin with a module, and otherwise with a folder of the computer that has built it.
+
 import {spawnSync} from 'node:child_process';
 import {existsSync, readdirSync, readFileSync} from 'node:fs';
 import {homedir} from 'node:os';
-import {dirname, join, posix, relative} from 'node:path';
+import {basename, dirname, join, posix, relative} from 'node:path';
 import {checkoutAround} from '../../base/host/checkout.ts';
+import {DRIVER_NAME} from '../../cluster/binary/build-file.ts';
+import {DRIVER_SOURCE, RELEASE_MODULE} from '../../cluster/binary/driver/driver-file.ts';
 import {someOf} from '../../reports/format.ts';
 import {type BuildInfo, buildInfoOf, type GoModule} from '../../sim/linux/executable/go-build.ts';
 import type {GoTable} from '../../sim/linux/executable/go-table.ts';
@@ -107,6 +110,10 @@ function ruleForGo(table: GoTable, info: BuildInfo, go: GoPlaces): SourceRule[] 
   return inBinary === undefined || here === undefined || inBinary === here ? [] : [{inBinary, here}];
 }
 
+/** The driver is compiled as if it were a folder of etcd's module, but its source is in our package. */
+const ruleForDriver = (inBinary: string | undefined): SourceRule[] =>
+  inBinary !== undefined && posix.basename(inBinary) === DRIVER_NAME ? [{inBinary, here: DRIVER_SOURCE}] : [];
+
 function warningFor(missing: GoModule | undefined, moved: readonly string[]): string | undefined {
   if (missing !== undefined)
     return `The source of ${missing.path} is not here. To see it, run this command in its checkout.`;
@@ -134,7 +141,8 @@ export function findSources(table: GoTable, near: readonly string[]): Sources {
     const candidates = [...asBuilt, ...cached, ...checkedOut, ...vendored].filter(existsSync).map((here) => {
       // Nobody edits the cache.
       const isTrusted = download !== undefined && here.includes('@');
-      return {here, moved: isTrusted || inBinary === undefined ? [] : movedFiles(table, path, inBinary, here)};
+      const moved = isTrusted || inBinary === undefined ? [] : movedFiles(table, path, inBinary, here);
+      return {here, moved: moved.filter((file) => basename(dirname(file)) !== DRIVER_NAME)};
     });
     const {here, moved = []} = candidates.toSorted((a, b) => a.moved.length - b.moved.length)[0] ?? {};
     return {module, inBinary, here, moved, isCached: cached.some((one) => one === here)};
@@ -144,12 +152,15 @@ export function findSources(table: GoTable, near: readonly string[]): Sources {
     // Without a rule of its own, a module that is missing would fall under a wider one, and get the wrong source.
     return [isCached && here !== undefined ? widened({inBinary, here}) : {inBinary, here: here ?? inBinary}];
   });
-  const needed = new Map([...rules, ...ruleForGo(table, info, go)].map((one) => [one.inBinary, one]));
+  const ofDriver = ruleForDriver(folders.get(info.mainPackage));
+  const needed = new Map([...rules, ...ofDriver, ...ruleForGo(table, info, go)].map((one) => [one.inBinary, one]));
   const main = found.find(({module}) => `${info.mainPackage.replace(/\.test$/, '')}/`.startsWith(`${module.path}/`));
+  // The driver of a release is all that its main module contains.
+  const isOfRelease = main?.module.path.startsWith(RELEASE_MODULE) === true;
   return {
     rules: [...needed.values()].sort((a, b) => b.inBinary.length - a.inBinary.length),
     warning: warningFor(
-      main?.here === undefined ? main?.module : undefined,
+      main?.here === undefined && !(isOfRelease && ofDriver.length > 0) ? main?.module : undefined,
       found.flatMap(({moved}) => moved),
     ),
   };

@@ -20,7 +20,13 @@ const INSTALLERS = [
   'kubernetes',
   'arm64-machine',
 ];
-const STAND_INS = ['bin/npm', 'bin/etcdsim', 'bin/micromamba', ...INSTALLERS.map((name) => `.ci/install-${name}`)];
+const STAND_INS = [
+  'bin/npm',
+  'bin/etcdsim',
+  'bin/micromamba',
+  '.ci/check-driver',
+  ...INSTALLERS.map((name) => `.ci/install-${name}`),
+];
 const STAND_IN = `#!/bin/sh
 call="\${0##*/} $*"
 echo "$call" >>calls

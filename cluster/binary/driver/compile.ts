@@ -5,7 +5,7 @@ import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join, resolve, sep} from 'node:path';
 import {DRIVER_NAME} from '../build-file.ts';
 import type {BuildSettings} from './build-settings.ts';
-import {DRIVER_SOURCE, sourceTag} from './driver-file.ts';
+import {DRIVER_SOURCE, RELEASE_MODULE, sourceTag} from './driver-file.ts';
 import {FEATURES, featuresIn, goFilesIn} from './features.ts';
 import {type GoCommand, NoDriver, runGo} from './go-command.ts';
 
@@ -72,7 +72,7 @@ function inModule(go: GoCommand, {GOWORK}: GoEnvironment, {isVendored}: BuildSet
 /** Writes a module that requires the server, whose go.mod has the versions of all that the release was built with. */
 async function inRelease(given: GoCommand, release: string): Promise<GoCommand> {
   const go = withVariables(given, {GOFLAGS: '-mod=mod', GOWORK: 'off'});
-  writeFileSync(join(go.folder, 'go.mod'), `module etcdsim.invalid/etcd-${release}\n`);
+  writeFileSync(join(go.folder, 'go.mod'), `module ${RELEASE_MODULE}${release}\n`);
   const add = (path: string): Promise<string> => runGo(go, ['get', `${path}@v${release}`]);
   await add('go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb');
   // A release that lacks such a module only lacks that feature.

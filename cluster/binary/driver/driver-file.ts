@@ -13,6 +13,9 @@ import {FEATURES, goFilesIn} from './features.ts';
 
 export const DRIVER_SOURCE: string = fileURLToPath(new URL('driver', ROOT));
 
+/** The beginning of the path of the module in which a release's driver is compiled. */
+export const RELEASE_MODULE = 'etcdsim.invalid/etcd-';
+
 /** A build tag that no file uses. It tells which source a driver was compiled from. */
 export const sourceTag = (): string =>
   `etcdsim_${fingerprintOf(goFilesIn(DRIVER_SOURCE).map((name) => [name, readFileSync(join(DRIVER_SOURCE, name), 'utf8')]))}`;

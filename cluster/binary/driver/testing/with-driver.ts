@@ -1,5 +1,5 @@
 // cluster/binary/driver/testing/with-driver.ts: the releases in .ci/etcd/ with their drivers, for long tests. A driver
-// is built when driver/ has changed, and `.ci/install-go-programs` does that in advance.
+// is built when driver/ has changed, and `.ci/check-driver` does that in advance.
 import {copyFileSync, existsSync, linkSync, mkdtempSync, readdirSync, renameSync} from 'node:fs';
 import {dirname, join} from 'node:path';
 import {fileURLToPath} from 'node:url';
