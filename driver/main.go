@@ -42,7 +42,8 @@ func main() {
 	listener, err := net.Listen("tcp", given.listenAddress)
 	if err == nil {
 		handler := grpc.UnknownServiceHandler(newDriver(given).serve)
-		err = grpc.NewServer(handler, grpc.MaxRecvMsgSize(math.MaxInt32)).Serve(listener)
+		err = grpc.NewServer(handler, grpc.MaxRecvMsgSize(math.MaxInt32),
+			grpc.InitialWindowSize(windowSize), grpc.InitialConnWindowSize(windowSize)).Serve(listener)
 	}
 	fmt.Fprintln(os.Stderr, err)
 	os.Exit(1)

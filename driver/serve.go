@@ -73,7 +73,10 @@ func (d *driver) serve(_ any, stream grpc.ServerStream) error {
 		c.ctx = clientv3.WithRequireLeader(c.ctx)
 	}
 	user, isKnown := d.clients.ownerOf(c.header(rpctypes.TokenFieldNameGRPC))
-	c.user = user
+	// A login must not fail because that of the caller's client does, which may have an earlier password.
+	if method != loginMethod {
+		c.user = user
+	}
 	handle := handlers[method]
 	if handle == nil || !isKnown {
 		return d.relay.forward(c, nil)

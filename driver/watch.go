@@ -29,6 +29,8 @@ type watches struct {
 
 	mutex   sync.Mutex
 	cancels map[int64]context.CancelFunc
+	// created has the ids of which the client has told the application.
+	created map[int64]bool
 	lastID  int64
 }
 
@@ -39,7 +41,7 @@ func serveWatches(c *call) error {
 	}
 	w := &watches{
 		call: c, watcher: clientv3.NewWatcher(client), turn: make(chan struct{}),
-		cancels: map[int64]context.CancelFunc{}, lastID: noWatch,
+		cancels: map[int64]context.CancelFunc{}, created: map[int64]bool{}, lastID: noWatch,
 	}
 	close(w.turn)
 	defer w.watcher.Close()
@@ -108,7 +110,16 @@ func (w *watches) release(id int64) {
 	if cancel := w.cancels[id]; cancel != nil {
 		cancel()
 		delete(w.cancels, id)
-		report("wanted-watches", facts{"call": w.id, "count": len(w.cancels)})
+		report("wanted-watches", facts{"call": w.id, "count": len(w.cancels), "wasCreated": w.created[id]})
+		delete(w.created, id)
+	}
+}
+
+func (w *watches) noteCreated(ctx context.Context, id int64) {
+	w.mutex.Lock()
+	defer w.mutex.Unlock()
+	if ctx.Err() == nil {
+		w.created[id] = true
 	}
 }
 
@@ -128,6 +139,7 @@ func (w *watches) create(request *pb.WatchCreateRequest) {
 		first := <-responses
 		isCreated := first.Created && !first.Canceled
 		if isCreated {
+			w.noteCreated(ctx, id)
 			w.send(&pb.WatchResponse{Header: headerOf(&first), WatchId: id, Created: true})
 		} else {
 			w.reject(reasonOf(first.Err()))

@@ -26,7 +26,8 @@ const eventSchema = z.discriminatedUnion('event', [
   z.object({event: z.literal('ended'), stream: id, error: error.nullable()}),
   /** How many watches the member has on a stream, and how many the application wants for a call. */
   z.object({event: z.literal('served-watches'), stream: id, count}),
-  z.object({event: z.literal('wanted-watches'), call: id, count}),
+  /** `wasCreated`: of the watch that it has just cancelled. */
+  z.object({event: z.literal('wanted-watches'), call: id, count, wasCreated: z.boolean().optional()}),
   /** The channel of a watch was closed, although it is neither cancelled nor compacted. */
   z.object({event: z.literal('watch-closed'), error: error.nullable(), requiresLeader: z.boolean()}),
   /** A keep-alive on a stream, and its response. */

@@ -59,11 +59,14 @@ export const CLIENT_RULES = {
       `the cluster made progress, but for ${waited} s no read through ${program} got an answer: ${lastError}`,
   ),
   /** clientv3, Watcher.Watch: cancelling the context releases the resources of a watch. */
-  'cancelled-watch-remains': rule(
-    'client-cleanup',
-    ({program, servedCount, wantedCount, agoUs}: Of & Numbers<'servedCount' | 'wantedCount' | 'agoUs'>) =>
-      `${program} has not cancelled a watch at its member: ${seconds(agoUs)} after the application's last change, ` +
-      `the number of watches on their stream is ${servedCount} instead of ${wantedCount}`,
+  'cancelled-watch-remains': withDetail(
+    rule(
+      'client-cleanup',
+      (facts: Of & Numbers<'servedCount' | 'wantedCount' | 'agoUs'> & {readonly wasCreated: boolean}) =>
+        `the application cancelled a watch ${facts.wasCreated ? 'after' : 'during'} its creation, but ${facts.program} did not tell the member: ` +
+        `${seconds(facts.agoUs)} later, the number of watches on their stream is ${facts.servedCount} instead of ${facts.wantedCount}`,
+    ),
+    ({wasCreated}) => (wasCreated ? 'created' : 'creating'),
   ),
   /** clientv3, Lease.KeepAlive; concurrency, Session.Done: after the channel is closed, the lease is not refreshed. */
   'abandoned-lease-renewed': rule(
