@@ -159,9 +159,10 @@ const OFFERS = {
   network: ({clock}) => clock === 'virtual' || IS_LINUX,
   /** Power, disks and clocks of the members' machines. */
   machines: ({clock}) => clock === 'virtual',
+  /** The newest binary is the tested one. A failpoint in an older one without gofail is reported as never reached. */
   failpoints: (engine) =>
     engine.program === 'model' ||
-    (engine.clock === 'virtual' && Object.values(engine.binaries).every((build) => build.hasFailpoints === true)),
+    (engine.clock === 'virtual' && Object.values(engine.binaries).at(-1)?.hasFailpoints === true),
   /** Failpoints that return an error. */
   failpointErrors: ({program}) => program === 'model',
   /** Breakpoints at the functions of a Go program. */

@@ -112,18 +112,25 @@ function arbitraryOf(scenario: Scenario, choice: DrawChoice): fc.Arbitrary<Plan>
   return Object.keys(choice).length === 0 ? scenario.plans : scenario.plansFor(choice);
 }
 
-/** Without --release and --path, a run on real binaries goes through the given ones in their order, or stays with the first. */
+/**
+ * Without --release and --path, a run on real binaries goes up through the given ones, or down if it is a downgrade. A
+ * scenario for one release gets the newest that it can have, because older binaries are there for upgrades.
+ */
 function withBinaries(scenario: Scenario, choice: DrawChoice, engine: Engine): DrawChoice {
   const releases = releasesWithBinary(engine) ?? [];
-  const [release] = releases;
-  if (release === undefined || (choice.release ?? choice.path) !== undefined) return choice;
+  if (releases.length === 0 || (choice.release ?? choice.path) !== undefined) return choice;
   const through = {...choice, path: releases};
   const problem = problemOf(scenario, through);
   if (problem === undefined) return through;
-  const stays = {...choice, release};
-  // If it does not fit either, drawing it says why.
-  if (scenario.changesRelease !== true && (releases.length === 1 || problemOf(scenario, stays) === undefined))
-    return stays;
+  const newestFirst = releases.toReversed();
+  const others =
+    scenario.changesRelease === true
+      ? [newestFirst, newestFirst.slice(0, 2)].map((path) => ({...choice, path}))
+      : newestFirst.map((release) => ({...choice, release}));
+  const fitting = others.find((one) => problemOf(scenario, one) === undefined);
+  if (fitting !== undefined) return fitting;
+  // Drawing it says why it does not fit.
+  if (scenario.changesRelease !== true && releases.length === 1) return {...choice, release: releases[0]};
   const place = `${engine.clock === 'real' ? '--real-time' : '--binary'}: the path`;
   throw problem instanceof OptionError && problem.option === '--path' ? problem.named(place) : problem;
 }

@@ -1,8 +1,8 @@
 // A scenario is refused by members that cannot have its faults, and a run says which faults and checks did not apply.
 import {expect, test} from 'vitest';
-import {BLACK_BOX} from '../history/engine.ts';
-import {BLACK_BOX_OVERRIDE, binaryOverride, planFileOverride} from '../history/overrides.ts';
-import {PLAN_VERSION} from './plan/plan.ts';
+import {BLACK_BOX, engineOf, offers} from '../history/engine.ts';
+import {BLACK_BOX_OVERRIDE, binaryOverride, buildOverride, planFileOverride} from '../history/overrides.ts';
+import {PLAN_VERSION, releasesOf} from './plan/plan.ts';
 import {planOf} from './run-scenario.ts';
 import {requireRunnable} from './runnable.ts';
 import {runStored} from './testing/plans.ts';
@@ -45,6 +45,25 @@ test('a seed has the same plan on every engine', () => {
     expect(planOf('partition-leader', {seed, overrides: [ETCD]})).toEqual(plan);
     expect(planOf('partition-leader', {seed, overrides: [release, BLACK_BOX_OVERRIDE]})).toEqual(plan);
   }
+});
+
+test.each([
+  ['partition-leader', '3.7.5', ['3.7.5']],
+  ['rolling-upgrade', '3.6.18', ['3.6.18', '3.7.5']],
+  ['rolling-downgrade', '3.7.5', ['3.6.18', '3.7.5']],
+  ['chain-downgrade', '3.7.5', ['3.6.18', '3.7.5']],
+])('with two binaries, %s begins on %s', (scenario, first, all) => {
+  const binaries = ['3.6.18', '3.7.5'].map((release) => binaryOverride(release, 'etcd'));
+  const history = all.length === 1 ? [] : [{path: 'history', value: 'fresh'}];
+  const plan = planOf(scenario, {seed: 1, overrides: [...binaries, ...history]});
+  expect([plan.cluster.release, releasesOf(plan).toSorted()]).toEqual([first, all]);
+});
+
+test('an older binary without gofail does not take the failpoints of the newest one away', () => {
+  const build = (version, more) => buildOverride(version, {file: 'etcd', sha256: version, version, ...more});
+  const offered = (...overrides) => offers(engineOf({overrides}), 'failpoints');
+  expect(offered(build('3.6.18'), build('3.7.5', {hasFailpoints: true}))).toBe(true);
+  expect(offered(build('3.6.18', {hasFailpoints: true}), build('3.7.5'))).toBe(false);
 });
 
 test('a run names the faults and checks that its engine does not offer', () => {

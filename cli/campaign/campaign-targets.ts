@@ -107,14 +107,15 @@ export async function targetsOf(names: readonly string[], choice: TargetChoice):
   };
 }
 
-/** The shipped cases of `all`, each on those of the named releases that must pass it. */
+/** The shipped cases of `all`, each on those of the named releases that must pass it, or else on the newest such binary. */
 async function shippedFits(choice: TargetChoice): Promise<{readonly fits: Fit[]; readonly notes: string[]}> {
   const releases = releasesForCases(choice.releases, choice.overrides);
   if (releases === undefined) return {fits: [], notes: [NO_CASES_NOTE]};
   const all = await Promise.all(releases.map((release) => casesOfAll(release, engineOf(choice).program === 'model')));
   const fits = [...new Set(all.flatMap(({names}) => names))].map((name): Fit => {
     const passing = releases.filter((_, at) => all[at]?.names.includes(name));
-    return {scenario: fromHere(name), releases: passing, refused: [], takesTurns: true};
+    const chosen = choice.releases.length > 0 ? passing : passing.slice(-1);
+    return {scenario: fromHere(name), releases: chosen, refused: [], takesTurns: true};
   });
   return {fits, notes: skippedCaseNotes(all)};
 }

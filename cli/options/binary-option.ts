@@ -5,29 +5,39 @@ import {delimiter, dirname, resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {releaseFolder, releaseNamed} from '../../cluster/binary/binary-cache.ts';
 import {BINARIES_VARIABLE, otherPlaces} from '../../cluster/binary/build-file.ts';
-import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {findBuilds, type GivenBuild} from '../../cluster/binary/find-builds.ts';
 import {goNoticesOf} from '../../cluster/binary/go-notices.ts';
 import {pathOfBinary, pathOfRelease} from '../../deployment/binaries/given-binary.ts';
 import {type Build, buildOverride, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {isNewerThanTables, modelOf} from '../../server-core/release/released.ts';
 import {downloadOutput} from '../output/download-progress.ts';
+import {namesPrevious, releaseBefore} from './previous-minor.ts';
 
 /** Each build with the release that it is judged as, oldest first. Downloads releases that are named. Throws InputError. */
 export async function buildsAt(paths: readonly string[], option: string, baseline?: Build): Promise<[string, Build][]> {
   const given = [];
-  for (const path of paths) {
-    const place = `${option} ${path}`;
-    // The user has not typed the names that `--download` asks for, so a folder of that name is a coincidence.
-    const find = option === '--download' ? pathOfRelease : pathOfBinary;
-    const found = await find(path, place, downloadOutput());
-    // A minor means another patch in a later etcdsim.
-    const source = existsSync(path) && option !== '--download' ? path : releaseNamed(path, place);
-    given.push({path: found, place, source: found === path ? undefined : source});
+  for (const path of paths.filter((one) => !namesPrevious(one))) given.push(await givenBuild(path, option));
+  const previous = paths.find(namesPrevious);
+  if (previous !== undefined) {
+    const place = `${option} ${previous}`;
+    const source = releaseBefore(Object.keys(findBuilds(given, baseline)).at(-1), place);
+    console.error(`${place} means ${source}.`);
+    given.push({path: await pathOfRelease(source, place, downloadOutput()), place, source});
   }
   const builds = Object.entries(findBuilds(given, baseline));
   for (const [name, build] of builds) requireNamedRelease(name, build);
   return builds;
+}
+
+async function givenBuild(path: string, option: string): Promise<GivenBuild> {
+  const place = `${option} ${path}`;
+  // The user has not typed the names that `--download` asks for, so a folder of that name is a coincidence.
+  const find = option === '--download' ? pathOfRelease : pathOfBinary;
+  const found = await find(path, place, downloadOutput());
+  // A minor means another patch in a later etcdsim.
+  const source = existsSync(path) && option !== '--download' ? path : releaseNamed(path, place);
+  return {path: found, place, source: found === path ? undefined : source};
 }
 
 /** Only the program knows its release for sure. Throws InputError. */

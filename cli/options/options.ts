@@ -57,7 +57,7 @@ export const pathOptions = (): Option[] => [
 export const binaryOption = (purpose: string): Option =>
   new Option(
     '--binary <path>',
-    `${purpose}: a release to download (3.7.4), a path or a saved image; may be repeated`,
+    `${purpose}: a release to download (3.7.4, or previous for the minor before another binary), a path or a saved image; may be repeated`,
   ).argParser(collect);
 
 /** `--real-time`. Unlike `--binary`, it runs etcd as ordinary processes, so no run can be repeated. */

@@ -108,12 +108,20 @@ describe.each(npms)('npm %s', (_major, npm) => {
     expect([campaign, worker]).toEqual([ends(0, 'PASSED  4 runs'), ends(0, 'made 4 runs')]);
   });
 
-  test.runIf(binary)('GitHub: a night on the binary that the repository builds', async ({onTestFinished}) => {
-    const ci = newSystem({variables: ON_BINARY, repository: building(binary)});
+  test.runIf(binary && older)('GitHub: a night on the binary that the repository builds', async ({onTestFinished}) => {
+    const mirror = await startMirror();
+    onTestFinished(() => mirror.close());
+    await mirror.publish('3.4.23', {etcd: readFileSync(join(older, 'etcd'))});
+    // The newest patch of 3.4 is not installed, so previous-minor.long.test.ts tries the default.
+    expect(exampleFile('github-binary.yml').env.OLDER).toBe('previous');
+    const variables = {...ON_BINARY, OLDER: '3.4.23', ETCDSIM_MIRROR: mirror.url};
+    const ci = newSystem({variables, repository: building(binary)});
     onTestFinished(() => ci.remove());
     const job = await ci.github('github-binary.yml', 'campaign');
     expect(job).toEqual(ends(0, 'PASSED  1 run'));
-    expect(JSON.parse(fileOf(job, 'report/campaign.json')).spec.overrides.at(-1).path).toBe('binary:3.5.16');
+    const {overrides} = JSON.parse(fileOf(job, 'report/campaign.json')).spec;
+    expect(overrides.slice(-2).map(({path}) => path)).toEqual(['binary:3.4.23', 'binary:3.5.16']);
+    expect(JSON.parse(fileOf(job, 'report/results.jsonl')).releases).toEqual(['3.5.16']);
   });
 
   test.for(['github-binary.yml', 'github-binary-pull-request.yml'])(

@@ -241,10 +241,17 @@ export class CaseFaults {
   }
 }
 
+/** A case relies on each of its faults, so it is not enough that a binary which its members do not run has failpoints. */
+function engineOfMembers({engine, recorder: {oldestRelease}}: ClusterPort): ClusterPort['engine'] {
+  if (engine.clock === 'real' || engine.program === 'model' || oldestRelease === undefined) return engine;
+  const build = engine.binaries[oldestRelease];
+  return build === undefined ? engine : {...engine, binaries: {[oldestRelease]: build}};
+}
+
 /** Throws NeedsSimulation if one of these faults cannot be caused in this world. */
 export function checkFaults(kinds: readonly Kind[], port: ClusterPort): void {
   for (const kind of kinds) {
-    const obstacle = obstacleTo({kind}, port.engine);
+    const obstacle = obstacleTo({kind}, engineOfMembers(port));
     if (obstacle !== undefined) throw new NeedsSimulation(obstacle);
   }
 }

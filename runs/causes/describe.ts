@@ -106,7 +106,8 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
   const {name, own, resembling, past, status} = entry;
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
-  const hasWholeMessage = finding !== undefined && isIndependent(finding);
+  const hasWholeMessage =
+    isDifferenceEntry(entry) || (finding !== undefined && isIndependent(finding) && finding.error === undefined);
   const said =
     cure === undefined &&
     likes.every(({experiment}) => experiment === undefined) &&

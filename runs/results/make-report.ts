@@ -9,6 +9,7 @@ import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {CampaignReport, Night, ReportedRun, ReportedScenario} from '../../reports/campaign/campaign-report.ts';
 import {counted, listed} from '../../reports/format.ts';
 import {untestedClientLine} from '../../reports/untested-client.ts';
+import {untestedUpgradesLine} from '../../reports/untested-upgrades.ts';
 import {skippedLines} from '../all.ts';
 import {reportedCause} from '../causes/describe.ts';
 import type {Entry} from '../causes/entries.ts';
@@ -213,6 +214,10 @@ function warningsOf(input: ReportInput, entries: readonly Entry[], cost: CostSum
     ? untestedClientLine(input.file.spec.overrides)
     : undefined;
   if (untested !== undefined) warnings.push(untested);
+  // The short report of a pull request is about its change.
+  const isNight = scenariosOf(file.spec).includes(SEARCH) && file.spec.baseline === undefined;
+  const withoutUpgrades = isNight ? untestedUpgradesLine(file.spec.overrides) : undefined;
+  if (withoutUpgrades !== undefined) warnings.push(withoutUpgrades);
   if (file.spec.baseline?.isTooDifferent === true)
     warnings.push('The builds differ in too much of their code, so the search was not aimed at the change.');
   for (const [name, why] of input.tally.skipped)

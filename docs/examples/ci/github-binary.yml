@@ -13,6 +13,8 @@ env:
   # Your shell command that builds etcd, and the program that it makes.
   BUILD: ""
   BUILT: bin/etcd
+  # The release for upgrades and downgrades. `previous` downloads the minor before your build; a number or a path works too.
+  OLDER: previous
   SCENARIOS: all
   TIME: 2h
 
@@ -46,7 +48,7 @@ jobs:
           restore-keys: etcdsim-${{ matrix.build }}-
       - run: |
           # shellcheck disable=SC2086
-          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --time "$TIME" --state .etcdsim --fail-on new --out report
+          npx --no-install etcdsim campaign $SCENARIOS --binary "$BUILT" --binary "$OLDER" --time "$TIME" --state .etcdsim --fail-on new --out report
       # Also after a failed night, whose causes and plans the next one must know.
       - uses: actions/cache/save@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
         if: always()

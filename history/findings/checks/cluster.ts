@@ -56,8 +56,8 @@ export const CLUSTER_CHECKS = {
   }),
   'intermediary-crash': exit(
     'A client or a proxy of etcd *crashed*',
-    'its Go client and its proxies do not crash, whatever the cluster and their callers do',
-    FAILURES,
+    'its Go client and its proxies do not crash, whatever the cluster does',
+    'Effective Go, "Panic"',
     {independent: 'violation'},
   ),
   'cluster-life': outage('A step of the operator *did not work*', 'documented steps of an operator work', MEMBERS, {
