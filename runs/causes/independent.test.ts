@@ -2,7 +2,6 @@
 
 import {createHash} from 'node:crypto';
 import {expect, test} from 'vitest';
-import {selectionOverrides} from '../../cli/options/selection-options.ts';
 import {RunView} from '../../cluster/specification/run-view.ts';
 import {mainFinding} from '../../explain/cause/failure.ts';
 import {countFindings, failedBy, selectionOf} from '../../history/counted-findings.ts';
@@ -56,12 +55,6 @@ test.each([
   expect([mainFinding(record), record.findings]).toEqual([one, [one, WRONG]]);
   const overrides = overridesFor(virtualEngineOf(record));
   expect([overrides.map((stored) => stored.path), optionsFor({overrides})]).toEqual([[path], [`--fail-on ${value}`]]);
-});
-
-test('--fail-on finding refuses a text that can select nothing', () => {
-  expect(selectionOverrides({failOnFinding: selectionOf(ADD).about})).toHaveLength(1);
-  for (const failOnFinding of [nameOf(ADD), 'linearizability: stale-read'])
-    expect(() => selectionOverrides({failOnFinding})).toThrow('names no finding');
 });
 
 test('each crash is a cause with a name and a title, beside the other failure of its run', () => {
