@@ -67,7 +67,7 @@ export function namesOfReleases(releases: readonly string[], overrides: readonly
 }
 
 /** The words of `--fail-on` that select an independent finding. Each is stored after `engine:`. */
-export const SELECTED_AS = ['difference', 'race', 'finding'] as const;
+const SELECTED_AS = ['difference', 'race', 'finding'] as const;
 
 /** An independent finding that counts while others do not. `selectionOf` in counted-findings.ts makes it from a finding. */
 export interface Selection {

@@ -16,7 +16,7 @@ const BY_NAME: ReadonlyMap<string, Rule<never>> = new Map(Object.entries(RULES))
 
 export const ruleNamed = (name = ''): Rule<never> | undefined => BY_NAME.get(name);
 
-export const independenceOf = ({check, rule}: OfRule): Independence | undefined =>
+const independenceOf = ({check, rule}: OfRule): Independence | undefined =>
   ruleNamed(rule)?.independent ?? checkNamed(check).independent;
 
 export const isIndependent = (finding: OfRule): boolean => independenceOf(finding) !== undefined;
