@@ -155,6 +155,8 @@ export interface GuestCommand {
   readonly program: 'etcd' | 'etcdctl' | 'etcdutl' | 'driver';
   readonly args: readonly string[];
   readonly variables?: Readonly<Record<string, string>> | undefined;
+  /** Global integers of Go to set before it starts, if its binary has symbols. */
+  readonly integers?: Readonly<Record<string, number>> | undefined;
   /** In place of the shipped keys and certificates, by absolute path. They may be replaced while it runs. */
   readonly givenFiles?: ReadonlyMap<string, Uint8Array> | undefined;
   printed(line: string): void;

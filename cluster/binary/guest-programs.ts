@@ -74,7 +74,7 @@ export class GuestPrograms implements Guests {
   }
 
   start(command: GuestCommand): GuestProcess {
-    const {host, release, program, args, variables, givenFiles = FILES, printed, service} = command;
+    const {host, release, program, args, variables, integers, givenFiles = FILES, printed, service} = command;
     const path = pathOf(command, this.buildOf(release));
     const machine = this.machine(host);
     const [serves, ended] = [new Promised<void>(), new Promised<string>()];
@@ -90,6 +90,7 @@ export class GuestPrograms implements Guests {
       argv: [program, ...args],
       variables: {...unsupportedPlatform(release), ...variables},
       files: givenFiles,
+      integers,
       savesWakeUps: true,
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),

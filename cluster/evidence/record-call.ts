@@ -5,6 +5,7 @@ import type {LeaseId} from '../../base/ids.ts';
 import type {CallOutcome} from '../../history/call-log.ts';
 import type {KvRequest, Outcome} from '../../history/operation.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
+import {effectBehindProxy} from '../../server-core/client/effects.ts';
 import type {LockRequest, ResignRequest} from '../../server-core/etcdserverpb/concurrency-messages.ts';
 import {SESSION_TTL_S} from '../../server-core/etcdserverpb/concurrency-requests.ts';
 import type {
@@ -72,11 +73,11 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
   if (known !== undefined) {
     const id = recorder.call(client, known, calledUs, user);
     return (seen) => {
-      const result = ofMember(recorder, seen);
+      const result = ofMember(recorder, method, seen);
       const release =
         (result.kind === 'ok' ? recorder.releaseOf(memberAt(result.endpoint)) : undefined) ?? oldestRelease;
       const read = release === oldestRelease ? known : (readBy(release) ?? known);
-      recorder.returned(id, outcomeOf(read, ofMember(recorder, withHeader(recorder, method, seen))), read);
+      recorder.returned(id, outcomeOf(read, ofMember(recorder, method, withHeader(recorder, method, seen))), read);
     };
   }
   const logged = logCall(caller, loggedMethod(method), request);
@@ -85,7 +86,7 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
     for (const write of byMember) recorder.returned(write, BY_MEMBER);
     // The member has a session of its own for the call, which may renew the lease once.
     if (byMember.length > 0) recorder.renewing(sessionOf(request));
-    logged(callOutcomeOf(ofMember(recorder, result)));
+    logged(callOutcomeOf(ofMember(recorder, method, result)));
     if (result.kind === 'ok') {
       const {writes, granted} = afterAnswer(method, request, result.response);
       recordMemberWrites(caller, writes, calledUs);
@@ -97,8 +98,11 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
 }
 
 /** The checks need the member that has answered, and not the client or proxy in between. */
-function ofMember({through}: Recorder, result: CallResult): CallResult {
-  if (result.kind === 'error') return result;
+function ofMember({through}: Recorder, method: Method, result: CallResult): CallResult {
+  if (result.kind === 'error') {
+    const isOfProxy = through?.program === 'grpc-proxy' && result.code === 'Unknown';
+    return isOfProxy ? {...result, effect: effectBehindProxy(result, method)} : result;
+  }
   const endpoint = through?.memberBehind(result.endpoint, result.response);
   return endpoint === undefined ? result : {...result, endpoint};
 }

@@ -12,15 +12,21 @@ const OWN_FLAGS: Readonly<Record<IntermediaryName, Readonly<Record<string, strin
   gateway: {'retry-delay': '200ms'},
 };
 
+const REDIAL_NS = 30_000_000;
+/** As in the driver: by default, gRPC waits a second or more before it dials again, and would miss most of a short run. */
+const QUICK_REDIAL = {'backoff.DefaultConfig.BaseDelay': REDIAL_NS, 'backoff.DefaultExponential.BaseDelay': REDIAL_NS};
+
 export function commandOf(
   {program, flags}: Through,
   members: readonly string[],
-): Pick<GuestCommand, 'program' | 'args'> {
+): Pick<GuestCommand, 'program' | 'args' | 'integers'> {
   const args = argumentsOf({
     endpoints: members.map(clientAddress).join(),
     'listen-addr': `0.0.0.0:${CLIENT_PORT}`,
     ...OWN_FLAGS[program],
     ...flags,
   });
-  return program === 'clientv3' ? {program: 'driver', args} : {program: 'etcd', args: [program, 'start', ...args]};
+  return program === 'clientv3'
+    ? {program: 'driver', args}
+    : {program: 'etcd', args: [program, 'start', ...args], integers: QUICK_REDIAL};
 }

@@ -355,7 +355,8 @@ export class Run implements EndingRun {
 
 function intermediaryOf(plan: Plan, port: ClusterPort, {everyone}: Members): Intermediary | undefined {
   const {through} = plan;
-  const members = everyone.map(({name}) => name);
+  // The driver adds each member that a request is meant for.
+  const members = through?.program === 'clientv3' ? initialNames(plan) : everyone.map(({name}) => name);
   return through && new Intermediary(port, {through, release: newestReleaseOf(plan), members});
 }
 

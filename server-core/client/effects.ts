@@ -14,6 +14,7 @@ import type {Method} from '../api/payloads.ts';
 import {errorsOf} from '../rpctypes/by-release.ts';
 import type {GrpcCode} from '../rpctypes/code.ts';
 import type {RpcError} from '../rpctypes/error.ts';
+import * as errors from '../rpctypes/errors.ts';
 import {
   ERR_CORRUPT,
   ERR_NO_LEADER,
@@ -65,4 +66,17 @@ export function effectOf(error: RpcError, method?: Method): Effect {
   if (REFUSAL_CODES.has(code) || REFUSALS.has(keyOf(error))) return 'none';
   if (code !== 'ResourceExhausted') return 'unknown';
   return isSizeError(error) ? 'none' : 'unknown';
+}
+
+const BY_MESSAGE: ReadonlyMap<string, RpcError> = new Map(
+  Object.values(errors).flatMap((one) => (typeof one === 'object' && 'message' in one ? [[one.message, one]] : [])),
+);
+
+/**
+ * The same for an error with the code Unknown from grpc-proxy, which may have the message of a member. Its client repeats a revocation,
+ * so the error may be that of a second attempt.
+ */
+export function effectBehindProxy(error: RpcError, method: Method): Effect {
+  if (method === '/etcdserverpb.Lease/LeaseRevoke') return 'unknown';
+  return effectOf(BY_MESSAGE.get(error.message) ?? error, method);
 }

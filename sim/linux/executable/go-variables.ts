@@ -8,6 +8,12 @@ import {type GoTable, shortName, tableOf} from './go-table.ts';
 const SYMBOL = {name: 0, address: 8, size: 16, bytes: 24} as const;
 const INTEGER_BYTES = 8;
 
+/** Variables whose first field is an integer, which has the name of both. */
+const FIRST_FIELDS: ReadonlyMap<string, string> = new Map([
+  ['backoff.DefaultConfig', 'BaseDelay'],
+  ['backoff.DefaultExponential', 'BaseDelay'],
+]);
+
 const known = new WeakMap<GoTable, ReadonlyMap<string, number>>();
 
 /** The section holds the variables without pointers whose first values are in the file, so no initializer overwrites them. */
@@ -19,8 +25,10 @@ function read({file}: GoTable): ReadonlyMap<string, number> {
   for (let at = symbols.offset; at < symbols.offset + symbols.size; at += SYMBOL.bytes) {
     const address = file.base + get64(bytes, at + SYMBOL.address);
     const isInData = address >= data.address && address < data.address + data.size;
-    if (isInData && get64(bytes, at + SYMBOL.size) === INTEGER_BYTES)
-      found.set(shortName(file.textAt(names.offset + bytes.readUInt32LE(at + SYMBOL.name))), address);
+    if (!isInData) continue;
+    const name = shortName(file.textAt(names.offset + bytes.readUInt32LE(at + SYMBOL.name)));
+    if (get64(bytes, at + SYMBOL.size) === INTEGER_BYTES) found.set(name, address);
+    else if (FIRST_FIELDS.has(name)) found.set(`${name}.${FIRST_FIELDS.get(name)}`, address);
   }
   return found;
 }
