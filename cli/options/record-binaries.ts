@@ -24,7 +24,7 @@ import {isTestPlan} from '../../scenarios/go-test/stress-plan.ts';
 import {whyNotGoProgram} from '../../sim/linux/executable/go-program.ts';
 import {programBytes} from '../../sim/linux/executable/program-bytes.ts';
 import {announce, useBinaries} from './binary-option.ts';
-import {useDriver, useDrivers} from './driver-option.ts';
+import {useDriver} from './driver-option.ts';
 
 const isFile = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isFile() === true;
 const isFolder = (path: string): boolean => statSync(path, {throwIfNoEntry: false})?.isDirectory() === true;
@@ -42,6 +42,8 @@ function recordAt(path: string): RunRecord | undefined {
 const isFailureOfBinaries = ({verdict, overrides = [], plan}: RunRecord): boolean =>
   verdict === 'violation' && buildsIn(overrides) !== undefined && !isTestPlan(plan);
 
+const buildsOf = ({overrides = []}: RunRecord): Build[] => Object.values(buildsIn(overrides) ?? {});
+
 /** From now on, the record finds these files. Throws InputError. */
 function nameFiles(paths: readonly string[]): string[] {
   const files = paths.map((one) => requireGoProgram(resolve(one), `--binary ${one}`));
@@ -51,8 +53,8 @@ function nameFiles(paths: readonly string[]): string[] {
 }
 
 /** The same source and the same Go give the same driver, so a record from another computer may not need its copy. */
-async function rebuildDrivers({plan}: RunRecord, builds: readonly Build[]): Promise<void> {
-  for (const {driver, ...build} of usesDriver(plan) ? builds : []) {
+async function rebuildDrivers(record: RunRecord): Promise<void> {
+  for (const {driver, ...build} of usesDriver(record.plan) ? buildsOf(record) : []) {
     const file = namedFileWith(build.sha256, build.file);
     const isMissing = driver !== undefined && namedFileWith(driver.sha256, driver.file) === undefined;
     // The rest of the record's build is not trusted to choose what is compiled.
@@ -62,14 +64,13 @@ async function rebuildDrivers({plan}: RunRecord, builds: readonly Build[]): Prom
 
 /** Throws InputError if the record does not have one of these programs. */
 async function useRecorded(record: RunRecord, path: string, paths: readonly string[]): Promise<void> {
-  const ofRecord = Object.values(buildsIn(record.overrides ?? []) ?? {});
-  const recorded = [...ofRecord, ...ofRecord.flatMap(({driver}) => driver ?? []), ...startedIn(record)];
+  const recorded = [...buildsOf(record), ...startedIn(record)];
   const isRecorded = (hash: string | undefined): boolean => recorded.some(({sha256}) => sha256 === hash);
   const exact = paths.filter((one) => isRecorded(sha256Of(one)));
   nameFiles(exact);
   const builds = buildsIn(await useBinaries(paths.filter((one) => !exact.includes(one)))) ?? {};
   const other = Object.values(builds).find(({sha256}) => !isRecorded(sha256));
-  if (other === undefined) return rebuildDrivers(record, ofRecord);
+  if (other === undefined) return rebuildDrivers(record);
   const options = [`--plan ${shellWord(path)}`, `--binary ${shellWord(other.file)}`, ...selectionOptions(record)];
   throw new InputError(
     `--binary ${other.file}: ${path} was not recorded with this file, and another one gives another run. ` +
@@ -89,7 +90,12 @@ function isOtherProgram(file: string, others: readonly RecordedProgram[]): boole
 }
 
 /** Throws InputError. */
-async function replacementBy(record: RunRecord, path: string, paths: readonly string[]): Promise<Replacement> {
+async function replacementBy(
+  record: RunRecord,
+  path: string,
+  paths: readonly string[],
+  withOwnDriver: readonly Build[],
+): Promise<Replacement> {
   const programs = programsOf(record);
   const others = programs.filter(({origin}) => origin?.name !== ETCD);
   const foldersOf = (one: string): string[] => (isFolder(one) ? [resolve(one), resolve(one, 'bin')] : []);
@@ -102,7 +108,9 @@ async function replacementBy(record: RunRecord, path: string, paths: readonly st
     lacksEtcd(one) ? filesIn(one, names) : isOtherProgram(one, others) ? [one] : [],
   );
   const chosen = await useBinaries(paths.filter((one) => !lacksEtcd(one) && !files.includes(one)));
-  const builds = buildsIn(usesDriver(record.plan) ? await useDrivers(chosen) : chosen) ?? {};
+  const builds = {...buildsIn(chosen)};
+  for (const [release, build] of usesDriver(record.plan) ? Object.entries(builds) : [])
+    if (!withOwnDriver.some(({sha256}) => sha256 === build.sha256)) builds[release] = await useDriver(build);
   const replacement = replacePrograms(
     programs,
     {builds, files: nameFiles(files), folders: paths.flatMap(foldersOf)},
@@ -124,7 +132,14 @@ export async function useBinariesFor(
   const record = recordAt(path);
   if (record === undefined) return void (await useBinaries(paths));
   requireSameProcessor(record, path);
-  if (!triesFix || !isFailureOfBinaries(record)) return void (await useRecorded(record, path, paths));
-  const replacement = await replacementBy(record, path, paths);
+  const isDriverOf = ({driver}: Build, file: string): boolean =>
+    driver !== undefined && driver.sha256 === sha256Of(file);
+  const drivers = paths.filter((one) => buildsOf(record).some((build) => isDriverOf(build, one)));
+  nameFiles(drivers);
+  const others = paths.filter((one) => !drivers.includes(one));
+  if (!triesFix || !isFailureOfBinaries(record)) return void (await useRecorded(record, path, others));
+  // Whoever gives the recorded etcd and its driver wants the recorded run, whatever client a checkout has now.
+  const withOwnDriver = buildsOf(record).filter((build) => drivers.some((one) => isDriverOf(build, one)));
+  const replacement = await replacementBy(record, path, others, withOwnDriver);
   return replacement.replaced.length === 0 ? undefined : replacement;
 }

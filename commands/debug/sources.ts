@@ -111,8 +111,10 @@ function ruleForGo(table: GoTable, info: BuildInfo, go: GoPlaces): SourceRule[] 
 }
 
 /** The driver is compiled as if it were a folder of etcd's module, but its source is in our package. */
-const ruleForDriver = (inBinary: string | undefined): SourceRule[] =>
-  inBinary !== undefined && posix.basename(inBinary) === DRIVER_NAME ? [{inBinary, here: DRIVER_SOURCE}] : [];
+function ruleForDriver(table: GoTable): SourceRule[] {
+  const inBinary = posix.dirname(table.framesAt(table.named('main.main')?.address ?? 0).at(-1)?.file ?? '');
+  return posix.basename(inBinary) === DRIVER_NAME ? [{inBinary, here: DRIVER_SOURCE}] : [];
+}
 
 function warningFor(missing: GoModule | undefined, moved: readonly string[]): string | undefined {
   if (missing !== undefined)
@@ -152,7 +154,7 @@ export function findSources(table: GoTable, near: readonly string[]): Sources {
     // Without a rule of its own, a module that is missing would fall under a wider one, and get the wrong source.
     return [isCached && here !== undefined ? widened({inBinary, here}) : {inBinary, here: here ?? inBinary}];
   });
-  const ofDriver = ruleForDriver(folders.get(info.mainPackage));
+  const ofDriver = ruleForDriver(table);
   const needed = new Map([...rules, ...ofDriver, ...ruleForGo(table, info, go)].map((one) => [one.inBinary, one]));
   const main = found.find(({module}) => `${info.mainPackage.replace(/\.test$/, '')}/`.startsWith(`${module.path}/`));
   // The driver of a release is all that its main module contains.

@@ -1,8 +1,10 @@
 // cluster/binary/driver/compile.ts: compiles the driver against one source of etcd's client. Go's -overlay makes the
 // driver a package of etcd's own module, so it gets the workspace, replacements, vendor folder and toolchain of etcd.
 // Guarantee: no file of a checkout is written.
+
 import {existsSync, readFileSync, writeFileSync} from 'node:fs';
 import {dirname, join, resolve, sep} from 'node:path';
+import {must} from '../../../base/assert.ts';
 import {DRIVER_NAME} from '../build-file.ts';
 import type {BuildSettings} from './build-settings.ts';
 import {DRIVER_SOURCE, RELEASE_MODULE, sourceTag} from './driver-file.ts';
@@ -62,11 +64,13 @@ function copyOfWorkspace(file: string, work: string): string {
   return copy;
 }
 
-function inModule(go: GoCommand, {GOWORK}: GoEnvironment, {isVendored}: BuildSettings, work: string): GoCommand {
+/** The ways to find the dependencies, in the order in which they are tried. */
+function inModule(go: GoCommand, {GOWORK}: GoEnvironment, {isVendored}: BuildSettings, work: string): GoCommand[] {
   const hasWorkspace = GOWORK !== '' && GOWORK !== 'off';
-  if (isVendored && existsSync(join(hasWorkspace ? dirname(GOWORK) : go.folder, 'vendor')))
-    return withVariables(go, {GOFLAGS: '-mod=vendor'});
-  return hasWorkspace ? withVariables(go, {GOWORK: copyOfWorkspace(GOWORK, work)}) : go;
+  const withModules = hasWorkspace ? withVariables(go, {GOWORK: copyOfWorkspace(GOWORK, work)}) : go;
+  const hasVendor = isVendored && existsSync(join(hasWorkspace ? dirname(GOWORK) : go.folder, 'vendor'));
+  // A vendor folder contains only the packages that etcd imports, and the driver may need one more.
+  return hasVendor ? [withVariables(go, {GOFLAGS: '-mod=vendor'}), withModules] : [withModules];
 }
 
 /** Writes a module that requires the server, whose go.mod has the versions of all that the release was built with. */
@@ -105,6 +109,32 @@ async function featuresOf(go: GoCommand): Promise<string[]> {
   return featuresIn(new Map(found.map(([path = '', folder = '']) => [path, folder])));
 }
 
+interface Resolved {
+  readonly go: GoCommand;
+  readonly flags: readonly string[];
+  /** The folders of the packages and modules that the driver uses, without the standard library. */
+  readonly used: readonly string[];
+}
+
+/** With the first of these commands that finds all packages. Throws NoDriver. */
+async function resolvePackages(
+  ways: readonly GoCommand[],
+  settings: BuildSettings,
+  overlay: string,
+): Promise<Resolved> {
+  const go = must(ways[0], 'there is a way');
+  try {
+    const tags = [...settings.tags, ...(await featuresOf(go)), sourceTag()];
+    // Without -trimpath and -buildvcs, the folder and the commit would be part of the program.
+    const flags = [`-overlay=${overlay}`, '-trimpath', '-buildvcs=false', `-tags=${tags.join()}`, ...settings.flags];
+    const format = '{{if not .Standard}}{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}{{end}}';
+    return {go, flags, used: (await list(go, [...flags, '-deps', '-f', format, PACKAGE])).flat()};
+  } catch (error) {
+    if (!(error instanceof NoDriver) || ways.length === 1) throw error;
+    return resolvePackages(ways.slice(1), settings, overlay);
+  }
+}
+
 /** `work`: an empty folder, which the caller removes. Throws NoDriver. */
 export async function prepareCompilation(
   source: ClientSource,
@@ -116,18 +146,14 @@ export async function prepareCompilation(
   const environment = await environmentOf(plain);
   onBuild?.();
   const chosen = withVariables(plain, toolchainFor(settings, environment));
-  const go =
-    'module' in source ? inModule(chosen, environment, settings, work) : await inRelease(chosen, source.release);
+  const ways =
+    'module' in source ? inModule(chosen, environment, settings, work) : [await inRelease(chosen, source.release)];
 
   const overlay = join(work, 'overlay.json');
   const files = goFilesIn(DRIVER_SOURCE).map((name) => [join(folder, DRIVER_NAME, name), join(DRIVER_SOURCE, name)]);
   writeFileSync(overlay, JSON.stringify({Replace: Object.fromEntries(files)}));
-  const tags = [...settings.tags, ...(await featuresOf(go)), sourceTag()];
-  // Without -trimpath and -buildvcs, the folder and the commit would be part of the program.
-  const flags = [`-overlay=${overlay}`, '-trimpath', '-buildvcs=false', `-tags=${tags.join()}`, ...settings.flags];
+  const {go, flags, used} = await resolvePackages(ways, settings, overlay);
 
-  const format = '{{if not .Standard}}{{.Dir}}\t{{with .Module}}{{.Dir}}{{end}}{{end}}';
-  const used = (await list(go, [...flags, '-deps', '-f', format, PACKAGE])).flat();
   const workspace = environment.GOWORK.includes(sep) ? [dirname(environment.GOWORK)] : [];
   const isEditable = (one: string): boolean => !one.startsWith(environment.GOMODCACHE + sep) && existsSync(one);
   return {

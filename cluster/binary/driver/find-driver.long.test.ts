@@ -41,7 +41,13 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
 
   beforeAll(() => {
     const PATH = `${process.env.PATH}:${dirname(go)}`;
-    Object.assign(process.env, {PATH, GOCACHE: goEnv('GOCACHE'), XDG_CACHE_HOME: join(root, 'cache'), GOPROXY: 'off'});
+    Object.assign(process.env, {
+      PATH,
+      GOCACHE: goEnv('GOCACHE'),
+      XDG_CACHE_HOME: join(root, 'cache'),
+      GOPROXY: 'off',
+      GOSUMDB: 'off',
+    });
     writeSmallCheckout(checkout, installed);
   });
 
@@ -116,7 +122,7 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
   });
 
   test('a release that was given by its number gets the modules of that release', async () => {
-    vi.stubEnv('GOPROXY', `file://${goEnv('GOMODCACHE')}/cache/download`).stubEnv('GOSUMDB', 'off');
+    vi.stubEnv('GOPROXY', `file://${goEnv('GOMODCACHE')}/cache/download`);
     mkdirSync(releaseFolder('3.7.5'), {recursive: true});
     cpSync(join(installed, 'etcd'), join(releaseFolder('3.7.5'), 'etcd'));
     const {driver, withoutDriver} = await driverOf(releaseFolder('3.7.5'));
