@@ -67,7 +67,7 @@ func (a *attempts) outcome(c *call, err error) error {
 	if a.count > 0 && c.ctx.Err() == nil {
 		report("failed", facts{
 			"method": c.method, "error": errorFacts(err), "attemptCount": a.count, "loginCount": a.loginCount,
-			"hasUser": c.user.name != "",
+			"hasUser": c.user.password != "",
 		})
 	}
 	known := statusOf(err)

@@ -34,7 +34,7 @@ func authenticate(c *call, client *clientv3.Client, request *pb.AuthenticateRequ
 	response, err := client.Authenticate(c.ctx, request.Name, request.Password)
 	// A client with an empty password does not log in.
 	if err == nil && request.Password != "" {
-		c.clients.loggedIn(response.Token, credentials{request.Name, request.Password})
+		c.clients.loggedIn(response.Token, credentials{name: request.Name, password: request.Password})
 	}
 	return (*pb.AuthenticateResponse)(response), err
 }

@@ -35,6 +35,8 @@ var fixedWindows = []grpc.DialOption{grpc.WithInitialWindowSize(windowSize), grp
 // credentials are empty for a caller without a login.
 type credentials struct {
 	name, password string
+	// The user has no password, and logs in by the common name of a certificate.
+	hasCertificate bool
 }
 
 type clientKey struct {
@@ -72,6 +74,9 @@ func newClients(given settings) *clients {
 
 // endpointOf is where the client reaches a member.
 func (all *clients) endpointOf(member string) string {
+	if all.settings.tlsFolder != "" {
+		return "https://" + tlsAddressOf(member)
+	}
 	return "http://" + plainAddressOf(member)
 }
 
@@ -137,7 +142,7 @@ func (all *clients) of(ctx context.Context, user credentials, member string) (*c
 func (all *clients) create(key clientKey, members []string, made *creation) {
 	defer close(made.done)
 	seen := newObserver()
-	made.client, made.err = clientv3.New(clientv3.Config{
+	config := clientv3.Config{
 		Context:              context.WithValue(context.Background(), observerKey{}, seen),
 		Endpoints:            all.endpointsOf(members),
 		Username:             key.user.name,
@@ -146,7 +151,13 @@ func (all *clients) create(key clientKey, members []string, made *creation) {
 		DialKeepAliveTime:    pingInterval,
 		DialKeepAliveTimeout: pingTimeout,
 		DialOptions:          append(append(seen.dialOptions(), quickRedial), fixedWindows...),
-	})
+	}
+	if key.user.hasCertificate {
+		config.Username = ""
+	}
+	if config.TLS, made.err = all.settings.tlsConfigOf(key.user); made.err == nil {
+		made.client, made.err = clientv3.New(config)
+	}
 	all.mutex.Lock()
 	defer all.mutex.Unlock()
 	if made.err != nil {

@@ -20,6 +20,7 @@ type settings struct {
 	endpoints     []string
 	// A lease that a caller has renewed is kept alive until the caller ends that stream.
 	keepsAlive bool
+	tlsFolder  string
 }
 
 func readSettings(args []string) settings {
@@ -28,6 +29,7 @@ func readSettings(args []string) settings {
 	flags.StringVar(&given.listenAddress, "listen-addr", "", "where callers reach the driver")
 	endpoints := flags.String("endpoints", "", "the members, as host:port")
 	flags.BoolVar(&given.keepsAlive, "keep-alive", false, "use KeepAlive for each lease that a caller renews")
+	flags.StringVar(&given.tlsFolder, "tls-dir", "", "reach the members with TLS, and the certificates in this folder")
 	_ = flags.Parse(args) // ExitOnError
 	given.endpoints = strings.Split(*endpoints, ",")
 	return given

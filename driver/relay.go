@@ -11,6 +11,7 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
+	grpccredentials "google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
@@ -23,33 +24,46 @@ func plainAddressOf(member string) string {
 
 type relay struct {
 	mutex       sync.Mutex
-	connections map[string]*grpc.ClientConn
+	connections map[clientKey]*grpc.ClientConn
 }
 
 func newRelay() *relay {
-	return &relay{connections: map[string]*grpc.ClientConn{}}
+	return &relay{connections: map[clientKey]*grpc.ClientConn{}}
 }
 
-func (r *relay) connectionTo(member string) (*grpc.ClientConn, error) {
+// connectionFor returns a plain connection, unless the caller logs in by a certificate.
+func (r *relay) connectionFor(c *call) (*grpc.ClientConn, error) {
+	key := clientKey{member: c.member}
+	if c.user.hasCertificate {
+		key.user = c.user
+	}
 	r.mutex.Lock()
 	defer r.mutex.Unlock()
-	if known := r.connections[member]; known != nil {
+	if known := r.connections[key]; known != nil {
 		return known, nil
 	}
+	address, security := plainAddressOf(c.member), insecure.NewCredentials()
+	if c.user.hasCertificate {
+		config, err := c.settings.tlsConfigOf(c.user)
+		if err != nil {
+			return nil, err
+		}
+		address, security = tlsAddressOf(c.member), grpccredentials.NewTLS(config)
+	}
 	// The gRPC of early releases of etcd 3.5 has no NewClient.
-	connection, err := grpc.Dial(plainAddressOf(member), quickRedial,
-		grpc.WithTransportCredentials(insecure.NewCredentials()),
+	connection, err := grpc.Dial(address, quickRedial,
+		grpc.WithTransportCredentials(security),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: pingInterval, Timeout: pingTimeout}),
 		grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32)))
 	if err == nil {
-		r.connections[member] = connection
+		r.connections[key] = connection
 	}
 	return connection, err
 }
 
 // forward relays the whole RPC. If request is not nil, it has been read already, and is the only one.
 func (r *relay) forward(c *call, request any) error {
-	connection, err := r.connectionTo(c.member)
+	connection, err := r.connectionFor(c)
 	if err != nil {
 		return err
 	}

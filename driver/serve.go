@@ -73,6 +73,9 @@ func (d *driver) serve(_ any, stream grpc.ServerStream) error {
 		c.ctx = clientv3.WithRequireLeader(c.ctx)
 	}
 	user, isKnown := d.clients.ownerOf(c.header(rpctypes.TokenFieldNameGRPC))
+	if name := c.header(certificateHeader); name != "" {
+		user = credentials{name: name, hasCertificate: true}
+	}
 	// A login must not fail because that of the caller's client does, which may have an earlier password.
 	if method != loginMethod {
 		c.user = user

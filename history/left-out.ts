@@ -39,6 +39,7 @@ const CHECKS = {
   history: check('the history', 'the members began with data, were a discovery service, or got unrecorded requests'),
   'program-tls': check('the requests of your program', 'TLS hides them'),
   tls: check('TLS', 'it needs binaries on the virtual clock'),
+  'driver-tls': check("the comparison of the driver's calls with the model", 'TLS hides them'),
   'tls-callers': check('whom the listeners with TLS serve', 'the callers are part of the driver, which was not built'),
   'members-behind-proxy': check('what depends on the member that answers', 'grpc-proxy can answer from its cache'),
   'tokens-of-client': check('the ends of tokens', 'clientv3 logs in again by itself'),
@@ -80,6 +81,7 @@ const NOT_POSSIBLE = 'not possible with these members';
 const FAULTS = {
   'network-faults': fault('network faults', NOT_POSSIBLE),
   'machine-faults': fault('power, disk and clock faults', NOT_POSSIBLE),
+  'driver-tls-faults': fault('faults that are aimed at single calls or connections of the driver', 'TLS hides them'),
   failpoints: fault('failpoints', NOT_POSSIBLE),
   'awaited-states': fault('faults that wait for a state of a member', NOT_POSSIBLE),
 };
@@ -105,6 +107,7 @@ const TRAFFIC = {
   'negative-lease-ids': traffic('negative lease ids', '#12535'),
   'compacted-deletions': traffic('watches of a deletion at the compacted revision', '#18089'),
   'locks-of-ended-sessions': traffic('Lock calls whose session can end', '#11456'),
+  'gateway-with-hostnames': traffic('requests to the JSON gateway with --client-cert-allowed-hostname', '#15755'),
   'keys-as-directories': traffic('updates of v2 keys with dir=true', '#518'),
 };
 

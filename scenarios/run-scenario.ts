@@ -27,6 +27,7 @@ import {withFlags} from './search/draw-flags.ts';
 import {withSituations} from './search/draw-situations.ts';
 import {withOwnClients, withWorkloads} from './search/draw-workloads.ts';
 import {withRaceStalls} from './search/race-stalls.ts';
+import {besideDrawnTls} from './search/space/tls.ts';
 
 export interface RunScenarioOptions {
   readonly seed: number;
@@ -63,7 +64,8 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
     const busy = scenario.hasPlainTraffic === true ? withOwnClients(drawn) : withWorkloads(drawn, seedOfPlan);
     const used = hasUsers(drawn.traffic) ? busy : withoutSlowLogins(busy, engine);
     const fitting = hasAudit(used) || scenario.fitsEngine === true ? withoutLackedFlags(used, {}, builds) : used;
-    const changed = applyOverrides(fitting, rest, isRateFixed ? undefined : withinMemory, prepare);
+    const adapt = isRateFixed ? undefined : withinMemory;
+    const changed = besideDrawnTls(fitting, rest, (plan) => applyOverrides(plan, rest, adapt, prepare));
     // The user's settings can forbid some of the drawn moves, but the user's own moves stay.
     if (changed.subset !== undefined && !rest.some(({path}) => /^(faults|requests)\b/.test(path)))
       return withRaceStalls(constrained(changed), Object.values(builds ?? {}));

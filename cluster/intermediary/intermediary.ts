@@ -16,7 +16,9 @@ import {CLIENT_PORT} from '../members/member-program.ts';
 import type {GateTap} from '../outside/gate.ts';
 import {ProgramConnections} from '../outside/program-connections.ts';
 import type {ClusterPort, GuestExit, Guests} from '../port.ts';
+import {TLS_PORTS} from '../setup/member-tls.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
+import type {DriverTls} from '../tls/driver-tls.ts';
 import {commandOf} from './command-line.ts';
 import {driverEventIn} from './driver-events.ts';
 import {demandService} from './final-read.ts';
@@ -45,6 +47,8 @@ export class Intermediary implements FaultedProgram, Replicas {
   readonly name: IntermediaryName;
   readonly replicas: Replicas = this;
   readonly hosts: ReadonlySet<string>;
+  /** For the driver, in a plan with TLS. It must be set before the first member serves. */
+  tls: DriverTls | undefined;
   private readonly port: SimulatedCluster;
   private readonly options: IntermediaryOptions;
   private readonly guests: Guests;
@@ -163,7 +167,8 @@ export class Intermediary implements FaultedProgram, Replicas {
     const tap = renewals.tap();
     this.promises = promises;
     this.guests.start({
-      ...commandOf(through, members),
+      ...commandOf({...through, flags: {...this.tls?.flags, ...through.flags}}, members),
+      givenFiles: this.tls?.files,
       host: name,
       release,
       printed: (line) => {
@@ -185,7 +190,7 @@ export class Intermediary implements FaultedProgram, Replicas {
   private dialled(socket: Connection, number: number, tap: GateTap): Connection {
     const {port, machine} = this;
     const member = port.memberAt(socket.remoteAddress);
-    if (member === undefined) return socket;
+    if (member === undefined || socket.remoteAddress.endsWith(`:${TLS_PORTS.client}`)) return socket;
     const unreadable = (): void => void port.recorder.leftOut.add('model');
     return this.connections.add(socket, member, {machine, number, tap, unreadable}).connection;
   }

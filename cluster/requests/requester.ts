@@ -9,9 +9,10 @@ import type {HttpRequest} from '../../server-core/v2api/http.ts';
 import {type Fields, NEEDS_TOKEN} from '../generator/bindings.ts';
 import type {Intermediary} from '../intermediary/intermediary.ts';
 import type {ClusterPort} from '../port.ts';
+import {certificateTokenOf} from '../tls/driver-tls.ts';
 import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
 import {type MemberLink, MemberLinks} from './member-links.ts';
-import {type CallOf, isApiCall, type PlannedCall} from './request-schema.ts';
+import {type ApiCall, type CallOf, isApiCall, type PlannedCall} from './request-schema.ts';
 
 /** More than any run sends on one stream. */
 const EVERYTHING_BYTES = 2 ** 30;
@@ -103,7 +104,7 @@ export class Requester {
     for (let mayLogIn = logsIn && call.rpc !== 'Auth/Authenticate'; ; mayLogIn = false) {
       const link = yield* this.links.connected(member);
       if (link === undefined) return {end: undefined};
-      const prepared = known.prepare(call);
+      const prepared = this.prepare(call, link);
       const isUnary = RPCS[prepared.method].kind === 'unary';
       const answer = isUnary
         ? {end: yield* this.unary(call, prepared, link)}
@@ -187,8 +188,19 @@ export class Requester {
     return after(this.env.clock, timeoutUs);
   }
 
-  private send(call: CallOf<'send'>, {endpoint, streams}: MemberLink): ClientStream | undefined {
-    const {method, request, metadata} = this.known.prepare(call);
+  /** Through a driver that has certificates for users, those take the place of their tokens. */
+  private prepare(call: ApiCall, {endpoint}: MemberLink): PreparedCall {
+    const prepared = this.known.prepare(call);
+    const {intermediary} = this.options;
+    const hasCertificates = intermediary?.tls?.logsIn === true && intermediary.isAt(endpoint.address);
+    if (!hasCertificates || prepared.metadata.token === undefined || call.rpc === 'Auth/Authenticate') return prepared;
+    const token = certificateTokenOf(call.as);
+    return token === undefined ? prepared : {...prepared, metadata: {...prepared.metadata, token}};
+  }
+
+  private send(call: CallOf<'send'>, link: MemberLink): ClientStream | undefined {
+    const {endpoint, streams} = link;
+    const {method, request, metadata} = this.prepare(call, link);
     const takesMany = RPCS[method].kind === 'bidirectional';
     const open = streams.get(keyOf(call));
     if (takesMany && open !== undefined && !hasEnded(open) && open.send(request)) return open;

@@ -13,6 +13,7 @@ import {
   SERIALS,
   trustedBy,
 } from './certificate.ts';
+import {CERTIFIED_USERS} from './driver-tls.ts';
 import {pathOf} from './tls-flags.ts';
 import {type Side, settingsOf, sidesOf, type Tls} from './tls-schema.ts';
 
@@ -124,6 +125,9 @@ export class Holders {
     const {files, history} = this.holderOf(name);
     const pairs = history.at(-1);
     if (files === undefined || pairs === undefined) return;
+    // They share one serial number, so that all are revoked together.
+    for (const commonName of name === 'driver' && tls.logins ? CERTIFIED_USERS : [])
+      files.set(pathOf('client', `${commonName}.user.crt`), toBytes(chainPem({...pairs.client.client, commonName})));
     for (const side of sidesOf(tls)) {
       for (const use of ['server', 'client'] as const) {
         files.set(pathOf(side, `${use}.crt`), toBytes(chainPem(pairs[side][use])));

@@ -3,7 +3,7 @@
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {Offer} from './callers.ts';
 import {type Moment, REFUSALS, refusalOf} from './expectations.ts';
-import {type Listener, REQUESTS, type RequestName} from './listeners.ts';
+import {isOfGateway, type Listener, REQUESTS, type RequestName} from './listeners.ts';
 import type {CallerName, Tls} from './tls-schema.ts';
 
 export interface Attempt {
@@ -48,7 +48,6 @@ const [BAD_REQUEST, NOT_FOUND, UNAVAILABLE] = [400, 404, 503];
 export const isAnswered = ({offer, listener}: Attempt, {status}: Result): boolean =>
   status !== 0 && !(status === BAD_REQUEST && offer === undefined && listener.side !== undefined);
 
-const isOfGateway = (request: RequestName): boolean => request === 'gateway' || request === 'gatewayLogin';
 const isOfMetrics = ({name}: Listener): boolean => name === 'metrics' || name === 'plain metrics';
 
 /** An error of etcd itself, such as a missing login or an alarm, has reached the service. */

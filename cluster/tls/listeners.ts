@@ -37,6 +37,8 @@ export const REQUESTS = {
 
 export type RequestName = keyof typeof REQUESTS;
 
+export const isOfGateway = (request: RequestName): boolean => request === 'gateway' || request === 'gatewayLogin';
+
 export interface Listener {
   readonly name: 'client' | 'HTTP' | 'metrics' | 'peer' | 'plain HTTP' | 'plain metrics';
   readonly port: number;

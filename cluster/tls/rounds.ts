@@ -11,6 +11,7 @@ import {CALLERS_HOST} from './callers.ts';
 import type {Moment} from './expectations.ts';
 import type {Holders} from './holders.ts';
 import {type Attempt, type Circumstances, isAnswered, judgeAttempt, type Result} from './judge-attempt.ts';
+import {isOfGateway} from './listeners.ts';
 import type {Tls} from './tls-schema.ts';
 
 const INPUT = '/callers.json';
@@ -62,7 +63,11 @@ export class Rounds {
   start(visits: readonly Visit[], isCalm: boolean): Promised<string> {
     const {tls, port, holders, release} = this.place;
     const atUs = port.nowUs();
-    const attempts = visits.flatMap((visit) => attemptsOf(tls, holders, visit, this.hasAuthSince(atUs)));
+    const all = visits.flatMap((visit) => attemptsOf(tls, holders, visit, this.hasAuthSince(atUs)));
+    // The gateway then rejects the certificate of its own member.
+    const avoidsGateway = tls.clientHostnames !== undefined && port.recorder.exemptions !== false;
+    if (avoidsGateway) port.recorder.leftOut.add('gateway-with-hostnames');
+    const attempts = all.filter(({request}) => !(avoidsGateway && isOfGateway(request)));
     const begun = attempts.map((attempt): Begun => {
       const moment = this.momentOf(attempt, -CLOCK_MARGIN_MS);
       return {attempt, atUs, moment, certificateCount: this.serialsOf(attempt).length, isCalm};

@@ -10,10 +10,11 @@ import type {Members} from '../members/members.ts';
 import type {ClusterPort} from '../port.ts';
 import type {MemberTls} from '../setup/member-tls.ts';
 import type {Visit} from './attempts.ts';
+import type {DriverTls} from './driver-tls.ts';
 import {type Files, Holders} from './holders.ts';
 import {listenersOf} from './listeners.ts';
 import {CALLER_TIMEOUT_MS, Rounds} from './rounds.ts';
-import {plainListenersOf, tlsFlagsOf} from './tls-flags.ts';
+import {folderOf, plainListenersOf, tlsFlagsOf} from './tls-flags.ts';
 import {CALLER_NAMES, type CertificateFault, type Tls, type TlsChange} from './tls-schema.ts';
 
 interface TlsScene {
@@ -47,6 +48,7 @@ export class RunTls implements MemberTls {
   private readonly holders: Holders;
   private readonly rounds: Rounds | undefined;
   private isHealed = false;
+  private hasDriver = false;
   private visited: string | undefined;
 
   /** `release`: one whose build has a driver. */
@@ -66,12 +68,21 @@ export class RunTls implements MemberTls {
     return tlsFlagsOf(this.tls, release, flags);
   }
 
+  /** From now on, changes reach the driver too. */
+  forDriver(): DriverTls {
+    const files: Files = new Map();
+    this.holders.keep('driver', files);
+    this.hasDriver = true;
+    this.scene.port.recorder.leftOut.add('driver-tls').add('driver-tls-faults');
+    return {flags: {'tls-dir': folderOf('client')}, files, logsIn: this.tls.logins === true};
+  }
+
   private make(change: TlsChange): void {
     const {port, members} = this.scene;
     const name = change.kind === 'call' ? change.member : change.holder;
     const isMember = members.everyone.some((member) => member.name === name);
-    if (!isMember && name !== 'driver' && name !== 'caller')
-      noteIdleFault(port, `tls: ${change.kind} found no member ${name}`);
+    if (!(isMember || name === 'caller' || (name === 'driver' && this.hasDriver)))
+      noteIdleFault(port, `tls: ${change.kind} found no ${name}`);
     else if (change.kind === 'call') this.visit(change);
     else if (change.kind === 'rotate') this.rotate(name);
     else this.spoil(change);
@@ -105,7 +116,9 @@ export class RunTls implements MemberTls {
     const fault: CertificateFault = `${kind}-certificate`;
     port.trace.mark(`nemesis: ${fault}`);
     if (holder !== 'caller') {
-      nemesis.hold({fault, members: [holder], detail: ''}, durationUs, () => this.holders.renew(holder));
+      // A timeline knows the driver by the name of its machine.
+      const members = [holder === 'driver' ? 'clientv3' : holder];
+      nemesis.hold({fault, members, detail: ''}, durationUs, () => this.holders.renew(holder));
       return;
     }
     // The cluster does not depend on the caller, so this is no fault, and it can last beyond the last round.

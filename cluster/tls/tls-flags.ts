@@ -9,9 +9,10 @@ type Flags = Record<string, string>;
 const SKIP_SAN = 'peer-skip-client-san-verification';
 
 /** `server` is presented by listeners, and `client` by the connections that the member opens. */
-export type TlsFile = 'server.crt' | 'server.key' | 'client.crt' | 'client.key' | 'ca.crt' | 'revoked.crl';
+type TlsFile = `${'server' | 'client'}.${'crt' | 'key'}` | `${string}.user.crt` | 'ca.crt' | 'revoked.crl';
 
-export const pathOf = (side: Side, file: TlsFile): string => `/etc/etcd/tls/${side}/${file}`;
+export const folderOf = (side: Side): string => `/etc/etcd/tls/${side}`;
+export const pathOf = (side: Side, file: TlsFile): string => `${folderOf(side)}/${file}`;
 
 const given = (flags: Readonly<Record<string, string | false | undefined>>): Flags =>
   Object.fromEntries(Object.entries(flags).flatMap(([name, text]) => (text ? [[name, text]] : [])));
@@ -43,7 +44,8 @@ export const plainListenersOf = (tls: Tls): Flags =>
 export function tlsFlagsOf(tls: Tls, release: string, plain: Readonly<Flags> = plainListenersOf(tls)): Flags {
   const {client, http, metrics} = LISTENER_FLAGS;
   const own = given({
-    [client]: withTlsUrl(plain[client], 'client'),
+    // The gateway mostly connects to the first one, and in real clusters that has TLS.
+    [client]: [withTlsUrl(undefined, 'client'), plain[client] ?? []].flat().join(),
     ...(tls.httpListener && {[http]: withTlsUrl(plain[http], 'http')}),
     ...(tls.metricsListener === 'https' && {[metrics]: withTlsUrl(undefined, 'metrics')}),
     ...Object.assign({}, ...sidesOf(tls).map((side) => flagsOfSide(tls, side))),

@@ -35,6 +35,8 @@ export function tlsProblems(tls: Tls, releases: readonly string[], flags: Readon
   for (const [needed, parts] of NEEDS)
     for (const part of parts.filter((one) => tls[one] !== undefined && tls[needed] === undefined))
       problems.push({at: `tls.${part}`, message: `it has no effect without tls.${needed}; add that`});
+  if (tls.logins && tls.clientAuth !== 'required')
+    problems.push({at: 'tls.logins', message: 'they need --client-cert-auth; set tls.clientAuth to "required"'});
   const refusal = tlsRefusal(tlsFlagsOf(tls, OLDEST));
   if (refusal !== undefined)
     problems.push({at: 'tls', message: `etcd does not start with this --${refusal.name}: ${refusal.message}`});

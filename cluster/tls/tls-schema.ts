@@ -65,6 +65,7 @@ export const tlsSchema = z.strictObject({
     .optional()
     .describe('`required`: --client-cert-auth and --trusted-ca-file; `by-ca`: only the latter; absent: neither'),
   peerAuth: auth.optional().describe('the same for peers; absent: peers use no TLS'),
+  logins: on.describe('calls through the driver log in by the common name of a certificate, and not with a password'),
   secondCa: on.describe('each file of trusted CAs has two, and rotations change the issuer'),
   ownPeerCa: on.describe('peers have other CAs than clients'),
   clientCrl: on.describe('--client-crl-file'),

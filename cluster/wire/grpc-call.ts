@@ -1,8 +1,10 @@
 // cluster/wire/grpc-call.ts: one gRPC call or stream on an HTTP/2 connection, as the payloads of our clients.
+
 import {pooledBytes} from '../../base/byte-pool.ts';
 import {type ByteString, fromUtf8Text, toBytes} from '../../base/byte-string.ts';
 import {WireError} from '../../base/wire.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import {certificateNameOf} from '../../server-core/auth/certificate-token.ts';
 import {RPCS, type Rpc} from '../../server-core/etcdserverpb/rpc.ts';
 import {codeOf, type GrpcCode} from '../../server-core/rpctypes/code.ts';
 import {type RpcError, rpcError} from '../../server-core/rpctypes/error.ts';
@@ -38,7 +40,10 @@ const RESETS: readonly (readonly [string, GrpcCode])[] = [
 
 function headerBlockOf({method, metadata}: CallStart, authority: string): Uint8Array {
   let block = POST_HTTP + encodeHeader(':path', method) + encodeHeader(':authority', authority) + GRPC_HEADERS;
-  if (metadata?.token !== undefined) block += encodeHeader('token', fromUtf8Text(metadata.token));
+  const certified = certificateNameOf(metadata?.token);
+  // These connections have no TLS, so the driver makes such a call with that user's certificate.
+  if (certified !== undefined) block += encodeHeader('etcdsim-certificate', certified);
+  else if (metadata?.token !== undefined) block += encodeHeader('token', fromUtf8Text(metadata.token));
   if (metadata?.requiresLeader === true) block += REQUIRES_LEADER;
   return toBytes(block);
 }

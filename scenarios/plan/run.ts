@@ -108,6 +108,7 @@ export class Run implements EndingRun {
     const faulted = [...clientHosts, ...programHosts, ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
     this.tls = plan.tls && startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis});
+    if (intermediary?.name === 'clientv3') intermediary.tls = this.tls?.forDriver();
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
     this.end = new RunEnd(port, this);

@@ -30,6 +30,7 @@ import type {Need} from './space/scene.ts';
 import {Script} from './space/script.ts';
 import {SITUATIONS, type SituationName} from './space/situations.ts';
 import {isFault, named, sent, type Timed} from './space/targets.ts';
+import {withTlsForSome} from './space/tls.ts';
 import {callDrawer, setUpUsers, TOPICS, type TopicName} from './space/topics.ts';
 import {sessions, writeEpisode} from './space/volleys.ts';
 
@@ -214,5 +215,6 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     drawerOf: (own) => callDrawer(own, features, {hasUsers, streamsRanges}, random.stream('calls of intermediary')),
   };
   const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;
-  return constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
+  const flagged = constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
+  return withTlsForSome(flagged, engine, random.stream('tls'));
 }

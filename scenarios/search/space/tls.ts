@@ -2,6 +2,10 @@
 // as kubeadm sets it up, and each further flag by its own odds.
 import type {Random} from '../../../base/random.ts';
 import {SECOND_US} from '../../../base/time-units.ts';
+import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
+import {apiCallsOf} from '../../../cluster/requests/request-schema.ts';
+import {HOUR_US} from '../../../cluster/setup/limits.ts';
+import {tlsFlagsOf} from '../../../cluster/tls/tls-flags.ts';
 import {tlsProblems} from '../../../cluster/tls/tls-problems.ts';
 import {
   CALLER_NAMES,
@@ -10,6 +14,8 @@ import {
   type Tls,
   type TlsChange,
 } from '../../../cluster/tls/tls-schema.ts';
+import type {Engine} from '../../../history/engine.ts';
+import type {Build, PlanOverride} from '../../../history/overrides.ts';
 import {initialNames, type Plan, releasesOf} from '../../plan/plan-schema.ts';
 import {anyScale, oneIn} from './odds.ts';
 
@@ -19,6 +25,7 @@ const {aes128, aes256, chacha20} = CIPHER_SUITES;
 const SETTINGS: readonly (readonly [percent: number, ...choices: Tls[]])[] = [
   [95, {clientAuth: 'required'}],
   [10, {clientAuth: 'by-ca'}],
+  [50, {logins: true}],
   // The other runs keep the checks that read raft's messages.
   [70, {peerAuth: 'required'}],
   [5, {peerAuth: 'by-ca'}],
@@ -38,58 +45,96 @@ const SETTINGS: readonly (readonly [percent: number, ...choices: Tls[]])[] = [
   [60, {metricsListener: 'http'}, {metricsListener: 'https'}],
 ];
 
-/** They show what changes during a run: certificates, sessions, and logins while authentication is enabled. */
-const REGULARS: readonly CallerName[] = ['good', 'returning', 'root'];
+/** They show what changes during a run: the certificates of the member, and those of a caller with a session. */
+const REGULARS: readonly CallerName[] = ['good', 'returning'];
+/** Authentication is mostly disabled when the faults end, so these must come before. */
+const LOGGING_IN: readonly CallerName[] = ['root', 'no-name'];
 /** Handshakes are most of what TLS adds to the cost of a run. */
-const CALLER_COUNTS = {underFaults: 2, atEnd: 12} as const;
+const CALLER_COUNTS = {underFaults: 1, atEnd: 10} as const;
 const CHANGES_MAX = 4;
+/** The time for a round of callers. A certificate that expires takes up to a second more. */
+const ROUND_US = 200_000;
 
-function someCallers(count: number, random: Random): CallerName[] {
-  const others = random.shuffle(CALLER_NAMES.filter((name) => !REGULARS.includes(name))).slice(0, count);
-  return CALLER_NAMES.filter((name) => REGULARS.includes(name) || others.includes(name));
+function someCallers(always: readonly CallerName[], count: number, random: Random): CallerName[] {
+  const others = random.shuffle(CALLER_NAMES.filter((name) => !always.includes(name))).slice(0, count);
+  return CALLER_NAMES.filter((name) => always.includes(name) || others.includes(name));
 }
 
-function drawChange(plan: Plan, tls: Tls, fromUs: number, random: Random): TlsChange {
-  const holder = random.pick(['caller', 'driver', random.pick(initialNames(plan)), random.pick(initialNames(plan))]);
-  const hasCrl = holder.startsWith('m') ? tls.peerCrl : tls.clientCrl;
+function drawChange(plan: Plan, tls: Tls, random: Random): TlsChange {
+  const holder = oneIn(random, 3) ? 'driver' : random.pick(initialNames(plan));
+  const hasCrl = holder === 'driver' ? tls.clientCrl : tls.peerCrl;
   const kind = random.pick(['rotate', 'rotate', 'expire', hasCrl ? 'revoke' : 'expire'] as const);
   // Only new connections notice a certificate, and faults are what makes them.
-  const near = plan.faults.map(({atUs}) => atUs - random.below(SECOND_US)).filter((atUs) => atUs > fromUs);
-  const atUs = near.length === 0 || oneIn(random, 3) ? random.between(fromUs, plan.safetyUs) : random.pick(near);
-  if (kind === 'rotate') return {kind, atUs, holder};
-  return {
-    kind,
-    atUs,
-    holder,
-    durationUs: holder === 'caller' ? plan.safetyUs : anyScale(random, SECOND_US, 4 * SECOND_US),
-  };
+  const near = plan.faults.map(({atUs}) => atUs - random.below(SECOND_US)).filter((atUs) => atUs > 0);
+  const atUs = near.length === 0 || oneIn(random, 3) ? random.below(plan.safetyUs) : random.pick(near);
+  return kind === 'rotate'
+    ? {kind, atUs, holder}
+    : {kind, atUs, holder, durationUs: anyScale(random, SECOND_US, 4 * SECOND_US)};
 }
 
-/** The callers come before the changes, so that they can return with the sessions of their old certificates. */
-function drawChanges(plan: Plan, tls: Tls, random: Random): TlsChange[] {
+/** A member forgets its sessions when it restarts, so a caller whose certificate has changed returns soon. */
+function drawCalls(plan: Plan, tls: Tls, random: Random): TlsChange[] {
+  const {safetyUs, requests = []} = plan;
   const member = random.pick(initialNames(plan));
-  const callAt = (atUs: number): TlsChange => ({
-    kind: 'call',
-    atUs,
-    member,
-    callers: someCallers(CALLER_COUNTS.underFaults, random),
-  });
-  const firstUs = random.between(Math.floor(plan.safetyUs / 8), Math.floor(plan.safetyUs / 2));
-  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, () => drawChange(plan, tls, firstUs, random));
-  const later = oneIn(random, 3) ? [callAt(random.between(firstUs, plan.safetyUs))] : [];
-  return [callAt(firstUs), ...changes, ...later].sort((a, b) => a.atUs - b.atUs);
+  const hasUsers = apiCallsOf(requests).some(({rpc}) => rpc === 'Auth/AuthEnable');
+  const callers = someCallers([...REGULARS, ...(hasUsers ? LOGGING_IN : [])], CALLER_COUNTS.underFaults, random);
+  const firstUs = random.between(Math.floor(safetyUs / 8), Math.floor((3 * safetyUs) / 4));
+  const first: TlsChange = {kind: 'call', atUs: firstUs, member, callers};
+  if (oneIn(random, 2)) return [first];
+  const kind = random.pick([
+    'rotate',
+    'expire',
+    ...(tls.clientCrl || tls.peerCrl ? (['revoke', 'revoke'] as const) : []),
+  ] as const);
+  const lasting = {holder: 'caller', durationUs: Math.min(safetyUs, HOUR_US)};
+  // A session belongs to one certificate, so one that expires must be there before the first call.
+  const change: TlsChange =
+    kind === 'rotate'
+      ? {kind, atUs: firstUs + ROUND_US, holder: 'caller'}
+      : {kind, atUs: kind === 'expire' ? Math.max(0, firstUs - 1) : firstUs + ROUND_US, ...lasting};
+  const againUs = firstUs + 2 * ROUND_US + (kind === 'expire' ? SECOND_US : 0);
+  return [first, change, {kind: 'call', atUs: againUs, member, callers: ['returning']}];
 }
 
-/** Returns the plan itself if its releases or flags allow no TLS. */
-export function withTls(plan: Plan, random: Random): Plan {
+function drawChanges(plan: Plan, tls: Tls, random: Random): TlsChange[] {
+  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, () => drawChange(plan, tls, random));
+  return [...drawCalls(plan, tls, random), ...changes].sort((a, b) => a.atUs - b.atUs);
+}
+
+/** Returns the plan itself if its binaries or flags allow no TLS. */
+export function withTls(plan: Plan, builds: Readonly<Record<string, Build>>, random: Random): Plan {
   const flags = {...plan.cluster.flags, ...plan.cluster.binaryFlags};
-  const fits = (tls: Tls): boolean => tlsProblems(tls, releasesOf(plan), flags).length === 0;
+  const releases = releasesOf(plan);
+  const isTakenBy = (release: string, tls: Tls): boolean => {
+    const build = builds[release];
+    const own = Object.entries(tlsFlagsOf(tls, release));
+    return build !== undefined && own.every(([name, text]) => takesFlag(name, text, release, build));
+  };
+  const fits = (tls: Tls): boolean =>
+    tlsProblems(tls, releases, flags).length === 0 && releases.every((release) => isTakenBy(release, tls));
   if (!fits({})) return plan;
   let tls: Tls = {};
   for (const [percent, ...choices] of SETTINGS) {
     const wider = {...tls, ...random.pick(choices)};
     if (random.below(100) < percent && fits(wider)) tls = wider;
   }
-  const callers = someCallers(CALLER_COUNTS.atEnd, random.stream('callers'));
+  const callers = someCallers(REGULARS, CALLER_COUNTS.atEnd, random.stream('callers'));
   return {...plan, tls: {...tls, callers, changes: drawChanges(plan, tls, random.stream('changes'))}};
+}
+
+/** One in three runs through the driver gets TLS. */
+export function withTlsForSome(plan: Plan, engine: Engine, random: Random): Plan {
+  if (plan.through?.program !== 'clientv3' || engine.program === 'model' || engine.clock === 'real') return plan;
+  return oneIn(random, 3) ? withTls(plan, engine.binaries, random) : plan;
+}
+
+/** Applies the user's settings. A drawn `tls` gives way to those that do not go with it, such as flags for TLS. */
+export function besideDrawnTls(plan: Plan, settings: readonly PlanOverride[], apply: (plan: Plan) => Plan): Plan {
+  const {tls, ...plain} = plan;
+  if (tls === undefined || settings.length === 0) return apply(plan);
+  // The same setting must work for every seed, whatever that has drawn.
+  const changed = apply(plain);
+  const flags = {...changed.cluster.flags, ...changed.cluster.binaryFlags};
+  const fits = changed.tls === undefined && tlsProblems(tls, releasesOf(changed), flags).length === 0;
+  return fits ? {...changed, tls} : changed;
 }
