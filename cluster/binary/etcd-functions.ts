@@ -86,6 +86,25 @@ export function functionSpecOf(path: string): FunctionSpec | undefined {
   return {table, own: ownFunctionsOf(table), loggers: loggers.get(table) ?? []};
 }
 
+/** The files of other modules have a version in their paths. */
+const OF_DEPENDENCY = /@v\d|\/vendor\//;
+const programFunctions = new WeakMap<GoTable, FunctionSpec>();
+
+/** For a user's program: its own module, and the client of etcd. Undefined: its table cannot be read. */
+export function functionSpecOfProgram(path: string): FunctionSpec | undefined {
+  const table = tableOf(path);
+  if (table === undefined) return undefined;
+  const isOwn = ({fullName, address}: GoFunction): boolean => {
+    const file = NOT_STANDARD.test(fullName) ? table.framesAt(address).at(-1)?.file : undefined;
+    return (
+      file?.endsWith('.go') === true && !GENERATED.test(file) && (isOwnName(fullName) || !OF_DEPENDENCY.test(file))
+    );
+  };
+  const spec = programFunctions.get(table) ?? {table, own: table.functions.filter(isOwn)};
+  programFunctions.set(table, spec);
+  return spec;
+}
+
 /** Undefined: coverage is not being measured. */
 export const coverageOf: Observers = (path) => observers?.(path);
 

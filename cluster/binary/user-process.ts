@@ -17,6 +17,7 @@ import {ThreadSpins} from '../../sim/linux/tracing/thread.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
 import {TLS_PORTS} from '../setup/member-tls.ts';
+import {functionSpecOfProgram} from './etcd-functions.ts';
 import {ProcessOutput} from './process-output.ts';
 import {cannotRunProgram, locateProgram, withoutEtcd} from './program-file.ts';
 import type {RaceLog} from './race-log.ts';
@@ -105,6 +106,7 @@ export class UserProcess {
       files: installFiles(machine, program),
       isOfUser: true,
       guardsSelects: true,
+      functions: () => functionSpecOfProgram(this.path),
       beforeRun,
       dialled,
       // A stored run of etcdsim 0.3.0 repeats only on the machine that it had then.

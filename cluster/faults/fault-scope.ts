@@ -36,7 +36,7 @@ const TRAITS: Readonly<Record<Fault['kind'], Traits>> = {
   clock: {scope: 'anything', keepsPageCache: true},
   failpoint: {scope: 'etcd'},
   function: {scope: 'etcd'},
-  stalls: {scope: 'etcd'},
+  stalls: {scope: 'anything'},
   compact: {scope: 'anything'},
   'expire-leases': {scope: 'anything'},
   'pause-client': {scope: 'anything'},

@@ -10,6 +10,7 @@ import type {ClusterPort} from '../port.ts';
 import type {Fault} from './fault-schema.ts';
 import {STALL_US_MIN} from './fault-settings.ts';
 import {noteIdleFault} from './idle-faults.ts';
+import {hostsOf} from './replica-faults.ts';
 
 export type StallsFault = Extract<Fault, {kind: 'stalls'}>;
 
@@ -96,7 +97,8 @@ class Stalls implements StallTrap {
     });
     if (stalls.push([atUs, delayUs, index]) === 1)
       port.recorder.event(noteOf(atUs, machine.name, {kind: 'stalls', at: fault.at, places, stalls}));
-    port.states?.reached('stalled', machine.name);
+    // What waits for a state is aimed at the member that has it.
+    if (!hostsOf(port).includes(machine.name)) port.states?.reached('stalled', machine.name);
     return delayUs;
   }
 

@@ -26,7 +26,7 @@ export function* demandService(port: ClusterPort, program: IntermediaryName, add
       const result = yield* client.call({method: '/etcdserverpb.KV/Range', request: rangeRequest('\0')});
       client.close();
       error = result.kind === 'error' && WITHOUT_ANSWER.includes(result.code) ? result.message : undefined;
-      yield* sleepUs(env.clock, LOOK_EVERY_US);
+      if (error !== undefined) yield* sleepUs(env.clock, LOOK_EVERY_US);
     }
   };
   port.host('final-read').spawn('read', read);

@@ -56,6 +56,8 @@ export class Intermediary implements FaultedProgram, Replicas {
   private readonly connections: ProgramConnections;
   private readonly endListeners: (() => void)[] = [];
   private processCount = 0;
+  /** It doubles while processes exit before they serve, because each start takes much of a run's time. */
+  private restartUs = RESTART_US;
   /** How many faults keep it down. */
   private downCount = 0;
   /** Of the process that runs, if that is the driver. */
@@ -166,7 +168,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const promises = name === 'clientv3' ? new ClientPromises(port) : undefined;
     const tap = renewals.tap();
     this.promises = promises;
-    this.guests.start({
+    const {serves} = this.guests.start({
       ...commandOf({...through, flags: {...this.tls?.flags, ...through.flags}}, members),
       givenFiles: this.tls?.files,
       host: name,
@@ -181,6 +183,7 @@ export class Intermediary implements FaultedProgram, Replicas {
         dialled: (socket) => this.dialled(socket, number, tap),
         ended: (exit) => {
           renewals.end();
+          this.restartUs = serves.ready() ? RESTART_US : 2 * this.restartUs;
           this.ended(number, exit);
         },
       },
@@ -209,6 +212,6 @@ export class Intermediary implements FaultedProgram, Replicas {
       port.recorder.event({kind: 'note', atUs: port.nowUs(), member: program, text: `has exited: ${error}`});
       port.recorder.report(finding('intermediary-exited', {program, error, stack, atUs: port.nowUs()}));
     }
-    if (rejection === undefined) this.startSoon(RESTART_US);
+    if (rejection === undefined) this.startSoon(this.restartUs);
   }
 }

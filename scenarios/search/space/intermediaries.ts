@@ -87,9 +87,9 @@ function drawFaults({cluster, safetyUs}: Plan, {random, readyUs}: IntermediarySc
     .map(({entry, fault}) => ({item: fault, weight: entry.count}));
   const some = Array.from({length: random.between(0, FAULT_COUNT_MAX)}, () => random.pickWeighted(atPrograms));
   const setting = {random, electionUs: 1_000 * tickMs * electionTicks};
-  const stalls = oneIn(random, 2)
-    ? [{...drawFault('stalls', REPLICA, setting), atUs: readyUs, durationUs: safetyUs}]
-    : [];
+  // A request passes far fewer locks in a client than in a member, so more of them can stall.
+  const throughout = {atUs: readyUs, durationUs: safetyUs, oneIn: random.pick([1, 2, 4])};
+  const stalls = oneIn(random, 2) ? [{...drawFault('stalls', REPLICA, setting), ...throughout}] : [];
   return [...stalls, ...some.map((fault): Fault => ({...fault, atUs: random.between(readyUs, safetyUs - 1)}))];
 }
 
