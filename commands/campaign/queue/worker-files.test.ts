@@ -58,3 +58,15 @@ test("a binary for the virtual clock is the worker's own file with that hash, ne
   expect(overridesFor('bb')).toMatchObject([{value: {file: '/here/etcd'}}]);
   expect(() => overridesFor('cc')).toThrow('give the worker that binary with --binary PATH');
 });
+
+test("a worker needs the campaign's driver, and executes its own file", () => {
+  const build = {file: '/there/etcd', sha256: 'bb', version: '3.5.16'};
+  const driver = {file: '/there/driver', sha256: 'dd', features: []};
+  const spec = {...emptySpec('night', 1), overrides: [buildOverride('3.5.16', {...build, driver})]};
+  const overridesWith = (sha256: string) => {
+    const builds = [{...build, driver: {...driver, file: '/here/driver', sha256}}];
+    return acceptCampaign({code: spec.code, spec}, {...own, builds}, root).spec.overrides;
+  };
+  expect(overridesWith('dd')).toMatchObject([{value: {driver: {file: '/here/driver'}}}]);
+  expect(() => overridesWith('ee')).toThrow('it needs the driver for the Go client of etcd 3.5.16');
+});
