@@ -44,8 +44,7 @@ export const plainListenersOf = (tls: Tls): Flags =>
 export function tlsFlagsOf(tls: Tls, release: string, plain: Readonly<Flags> = plainListenersOf(tls)): Flags {
   const {client, http, metrics} = LISTENER_FLAGS;
   const own = given({
-    // The gateway mostly connects to the first one, and in real clusters that has TLS.
-    [client]: [withTlsUrl(undefined, 'client'), plain[client] ?? []].flat().join(),
+    [client]: withTlsUrl(plain[client], 'client'),
     ...(tls.httpListener && {[http]: withTlsUrl(plain[http], 'http')}),
     ...(tls.metricsListener === 'https' && {[metrics]: withTlsUrl(undefined, 'metrics')}),
     ...Object.assign({}, ...sidesOf(tls).map((side) => flagsOfSide(tls, side))),

@@ -42,11 +42,22 @@ const CHANGES_MAX = 1_000;
 
 const atUs = whole(0, TIME_US_MAX);
 const durationUs = whole(1, HOUR_US);
-const member = z.string().regex(/^m[1-9]\d*$/, 'write the name of a member, such as m1');
-const holder = z.string().regex(/^(m[1-9]\d*|driver|caller)$/, 'write a member such as m1, "driver" or "caller"');
+const member = z
+  .string()
+  .regex(/^m[1-9]\d*$/)
+  .meta({examples: ['m1', 'm2']});
+const holder = z
+  .string()
+  .regex(/^(m[1-9]\d*|driver|caller)$/)
+  .meta({examples: ['m1', 'driver', 'caller']});
 const callers = z.array(z.enum(CALLER_NAMES)).min(1).max(CALLER_NAMES.length);
 const names = z
-  .array(z.string().regex(/^[a-z][a-z0-9.-]{0,50}$/, 'write a host name in lower case, such as peer.example'))
+  .array(
+    z
+      .string()
+      .regex(/^[a-z][a-z0-9.-]{0,50}$/)
+      .meta({examples: ['peer', 'peer.example']}),
+  )
   .min(1)
   .max(10);
 const auth = z.enum(['required', 'by-ca']);
