@@ -9,13 +9,13 @@ import (
 	"net"
 	"sync"
 
+	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	"google.golang.org/grpc"
 	grpccredentials "google.golang.org/grpc/credentials"
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/keepalive"
 	"google.golang.org/grpc/metadata"
-	"google.golang.org/protobuf/types/known/emptypb"
 )
 
 func plainAddressOf(member string) string {
@@ -94,10 +94,10 @@ type messages interface {
 	RecvMsg(message any) error
 }
 
-// copyMessages needs no types, because an empty message keeps all fields that it does not know.
+// copyMessages needs no types, because a message without fields, such as StatusRequest, keeps all that it does not know.
 func copyMessages(to, from messages) error {
 	for {
-		message := &emptypb.Empty{}
+		message := &pb.StatusRequest{}
 		err := from.RecvMsg(message)
 		if errors.Is(err, io.EOF) {
 			return nil

@@ -40,7 +40,7 @@ export interface IntermediaryOptions {
   readonly members: readonly string[];
 }
 
-export const needsBinaryFor = (program: IntermediaryName): SetupProblem =>
+const needsBinaryFor = (program: IntermediaryName): SetupProblem =>
   new SetupProblem(`requests through ${program} need real members on the virtual clock: add --binary PATH`);
 
 export class Intermediary implements FaultedProgram, Replicas {

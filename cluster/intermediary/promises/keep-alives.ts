@@ -51,7 +51,7 @@ export class KeepAlives implements ClientPromise {
   calmUsMin(): number {
     const ttls = [...this.leases.values()].map(({response}) => response?.ttlUs ?? 0);
     if (ttls.length === 0) return 0;
-    return 2 * CALM_US + Math.max(0, ...ttls.filter((us) => us <= AWAITED_TTL_US_MAX)) / 3;
+    return 2 * CALM_US + Math.ceil(Math.max(0, ...ttls.filter((us) => us <= AWAITED_TTL_US_MAX)) / 3);
   }
 
   pending(now: Moment, calmUs: number): readonly Finding[] {
