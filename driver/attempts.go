@@ -11,6 +11,9 @@ import (
 
 const loginMethod = "/etcdserverpb.Auth/Authenticate"
 
+// mayPass has the codes of the errors that another attempt, or a new token, can end.
+var mayPass = map[codes.Code]bool{codes.Unavailable: true, codes.Unauthenticated: true, codes.InvalidArgument: true}
+
 type attempts struct {
 	mutex sync.Mutex
 	// count, lastErr and isInDoubt are about the RPC that the caller has asked for.
@@ -64,13 +67,13 @@ func (a *attempts) outcome(c *call, err error) error {
 	}
 	a.mutex.Lock()
 	defer a.mutex.Unlock()
-	if a.count > 0 && c.ctx.Err() == nil {
+	known := statusOf(err)
+	if a.count > 0 && c.ctx.Err() == nil && mayPass[known.Code()] {
 		report("failed", facts{
 			"method": c.method, "error": errorFacts(err), "attemptCount": a.count, "loginCount": a.loginCount,
 			"hasUser": c.user.password != "",
 		})
 	}
-	known := statusOf(err)
 	if a.isInDoubt && known.Code() != codes.Unavailable {
 		// A second Revoke does not find the lease, for example. The caller must not take that for a rejection.
 		return status.Errorf(codes.Unknown, "%s (after an attempt that may have been executed)", known.Message())

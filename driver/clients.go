@@ -10,8 +10,6 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
-	"google.golang.org/grpc"
-	"google.golang.org/grpc/backoff"
 )
 
 const (
@@ -20,17 +18,6 @@ const (
 	pingInterval = 10 * time.Second
 	pingTimeout  = 2 * time.Second
 )
-
-// By default, gRPC waits a second or more before it dials again, and would miss most of a short run.
-var quickRedial = grpc.WithConnectParams(grpc.ConnectParams{
-	MinConnectTimeout: time.Second,
-	Backoff:           backoff.Config{BaseDelay: 30 * time.Millisecond, Multiplier: 1.6, MaxDelay: 500 * time.Millisecond},
-})
-
-// With windows of a fixed size, gRPC sends no ping to measure the link after each message, which saves a third of all packets.
-const windowSize = 1 << 20
-
-var fixedWindows = []grpc.DialOption{grpc.WithInitialWindowSize(windowSize), grpc.WithInitialConnWindowSize(windowSize)}
 
 // credentials are empty for a caller without a login.
 type credentials struct {
@@ -150,7 +137,7 @@ func (all *clients) create(key clientKey, members []string, made *creation) {
 		DialTimeout:          dialTimeout,
 		DialKeepAliveTime:    pingInterval,
 		DialKeepAliveTimeout: pingTimeout,
-		DialOptions:          append(append(seen.dialOptions(), quickRedial), fixedWindows...),
+		DialOptions:          append(seen.dialOptions(), dialOptions()...),
 	}
 	if key.user.hasCertificate {
 		config.Username = ""

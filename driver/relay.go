@@ -51,10 +51,10 @@ func (r *relay) connectionFor(c *call) (*grpc.ClientConn, error) {
 		address, security = tlsAddressOf(c.member), grpccredentials.NewTLS(config)
 	}
 	// The gRPC of early releases of etcd 3.5 has no NewClient.
-	connection, err := grpc.Dial(address, quickRedial,
+	connection, err := grpc.Dial(address, append(dialOptions(),
 		grpc.WithTransportCredentials(security),
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: pingInterval, Timeout: pingTimeout}),
-		grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32)))
+		grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32)))...)
 	if err == nil {
 		r.connections[key] = connection
 	}

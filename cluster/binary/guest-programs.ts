@@ -96,7 +96,7 @@ export class GuestPrograms implements Guests {
       coverage: coverageOf(path),
       output: (text) => output.write(text),
       accepts: (port) => void (port === CLIENT_PORT && serves.resolve()),
-      ...(service && {dialled: service.dialled, guardsSelects: true, beforeRun: this.output.beforeRun}),
+      ...(service && {dialled: service.dialled, beforeRun: this.output.beforeRun}),
     });
     let crash: string | undefined;
     const finish = (end: ProcessEnd): void => {

@@ -20,6 +20,8 @@ export interface ConnectionOwner extends PayloadTap {
   spawn(fiber: Fiber<void>): void;
 }
 
+const UNREAD: Frame = {payload: undefined, sizeBytes: 0};
+
 interface HeldStream {
   holdCount: number;
   readonly frames: Uint8Array[];
@@ -91,6 +93,11 @@ export class ProgramConnection implements Connection {
 
   get ending(): Connection['ending'] {
     return this.socket.ending;
+  }
+
+  /** Says only that nothing has arrived. What has arrived must be taken to be read, because a fault can act at it. */
+  peek(): Frame | undefined {
+    return this.receive.ready() ? UNREAD : undefined;
   }
 
   keepAlive(): void {

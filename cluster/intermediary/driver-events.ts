@@ -12,7 +12,7 @@ const error = z.object({code: z.custom<GrpcCode>(isGrpcCode), message: text});
 const eventSchema = z.discriminatedUnion('event', [
   /** The client sends the RPC of a call once more. `error`: of the attempt before; null: that has succeeded. */
   z.object({event: z.literal('repeated'), method: text, error: error.nullable()}),
-  /** A unary call has failed while its caller still waited. `loginCount`: of the logins that the client has made for it. */
+  /** A unary call has failed with an error that may pass, while its caller still waited. `loginCount`: of the logins that the client has made for it. */
   z.object({
     event: z.literal('failed'),
     method: text,

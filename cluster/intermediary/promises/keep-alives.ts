@@ -5,8 +5,12 @@ import {type Finding, finding} from '../../../history/findings/finding.ts';
 import type {DriverEvent} from '../driver-events.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 
-/** The client looks twice a second for leases that are due. A goroutine that a fault has stalled needs some time too. */
-const CALM_US = 1_500_000;
+/** The client looks twice a second for leases that are due. */
+const LOOK_US = 600_000;
+/** A keep-alive that was due when its channel was closed has been sent by then, if no fault holds it. */
+const LAST_US = 300_000;
+/** The client looks once a second for leases that have run out, and a stall can delay that. */
+const CLOSE_US = 1_500_000;
 /** The TTL is counted from a moment a little before the driver's line about it. */
 const TTL_SHARE_MIN = 0.9;
 /** A client sends a keep-alive when a third of the TTL is over. For longer leases, the run would wait too long. */
@@ -51,19 +55,19 @@ export class KeepAlives implements ClientPromise {
   calmUsMin(): number {
     const ttls = [...this.leases.values()].map(({response}) => response?.ttlUs ?? 0);
     if (ttls.length === 0) return 0;
-    return 2 * CALM_US + Math.ceil(Math.max(0, ...ttls.filter((us) => us <= AWAITED_TTL_US_MAX)) / 3);
+    return LAST_US + LOOK_US + Math.ceil(Math.max(0, ...ttls.filter((us) => us <= AWAITED_TTL_US_MAX)) / 3);
   }
 
   pending(now: Moment, calmUs: number): readonly Finding[] {
     return [...this.leases.values()].flatMap(({lease, keeperCount, closedUs, sentUs, response}) => {
       const facts = {...now, lease};
       if (keeperCount === 0) {
-        const isRenewed = sentUs > Math.max(closedUs, calmUs) + CALM_US;
+        const isRenewed = sentUs > Math.max(closedUs, calmUs) + LAST_US;
         return isRenewed
           ? [finding('abandoned-lease-renewed', {...facts, atUs: sentUs, agoUs: sentUs - closedUs})]
           : [];
       }
-      if (response === undefined || now.atUs < response.atUs + response.ttlUs + CALM_US) return [];
+      if (response === undefined || now.atUs < response.atUs + response.ttlUs + CLOSE_US) return [];
       return [finding('keep-alive-not-closed', {...facts, agoUs: now.atUs - response.atUs - response.ttlUs})];
     });
   }
@@ -86,7 +90,7 @@ export class KeepAlives implements ClientPromise {
     // Before its first response, the client gives up after its dial timeout.
     if (isGivenUp || requiresLeader || response === undefined) return undefined;
     const leftUs = response.atUs + response.ttlUs - now.atUs;
-    const isEarly = leftUs > response.ttlUs * (1 - TTL_SHARE_MIN) + CALM_US;
+    const isEarly = leftUs > response.ttlUs * (1 - TTL_SHARE_MIN) + CLOSE_US;
     return isEarly ? finding('keep-alive-closed-early', {...now, lease, leftUs}) : undefined;
   }
 }
