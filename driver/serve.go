@@ -54,6 +54,12 @@ type call struct {
 	attempts       attempts
 }
 
+// ownContext is like those that applications define. Nothing says that a Context can be compared, and this one cannot.
+type ownContext struct {
+	context.Context
+	_ []byte
+}
+
 type callKey struct{}
 
 // callOf returns nil for what the client does by itself.
@@ -72,6 +78,7 @@ func (d *driver) serve(_ any, stream grpc.ServerStream) error {
 	if c.requiresLeader {
 		c.ctx = clientv3.WithRequireLeader(c.ctx)
 	}
+	c.ctx = ownContext{Context: c.ctx}
 	user, isKnown := d.clients.ownerOf(c.header(rpctypes.TokenFieldNameGRPC))
 	if name := c.header(certificateHeader); name != "" {
 		user = credentials{name: name, hasCertificate: true}

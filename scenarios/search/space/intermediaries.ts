@@ -19,8 +19,13 @@ interface IntermediaryEntry {
   /** Of the runs on a build that has it. */
   readonly percent: number;
   readonly isIn: (build: Build) => boolean;
-  /** Each is given in one run of so many. */
-  readonly flags: readonly {readonly name: string; readonly value: string; readonly oneIn: number}[];
+  /** Each is given in one run of so many, if the release is not older than `since`. */
+  readonly flags: readonly {
+    readonly name: string;
+    readonly value: string;
+    readonly oneIn: number;
+    readonly since?: string;
+  }[];
 }
 
 /** The proxies have far more bugs than users, so they get few runs. */
@@ -35,7 +40,7 @@ const ENTRIES: Readonly<Record<IntermediaryName, IntermediaryEntry>> = {
     isIn: () => true,
     flags: [
       {name: 'experimental-serializable-ordering', value: 'true', oneIn: 4},
-      {name: 'endpoints-auto-sync-interval', value: '1s', oneIn: 4},
+      {name: 'endpoints-auto-sync-interval', value: '1s', oneIn: 4, since: '3.6.0'},
     ],
   },
   gateway: {percent: 2, isIn: () => true, flags: []},
@@ -72,7 +77,9 @@ function drawThrough(plan: Plan, {engine, random}: IntermediaryScene): Through |
     return lot < 0;
   });
   if (program === undefined || !ENTRIES[program].isIn(build)) return undefined;
-  const flags = ENTRIES[program].flags.filter((flag) => oneIn(random, flag.oneIn));
+  const flags = ENTRIES[program].flags.filter(
+    (flag) => oneIn(random, flag.oneIn) && isSince(release, flag.since ?? FIRST_RELEASE),
+  );
   return flags.length === 0
     ? {program}
     : {program, flags: Object.fromEntries(flags.map(({name, value}) => [name, value]))};
