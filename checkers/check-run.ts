@@ -33,6 +33,7 @@ import {checkLocks} from './lease/check-locks.ts';
 import {excusesInEffect} from './lease/lease-times.ts';
 import {checkRevisionReuse} from './revision-reuse.ts';
 import {beganWithData, type RunEvidence} from './run-evidence.ts';
+import {withIntermediaryNamed} from './through.ts';
 import {exemptionFor} from './tolerated-bugs.ts';
 import {checkUnexpectedResponses} from './unexpected-responses.ts';
 import {checkMigrations} from './v2/check-migration.ts';
@@ -44,7 +45,8 @@ import {type PersistedWrites, persistedFromOrder, persistedFromSteps} from './wa
 
 /** Checks a finished run. `stepsMax`: steps of the search for an order of the operations of one generation. */
 export function checkRun(evidence: RunEvidence, stepsMax: number = SWEEP_STEPS_MAX_DEFAULT): Finding[] {
-  return checkGenerations(evidence, splitByGeneration(evidence), stepsMax, new Set());
+  const check = (some: RunEvidence): Finding[] => checkGenerations(some, splitByGeneration(some), stepsMax, new Set());
+  return withIntermediaryNamed(check(evidence), evidence, check);
 }
 
 /**
@@ -56,7 +58,9 @@ export function checkRunWithGaps(
   leftOut: Set<LeftOutName>,
   withPast = (first: RunEvidence): RunEvidence => first,
 ): Finding[] {
-  const generations = splitByGeneration(evidence).map((one, at) => (at === 0 ? withPast(one) : one));
+  const generationsOf = (some: RunEvidence): RunEvidence[] =>
+    splitByGeneration(some).map((one, at) => (at === 0 ? withPast(one) : one));
+  const generations = generationsOf(evidence);
   const findings = checkGenerations(evidence, generations, SWEEP_STEPS_MAX_DEFAULT, leftOut);
   for (const generation of findings.every(isIndependent) ? generations : []) {
     const {leases = []} = generation;
@@ -73,7 +77,9 @@ export function checkRunWithGaps(
         leftOut.add(excuse);
     }
   }
-  return findings;
+  return withIntermediaryNamed(findings, evidence, (direct) =>
+    checkGenerations(direct, generationsOf(direct), SWEEP_STEPS_MAX_DEFAULT, new Set()),
+  );
 }
 
 function checkGenerations(

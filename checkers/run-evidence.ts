@@ -65,6 +65,7 @@ export interface RunEvidence {
   readonly tokenTtlUs?: number | undefined;
   /** Some calls went through this client or proxy of etcd. */
   readonly through?: RunRecord['through'];
+  readonly firstCallerThrough?: RunRecord['firstCallerThrough'];
   /** Of members that had applied everything. */
   readonly finals?: readonly FinalState[] | undefined;
   readonly settled?: Settled | undefined;
@@ -96,6 +97,7 @@ export type JudgedRecord = Pick<
   | 'databaseRooms'
   | 'tokenTtlUs'
   | 'through'
+  | 'firstCallerThrough'
   | 'finalStates'
   | 'settled'
   | 'program'

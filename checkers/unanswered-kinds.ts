@@ -1,12 +1,14 @@
 // checkers/unanswered-kinds.ts: while nothing disturbs a cluster, each kind of request must succeed at some time.
 // The checks of a history accept any request that fails, and those of progress are satisfied by one write and one read,
 // so without this rule a build whose transactions all hang would pass.
+
 import {groupBy} from '../base/group-by.ts';
 import {SECOND_US} from '../base/time-units.ts';
 import type {CallOutcome} from '../history/call-log.ts';
 import {type Finding, finding} from '../history/findings/finding.ts';
 import {isNoteAbout} from '../history/notes.ts';
 import type {Outcome} from '../history/operation.ts';
+import {FIRST_PLANNED_CLIENT} from '../history/program-log.ts';
 import type {TimelineEvent} from '../history/timeline.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
@@ -24,6 +26,7 @@ const TIMEOUT = /^DeadlineExceeded: |^Unavailable: etcdserver: request timed out
 interface Request {
   /** Only operations on keys have one. */
   readonly id?: number;
+  readonly client: number;
   readonly kind: string;
   readonly callUs: number;
   readonly returnUs?: number | undefined;
@@ -46,7 +49,7 @@ function isUnanswered({id, callUs, returnUs, outcome}: Request, calmUntilUs: num
 
 /** Failures count only before the first fault, exit or step of the operator. A success counts at any time. */
 export function checkKindsAnswered(
-  {operations, calls = [], timeline = []}: Pick<RunEvidence, 'operations' | 'calls' | 'timeline'>,
+  {operations, calls = [], timeline = [], through}: Pick<RunEvidence, 'operations' | 'calls' | 'timeline' | 'through'>,
   endUs: number,
 ): Finding[] {
   const calmUntilUs = [
@@ -71,6 +74,9 @@ export function checkKindsAnswered(
     const {id, outcome, returnUs = calmUntilUs} = first;
     const error = outcome.kind === 'error' ? outcome.error : undefined;
     const place = {atUs: returnUs, ...(id === undefined ? {} : {operations: [id]})};
-    return [finding('kind-never-succeeds', {request, count: failed.length, total: all.length, error, ...place})];
+    const program = failed.every(({client}) => client >= FIRST_PLANNED_CLIENT) ? through : undefined;
+    return [
+      finding('kind-never-succeeds', {request, count: failed.length, total: all.length, error, program, ...place}),
+    ];
   });
 }

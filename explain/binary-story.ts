@@ -49,8 +49,11 @@ export async function withBinaryParts(story: Story, {original, small, changed}: 
     changed === undefined &&
     story.cause.kind === 'new' &&
     small.program === undefined &&
+    small.through === undefined &&
     !isIndependent(story.guarantee);
-  const {runCount = 0, diagnosis = undefined} = isTried ? await tryOnModel([small, original]) : {};
+  const {runCount = 0, diagnosis = undefined} = isTried
+    ? await tryOnModel([small, original].filter(({through}) => through === undefined))
+    : {};
   const binary = {
     builds: namesOfReleases(story.run.releases, overridesFor(engine)),
     changed: changed && places.flatMap((place) => shownFrames([place], [])),

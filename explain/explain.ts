@@ -4,7 +4,7 @@
 import {isDeepStrictEqual} from 'node:util';
 import {StepRecording} from '../cluster/evidence/step-recording.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
-import {isIndependent} from '../history/findings/independent.ts';
+import {isIndependent, isSeenThrough} from '../history/findings/independent.ts';
 import type {RunRecord} from '../history/run-record.ts';
 import type {Story} from '../reports/story/story.ts';
 import {shrinkText} from '../reports/story/story-text.ts';
@@ -26,6 +26,7 @@ import type {Sample} from './cause/proof.ts';
 import {without} from './cause/repeatable.ts';
 import {candidatesIn} from './cause/suspects.ts';
 import {planVariants, variantsOf, WITHOUT_LEARNERS} from './cause/variants.ts';
+import {failureOfMember} from './cause/whose-bug.ts';
 import {Budget, costOf, EVENTS_PER_SECOND, RATE_EVENTS} from './repeat/budget.ts';
 import {transcriptOf} from './script/transcript-of.ts';
 import type {ShrinkLimits} from './shrink/best-plan.ts';
@@ -285,7 +286,8 @@ export async function explainRun(
   const usedBefore = limits.budget.used;
   const run = withFirstFinding(given);
   onProgress?.('looking for the cause');
-  const found = await suspectFor(startOf(run, limits), first);
+  const start = startOf(run, limits);
+  const found = await suspectFor(failureOfMember(start, limits.budget.until(FIRST_CUTS)) ?? start, first);
   if (found === undefined) return undefined;
   // A few experiments with a long run can cost the shrinker its whole share, and only a shrunk run is cheap to prove.
   const usedForSuspect = limits.budget.used - usedBefore;
@@ -300,7 +302,9 @@ export async function explainRun(
   const {rest} = made;
   // The run in sequence, or with its harm, can begin larger than the original, and stay so if the budget ends.
   const isWorse = listsRequests(run) && isLarger(made.small, run);
-  const small = isWorse ? {...made.small, ...caused, hasNeededSteps: false, isEarly: true} : made.small;
+  const best = isWorse ? {...made.small, ...caused, hasNeededSteps: false, isEarly: true} : made.small;
+  // A race in a member can pass with the few seeds that the whole run was worth.
+  const small = {...best, ...failureOfMember(best, new Budget(RATE_EVENTS), OTHER_SEEDS_MIN / 2)};
   const shrinkEvents = limits.budget.used - usedBefore;
   const {shown, failure, variants, sample} = await confirmed(small, found.failure, {...search, budget: rest});
   const steps = new StepRecording();
@@ -332,7 +336,13 @@ export async function explainRun(
       },
     },
   );
-  return {story: withSecondFinding(story, finding, shown.kept), failure, small: record, rate};
+  const isOfMember = isSeenThrough(run.finding) && !isSeenThrough(finding);
+  return {
+    story: withSecondFinding(story, finding, shown.kept),
+    failure: isOfMember ? {...failure, isOfMember} : failure,
+    small: record,
+    rate,
+  };
 }
 
 function startOf(run: FailedRun, {reduced}: ExplainLimits): FailedRun {

@@ -7,7 +7,7 @@ import {readText, writeText} from '../base/host/files.ts';
 import type {UserOutput} from '../base/host/user-output.ts';
 import {InputError} from '../base/input-error.ts';
 import {RECORD_FILE, RUN_PAGE_FILE, SMALL_FILE} from '../base/run-files.ts';
-import {engineOf, isRepeatable, overridesFor} from '../history/engine.ts';
+import {engineOf, isRepeatable, overridesFor, virtualEngineOf} from '../history/engine.ts';
 import {isRaceOfProgram} from '../history/findings/data-race.ts';
 import {planFileOverride} from '../history/overrides.ts';
 import {encodeRunRecord} from '../history/record-text.ts';
@@ -104,7 +104,9 @@ async function explainPlanRun(
       const reproduce = replayLine({program, record});
       // Its seed alone draws another plan, so commands that repeat it must name the file.
       const own = planFileOverride(record, small.plan);
-      writeText(record, encodeRunRecord(withCommit({...small, rate, overrides: [own, ...overridesFor(run.engine)]})));
+      // The failure of a member needs no finding of the intermediary to be selected.
+      const engine = failure.isOfMember === true ? virtualEngineOf(small) : run.engine;
+      writeText(record, encodeRunRecord(withCommit({...small, rate, overrides: [own, ...overridesFor(engine)]})));
       const places = [
         {label: reproductionTitle(story.small.isUnfinished).toLowerCase(), href: SMALL_FILE},
         {label: 'original run', href: RUN_PAGE_FILE},

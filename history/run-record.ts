@@ -275,6 +275,8 @@ export const runRecordSchema = z.strictObject({
   tokenTtlUs: optional(timeUs),
   /** Some calls went through this client or proxy of etcd, and are recorded as their callers saw them. */
   through: optional(z.enum(INTERMEDIARIES)),
+  /** Clients with a lower number have reached the members directly. Absent: 5,000, with which listed requests begin. */
+  firstCallerThrough: optional(z.int().min(0)),
   /** State changes of the members, and what each held from time to time; absent: not recorded. */
   cluster: optional(clusterLogSchema),
   /** Virtual time, and counts of events, operations and coverage points. */

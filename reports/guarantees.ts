@@ -1,6 +1,8 @@
 // reports/guarantees.ts: the title of a finding, and the guarantee of etcd that it breaks.
 
 import {checkNamed} from '../history/findings/checks.ts';
+import {isSeenThrough} from '../history/findings/independent.ts';
+import type {Subject} from '../history/findings/rule.ts';
 import {type Titled, titleWithRequest} from './request-titles.ts';
 import {BY_RULE} from './rule-titles.ts';
 
@@ -25,16 +27,21 @@ export function headline(marked: string): Headline {
   return {title: parts.join(''), emphasis: parts[1]};
 }
 
-export function guaranteeOf(finding: Titled): Guarantee {
+/** The title of a failure that is one of this client or proxy. */
+export const withProgram = (title: string, program: string | undefined): string =>
+  program === undefined ? title : `${program}: ${title}`;
+
+export function guaranteeOf(finding: Titled & Pick<Subject, 'program'>): Guarantee {
   const {check, rule, error} = finding;
   const {title, guarantee, source, harm} = checkNamed(check);
   const [, , ownTitle = title, guaranteed = guarantee] =
     BY_RULE.find(([of, rules]) => of === check && rules.includes(rule)) ?? [];
   const isLockedOut = check === 'liveness' && error?.startsWith('Unauthenticated') === true;
+  const marked = isLockedOut
+    ? 'Clients with a correct password were *rejected*'
+    : (titleWithRequest(finding) ?? ownTitle);
   return {
-    ...headline(
-      isLockedOut ? 'Clients with a correct password were *rejected*' : (titleWithRequest(finding) ?? ownTitle),
-    ),
+    ...headline(withProgram(marked, isSeenThrough(finding) ? finding.program : undefined)),
     rule: guaranteed,
     source,
     isForClients: harm !== 'hidden',

@@ -2,6 +2,7 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {isIndependent, ruleNamed} from '../../history/findings/independent.ts';
+import {programInSymptom} from '../../history/findings/same-failure.ts';
 import {type PlanOverride, type Selection, selectionOverride} from '../../history/overrides.ts';
 
 interface SelectionsGiven {
@@ -14,7 +15,7 @@ interface SelectionsGiven {
 /** A text that can select nothing would let every run pass. Throws InputError. */
 function requireSymptom(about: string): void {
   const [check = '', rule] = about.split(': ');
-  if (ruleNamed(rule)?.check === check && isIndependent({check, rule})) return;
+  if (ruleNamed(rule)?.check === check && isIndependent({check, rule, program: programInSymptom(about)})) return;
   throw new InputError(
     `--fail-on finding=${about}: this names no finding that lets a run go on; copy it from a command that etcdsim has printed`,
   );

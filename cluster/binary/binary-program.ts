@@ -103,6 +103,7 @@ export class BinaryProgram implements MemberProgram {
     this.tools = new SupervisedTools(cluster, (release) => this.buildOf(release), this.races, options.wallOffsetUs);
     this.guests = new GuestPrograms(cluster.sim, (release) => this.buildOf(release), this.races, {
       logged: (machine, line) => this.logOf(machine, line),
+      onOutput: options.runView?.output.bind(options.runView),
       beforeRun: options.stacks && (() => this.dumpIfDue()),
     });
   }

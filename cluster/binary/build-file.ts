@@ -5,7 +5,7 @@ import {accessSync, constants, statSync} from 'node:fs';
 import {delimiter, dirname, join} from 'node:path';
 import {must} from '../../base/assert.ts';
 import {namedPaths, rememberNamed} from '../../base/host/named-files.ts';
-import {FileNotNamed, InputError} from '../../base/input-error.ts';
+import {FileNotNamed, InputError, SetupProblem} from '../../base/input-error.ts';
 import {printable} from '../../base/printable.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {Build} from '../../history/overrides.ts';
@@ -137,18 +137,20 @@ export function locateBuild(build: Build): string {
   );
 }
 
+export const noDriverIn = ({withoutDriver, version}: Build): SetupProblem =>
+  new SetupProblem(
+    printable(
+      `this run needs the Go client of etcd ${version}, but ${withoutDriver ?? 'this command does not build it'}`,
+    ),
+  );
+
 /**
  * The path of the file with the hash of the build's driver. Like etcd's tools, it may also lie next to a binary that the
  * user has named. Throws InputError: another file would give another run.
  */
 export function locateDriver(build: Build): string {
-  const {driver, withoutDriver, version} = build;
-  if (driver === undefined)
-    throw new InputError(
-      printable(
-        `this run needs the Go client of etcd ${version}, but ${withoutDriver ?? 'this command does not build it'}`,
-      ),
-    );
+  const {driver, version} = build;
+  if (driver === undefined) throw noDriverIn(build);
   const {file, sha256} = driver;
   const beside = join(dirname(locateBuild(build)), DRIVER_NAME);
   const found = namedFileWith(sha256, file) ?? (sha256Of(beside) === sha256 ? beside : undefined);

@@ -34,6 +34,8 @@ interface Running {
 /** What the user can look at in a service, as in a member. */
 export interface ServiceOutput extends Pick<LinuxSpec, 'beforeRun'> {
   logged(machine: Machine, line: string): void;
+  /** For a comparison of two builds. */
+  readonly onOutput?: ((host: string, atUs: number, call: number) => void) | undefined;
 }
 
 function exitOf(end: ProcessEnd): string {
@@ -84,6 +86,7 @@ export class GuestPrograms implements Guests {
       printed?.(line);
       if (service !== undefined) this.output.logged(machine, line);
     });
+    const {onOutput} = this.output;
     machine.kill();
     const process = startLinuxProcess(machine, program, {
       path,
@@ -95,6 +98,7 @@ export class GuestPrograms implements Guests {
       functions: () => functionSpecOf(path),
       coverage: coverageOf(path),
       output: (text) => output.write(text),
+      onOutput: service && onOutput && ((atUs, call) => onOutput(host, atUs, call)),
       accepts: (port) => void (port === CLIENT_PORT && serves.resolve()),
       ...(service && {dialled: service.dialled, beforeRun: this.output.beforeRun}),
     });

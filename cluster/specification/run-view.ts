@@ -52,7 +52,7 @@ export class Abandoned extends Error {}
 
 export class RunView {
   readonly options: ViewOptions;
-  /** The calls of sim/linux/calls/outputs.ts of all members, in their order. Long runs have millions, so they are no objects. */
+  /** The calls of sim/linux/calls/outputs.ts of all members and of an intermediary, in their order. Long runs have millions, so they are no objects. */
   readonly outputs = {atUs: [] as number[], members: [] as string[], calls: [] as number[]};
   readonly received: Received[] = [];
   readonly stored: Stored[] = [];

@@ -58,6 +58,8 @@ export interface Diagnosis {
   readonly alsoIn?: readonly string[] | undefined;
   readonly hiddenBy?: string | undefined;
   readonly isOpaque?: boolean | undefined;
+  /** Its finding names a client or proxy of etcd, but the same rule fails without that. */
+  readonly isOfMember?: boolean | undefined;
 }
 
 /** The finding that users care about most: wrong data, then a cluster that does not serve them, then a broken rule between members. */

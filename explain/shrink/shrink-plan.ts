@@ -52,6 +52,7 @@ import {singleProgramFaults} from './program-changes.ts';
 import {withSilentClients} from './request-changes.ts';
 import {shrinkAudits} from './shrink-audit.ts';
 import {RequestShrinker} from './shrink-requests.ts';
+import {cutThrough, shrinkThrough} from './shrink-through.ts';
 import {cutTls, shrinkTls} from './shrink-tls.ts';
 import {endsInCrash, withNextCrash} from './without-chance.ts';
 
@@ -93,11 +94,13 @@ class Shrinker {
     const isOfProgram = (one: Finding): boolean => one.check === 'program' || isRaceOfProgram(one, this.record);
     // Other independent findings have nothing to do with the failure that is shrunk.
     const own = findings.filter((one, at) => at === 0 || !isIndependent(one));
+    cutThrough(search);
     cutTls(search);
     if (program !== undefined && own.every(isOfProgram)) this.shrinkForProgram();
     else if ((this.plan.requests ?? []).length > 0) this.shrinkListed();
     else if (this.plan.steps.some(({kind}) => kind === 'audit')) this.shrinkAudited();
     else this.shrinkDrawn();
+    shrinkThrough(search);
     shrinkTls(search);
     return {...search.best, trials: search.trials, isEarly: search.isEarly, hasNeededSteps: this.hasNeededSteps};
   }

@@ -2,9 +2,10 @@
 
 import type {Transcript} from '../../cluster/members/transcript.ts';
 import {isRaceOfProgram} from '../../history/findings/data-race.ts';
+import {isSeenThrough} from '../../history/findings/independent.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import {isCasePlan} from '../../library/journal/record.ts';
-import {type Guarantee, guaranteeOf, type Headline, headline} from '../../reports/guarantees.ts';
+import {type Guarantee, guaranteeOf, type Headline, headline, withProgram} from '../../reports/guarantees.ts';
 import type {Cause, Story, Text} from '../../reports/story/story.ts';
 import type {Needed} from '../cause/needs.ts';
 import {needsText} from '../cause/needs.ts';
@@ -86,10 +87,12 @@ const ONCE = {rule: 'each request takes effect once', source: 'etcd documentatio
 /** What the events of the story show. That can be more than the one symptom that the check has found. */
 export function brokenGuarantee(found: Seen): Omit<Guarantee, 'isForClients'> {
   const {record} = found;
-  if (appliedTwice(found, subjectOf(found)) !== undefined) return {...headline('A write was applied *twice*'), ...ONCE};
+  const program = isSeenThrough(found.finding) ? found.finding.program : undefined;
+  if (appliedTwice(found, subjectOf(found)) !== undefined)
+    return {...headline(withProgram('A write was applied *twice*', program)), ...ONCE};
   const finding = asLostWrite(found);
   if (finding.check === 'durability' && lostWriteIn(record, found.finding) !== undefined)
-    return guaranteeOf({check: 'durability', rule: 'write-lost-at-end'});
+    return guaranteeOf({check: 'durability', rule: 'write-lost-at-end', program});
   const isOld = record.operations.some((one) => one.id === finding.operations?.[0] && isOutdated(one, record));
   return guaranteeOf(finding.check === 'linearizability' && isOld ? {...finding, rule: 'stale-read'} : finding);
 }

@@ -1,6 +1,7 @@
 // history/findings/independent.ts: findings that hide nothing else, such as a data race or the crash of a proxy. A build
 // can have several in every run, and they have nothing to do with its other failures. So such a finding does not end its
 // run, and is counted, accepted, compared and shrunk by itself. The trait `independent` of its check or rule says so.
+// So is any finding that names a client or proxy of etcd.
 import type {Independence} from './checks/check.ts';
 import {checkNamed} from './checks.ts';
 import type {Rule} from './rule.ts';
@@ -10,14 +11,22 @@ import {RULES} from './rules.ts';
 interface OfRule {
   readonly check: string;
   readonly rule?: string | undefined;
+  readonly program?: string | undefined;
 }
 
 const BY_NAME: ReadonlyMap<string, Rule<never>> = new Map(Object.entries(RULES));
 
 export const ruleNamed = (name = ''): Rule<never> | undefined => BY_NAME.get(name);
 
-const independenceOf = ({check, rule}: OfRule): Independence | undefined =>
+const traitOf = ({check, rule}: OfRule): Independence | undefined =>
   ruleNamed(rule)?.independent ?? checkNamed(check).independent;
+
+/** Is it a finding of an ordinary check about calls through a client or proxy? The bug can be that program's or a member's. */
+export const isSeenThrough = (finding: OfRule): boolean =>
+  finding.program !== undefined && traitOf(finding) === undefined;
+
+const independenceOf = (finding: OfRule): Independence | undefined =>
+  isSeenThrough(finding) ? 'violation' : traitOf(finding);
 
 export const isIndependent = (finding: OfRule): boolean => independenceOf(finding) !== undefined;
 

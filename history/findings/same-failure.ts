@@ -3,6 +3,7 @@
 //   finding's `detail`, it is the exact signature, which an accept file lists.
 // - symptom: also the same if clients send other requests, as they do in a run that is shrunk or has a fix.
 
+import {isIntermediary} from '../through.ts';
 import {checkNamed} from './checks.ts';
 import type {Finding} from './finding.ts';
 import {isDifference, isIndependent} from './independent.ts';
@@ -95,9 +96,9 @@ export const isExit = ({rule, error}: Identity): boolean =>
   rule === 'member-exited' || (rule === 'case-failed' && error !== undefined);
 
 /** Did a client receive wrong data from the KV service? Which check notices it depends on what clients send next. */
-export function isWrongData({check}: Pick<Finding, 'check'>): boolean {
-  const {harm, independent} = checkNamed(check);
-  return independent === undefined && (harm === 'lost-write' || harm === 'wrong-data');
+export function isWrongData(finding: Pick<Finding, 'check' | 'program'>): boolean {
+  const {harm} = checkNamed(finding.check);
+  return !isIndependent(finding) && (harm === 'lost-write' || harm === 'wrong-data');
 }
 
 /** Rules that are a symptom together, apart from the other rules of their check. */
@@ -120,13 +121,17 @@ const SYMPTOMS: Readonly<Record<string, readonly RuleName[]>> = {
 export function symptomOf(finding: Identity): string {
   const {check, rule, watch, error = ''} = finding;
   const named = Object.entries(SYMPTOMS).find(([, rules]) => rules.some((one) => one === rule));
-  if (named !== undefined) return named[0];
+  if (named !== undefined && !isIndependent(finding)) return named[0];
   if (isWrongData(finding)) return 'wrong data';
   // A plan with fewer steps can show the same failure in another one.
   if (checkNamed(check).isBroad || isIndependent(finding))
     return signatureOf({...finding, step: undefined, excuse: undefined});
   return joined(check, watch === undefined ? undefined : 'watch', /^\D*/.exec(error)?.[0]);
 }
+
+/** The client or proxy of the finding that has this symptom. It follows the check and the rule. */
+export const programInSymptom = (symptom: string): string | undefined =>
+  symptom.split(': ').slice(2, 3).find(isIntermediary);
 
 /** What went wrong, in enough detail to tell bugs apart: the exact signature, in whichever step of a plan or a case. */
 export function exactSymptomOf(finding: Identity): string {

@@ -62,6 +62,8 @@ export interface ReportedCause extends Named {
   readonly title: string;
   /** The check that found it; it selects the test in JUnit. */
   readonly check: string;
+  /** The client or proxy of etcd that has failed, such as `grpc-proxy`. Absent: a member has. */
+  readonly intermediary?: string | undefined;
   /** Which runs fail, or what else is known, without a full stop: 'Fails in every cluster of one member'. */
   readonly detail?: string | undefined;
   /** `ids`: of the catalogue. `fixedIn`: '3.4.21'. */

@@ -12,11 +12,12 @@ import type {CampaignReport, ChangeSummary, ReportedCause} from './campaign-repo
 import {dotted, factsText, labelText, notesText, rateText, smallText} from './cause-words.ts';
 import {isFailing} from './failing.ts';
 import {nameText} from './named.ts';
-import {firstLine, runCountOf, scenariosText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
+import {firstLine, isOfProxy, runCountOf, scenariosText, sortedCauses, statusWord, tagOf, trustRows} from './words.ts';
 
 /** The notes of causes are shown as far as the whole text stays within this. */
 const LINES_MAX = 50;
 const SCENARIOS_NAMED = 6;
+const PROXY_CAUSES_SHOWN = 2;
 const UNDECIDED_SHOWN = 3;
 const TRIED_SHOWN = 20;
 const COSTS_EXPLAINED = 3;
@@ -35,7 +36,9 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const all = sortedCauses(report);
   // They are not the author's, and would push the rest off the screen. The page and the job summary have them whole.
   const old = all.filter((cause) => tagOf(cause) === 'old' && !isFailing(cause, report));
-  const causes = all.filter((cause) => !old.includes(cause));
+  const others = all.filter((cause) => !old.includes(cause));
+  const ofProxies = others.filter(isOfProxy).slice(PROXY_CAUSES_SHOWN);
+  const causes = others.filter((cause) => !ofProxies.includes(cause));
   // Every campaign misses some situations; the page lists them.
   const doubts = trustRows(report).filter(
     ({tone, items, isAlwaysShown}) => isAlwaysShown ?? (tone !== 'good' && items === undefined),
@@ -43,6 +46,13 @@ export function finalLines(report: CampaignReport, page?: string): string[] {
   const undecided = (report.trust.undecidedRuns ?? []).slice(0, UNDECIDED_SHOWN);
   const folder = page?.replace(/[^/\\]*$/, '') ?? '';
   const rest = [
+    ofProxies.length === 0
+      ? []
+      : wrapped(
+          `${counted(ofProxies.length, 'further cause')} in the proxies: ${ofProxies.map(oldText).join(', ')}`,
+          '  ',
+          '    ',
+        ),
     old.length === 0
       ? []
       : wrapped(`the baseline has ${old.length === 1 ? 'it' : 'them'} too: ${old.map(oldText).join(', ')}`, '  OLD  '),

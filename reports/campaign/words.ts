@@ -3,6 +3,7 @@
 import {isCasePath, listedName} from '../../base/case-path.ts';
 import {groupBy} from '../../base/group-by.ts';
 import {nameOfBuild} from '../../history/overrides.ts';
+import {RANK_OF_PROXIES, rankOfProgram} from '../../history/through.ts';
 import {COST} from '../baseline/cost-summary.ts';
 import {costText, costWarningText} from '../baseline/cost-words.ts';
 import {differentialRows} from '../baseline/differential-words.ts';
@@ -201,12 +202,21 @@ const TAGS = ['new', 'undecided', 'open', 'old', 'differs', 'resolved', 'accepte
 export const tagOf = ({status, comparison, isDifference}: ReportedCause): (typeof TAGS)[number] =>
   comparison?.verdict ?? (isDifference === true && isActive({status}) ? 'differs' : status);
 
-/** What changed comes first. Within a status, causes that are no known bug come first, then the frequent ones. */
+/** The proxies fail in many ways in each night. What a change has broken in one is the author's business, though. */
+export const isOfProxy = ({intermediary, comparison}: ReportedCause): boolean =>
+  rankOfProgram(intermediary) === RANK_OF_PROXIES && comparison?.verdict !== 'new';
+
+/**
+ * What changed comes first, and the proxies last. Within a status, members come before the client, causes that are no
+ * known bug before others, and then the frequent ones.
+ */
 export function sortedCauses({causes}: CampaignReport): ReportedCause[] {
   const isKnown = ({knownBug, bugOnModel}: ReportedCause) => Number((knownBug ?? bugOnModel) !== undefined);
   return causes.toSorted(
     (a, b) =>
+      Number(isOfProxy(a)) - Number(isOfProxy(b)) ||
       TAGS.indexOf(tagOf(a)) - TAGS.indexOf(tagOf(b)) ||
+      rankOfProgram(a.intermediary) - rankOfProgram(b.intermediary) ||
       isKnown(a) - isKnown(b) ||
       runCountOf(b) - runCountOf(a) ||
       (a.name < b.name ? -1 : 1),

@@ -7,19 +7,22 @@
 
 import {InputError} from '../../base/input-error.ts';
 import {findSuspect, suspectedDefect, suspicionOf} from '../../explain/cause/diagnose.ts';
-import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
+import {type Cure, type Diagnosis, failedRunIn} from '../../explain/cause/failure.ts';
 import {isBeyondLuck, isExactCure, isWholeWithout} from '../../explain/cause/proof.ts';
 import type {RecordedRun} from '../../explain/cause/record-repeatable.ts';
 import {repeatableOf} from '../../explain/cause/record-repeatable.ts';
 import {type Repeatable, without} from '../../explain/cause/repeatable.ts';
 import {candidatesIn} from '../../explain/cause/suspects.ts';
+import {failureOfMember} from '../../explain/cause/whose-bug.ts';
 import {Budget, EXPLANATION_EVENTS} from '../../explain/repeat/budget.ts';
 import {isRepeatable} from '../../history/engine.ts';
 import type {CheckName} from '../../history/findings/checks.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {exactSymptomOf} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isCasePlan} from '../../library/journal/record.ts';
 import {ACT_RULES} from '../../scenarios/known-bugs/acts.ts';
+import {parseRecordedPlan} from '../../scenarios/plan/plan.ts';
 import {isFixable} from '../../server-core/release/released.ts';
 import {fixesOf, nameOfCure} from './names.ts';
 
@@ -48,9 +51,11 @@ const unknownCause = (plant: string | undefined): Diagnosis => ({plant, cure: un
 
 /** `record`: a simulated run of this version, which has failed. */
 export async function attribute(record: RunRecord, place: string, known: KnownCauses): Promise<Attribution> {
+  const budget = new Budget(SEARCH_EVENTS);
+  // The model has no client or proxy of etcd, so no known bug can be switched off in such a run.
+  if (record.through !== undefined) return {diagnosis: whoseBug(record, place, budget), hasOther: false};
   const run = await repeatableIn(record, place);
   if (run === undefined) return {diagnosis: unknownCause(record.plant), hasOther: false};
-  const budget = new Budget(SEARCH_EVENTS);
   const found = await attributionOf(run, known);
   if (found.diagnosis.cure !== undefined) return found;
   // A run that needs a bug is listed with it. But the bug may only open the way for a second one, which has the symptom.
@@ -59,6 +64,13 @@ export async function attribute(record: RunRecord, place: string, known: KnownCa
     if (await isBeyondLuck(failure, without(cure), budget))
       return {diagnosis: suspicionOf(failure, cure), hasOther: true};
   return found;
+}
+
+/** A case has asked for its intermediary, so its failure keeps that name. */
+function whoseBug(record: RunRecord, place: string, budget: Budget): Diagnosis {
+  const run = isCasePlan(record.plan) ? undefined : failedRunIn(record, parseRecordedPlan(record.plan, place));
+  const isOfMember = run !== undefined && failureOfMember(run, budget) !== undefined;
+  return {...unknownCause(record.plant), isOpaque: true, ...(isOfMember && {isOfMember})};
 }
 
 /** For a campaign that must know at once whether a run is accepted. The search is made only if accepted bugs have acted. */

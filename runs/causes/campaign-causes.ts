@@ -3,11 +3,13 @@
 
 import {join} from 'node:path';
 import {isCasePath} from '../../base/case-path.ts';
-import type {Cure} from '../../explain/cause/failure.ts';
+import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {EXPLAIN_SECONDS_MIN} from '../../explain/save-explanation.ts';
 import {selectionOf} from '../../history/counted-findings.ts';
+import {isSeenThrough} from '../../history/findings/independent.ts';
 import {signatureOf, symptomOf} from '../../history/findings/same-failure.ts';
 import {buildsIn} from '../../history/overrides.ts';
+import {RANK_OF_PROXIES} from '../../history/through.ts';
 import type {FailOn} from '../../reports/campaign/campaign-report.ts';
 import {isFailing} from '../../reports/campaign/failing.ts';
 import {isFixable} from '../../server-core/release/released.ts';
@@ -21,10 +23,11 @@ import type {ResultLine} from '../output/result-line.ts';
 import type {AcceptedFailures} from '../results/accepted-failures.ts';
 import type {CampaignSpec, RunKey} from '../spec.ts';
 import type {Replayed, ReplayTask} from '../state/replay.ts';
-import {replayTasks} from '../state/replay-tasks.ts';
+import {rankOfReplay, replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
+import {namedFor, nameWithoutIntermediary, rankOfCause} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
@@ -68,6 +71,10 @@ export interface CausesOptions extends Pick<PagesOptions, 'changes'> {
 
 /** Runs with one finding that wait for their experiment. Further ones are counted, and get none. */
 const WAITING_MAX = 1_000;
+/** The proxies fail in a dozen ways in every night. The state keeps explanations, so later nights get to the others. */
+const PROXY_EXPLANATIONS_MAX = 2;
+/** A replay or an explanation for a proxy gets at most one of so many parts of the time that is left for such work. */
+const PARTS_FOR_PROXY = 4;
 
 export class CampaignCauses {
   /** Set if the work for causes was ended from outside. */
@@ -86,6 +93,7 @@ export class CampaignCauses {
   /** The open causes that this campaign or its shards should replay. */
   private readonly dueReplays: readonly string[];
   private readonly explanations: Explanations;
+  private proxyExplanationCount = 0;
 
   constructor(options: CausesOptions) {
     this.options = options;
@@ -226,11 +234,12 @@ export class CampaignCauses {
 
   /**
    * Real runs cannot be repeated, and accepted ones need no experiment: their finding names them. So it does with a
-   * baseline, where the comparison is the experiment.
+   * baseline, where the comparison is the experiment, unless it is open whether a member or an intermediary has failed.
    */
   private place(run: KeptRun, {isQuiet = false} = {}): void {
     const {binaries, baseline} = this.options.spec;
-    const isNamed = run.isAccepted || binaries.length > 0 || baseline !== undefined || onlyDiffers(run);
+    const isOnlyCompared = baseline !== undefined && (!isSeenThrough(run.finding) || run.twinVerdict === 'old');
+    const isNamed = run.isAccepted || binaries.length > 0 || isOnlyCompared || onlyDiffers(run);
     const decision = this.decided.get(keyOfFailure(run));
     if (decision !== undefined) this.join(decision[0], {...run, hasOther: decision[1]}, {isQuiet: true});
     else if (isNamed) this.join(run.findingName, run, {isQuiet});
@@ -241,7 +250,8 @@ export class CampaignCauses {
     }
   }
 
-  private join(name: string, run: KeptRun, {isQuiet = false} = {}): void {
+  private join(name: string, given: KeptRun, {isQuiet = false} = {}): void {
+    const run = namedFor(name, given);
     const group = groupIn(this.causes, name);
     const isFirst = group.counts.length === 0;
     countIn(group, {like: run, count: 1});
@@ -253,7 +263,7 @@ export class CampaignCauses {
   }
 
   private settle(run: KeptRun, {diagnosis, hasOther}: Attribution): Group {
-    const group = groupIn(this.causes, nameOfCure(diagnosis) ?? run.findingName);
+    const group = groupIn(this.causes, nameOf(run, diagnosis));
     if (group.diagnosis === undefined || group.diagnosis.isUndecided === true) group.diagnosis = diagnosis;
     this.decided.set(keyOfFailure(run), [group.name, hasOther]);
     this.join(group.name, {...run, hasOther});
@@ -339,14 +349,19 @@ export class CampaignCauses {
   }
 
   private nextReplay(secondsLeft: number, {replaySeconds = Number.POSITIVE_INFINITY}: Turns): ReplayTask | undefined {
-    const openCount = this.toReplay.filter(({isResolved}) => !isResolved).length;
     const task = replaySeconds > 0 ? this.toReplay.shift() : undefined;
     if (task === undefined || !Number.isFinite(replaySeconds)) return task;
+    const rank = rankOfReplay(task);
+    const openCount = [task, ...this.toReplay].filter((one) => !one.isResolved && rankOfReplay(one) <= rank).length;
+    const partCount = Math.max(1, openCount) * (rank === RANK_OF_PROXIES ? PARTS_FOR_PROXY : 1);
     // A replay that the time limit ends has no result at all.
-    return {...task, secondsMax: Math.min(replaySeconds / Math.max(1, openCount), secondsLeft / 2)};
+    return {...task, secondsMax: Math.min(replaySeconds / partCount, secondsLeft / 2)};
   }
 
-  /** New causes come first, then those that no night has explained, and then explanations that were cut short. */
+  /**
+   * Members come first, then the client, then the proxies. For each, new causes come first, then those that no night has
+   * explained, and then explanations that were cut short.
+   */
   private nextExplanation(
     isWanted: (group: Group) => boolean,
     secondsLeft: number,
@@ -361,17 +376,30 @@ export class CampaignCauses {
     const waiting = [...this.causes.values()].filter(
       (group) => isWanted(group) && this.awaitsExplanation(group, turns),
     );
-    for (const group of waiting.sort((a, b) => placeOf(a) - placeOf(b))) {
+    for (const group of waiting.sort((a, b) => rankOfCause(a) - rankOfCause(b) || placeOf(a) - placeOf(b))) {
+      // What a change has broken in a proxy is as urgent as any other failure.
+      const isRationed =
+        rankOfCause(group) === RANK_OF_PROXIES && baseline === undefined && Number.isFinite(secondsLeft);
+      if (isRationed && (turns.expectsCauses === true || this.proxyExplanationCount >= PROXY_EXPLANATIONS_MAX)) break;
       const decided = this.comparisons.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];
       const source = run && this.sourceOf(run);
       if (run === undefined || source === undefined) continue;
-      const rivalCount = waiting.filter((one) => placeOf(one) === placeOf(group)).length;
+      const rivals = waiting.filter(
+        (one) => rankOfCause(one) === rankOfCause(group) && placeOf(one) === placeOf(group),
+      );
+      const rivalCount = isRationed ? PARTS_FOR_PROXY : rivals.length;
       const secondsMax = secondsToExplain(turns, {secondsLeft, eventCount: run.eventCount, rivalCount});
       if (secondsMax === 0) continue;
       this.tried.add(group);
-      const names = {name: group.name, findingName: run.findingName, keepsName: baseline !== undefined};
+      if (isRationed) this.proxyExplanationCount++;
+      const names = {
+        name: group.name,
+        findingName: run.findingName,
+        memberName: nameWithoutIntermediary(run),
+        keepsName: baseline !== undefined,
+      };
       const known = {reduced: decided?.reduced, changed: baseline?.changed};
       const out = this.explanations.outFor(group);
       return [{kind: 'explain', run: source, out, program, secondsMax, ...names, ...known}, run];
@@ -403,7 +431,7 @@ export class CampaignCauses {
     // An explanation confirms its cause with many seeds, so it decides over the first experiment, unless it is undecided.
     const decides = diagnosis.isUndecided !== true && !task.keepsName;
     const isProven = asked.explanation !== undefined && asked.diagnosis?.certainty === 'proven';
-    if (decides && !isProven && (nameOfCure(diagnosis) ?? run.findingName) !== asked.name) {
+    if (decides && !isProven && nameOf(run, diagnosis) !== asked.name) {
       removeFrom(asked, run);
       asked.small = undefined;
       this.explanations.drop(asked);
@@ -441,6 +469,9 @@ export class CampaignCauses {
     this.place({...replay.failed, isAccepted}, {isQuiet});
   }
 }
+
+const nameOf = (run: KeptRun, diagnosis: Diagnosis): string =>
+  nameOfCure(diagnosis) ?? (diagnosis.isOfMember === true ? nameWithoutIntermediary(run) : run.findingName);
 
 function groupIn(groups: Map<string, Group>, name: string): Group {
   const group = groups.get(name) ?? {name, counts: [], runs: []};

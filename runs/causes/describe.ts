@@ -6,7 +6,7 @@ import {listedName} from '../../base/case-path.ts';
 import type {Cure, Diagnosis} from '../../explain/cause/failure.ts';
 import {cutInside} from '../../explain/story/causality/phrases.ts';
 import {checkNamed} from '../../history/findings/checks.ts';
-import {isIndependent} from '../../history/findings/independent.ts';
+import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import {assertionOf} from '../../history/findings/same-failure.ts';
 import {releasesIn} from '../../library/file/release-range.ts';
 import {baselinePagePath} from '../../reports/baseline/baseline-page.ts';
@@ -22,6 +22,7 @@ import {KNOWN_BUGS} from '../../scenarios/known-bugs/catalogue.ts';
 import {versionOf} from '../../server-core/release/release.ts';
 import {RELEASED} from '../../server-core/release/released.ts';
 import {notCompared} from '../baseline/runs/compare-failure.ts';
+import {blamedFinding} from './culprits.ts';
 import type {Entry} from './entries.ts';
 import {groupsOf, isDifferenceEntry} from './entries.ts';
 import type {Found, KeptRun} from './found.ts';
@@ -79,11 +80,12 @@ function titleOfEntry(entry: Entry, first: KeptRun | undefined, proven: Cure | u
     return stored ?? headline(checkNamed(must(earlier, 'a cause has a run or a past').check).title).title;
   // A title that readers know stays.
   const known = (earlier?.isExplained === true ? stored : undefined) ?? explanationOf(entry)?.title ?? stored;
-  const {title, isForClients} = guaranteeOf(first.finding);
+  const finding = blamedFinding(first);
+  const {title, isForClients} = guaranteeOf(finding);
   const told = known === title ? undefined : known;
   // A rule between members says little to a user.
   const ofBug = isForClients ? undefined : knownBugOf(proven, [])?.title;
-  return ofBug && (told ?? ofBug) === ofBug ? ofBug : titleOf(first.finding, first.scenario, told);
+  return ofBug && (told ?? ofBug) === ofBug ? ofBug : titleOf(finding, first.scenario, told);
 }
 
 function knownBugOf(cure: Cure | undefined, releases: readonly string[]): ReportedCause['knownBug'] {
@@ -107,7 +109,8 @@ function detailOf(entry: Entry, {cure, title}: ReturnType<typeof factsOf>, date:
   const likes = likesOf(entry);
   const finding = likes[0]?.finding;
   const hasWholeMessage =
-    isDifferenceEntry(entry) || (finding !== undefined && isIndependent(finding) && finding.error === undefined);
+    isDifferenceEntry(entry) ||
+    (finding !== undefined && isIndependent(finding) && !isSeenThrough(finding) && finding.error === undefined);
   const said =
     cure === undefined &&
     likes.every(({experiment}) => experiment === undefined) &&
@@ -182,11 +185,13 @@ export function reportedCause(
   const isSmall = replayed === small || replayed === ofReplay;
   const {faults, operations, steps, requests} = (isSmall ? explanation : undefined) ?? {};
   const {cure, releases} = facts;
+  const intermediary = likesOf(entry).map(blamedFinding)[0]?.program;
   return {
     ...reportedNames(name),
     status,
     title: facts.title,
     check: facts.check,
+    ...(intermediary !== undefined && {intermediary}),
     detail: [detailOf(entry, facts, date), isReal || comparison?.isUnfinished ? '' : earlyEndOf(entry, found)]
       .filter(Boolean)
       .join('. '),

@@ -69,6 +69,8 @@ export interface ExplainTask extends Known {
   /** Of the cause; and of the finding, in case the explanation finds no bug. */
   readonly name: string;
   readonly findingName: string;
+  /** In case a finding that names a client or proxy turns out to be a member's. */
+  readonly memberName?: string;
   /** The cause keeps its name whatever the explanation finds. */
   readonly keepsName: boolean;
   /** About the time that it may take. Absent: its limit is one of work. */
@@ -159,13 +161,15 @@ async function recordOf(run: RunSource): Promise<RunRecord | undefined> {
 }
 
 async function explain(record: RunRecord, task: ExplainTask, isHurried: () => boolean): Promise<CauseAnswer> {
-  const {out, program, name, findingName, run} = task;
+  const {out, program, name, findingName, memberName = findingName, run} = task;
   let why = 'it does not fail a second time';
   const output: UserOutput = {program, progress: {show: () => {}, clear: () => {}}, warn: (line) => (why = line)};
-  const decides = ({isUndecided, certainty}: Diagnosis): boolean =>
-    isUndecided !== true && (certainty === 'proven' || !isHurried());
+  const decides = ({isUndecided, certainty, isOfMember}: Diagnosis): boolean =>
+    isUndecided !== true && (certainty === 'proven' || isOfMember === true || !isHurried());
+  const nameOf = (failure: Diagnosis): string =>
+    nameOfCure(failure) ?? (failure.isOfMember === true ? memberName : findingName);
   const folderFor = (failure: Diagnosis): FolderChoice => ({
-    wanted: join(out, folderOfCause(task.keepsName || !decides(failure) ? name : (nameOfCure(failure) ?? findingName))),
+    wanted: join(out, folderOfCause(task.keepsName || !decides(failure) ? name : nameOf(failure))),
     // A second explanation of one cause must not look like another cause.
     otherwise: runFolder(out, record),
   });

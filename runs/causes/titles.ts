@@ -1,12 +1,12 @@
 // runs/causes/titles.ts: the title of a cause. It fits into a line beside its status and its rate, and tells the cause from the others.
 
 import {listedName} from '../../base/case-path.ts';
-import {isDifference, ruleNamed} from '../../history/findings/independent.ts';
+import {isDifference, isSeenThrough, ruleNamed} from '../../history/findings/independent.ts';
 import {assertionOf, type Identity} from '../../history/findings/same-failure.ts';
 import type {ReportedCause} from '../../reports/campaign/campaign-report.ts';
 import {TITLE_LENGTH_MAX} from '../../reports/campaign/cause-words.ts';
 import {nameText} from '../../reports/campaign/named.ts';
-import {guaranteeOf} from '../../reports/guarantees.ts';
+import {guaranteeOf, withProgram} from '../../reports/guarantees.ts';
 import {clipped} from '../../reports/wrap.ts';
 
 /** What Go and gRPC put before every message. */
@@ -16,6 +16,11 @@ export const withoutPreamble = (error: string): string => error.replace(PREAMBLE
 
 /** `told`: the title from a story or from an earlier night. It gets the facts of the finding, unless it has some. */
 export function titleOf(finding: Identity, scenario: string, told?: string): string {
+  if (isSeenThrough(finding)) {
+    const {program, ...plain} = finding;
+    const prefix = `${program}: `;
+    return withProgram(titleOf(plain, scenario, told?.startsWith(prefix) ? told.slice(prefix.length) : told), program);
+  }
   if (told?.includes(': ') === true) return told;
   const {rule, program, detail, reason, expectation} = finding;
   const error = withoutPreamble(finding.error ?? '');

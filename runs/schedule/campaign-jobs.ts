@@ -1,11 +1,13 @@
 // runs/schedule/campaign-jobs.ts: the job of a campaign's run, with what the report needs measured, and with a plan that the
 // state has kept. Guarantee: it depends only on the run, so it is the same on any thread and in a campaign that is continued.
+
 import {join} from 'node:path';
 import {groupBy} from '../../base/group-by.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
+import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withChangeStalls} from '../../scenarios/search/change-stalls.ts';
 import type {Job} from '../jobs/job.ts';
@@ -52,6 +54,7 @@ export function jobsWithFolders(spec: CampaignSpec, {out, local, stored}: Folder
     functions.filter((name) => changeIn(spec)?.changed.includes(name)).length;
   const own = stored
     .filter(({plan}) => releasesOf(plan).every((release) => releases.includes(release)))
+    .filter(({plan}) => missingIntermediary(plan, engineOf(spec)) === undefined)
     .filter((_, index) => index % shard.count === shard.index - 1)
     .sort((a, b) => changedCount(b) - changedCount(a));
   const plans = groupBy(own, ({scenario}) => scenario);

@@ -1,6 +1,9 @@
 // runs/state/replay-tasks.ts: which earlier failures a campaign replays, and in which order.
+
 import {join} from 'node:path';
 import type {Rate} from '../../explain/fix/rate.ts';
+import {programInSymptom} from '../../history/findings/same-failure.ts';
+import {rankOfProgram} from '../../history/through.ts';
 import {REPLAYS_FOLDER} from '../causes/found.ts';
 import {printedNameOf} from '../causes/names.ts';
 import type {LocalFiles} from '../local-files.ts';
@@ -15,7 +18,9 @@ interface Campaign {
   readonly local?: LocalFiles | undefined;
 }
 
-/** Shards divide them. Open causes come first, and of those, the ones for which the last nights had no time. */
+export const rankOfReplay = ({small}: ReplayTask): number => rankOfProgram(programInSymptom(small.symptom));
+
+/** Shards divide them. Those of members come first, then open causes, and of those, the ones for which the last nights had no time. */
 export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   if (local === undefined) return [];
   const nights = nightsBefore(state, spec.id);
@@ -35,7 +40,10 @@ export function replayTasks({out, state, spec, local}: Campaign): ReplayTask[] {
   return tasks
     .sort((a, b) => Number(a.isResolved) - Number(b.isResolved))
     .filter((_, at) => at % spec.shard.count === spec.shard.index - 1)
-    .sort((a, b) => Number(a.isResolved) - Number(b.isResolved) || lastOf(a) - lastOf(b));
+    .sort(
+      (a, b) =>
+        rankOfReplay(a) - rankOfReplay(b) || Number(a.isResolved) - Number(b.isResolved) || lastOf(a) - lastOf(b),
+    );
 }
 
 /** Among all runs of the nights that have had it. A plan that has failed once is at least as likely to fail as any plan. */

@@ -28,6 +28,7 @@ import {isCasePlan} from '../../library/journal/record.ts';
 import {listed} from '../../reports/format.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import {type Plan, parseRecordedPlan} from '../../scenarios/plan/plan.ts';
+import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {minorOf} from '../../server-core/release/release.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import type {SmallCase, Trials} from '../causes/found.ts';
@@ -142,6 +143,8 @@ function variantsOf(task: ReplayTask): Variant[] {
   const builds = buildsIn(job.overrides);
   return replacements(task, parseRecordedPlan(plan, 'its plan').cluster.release).flatMap((replaced) => {
     const changed = planForBuilds(plan, replaced, builds);
+    const missing = missingIntermediary(changed, engineOf(job));
+    if (missing !== undefined) throw missing;
     const {moved, doubt} = findPlaces(small.places ?? [], (release) => builds?.[replaced.get(release) ?? release]);
     const [unknown] = small.places === undefined ? placesNamedIn(changed) : [];
     return plansWithMovedPlaces(changed, moved).map((one) => ({

@@ -2,13 +2,15 @@
 // a flag that they lack. That is never a verdict about etcd.
 
 import {SetupProblem} from '../../base/input-error.ts';
-import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {locateBuild, noDriverIn} from '../../cluster/binary/build-file.ts';
 import {restoreTools, toolNextTo} from '../../cluster/binary/tool-commands.ts';
+import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
 import type {Engine} from '../../history/engine.ts';
 import type {Build} from '../../history/overrides.ts';
+import {usesDriver} from '../../history/uses-driver.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
 import {requireFlags} from './binary-flags.ts';
-import type {Plan} from './plan-schema.ts';
+import {newestReleaseOf, type Plan} from './plan-schema.ts';
 
 function problemIn(check: () => unknown): SetupProblem | undefined {
   try {
@@ -29,8 +31,17 @@ export function missingTool({steps}: Plan, builds: Readonly<Record<string, Build
   return restoring.map((release) => builds[release] && missingRestoreTool(release, builds[release])).find(Boolean);
 }
 
+/** Why this engine cannot start the client or proxy that the plan needs; undefined: it can. */
+export function missingIntermediary(plan: Plan, engine: Engine): SetupProblem | undefined {
+  if (engine.program === 'model' || engine.clock === 'real')
+    return plan.through && needsBinaryFor(plan.through.program);
+  const build = engine.binaries[newestReleaseOf(plan)];
+  return usesDriver(plan) && build !== undefined && build.driver === undefined ? noDriverIn(build) : undefined;
+}
+
 export function setupProblemOf(plan: Plan, engine: Engine): SetupProblem | undefined {
-  if (engine.program === 'model' || engine.clock === 'real') return undefined;
+  const missing = missingIntermediary(plan, engine);
+  if (missing !== undefined || engine.program === 'model' || engine.clock === 'real') return missing;
   const hasDetector = (): boolean => Object.values(engine.binaries).some((one) => hasRaceDetector(locateBuild(one)));
   const needsDetector = engine.only?.some(({as}) => as === 'race') === true;
   if (needsDetector && engine.client === undefined && !hasDetector())

@@ -1,0 +1,12 @@
+// scenarios/plan/without-through.ts: the same plan with callers who reach the members directly.
+import {type Fault, isClientFault} from '../../cluster/faults/fault-schema.ts';
+import type {Plan} from './plan.ts';
+
+const isAimedAtProgram = (fault: Fault): boolean =>
+  isClientFault(fault) || fault.target.who === 'replica' || fault.target.who === 'lock-holder';
+
+/** The faults that are aimed at the intermediary go with it. */
+export function withoutThrough(whole: Plan): Plan {
+  const {through, ...plan} = whole;
+  return through === undefined ? whole : {...plan, faults: plan.faults.filter((one) => !isAimedAtProgram(one))};
+}
