@@ -12,6 +12,7 @@ const RULE_OF = {
   'no-header': 'response-without-header',
   'unknown-watch': 'response-for-unknown-watch',
   'watch-id-in-use': 'watch-id-in-use',
+  'other-watch-id': 'watch-id-replaced',
   'misplaced-events': 'events-in-wrong-response',
   fragment: 'events-in-wrong-response',
   'after-end': 'response-for-unknown-watch',

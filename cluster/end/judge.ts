@@ -126,6 +126,7 @@ export function evidenceIn({port, end, history, leaseCheckpoints, tokenTtlUs}: S
     ...(leases.length === 0 || leaseCheckpoints === undefined ? {} : {leaseCheckpoints}),
     ...(tokenTtlUs === undefined ? {} : {tokenTtlUs}),
     ...(through === undefined ? {} : {through: through.program}),
+    ...(through?.firstCaller !== undefined && {firstCallerThrough: through.firstCaller}),
     ...(history === 'partial' ? {} : {...seen, ...(settled === undefined ? {} : {settled})}),
   };
 }

@@ -98,7 +98,7 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
 }
 
 /** The checks need the member that has answered, and not the client or proxy in between. */
-function ofMember({through}: Recorder, method: Method, result: CallResult): CallResult {
+export function ofMember({through}: Recorder, method: Method, result: CallResult): CallResult {
   if (result.kind === 'error') {
     const isOfProxy = through?.program === 'grpc-proxy' && result.code === 'Unknown';
     return isOfProxy ? {...result, effect: effectBehindProxy(result, method)} : result;

@@ -36,7 +36,8 @@ export const userNameOf = ({user, token}: Pick<ClientOptions, 'user' | 'token'>)
   user?.name ?? (token === undefined ? undefined : TOKEN_OWNER);
 
 export class RecordedClient extends Client {
-  private readonly recorder: Recorder;
+  /** A client that gets other endpoints can belong to another history. */
+  recorder: Recorder;
   private readonly index: number;
   private readonly isHeld: () => boolean;
 

@@ -11,7 +11,7 @@ import type {Recorder} from './recorder.ts';
 import {WatchStream} from './watch-stream.ts';
 
 export class RecordedWatcher extends Watcher {
-  private readonly recorder: Recorder;
+  recorder: Recorder;
   private readonly recordings = new WeakMap<WatchOptions, WatchRecording>();
 
   constructor(client: Client, recorder: Recorder) {

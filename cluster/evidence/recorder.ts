@@ -45,6 +45,8 @@ type WritableLease = Omit<LeaseLog, 'lastSentUs'> & {readonly renewals: LeaseRen
 
 export interface RecordedIntermediary {
   readonly program: IntermediaryName;
+  /** See `firstCallerThrough` of a record. */
+  readonly firstCaller?: number | undefined;
   /** The member whose response this endpoint has passed on. Empty: it is not known. Undefined: the endpoint is a member. */
   memberBehind(endpoint: string, response: object): string | undefined;
 }
@@ -182,7 +184,8 @@ export class Recorder {
    * A member has sent a message for which the history has no other place. Only the first of each kind is kept, because a member can
    * repeat it without an end.
    */
-  unexpected(member: string, response: Omit<UnexpectedResponse, 'kind'>): void {
+  unexpected(host: string, response: Omit<UnexpectedResponse, 'kind'>): void {
+    const member = this.through?.memberBehind(host, {}) === undefined ? host : this.through.program;
     const {method, problem, end, watch} = response;
     const kind = [member, method, problem, end, watch === undefined].join();
     if (this.unexpectedKinds.has(kind)) return;

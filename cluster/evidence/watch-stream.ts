@@ -1,7 +1,9 @@
 // cluster/evidence/watch-stream.ts: follows the ids on one stream of watches, for all kinds of clients. It says which watches a response
 // is for, and records each response that is for none. etcd: rpc.proto, service Watch; serverWatchStream.recvLoop and sendLoop.
+
 import type {ResponseProblem, UnexpectedResponse} from '../../history/unexpected-response.ts';
 import type {WatchRequest, WatchResponse} from '../../server-core/etcdserverpb/watch-messages.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import {NO_WATCH} from '../../server-core/watch/watcher.ts';
 import type {WatchRecording} from './record-watch.ts';
 import type {Recorder} from './recorder.ts';
@@ -14,6 +16,8 @@ interface Asked {
   /** Undefined: it is not recorded. */
   readonly recording: WatchRecording | undefined;
   readonly allowsFragments: boolean;
+  /** 0: the server chooses one. */
+  readonly chosenId: WatchId;
   /** What the client has cancelled since. It may know the id, because it has chosen it. */
   readonly cancelled: WatchId[];
 }
@@ -59,7 +63,8 @@ export class WatchStream {
 
   /** `recording`: of the watch that the request creates. Returns the open watch that it cancels. */
   sent({create, cancel}: WatchRequest, recording: WatchRecording | undefined): WatchRecording | undefined {
-    if (create !== undefined) this.asked.push({recording, allowsFragments: create.fragment, cancelled: []});
+    if (create !== undefined)
+      this.asked.push({recording, allowsFragments: create.fragment, chosenId: create.watchId, cancelled: []});
     if (create !== undefined || cancel === undefined) return undefined;
     const {watchId} = cancel;
     for (const {cancelled} of this.asked) cancelled.push(watchId);
@@ -72,12 +77,13 @@ export class WatchStream {
   created({watchId, canceled, header, events}: WatchResponse): Creation | undefined {
     const asked = this.asked.shift();
     if (asked === undefined) return void this.report('unrequested');
-    const {recording, allowsFragments, cancelled} = asked;
+    const {recording, allowsFragments, chosenId, cancelled} = asked;
     const watch = recording?.id;
     if (events.length > 0) this.report('misplaced-events', {watch});
     // The id in a rejection can be that of another watch, and those of grpc-proxy have no header.
     if (canceled) return {recording, outcome: 'rejected'};
     if (header === undefined) this.report('no-header', {watch});
+    if (chosenId !== 0 && watchId !== chosenId && this.takesIds) this.report('other-watch-id', {watch});
     const known = this.ids.get(watchId);
     if (typeof known === 'object' && known.end === undefined && !known.isCancelled)
       this.report('watch-id-in-use', {watch});
@@ -115,6 +121,12 @@ export class WatchStream {
     if (isEnd) known.end ??= kind;
     const recording = isEnd ? this.close(watchId) : this.open.get(watchId);
     return recording === undefined ? [] : [recording];
+  }
+
+  /** Earlier releases ignore the field. */
+  private get takesIds(): boolean {
+    const {oldestRelease} = this.recorder;
+    return oldestRelease !== undefined && isSince(oldestRelease, '3.4.0');
   }
 
   private close(id: WatchId): WatchRecording | undefined {

@@ -15,7 +15,7 @@ import type {CallId, FaultedProgram, Replicas} from '../evidence/program-activit
 import {CLIENT_PORT} from '../members/member-program.ts';
 import type {GateTap} from '../outside/gate.ts';
 import {ProgramConnections} from '../outside/program-connections.ts';
-import type {ClusterPort, GuestExit, Guests} from '../port.ts';
+import type {ClusterPort, GuestExit, GuestProcess, Guests} from '../port.ts';
 import {TLS_PORTS} from '../setup/member-tls.ts';
 import {SimulatedCluster} from '../simulated/simulated-cluster.ts';
 import type {DriverTls} from '../tls/driver-tls.ts';
@@ -38,9 +38,11 @@ export interface IntermediaryOptions {
   readonly release: string;
   /** The machines that it gets as endpoints. */
   readonly members: readonly string[];
+  /** The lowest number of a client that calls through it. Default: that of the listed requests of a plan. */
+  readonly firstCaller?: number;
 }
 
-const needsBinaryFor = (program: IntermediaryName): SetupProblem =>
+export const needsBinaryFor = (program: IntermediaryName): SetupProblem =>
   new SetupProblem(`requests through ${program} need real members on the virtual clock: add --binary PATH`);
 
 export class Intermediary implements FaultedProgram, Replicas {
@@ -56,6 +58,8 @@ export class Intermediary implements FaultedProgram, Replicas {
   private readonly connections: ProgramConnections;
   private readonly endListeners: (() => void)[] = [];
   private processCount = 0;
+  /** Of its latest process. */
+  private serves: GuestProcess['serves'] | undefined;
   /** It doubles while processes exit before they serve, because each start takes much of a run's time. */
   private restartUs = RESTART_US;
   /** How many faults keep it down. */
@@ -78,11 +82,20 @@ export class Intermediary implements FaultedProgram, Replicas {
     this.machine = port.guests.machine(program);
     this.connections = new ProgramConnections(port, this);
     port.machines.clients.rules.isOfUser = false;
-    port.recorder.through = {program, memberBehind: (endpoint, response) => this.memberBehind(endpoint, response)};
+    port.recorder.through = {
+      program,
+      firstCaller: options.firstCaller,
+      memberBehind: (endpoint, response) => this.memberBehind(endpoint, response),
+    };
     if (program === 'grpc-proxy') port.recorder.leftOut.add('members-behind-proxy');
     // Operators restart the clients of a cluster that they have restored, because its revisions can be lower.
     port.onNewLineage(() => this.takeDown(program, 'kill')());
     this.startSoon(0);
+  }
+
+  /** Its latest process has begun to accept connections. */
+  get hasServed(): boolean {
+    return this.serves?.ready() === true;
   }
 
   /** Where a caller connects who means this member. Only the driver reads the name, for calls that concern one member. */
@@ -188,6 +201,7 @@ export class Intermediary implements FaultedProgram, Replicas {
         },
       },
     });
+    this.serves = serves;
   }
 
   private dialled(socket: Connection, number: number, tap: GateTap): Connection {

@@ -3,6 +3,7 @@
 // Guarantee: a run is the same with and without a transcript.
 
 import type {Fiber} from '../../base/env/fiber.ts';
+import {isIntermediary} from '../../history/through.ts';
 import type {ClientPayload} from '../../server-core/api/payloads.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {StartSpec} from '../port.ts';
@@ -17,12 +18,15 @@ export interface TimedMessage {
 /** `aside`: etcdsim only looks at the cluster, waits for it, or executes a step. */
 export type Purpose = 'test' | 'aside';
 
-const HOSTS_ASIDE: readonly string[] = ['status', 'end', 'end-of-run', 'operator', 'tools', 'faults'];
+const HOSTS_ASIDE: readonly string[] = ['status', 'end', 'end-of-run', 'final-read', 'operator', 'tools', 'faults'];
 
 interface Exchange {
   /** The machine of the client. */
   readonly host: string;
+  /** With `through`, it is only the one that the caller has meant. */
   readonly member: string;
+  /** The client or proxy of etcd that has got it. What that sends to the members is not transcribed. */
+  readonly through?: string;
   readonly purpose: Purpose;
 }
 
@@ -83,15 +87,17 @@ export class Transcript {
     return this.purposes.get(host) ?? 'test';
   }
 
-  /** Listens to one connection of a client, and passes everything on to `other`. */
-  tap(host: string, member: string, nowUs: () => number, other?: PayloadTap): PayloadTap {
+  /** Listens to one connection of a client, and passes everything on to `other`. `server`: m1, or m1.grpc-proxy. */
+  tap(host: string, server: string, nowUs: () => number, other?: PayloadTap): PayloadTap {
+    const [meant = '', through] = server.split('.');
+    const to = isIntermediary(through) ? {member: meant, through} : {member: server};
     const open = new Map<number, TranscribedCall>();
     const pages = new Map<number, TranscribedPage>();
     const callOf = (payload: ClientPayload) => ('id' in payload ? open.get(payload.id) : undefined);
     return {
       sent: (payload) => {
         other?.sent(payload);
-        const exchange = {host, member, purpose: this.purposeOf(host)};
+        const exchange = {host, ...to, purpose: this.purposeOf(host)};
         if (payload.kind === 'http' && payload.isPing !== true) {
           const page = {...exchange, atUs: nowUs(), request: payload, response: undefined};
           pages.set(payload.id, page);

@@ -194,18 +194,21 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
     return withWireProtocols(
       env,
       (address) => !this.servesGrpc(address),
-      (address) => this.tapOf(network.hostAt(address), env.network.host),
+      (address) => this.tapOf(network.hostAt(address), env.network.host, address),
       (address) => this.options.deployment?.tokenFor?.(databaseAt(address)),
     );
   }
 
   /** For a new connection of a client to a binary, whose responses are compared with the model. */
-  tapOf(member: string, host = PROGRAM): PayloadTap | undefined {
+  tapOf(member: string, host = PROGRAM, address = ''): PayloadTap | undefined {
     if (!(this.view instanceof BinaryView)) return undefined;
     const compared = this.view.tapOf(member);
+    const program = this.recorder.through?.program;
+    // A call through an intermediary is transcribed once, at its caller.
+    const transcript = program !== undefined && host === PROGRAM ? undefined : this.options.transcript;
     return this.recordingMalformed(
       member,
-      this.options.transcript?.tap(host, member, this.nowUs, compared) ?? compared,
+      transcript?.tap(host, member === program ? hostOf(address) : member, this.nowUs, compared) ?? compared,
     );
   }
 

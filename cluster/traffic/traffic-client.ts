@@ -9,6 +9,7 @@ import type {Random} from '../../base/random.ts';
 import type {Compare, KvRequest, KvStep, Outcome} from '../../history/operation.ts';
 import type {Client} from '../../server-core/client/client.ts';
 import type {KnownFields} from '../../server-core/mvcc/known-fields.ts';
+import {ofMember} from '../evidence/record-call.ts';
 import type {Recorder} from '../evidence/recorder.ts';
 import {callOf, outcomeOf} from '../evidence/translate.ts';
 import type {OperationKind, TrafficPlan} from './traffic-schema.ts';
@@ -54,7 +55,8 @@ export function* trafficClient(env: Env, options: TrafficClientOptions): Fiber<v
     const request = now === 'probe' ? generator.probe() : generator.next();
     options.onCall?.();
     const id = recorder.call(index, request, recorder.now(), client.options.user?.name);
-    const outcome = outcomeOf(request, yield* client.call(callOf(request)));
+    const call = callOf(request);
+    const outcome = outcomeOf(request, ofMember(recorder, call.method, yield* client.call(call)));
     recorder.returned(id, outcome);
     generator.learn(outcome);
     if (plan.operationsPerSecond === 0 && outcome.kind !== 'ok') yield* sleepUs(env.clock, 1_000); // a client that gets errors must not loop without a pause

@@ -13,7 +13,7 @@ import {plainRequest, plainResponse, rpcNameOf, valueAt} from '../script/message
 import {type Action, idOf, type Request} from '../script/script.ts';
 
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
-const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run'];
+const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run', 'final-read'];
 const OPERATORS: readonly string[] = ['operator', 'tools', 'faults'];
 const READS = /\/(?:Range|RangeStream|Snapshot|MemberList|Status|Hash|HashKV|Watch)$/;
 /** They end by themselves, so a plan lists them like any call. */

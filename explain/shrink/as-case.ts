@@ -47,13 +47,14 @@ export function asCaseFile(entries: readonly KeptEntry[], options: AsCaseOptions
   const restUs = (entries.at(-1)?.atUs ?? 0) - (entries.findLast(({input}) => !ENDINGS.includes(input.do))?.atUs ?? 0);
   if (unitUs !== undefined && restUs > 0) steps.push({sleep: msText(restUs, unitUs)});
   const releases = [...new Set(Object.values(plan.cluster))];
-  const {flags, clients} = writer;
+  const {flags, clients, through} = writer;
   return {
     title: plan.title,
     cluster: {
       members: Object.keys(plan.cluster).length,
       release: releases.length === 1 ? (releases[0] ?? '') : plan.cluster,
       ...(Object.keys(flags).length === 0 ? {} : {flags}),
+      ...(through !== undefined && {through}),
       seed,
     },
     ...(plan.world?.exemptions !== undefined && {exemptions: plan.world.exemptions}),
@@ -107,6 +108,7 @@ const msText = (us: number, unitUs = 1_000): string => `${(Math.ceil(us / unitUs
 class StepWriter {
   /** The flags of the initial members. */
   flags: Readonly<Record<string, string>> = {};
+  through: NonNullable<CaseFile['cluster']>['through'];
   readonly clients = new Clients();
   private readonly options: AsCaseOptions;
   /** The release of each member that was started. */
@@ -126,6 +128,9 @@ class StepWriter {
     switch (input.do) {
       case 'open-client':
         this.clients.add(input.options, this.running.size);
+        return undefined;
+      case 'start-intermediary':
+        this.through = input.through.flags === undefined ? input.through.program : input.through;
         return undefined;
       case 'add-machine':
       case 'cancel-watch':

@@ -207,6 +207,7 @@ const isNeeded = ({atUs, input}: JournalEntry): boolean =>
   // The URLs of a served member decide its id.
   (input.do === 'add-machine' && input.addresses !== undefined) ||
   input.do === 'open-gate' ||
+  input.do === 'start-intermediary' ||
   // Without one of its programs, another one would fail for a new reason.
   input.do === 'start-program' ||
   (input.do === 'signal-program' && input.signal === 'SIGCONT') ||

@@ -2,6 +2,7 @@
 // can have several in every run, and they have nothing to do with its other failures. So such a finding does not end its
 // run, and is counted, accepted, compared and shrunk by itself. The trait `independent` of its check or rule says so.
 // So is any finding that names a client or proxy of etcd.
+import {isIntermediary} from '../through.ts';
 import type {Independence} from './checks/check.ts';
 import {checkNamed} from './checks.ts';
 import type {Rule} from './rule.ts';
@@ -23,7 +24,7 @@ const traitOf = ({check, rule}: OfRule): Independence | undefined =>
 
 /** Is it a finding of an ordinary check about calls through a client or proxy? The bug can be that program's or a member's. */
 export const isSeenThrough = (finding: OfRule): boolean =>
-  finding.program !== undefined && traitOf(finding) === undefined;
+  isIntermediary(finding.program) && traitOf(finding) === undefined;
 
 const independenceOf = (finding: OfRule): Independence | undefined =>
   isSeenThrough(finding) ? 'violation' : traitOf(finding);

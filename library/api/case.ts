@@ -2,6 +2,8 @@
 import type {Context} from './cluster.ts';
 import type {Flags} from './member.ts';
 
+type Intermediary = 'clientv3' | 'grpc-proxy' | 'gateway';
+
 /** The cluster of a case. */
 export interface ClusterOptions {
   /** Number of initial members: m1, m2, …, from 1 to 9. Default: 3. */
@@ -29,6 +31,11 @@ export interface BinaryOptions {
 
 /** Options of a case. Ranges of releases are written as in bug reports: '3.4.34+, 3.5.16+, 3.6', '3.0.0-3.0.4', '3.4-3.6'; '3.4-' has no end. */
 export interface CaseOptions extends ClusterOptions, BinaryOptions {
+  /**
+   * The clients connect through etcd's Go client or one of its proxies, which needs a binary on the virtual clock. Faults
+   * know it by that name: `on: 'grpc-proxy'`.
+   */
+  readonly through?: Intermediary | {readonly program: Intermediary; readonly flags?: Flags};
   /** The releases in which the case makes sense, for example '3.4-' for learners. It is skipped in others. */
   readonly appliesTo?: string;
   /** The case must fail in exactly these releases. Default: in none. */
@@ -73,6 +80,8 @@ export interface Finding {
   readonly message: string;
   /** This and the following fields are absent if the rule is not about such a thing. */
   readonly member?: string | undefined;
+  /** The client or proxy of the option `through`, if the finding is about what has come through it. */
+  readonly program?: string | undefined;
   readonly release?: string | undefined;
   readonly key?: string | undefined;
   /** The id of a watch in the record of the run. */

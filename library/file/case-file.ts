@@ -13,6 +13,7 @@ import {LINK_FAULTS} from '../../cluster/faults/fault-scope.ts';
 import {MEMBERS_MAX} from '../../cluster/setup/limits.ts';
 import {inputSchemaOf, problemsOf} from '../../cluster/setup/problems.ts';
 import {exemptionsSchema} from '../../history/exemptions.ts';
+import {INTERMEDIARIES} from '../../history/through.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Step} from '../api/case.ts';
 import {FAULT_KINDS} from '../run/faults.ts';
@@ -339,6 +340,10 @@ export const caseFileSchema = z.strictObject({
       members: z.int().min(1).max(MEMBERS_MAX).optional(),
       release: z.union([release, z.record(z.string(), release)]).optional(),
       flags: flags.optional(),
+      through: z
+        .union([z.enum(INTERMEDIARIES), z.strictObject({program: z.enum(INTERMEDIARIES), flags: flags.optional()})])
+        .optional()
+        .describe("With --binary: the clients connect through etcd's Go client, or through one of its proxies"),
       seed: z.int().min(0).optional(),
     })
     .optional(),

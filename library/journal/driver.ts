@@ -1,6 +1,7 @@
 // library/journal/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
 
+import {hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
@@ -15,6 +16,7 @@ import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {recordSnapshot} from '../../cluster/evidence/received-snapshot.ts';
+import {Recorder} from '../../cluster/evidence/recorder.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import {flipBit} from '../../cluster/operator/damaged-data.ts';
@@ -24,7 +26,7 @@ import {GoPrograms} from '../../cluster/outside/go-programs.ts';
 import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import {watchProgram} from '../../cluster/outside/watch-program.ts';
-import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
+import type {ClusterHistory, ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {noteOf} from '../../history/notes.ts';
@@ -32,6 +34,7 @@ import {FAULT_CLIENT, PROGRAM} from '../../history/program-log.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
+import {CaseIntermediary} from '../run/case-intermediary.ts';
 import {tooManyCalls} from '../run/case-limits.ts';
 import {Connection} from '../run/connection.ts';
 import {CaseFaults} from '../run/faults.ts';
@@ -105,6 +108,10 @@ export class Driver {
   hasEnded = false;
   /** Undefined until a Go program starts. */
   programs: GoPrograms | undefined;
+  /** Undefined: the clients reach the members directly. */
+  intermediary: CaseIntermediary | undefined;
+  /** No check reads it. */
+  private readonly unchecked: ClusterHistory;
   private readonly write: (entry: JournalEntry) => void;
   private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
@@ -121,6 +128,7 @@ export class Driver {
     this.outside = new OutsideHistory(port);
     this.faults = new CaseFaults(port, this.specs);
     this.log = new CallLog(() => port.nowUs());
+    this.unchecked = {recorder: new Recorder(() => port.nowUs()), watches: []};
   }
 
   /** Writes the input to the journal and executes it. */
@@ -178,7 +186,18 @@ export class Driver {
       ...tools,
       ...outside,
       ...(this.programs?.hosts ?? []),
+      ...(this.intermediary?.process.hosts ?? []),
     ];
+  }
+
+  /** What a Go program of the user asks of the members is in the history, so the calls that it serves must not be there too. */
+  historyAt(endpoint = ''): ClusterHistory {
+    return this.programs?.hosts.has(hostOf(endpoint)) === true ? this.unchecked : this.port.historyOf(endpoint);
+  }
+
+  /** The journal names the members, also if the clients reach them through an intermediary. */
+  private routed<T extends {readonly endpoints: readonly string[]}>(options: T): T {
+    return {...options, endpoints: this.intermediary?.endpointsFor(options.endpoints) ?? options.endpoints};
   }
 
   /** The simulated members that have files of the cluster under test. */
@@ -211,24 +230,20 @@ export class Driver {
   }
 
   private newStreamRecord(client: number): StreamRecord {
-    const record = new StreamRecord(this.client(client), this);
+    const record = new StreamRecord(this.client(client));
     this.streamRecords.push(record);
     return record;
   }
 
   private readonly handlers: Handlers = {
     'open-client': ({options}) => {
-      const connection = new Connection(this, this.connections.length, options);
+      const connection = new Connection(this, this.connections.length, this.routed(options));
       currentProgram()?.clients.push(this.connections.length);
       this.connections.push(connection);
       return connection;
     },
     'signal-client': ({client, signal}) => this.client(client).signal(signal),
-    'set-endpoints': ({client, endpoints}) =>
-      // biome-ignore lint/correctness/useYield: nothing to wait for
-      this.client(client).run('set endpoints', function* (parts) {
-        parts.client.setEndpoints(endpoints);
-      }),
+    'set-endpoints': (input) => this.client(input.client).setEndpoints(this.routed(input).endpoints),
     call: ({do: _, client, ...call}) => this.client(client).call(call),
     watch: ({client, request, requiresLeader = false}) => {
       const id = this.watches.length;
@@ -277,7 +292,9 @@ export class Driver {
     },
     'start-traffic': ({spec}) => {
       const place = this.step ?? userLine();
-      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, spec, () => this.countTraffic(place));
+      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, this.routed(spec), () =>
+        this.countTraffic(place),
+      );
       this.trafficHosts.push(...hosts);
       return this.traffic.push(setMode) - 1;
     },
@@ -418,7 +435,12 @@ export class Driver {
       for (const [path, data] of copied) files.write(member, path, data);
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
+    'start-intermediary': ({through, members, release}) => {
+      this.intermediary = new CaseIntermediary(this.port, {through, members, release});
+    },
     'start-program': (start) => {
+      if (this.intermediary !== undefined)
+        throw new InputError('exec: a case with the option through cannot start Go programs; remove one of the two');
       this.programs ??= new GoPrograms(this.port, this.outside, start.name);
       return this.programs.start(start);
     },
@@ -435,7 +457,11 @@ export class Driver {
     'end-program': ({program}) => {
       this.port.recorder.program = {...program, endedUs: this.port.nowUs()};
     },
-    probe: ({spec}) => new Probe(this.port, spec),
+    probe: ({spec}) => {
+      const probe = new Probe(this.port, spec);
+      this.intermediary?.finishAfter(probe);
+      return probe;
+    },
   };
 
   private openGate(): Gate {

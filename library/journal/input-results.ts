@@ -65,6 +65,7 @@ export interface Results {
   'copy-data': number;
   'put-data': undefined;
   'new-lineage': undefined;
+  'start-intermediary': undefined;
   'start-program': UserProcess;
   'signal-program': undefined;
   'open-gate': Gate;

@@ -2,6 +2,7 @@
 // the moments at which they came; library/journal/driver.ts executes them, for the case itself and for a replay.
 
 import type {ProbeSpec} from '../../cluster/end/probe.ts';
+import type {IntermediaryOptions} from '../../cluster/intermediary/intermediary.ts';
 import type {DowngradeRequest, MemberChange} from '../../cluster/operator/cluster-changes.ts';
 import type {ProgramStart} from '../../cluster/outside/go-programs.ts';
 import type {OutsideInput} from '../../cluster/outside/inputs.ts';
@@ -120,6 +121,8 @@ export type Input =
   | {readonly do: 'copy-data'; readonly member: string}
   | {readonly do: 'put-data'; readonly member: string; readonly copy: number}
   | {readonly do: 'new-lineage'; readonly isSame?: boolean}
+  /** Clients that are opened from now on connect through it. */
+  | ({readonly do: 'start-intermediary'} & Pick<IntermediaryOptions, 'through' | 'release' | 'members'>)
   | ({readonly do: 'start-program'} & ProgramStart)
   | {readonly do: 'signal-program'; readonly name: string; readonly signal: Signal}
   /** From now on, real clients can reach the members. */

@@ -28,6 +28,7 @@ function walkInput<One extends Input>(input: One, visitor: JournalVisitor): One 
     ...(given.do === 'begin-fault' &&
       given.kind.kind === 'stalls' &&
       visitor.stalls && {kind: visitor.stalls(given.kind)}),
+    ...(given.do === 'start-intermediary' && {release: visitor.release(given.release)}),
     ...(given.do === 'start-program' && visitor.program && {program: visitor.program(given.program)}),
   };
 }

@@ -5,7 +5,10 @@ import {readFileSync} from 'node:fs';
 import {resolve} from 'node:path';
 import {InputError} from '../../base/input-error.ts';
 import {pathOrCached} from '../../cluster/binary/binary-cache.ts';
+import {noDriverIn} from '../../cluster/binary/build-file.ts';
+import {withDriver} from '../../cluster/binary/driver/find-driver.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
 import {hasPeerTls} from '../../cluster/setup/peer-tls.ts';
 import {KEY_FILES, OWN_KEY} from '../../cluster/setup/token-key.ts';
 import {MODEL, onBuilds, type VirtualEngine} from '../../history/engine.ts';
@@ -13,6 +16,7 @@ import type {Exemptions} from '../../history/exemptions.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import type {CaseOptions} from '../api/case.ts';
 import {exemptionsOfCase} from './case-exemptions.ts';
+import {throughOf} from './case-intermediary.ts';
 
 const KEY_FILE = /(?:priv-key|pub-key)=([^,]+)/g;
 const TLS_FILE_FLAG = /(?:cert|key|ca|crl)-file$/;
@@ -35,6 +39,21 @@ export function engineOfCase(options: CaseOptions & {readonly engine?: VirtualEn
   );
   const {schedule, warnings, only} = engine;
   return {...ofCase, ...(schedule && {schedule}), ...(warnings && {warnings}), ...(only && {only})};
+}
+
+/** The builds of a case that goes through etcd's Go client get their drivers. Throws InputError if it cannot run. */
+export async function withIntermediaryOf(options: CaseOptions, engine: VirtualEngine): Promise<VirtualEngine> {
+  const program = throughOf(options)?.program;
+  if (program !== undefined && engine.program === 'model') throw needsBinaryFor(program);
+  if (program !== 'clientv3' || engine.program === 'model') return engine;
+  const binaries = {...engine.binaries};
+  for (const [release, build] of Object.entries(binaries))
+    if (build.driver === undefined && build.withoutDriver === undefined)
+      binaries[release] = await withDriver(build, {say: (line) => console.error(line)});
+  const builds = Object.values(binaries);
+  const lacking = builds.find(({driver}) => driver === undefined);
+  if (lacking !== undefined && builds.every(({driver}) => driver === undefined)) throw noDriverIn(lacking);
+  return {...engine, binaries};
 }
 
 /** Throws InputError. */

@@ -226,6 +226,10 @@ class CaseClient implements Omit<Client, keyof Rpcs> {
   setEndpoints(members: readonly {readonly name: string}[]): Promise<void> {
     if (members.length === 0) throw new InputError('setEndpoints: a client needs at least one member');
     const endpoints = members.map(({name}) => clientAddress(name));
+    if (new Set(members.map(({name}) => this.driver.programs?.hosts.has(name) === true)).size > 1)
+      throw new InputError(
+        'setEndpoints: give a client either members or programs; use a second client for the others',
+      );
     this.line.member = onlyMemberOf(endpoints);
     return this.driver.perform({do: 'set-endpoints', client: this.line.index, endpoints});
   }

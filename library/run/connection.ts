@@ -7,7 +7,7 @@ import {until} from '../../base/env/fiber.ts';
 import {Promised} from '../../base/env/sync.ts';
 import {RecordedClient, userNameOf} from '../../cluster/evidence/recorded-client.ts';
 import type {RecordedWatcher} from '../../cluster/evidence/recorded-watcher.ts';
-import type {Host, Signal} from '../../cluster/port.ts';
+import type {ClusterHistory, Host, Signal} from '../../cluster/port.ts';
 import type {Call, CallResult, Client, ClientOptions} from '../../server-core/client/client.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
@@ -25,7 +25,13 @@ const ENDLESS = ['watch', 'keep-alive'];
 
 export type ConnectionOptions = ClientOptions;
 
+interface ClientStage extends Stage {
+  /** The history in which the calls to this endpoint are recorded. */
+  historyAt(endpoint: string | undefined): ClusterHistory;
+}
+
 export interface ClientParts extends RecipeClient {
+  readonly client: RecordedClient;
   readonly watcher: RecordedWatcher;
 }
 
@@ -33,14 +39,14 @@ export class Connection {
   readonly index: number;
   /** As the history names its user. */
   readonly user: string | undefined;
-  private readonly stage: Stage;
+  private readonly stage: ClientStage;
   readonly host: Host;
   private readonly firstEndpoints: readonly string[];
   private readonly made = new Promised<ClientParts>();
   private isLoggedIn = false;
 
   /** `index` counts clients from 0 and becomes the client's number in the history. */
-  constructor(stage: Stage, index: number, options: ConnectionOptions) {
+  constructor(stage: ClientStage, index: number, options: ConnectionOptions) {
     this.stage = stage;
     this.index = index;
     this.firstEndpoints = options.endpoints;
@@ -56,9 +62,22 @@ export class Connection {
     return now.length === 0 ? this.firstEndpoints : now;
   }
 
+  get history(): ClusterHistory {
+    return this.stage.historyAt(this.endpoints[0]);
+  }
+
+  setEndpoints(endpoints: readonly string[]): Promise<void> {
+    const {recorder} = this.stage.historyAt(endpoints[0]);
+    // biome-ignore lint/correctness/useYield: nothing to wait for
+    return this.run('set endpoints', function* ({client, watcher}) {
+      client.setEndpoints(endpoints);
+      client.recorder = recorder;
+      watcher.recorder = recorder;
+    });
+  }
+
   private *connect(env: Env, options: ConnectionOptions, made: Promised<ClientParts>): Fiber<void> {
-    const {historyOf} = this.stage.port;
-    const {recorder} = historyOf(this.endpoints[0]);
+    const {recorder} = this.history;
     const client = new RecordedClient(env, {...PROBES, ...options}, recorder, this.index);
     client.start();
     this.isLoggedIn = (yield* client.login()) === undefined;

@@ -7,6 +7,7 @@ import {ALL_RELEASES} from '../../server-core/release/released.ts';
 import type {Case, CaseBody, CaseOptions, ClusterOptions} from '../api/case.ts';
 import {isInRange, releasesIn} from '../file/release-range.ts';
 import {exemptionsOfCase} from './case-exemptions.ts';
+import {throughOf} from './case-intermediary.ts';
 import {checkName} from './names.ts';
 
 /** A case that a file exports by default, for `etcdsim run`, `bisect` and sweep(). Throws InputError for options that cannot be used. */
@@ -30,6 +31,7 @@ const OPTIONS: Readonly<Record<keyof CaseOptions, true>> = {
   members: true,
   release: true,
   flags: true,
+  through: true,
   seed: true,
   directory: true,
   binary: true,
@@ -60,6 +62,7 @@ export function checkOptions(options: CaseOptions, place: string): void {
     throw new InputError(`${place}: endsBroken: write the reason, such as 'm2 runs with the data of another cluster'`);
   }
   exemptionsOfCase(options, place);
+  throughOf(options, place);
   if (appliesTo !== undefined) releasesIn(appliesTo, `${place}: appliesTo`);
   if (brokenIn !== undefined) releasesIn(brokenIn, `${place}: brokenIn`);
 }

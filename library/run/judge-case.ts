@@ -3,7 +3,7 @@
 import {hostLackIn} from '../../base/host/host-lack.ts';
 import {evidenceIn, type Judgement, judgeRun} from '../../cluster/end/judge.ts';
 import type {JudgedParts} from '../../cluster/end/judged-parts.ts';
-import type {Phases} from '../../cluster/end/phases.ts';
+import {LOOK_EVERY_US, type Phases} from '../../cluster/end/phases.ts';
 import type {Probe} from '../../cluster/end/probe.ts';
 import {type EndingRun, IDLE_US_MAX, RunEnd} from '../../cluster/end/run-end.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
@@ -131,6 +131,13 @@ export class CaseEnd implements EndingRun {
     // Traffic has stopped in heal(). Programs are the user's code, and run as long as the case does.
   }
 
+  *awaitClients(): Phases<boolean> {
+    const {intermediary} = this.driver;
+    if (intermediary === undefined || this.probe?.isMet() !== true) return true;
+    while (!intermediary.isFinished) if (!(yield {untilUs: this.port.nowUs() + LOOK_EVERY_US})) return false;
+    return true;
+  }
+
   isIdle(): boolean {
     const {port, probe} = this;
     const {serving} = port;
@@ -156,6 +163,9 @@ export class CaseEnd implements EndingRun {
     const {port, driver} = this;
     const serving = new Set(port.serving.map(clientAddress));
     const paused = new Set([...this.facts.paused].map(clientAddress));
+    // Nobody knows at which member the watch behind an intermediary is.
+    if (paused.size === 0 && driver.intermediary?.hasMember === true)
+      for (const endpoint of driver.intermediary.endpointsFor([...serving])) serving.add(endpoint);
     // These do not resume, so they may wait on a dead connection.
     for (const record of driver.streamRecords) record.end(GIVEN_UP);
     for (const watch of port.watches) {

@@ -6,6 +6,7 @@ import type {Random} from '../../base/random.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import type {JudgedRecord} from '../../checkers/run-evidence.ts';
 import {busyComputer} from '../../cluster/end/run-end.ts';
+import {needsBinaryFor} from '../../cluster/intermediary/intermediary.ts';
 import type {MemberData} from '../../cluster/model/simulated-options.ts';
 import type {MemberUrls} from '../../cluster/port.ts';
 import type {PrivateSite} from '../../cluster/real/private-site.ts';
@@ -27,8 +28,9 @@ import type {DrivenStage} from '../journal/driver.ts';
 import type {JournalEntry} from '../journal/inputs.ts';
 import type {LoggedCall} from './call-log.ts';
 import {exemptionsOfCase} from './case-exemptions.ts';
+import {throughOf} from './case-intermediary.ts';
 import {LimitExceeded, tooLong} from './case-limits.ts';
-import {type CaseWorld, engineOfCase, keyFilesOf, worldOfCase} from './case-world.ts';
+import {type CaseWorld, engineOfCase, keyFilesOf, withIntermediaryOf, worldOfCase} from './case-world.ts';
 import {ChangedRun} from './changed-run.ts';
 import {Cluster} from './cluster.ts';
 import {checkOptions} from './define-case.ts';
@@ -55,7 +57,7 @@ const NO_DIGEST = '0000000000000000';
 export interface ClusterOptions
   extends api.ClusterOptions,
     api.BinaryOptions,
-    Pick<api.CaseOptions, 'accept' | 'endsBroken' | 'exemptions'> {
+    Pick<api.CaseOptions, 'accept' | 'endsBroken' | 'exemptions' | 'through'> {
   /** Without `etcd`. Default: the model, seen from inside. */
   readonly engine?: VirtualEngine;
   /** Deliberate defects of all members, to see what the checks find. */
@@ -129,12 +131,14 @@ export interface RunMode {
 /** Runs the case once. Never throws for a failing case: the result says what failed. Throws InputError for mistakes in the case. */
 export async function runCase(options: ClusterOptions, body: CaseBody, mode: RunMode = {}): Promise<CaseRun> {
   checkOptions(options, 'cluster');
+  const through = throughOf(options);
+  if (through !== undefined && options.etcd !== undefined) throw needsBinaryFor(through.program);
   return options.etcd === undefined ? runSimulated(options, body, mode) : runReal(options, options.etcd, body, mode);
 }
 
 async function runSimulated(options: ClusterOptions, body: CaseBody, mode: RunMode): Promise<CaseRun> {
   const {omissions} = mode;
-  const engine = engineOfCase(options);
+  const engine = await withIntermediaryOf(options, engineOfCase(options));
   const {deployment} = options;
   const keyFiles = keyFilesOf(deployment === undefined ? options : {}, engine);
   const ofCase = worldOfCase(options, engine);
@@ -223,6 +227,8 @@ async function runIn(
   try {
     if (data.length === 0) await bootstrap(cluster);
     else cluster.load(data);
+    const through = throughOf(options);
+    if (through !== undefined) await cluster.startIntermediary(through);
     hasStarted = true;
     if (changed.startUs > 0) await stage.time.sleep(changed.startUs);
     const context = {cluster, client: cluster.client(), random};

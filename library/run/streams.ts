@@ -16,7 +16,7 @@ import type {Connection} from './connection.ts';
 import {EtcdError} from './etcd-error.ts';
 import {Inbox} from './inbox.ts';
 import {mapStrings, toText} from './text.ts';
-import type {CaseTime, Stage} from './time.ts';
+import type {CaseTime} from './time.ts';
 
 export const WATCH: Method = '/etcdserverpb.Watch/Watch';
 const BROKEN: CallError = {kind: 'error', code: 'Unavailable', message: 'the connection broke', effect: 'unknown'};
@@ -27,9 +27,9 @@ export class StreamRecord {
   private readonly history: ClusterHistory;
   private recorded: RecordedRpc | undefined;
 
-  constructor(connection: Connection, {port}: Stage) {
+  constructor(connection: Connection) {
     this.connection = connection;
-    this.history = port.historyOf(connection.endpoints[0]);
+    this.history = connection.history;
   }
 
   follow(stream: ClientStream, method: Method): void {

@@ -37,7 +37,7 @@ export class Watch implements AsyncIterableIterator<Event, void, void> {
     this.inbox = new Inbox(stage.time, `an event of the watch on ${JSON.stringify(toText(request.key))}`);
     this.progress = new Inbox(stage.time);
     this.creation = new Inbox(stage.time);
-    const {watches} = stage.port.historyOf(connection.endpoints[0]);
+    const {watches} = connection.history;
     this.recording = startRecording({watches, nowUs: stage.port.nowUs}, connection.index, connection.user, request);
     connection
       .run('watch', (parts) => this.receive(parts, requiresLeader))

@@ -17,5 +17,7 @@ export const PROTOCOL_RULES = {
   'response-without-header': unexpected('no-header'),
   'response-for-unknown-watch': unexpected('unknown-watch'),
   'watch-id-in-use': unexpected('watch-id-in-use'),
+  /** rpc.proto, WatchCreateRequest.watch_id. */
+  'watch-id-replaced': unexpected('other-watch-id'),
   'events-in-wrong-response': unexpected('misplaced-events'),
 };

@@ -114,9 +114,15 @@ class CaseRequests implements Requests {
   private watch({create, cancel}: WatchRequest): void {
     if (cancel !== undefined) this.cancels[Number(cancel.watchId)]?.();
     if (create === undefined) return;
-    const {key, rangeEnd, startRevision, prevKv} = create;
+    const {key, rangeEnd, startRevision, prevKv, watchId} = create;
     const filters = create.filters.filter((one) => typeof one === 'string');
-    const options = {startRevision, prevKv, filters, ...(rangeEnd === '' ? {} : {rangeEnd})};
+    const options = {
+      startRevision,
+      prevKv,
+      filters,
+      ...(rangeEnd === '' ? {} : {rangeEnd}),
+      ...(watchId !== 0 && {watchId: Number(watchId)}),
+    };
     this.cancels.push(this.createWatch(key, options, this.cancels.length));
   }
 }

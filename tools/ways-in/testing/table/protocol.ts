@@ -4,7 +4,7 @@ import type {PROTOCOL_RULES} from '../../../../history/findings/rules/protocol.t
 import type {RuleName} from '../../../../history/findings/rules.ts';
 import type {WatchResponse} from '../../../../server-core/etcdserverpb/watch-messages.ts';
 import {type Change, header, messages, withFields} from '../changes.ts';
-import {call, put, type Script} from '../script.ts';
+import {call, put, type Script, sleep, watch} from '../script.ts';
 import {KEYS, READ} from './keys.ts';
 import {KEEP_LIVING, LEASES} from './leases.ts';
 import {type Row, rowsOf, type TestedRow} from './row.ts';
@@ -18,6 +18,10 @@ const ofWatches = rowsOf(WATCHES);
 /** The model and its clients exchange no bytes. */
 const inBytes = (script: Script) => rowsOf(script, {needs: 'binary'});
 
+const WITH_ID = watch('a', {watch_id: 7});
+const CHOSEN_ID: Script = {name: 'a watch with an id', steps: [WITH_ID, sleep(300)]};
+const NO_CHOICE = 'clientv3 lets the member choose the id';
+
 export const PROTOCOL_ROWS: Readonly<Record<keyof typeof PROTOCOL_RULES, Row>> = {
   'response-without-request': rowsOf(LEASES)(messages(KEEP_LIVING, twice)),
   'response-undecodable': inBytes(KEYS)(messages(READ, () => [DAMAGED])),
@@ -25,6 +29,9 @@ export const PROTOCOL_ROWS: Readonly<Record<keyof typeof PROTOCOL_RULES, Row>> =
   'response-for-unknown-watch': ofWatches(at(ALL, 6, (response) => [response, {...response, watchId: 99}])),
   'watch-id-in-use': rowsOf(WATCHES, {except: {'cases with watchResponses': 'each watch has a stream of its own'}})(
     atCreation(FROM_4, (response) => [{...response, watchId: 0}]),
+  ),
+  'watch-id-replaced': rowsOf(CHOSEN_ID, {except: {'steady clients': NO_CHOICE, cases: NO_CHOICE}})(
+    atCreation(WITH_ID, (response) => [{...response, watchId: 0}]),
   ),
   'events-in-wrong-response': ofWatches(
     atEnd(COMPACTED, (response) => [{...response, events: putEvent('a', 3, 2, 2).events ?? []}]),
