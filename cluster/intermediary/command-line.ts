@@ -1,5 +1,6 @@
 // cluster/intermediary/command-line.ts: how each intermediary is started.
 import type {IntermediaryName, Through} from '../../history/through.ts';
+import {isSince} from '../../server-core/release/release.ts';
 import {argumentsOf} from '../binary/real-flags.ts';
 import {clientAddress} from '../etcdctl/commands.ts';
 import {CLIENT_PORT} from '../members/member-program.ts';
@@ -12,6 +13,10 @@ const OWN_FLAGS: Readonly<Record<IntermediaryName, Readonly<Record<string, strin
   gateway: {'retry-delay': '200ms'},
 };
 
+/** Without pings, grpc-proxy keeps its watches on a member that has lost power until TCP gives up. */
+const PINGS = {'dial-keepalive-time': '10s', 'dial-keepalive-timeout': '2s'};
+const FIRST_WITH_PINGS = '3.5.13';
+
 const REDIAL_NS = 30_000_000;
 /** As in the driver: by default, gRPC waits a second or more before it dials again, and would miss most of a short run. */
 const QUICK_REDIAL = {'backoff.DefaultConfig.BaseDelay': REDIAL_NS, 'backoff.DefaultExponential.BaseDelay': REDIAL_NS};
@@ -19,11 +24,13 @@ const QUICK_REDIAL = {'backoff.DefaultConfig.BaseDelay': REDIAL_NS, 'backoff.Def
 export function commandOf(
   {program, flags}: Through,
   members: readonly string[],
+  release: string,
 ): Pick<GuestCommand, 'program' | 'args' | 'integers'> {
   const args = argumentsOf({
     endpoints: members.map(clientAddress).join(),
     'listen-addr': `0.0.0.0:${CLIENT_PORT}`,
     ...OWN_FLAGS[program],
+    ...(program === 'grpc-proxy' && isSince(release, FIRST_WITH_PINGS) && PINGS),
     ...flags,
   });
   return program === 'clientv3'

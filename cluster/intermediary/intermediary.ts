@@ -182,7 +182,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const tap = renewals.tap();
     this.promises = promises;
     const {serves} = this.guests.start({
-      ...commandOf({...through, flags: {...this.tls?.flags, ...through.flags}}, members),
+      ...commandOf({...through, flags: {...this.tls?.flags, ...through.flags}}, members, release),
       givenFiles: this.tls?.files,
       host: name,
       release,

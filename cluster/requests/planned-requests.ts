@@ -119,9 +119,10 @@ export class PlannedRequests {
   }
 
   private *sendTo(requester: Requester, calls: readonly PlannedCall[], member: string): Fiber<void> {
-    const {port, isHealed} = this.options;
+    const {port, isHealed, intermediary} = this.options;
     const unsent = yield* requester.sendAll(calls, member);
-    noteUnsent(port, unsent, isHealed() ? TOO_LATE : `${member} took no connection`);
+    const why = intermediary === undefined ? `${member} took no connection` : `${intermediary.name} did not answer`;
+    noteUnsent(port, unsent, isHealed() ? TOO_LATE : why);
   }
 
   private *cleanUp(requester: Requester, env: Env): Fiber<void> {

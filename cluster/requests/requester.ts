@@ -13,6 +13,7 @@ import {certificateTokenOf} from '../tls/driver-tls.ts';
 import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
 import {type MemberLink, MemberLinks} from './member-links.ts';
 import {type ApiCall, type CallOf, isApiCall, type PlannedCall} from './request-schema.ts';
+import {WatchCreations} from './watch-creations.ts';
 
 /** More than any run sends on one stream. */
 const EVERYTHING_BYTES = 2 ** 30;
@@ -45,6 +46,7 @@ export class Requester {
   private readonly options: RequesterOptions;
   private readonly links: MemberLinks;
   readonly known: KnownValues;
+  private readonly creations = new WatchCreations();
   /** The streams whose client reads slowly. */
   private readonly slow: ClientStream[] = [];
   /** What cancels each call that may wait for other clients. */
@@ -57,7 +59,7 @@ export class Requester {
     this.known = new KnownValues(options.port);
   }
 
-  /** Ends early if the member takes no connection, or the faults are over. Returns the calls that it has not made. */
+  /** Ends early if the member takes no connection or no watch, or the faults are over. Returns the calls that it has not made. */
   *sendAll(calls: readonly PlannedCall[], target: string): Fiber<readonly PlannedCall[]> {
     const {env, links, known} = this;
     const {isHealed, port, intermediary} = this.options;
@@ -73,8 +75,9 @@ export class Requester {
         if (link === undefined) port.trace.mark('requests: no connection');
         if (link === undefined || isHealed()) return calls.slice(at);
         if (call.op === 'http') link.endpoint.http('GET', call.path);
-        else if (call.op === 'send') this.send(call, link);
-        else yield* this.call(call, member);
+        else if (call.op === 'send') {
+          if (!(yield* this.sendInTurn(call, link))) return calls.slice(at);
+        } else yield* this.call(call, member);
       }
       if (isHealed()) return calls.slice(at + 1);
     }
@@ -198,12 +201,23 @@ export class Requester {
     return token === undefined ? prepared : {...prepared, metadata: {...prepared.metadata, token}};
   }
 
+  /** False: it has waited in vain for the response to an earlier creation of a watch. */
+  private *sendInTurn(call: CallOf<'send'>, link: MemberLink): Fiber<boolean> {
+    const {intermediary, timeoutUs} = this.options;
+    const takesTurns = intermediary?.name === 'grpc-proxy' && call.request?.['create_request'] !== undefined;
+    const open = takesTurns ? link.streams.get(keyOf(call)) : undefined;
+    if (open !== undefined && !(yield* this.creations.awaitTurn(this.env, open, timeoutUs))) return false;
+    const stream = this.send(call, link);
+    if (takesTurns && stream !== undefined) this.creations.begin(stream);
+    return true;
+  }
+
   private send(call: CallOf<'send'>, link: MemberLink): ClientStream | undefined {
     const {endpoint, streams} = link;
     const {method, request, metadata} = this.prepare(call, link);
     const takesMany = RPCS[method].kind === 'bidirectional';
     const open = streams.get(keyOf(call));
-    if (takesMany && open !== undefined && !hasEnded(open) && open.send(request)) return open;
+    if (takesMany && open !== undefined && !this.creations.drain(open) && open.send(request)) return open;
     open?.cancel();
     const stream = endpoint.openStream(method, metadata, call.windowBytes);
     if (stream === undefined) return undefined;
@@ -221,10 +235,4 @@ export class Requester {
     if (call.how === 'half') stream?.halfClose();
     else stream?.cancel();
   }
-}
-
-/** Drops the responses so far; they were recorded on the connection. */
-function hasEnded({receive}: ClientStream): boolean {
-  while (receive.ready()) if (receive.take().kind !== 'message') return true;
-  return false;
 }

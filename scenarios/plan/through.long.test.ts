@@ -49,6 +49,14 @@ describe.skipIf(build === undefined)('requests through a client or proxy of etcd
     expect(run({program}, calls).digest).toBe(record.digest);
   });
 
+  it('asks grpc-proxy for one watch at a time, so that each response has its request', () => {
+    const other = {...watch, request: {create_request: {key: 'b'}}};
+    const record = run({program: 'grpc-proxy'}, [watch, other, sleep(50), put('1')]);
+    const [first, second] = record.watches;
+    expect(second.openedUs).toBeGreaterThanOrEqual(first.entries[0].atUs);
+    expect(valuesSeen(record)).toEqual(['1']);
+  });
+
   it('gives the client all endpoints, and names the member that has answered', () => {
     const record = run(DRIVER, ['1', '2', '3', '4', '5', '6'].map(put), {memberCount: 3});
     expect(record.verdict).toBe('ok');
