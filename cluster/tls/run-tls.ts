@@ -152,7 +152,8 @@ export class RunTls implements MemberTls {
     ];
     const ended = this.rounds.start(visits, true);
     if ((yield* waitUntil(port, () => ended.ready(), {limitUs: ROUND_US_MAX})) === 'run-ended') return false;
-    assert(ended.ready() && ended.take() === 'exit code 0', 'the callers end by themselves');
+    const exit = ended.ready() ? ended.take() : undefined;
+    assert(exit === 'exit code 0', 'the callers end by themselves', {exit});
     return true;
   }
 }

@@ -50,7 +50,7 @@ const REGULARS: readonly CallerName[] = ['good', 'returning'];
 /** Authentication is mostly disabled when the faults end, so these must come before. */
 const LOGGING_IN: readonly CallerName[] = ['root', 'no-name'];
 /** Handshakes are most of what TLS adds to the cost of a run. */
-const CALLER_COUNTS = {underFaults: 1, atEnd: 10} as const;
+const CALLER_COUNTS = {underFaults: 1, atEnd: 7} as const;
 const CHANGES_MAX = 4;
 /** The time for a round of callers. A certificate that expires takes up to a second more. */
 const ROUND_US = 200_000;
