@@ -106,8 +106,9 @@ export class RunTls implements MemberTls {
   /** The holder gets a valid certificate when the fault ends. */
   private spoil({kind, holder, durationUs}: Extract<TlsChange, {durationUs: number}>): void {
     const {port, nemesis} = this.scene;
-    // Certificates have whole seconds, and faults of the clock let each member see the end at a time of its own.
-    const notAfterMs = Math.ceil((WALL_EPOCH_US + port.nowUs()) / 1_000_000) * 1_000;
+    // Certificates have whole seconds. The caller needs a moment in which it can still get a session.
+    const rounded = holder === 'caller' ? Math.ceil : Math.floor;
+    const notAfterMs = rounded((WALL_EPOCH_US + port.nowUs()) / 1_000_000) * 1_000;
     if (kind === 'expire') this.holders.renew(holder, {notAfterMs});
     else if (!this.holders.revoke(holder)) {
       noteIdleFault(port, `tls: the members have no CRL for the certificate of ${holder}`);

@@ -52,6 +52,8 @@ const LOGGING_IN: readonly CallerName[] = ['root', 'no-name'];
 /** Handshakes are most of what TLS adds to the cost of a run. */
 const CALLER_COUNTS = {underFaults: 1, atEnd: 7} as const;
 const CHANGES_MAX = 4;
+/** Peers that are refused dial again ten times a second, which costs far more than the rest of a run. So one brief fault must do. */
+const REFUSED_US = {min: 150_000, max: 1_200_000} as const;
 /** The time for a round of callers. A certificate that expires takes up to a second more. */
 const ROUND_US = 200_000;
 
@@ -60,16 +62,16 @@ function someCallers(always: readonly CallerName[], count: number, random: Rando
   return CALLER_NAMES.filter((name) => always.includes(name) || others.includes(name));
 }
 
-function drawChange(plan: Plan, tls: Tls, random: Random): TlsChange {
+function drawChange(plan: Plan, tls: Tls, mayDisturb: boolean, random: Random): TlsChange {
   const holder = oneIn(random, 3) ? 'driver' : random.pick(initialNames(plan));
   const hasCrl = holder === 'driver' ? tls.clientCrl : tls.peerCrl;
-  const kind = random.pick(['rotate', 'rotate', 'expire', hasCrl ? 'revoke' : 'expire'] as const);
+  const kind = mayDisturb ? random.pick(['rotate', 'expire', hasCrl ? 'revoke' : 'expire'] as const) : 'rotate';
   // Only new connections notice a certificate, and faults are what makes them.
-  const near = plan.faults.map(({atUs}) => atUs - random.below(SECOND_US)).filter((atUs) => atUs > 0);
+  const near = plan.faults.map(({atUs}) => atUs - random.below(REFUSED_US.min)).filter((atUs) => atUs > 0);
   const atUs = near.length === 0 || oneIn(random, 3) ? random.below(plan.safetyUs) : random.pick(near);
   return kind === 'rotate'
     ? {kind, atUs, holder}
-    : {kind, atUs, holder, durationUs: anyScale(random, SECOND_US, 4 * SECOND_US)};
+    : {kind, atUs, holder, durationUs: anyScale(random, REFUSED_US.min, REFUSED_US.max)};
 }
 
 /** A member forgets its sessions when it restarts, so a caller whose certificate has changed returns soon. */
@@ -97,7 +99,7 @@ function drawCalls(plan: Plan, tls: Tls, random: Random): TlsChange[] {
 }
 
 function drawChanges(plan: Plan, tls: Tls, random: Random): TlsChange[] {
-  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, () => drawChange(plan, tls, random));
+  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, (_, at) => drawChange(plan, tls, at === 0, random));
   return [...drawCalls(plan, tls, random), ...changes].sort((a, b) => a.atUs - b.atUs);
 }
 
