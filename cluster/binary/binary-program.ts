@@ -60,6 +60,8 @@ interface RunningEtcd {
   hasDiskFailed: boolean;
 }
 
+/** etcd: Etcd.servePeers. */
+const SERVES_PEERS = 'serving peer traffic';
 const HEAD_START_US_MAX = 1_000_000;
 const MEMBERS_WITH_FULL_HEAP = 3;
 
@@ -132,8 +134,15 @@ export class BinaryProgram implements MemberProgram {
     const machine = cluster.sim.machine(name);
     const {log, runView} = options;
     const watchRaces = this.races.watch(name, path);
+    // A listener with TLS asks for connections as soon as it exists, so only the log says when peers are served.
+    const acceptsEarly = this.tls !== undefined && options.hasPeerTls === true;
+    const accepts = (port: number): void => {
+      accepting.add(port);
+      if (port === PEER_PORT) servesPeers.resolve();
+    };
     const output = new ProcessOutput((line) => {
       watchRaces?.(line);
+      if (acceptsEarly && line.includes(SERVES_PEERS)) accepts(PEER_PORT);
       cluster.historyOf(name).recorder.roles.logged(name, line);
       this.noteSituation(name, line);
       options.steps?.activities.printed({member: name, atUs: cluster.nowUs(), text: line});
@@ -166,9 +175,11 @@ export class BinaryProgram implements MemberProgram {
         options.deployment?.printed(name, text);
       },
       accepts: (port) => {
-        accepting.add(port);
-        if (port === CLIENT_PORT) options.steps?.activities.end(name, STARTING, cluster.nowUs());
-        if (port === PEER_PORT) servesPeers.resolve();
+        if (!acceptsEarly || port !== PEER_PORT) accepts(port);
+        if (port !== CLIENT_PORT) return;
+        options.steps?.activities.end(name, STARTING, cluster.nowUs());
+        // The plan may have turned that line off.
+        if (acceptsEarly) accepts(PEER_PORT);
       },
       unsupported: (what) => this.lacks(name, what),
       diskFailed: () => {

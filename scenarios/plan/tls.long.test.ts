@@ -68,6 +68,17 @@ describe.runIf(build)('a plan with TLS', () => {
     expect([record.findings, answersIn(record)]).toEqual([[], ['3 of 3', '0 of 3']]);
   });
 
+  test('starts a joining member again that has rejected the expired certificate of its peer', () => {
+    const changes = [{kind: 'expire', atUs: 0.5 * SECOND, holder: 'm1', durationUs: 2 * SECOND}];
+    const steps = [
+      {kind: 'add', atUs: 1.5 * SECOND, member: 'm2', release: '3.7.5', learner: true},
+      {kind: 'start', member: 'm2'},
+    ];
+    const {findings, timeline} = run({tls: {...KUBEADM, callers: ['good'], changes}, steps});
+    expect(findings).toEqual([]);
+    expect(timeline.find(({kind}) => kind === 'stop').message).toContain('cannot fetch cluster info');
+  });
+
   test("judges validity by the member's clock", () => {
     const faults = [
       {kind: 'clock', atUs: SECOND, durationUs: 1, target: m1, stepUs: -2 * 86_400 * SECOND, driftPpm: 0},

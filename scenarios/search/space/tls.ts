@@ -99,7 +99,9 @@ function drawCalls(plan: Plan, tls: Tls, random: Random): TlsChange[] {
 }
 
 function drawChanges(plan: Plan, tls: Tls, random: Random): TlsChange[] {
-  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, (_, at) => drawChange(plan, tls, at === 0, random));
+  const changes = Array.from({length: random.between(1, CHANGES_MAX)}, (_, at) =>
+    drawChange(plan, tls, at === 0, random),
+  );
   return [...drawCalls(plan, tls, random), ...changes].sort((a, b) => a.atUs - b.atUs);
 }
 
