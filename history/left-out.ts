@@ -40,7 +40,6 @@ const CHECKS = {
   'program-tls': check('the requests of your program', 'TLS hides them'),
   tls: check('TLS', 'it needs binaries on the virtual clock'),
   'driver-tls': check("the comparison of the driver's calls with the model", 'TLS hides them'),
-  'tls-callers': check('whom the listeners with TLS serve', 'the callers are part of the driver, which was not built'),
   'members-behind-proxy': check('what depends on the member that answers', 'grpc-proxy can answer from its cache'),
   'tokens-of-client': check('the ends of tokens', 'clientv3 logs in again by itself'),
   progress: check('progress at the end', 'not demanded'),

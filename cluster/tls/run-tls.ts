@@ -21,6 +21,8 @@ interface TlsScene {
   readonly port: ClusterPort;
   readonly members: Members;
   readonly nemesis: Nemesis;
+  /** Of the build whose driver has the callers. */
+  readonly release: string;
 }
 
 /** The callers end by themselves long before. */
@@ -28,14 +30,12 @@ const ROUND_US_MAX = 10 * CALLER_TIMEOUT_MS * 1_000;
 
 /** Must be called before any member starts. Undefined: these members cannot have TLS, which the record then says. */
 export function startTls(tls: Tls, scene: TlsScene): RunTls | undefined {
-  const {engine, listeners, machines, recorder} = scene.port;
-  if (engine.clock === 'real' || engine.program === 'model' || listeners === undefined || machines === undefined) {
+  const {listeners, machines, recorder} = scene.port;
+  if (listeners === undefined || machines === undefined) {
     recorder.leftOut.add('tls');
     return undefined;
   }
-  const release = Object.keys(engine.binaries).findLast((one) => engine.binaries[one]?.driver !== undefined);
-  if (release === undefined) recorder.leftOut.add('tls-callers');
-  const run = new RunTls(tls, scene, new Holders(tls, (host) => machines.network.names.ipOf(host)), release);
+  const run = new RunTls(tls, scene, new Holders(tls, (host) => machines.network.names.ipOf(host)));
   listeners.tls = run;
   return run;
 }
@@ -46,20 +46,19 @@ export class RunTls implements MemberTls {
   private readonly tls: Tls;
   private readonly scene: TlsScene;
   private readonly holders: Holders;
-  private readonly rounds: Rounds | undefined;
+  private readonly rounds: Rounds;
   private isHealed = false;
   private hasDriver = false;
   private visited: string | undefined;
 
-  /** `release`: one whose build has a driver. */
-  constructor(tls: Tls, scene: TlsScene, holders: Holders, release: string | undefined) {
-    const {port, nemesis} = scene;
+  constructor(tls: Tls, scene: TlsScene, holders: Holders) {
+    const {port, nemesis, release} = scene;
     this.tls = tls;
     this.scene = scene;
     this.holders = holders;
     this.plainListeners = plainListenersOf(tls);
     const events = () => [...port.recorder.timeline, ...nemesis.unfinished];
-    this.rounds = release === undefined ? undefined : new Rounds({tls, port, holders, release, events});
+    this.rounds = new Rounds({tls, port, holders, release, events});
     for (const change of tls.changes ?? []) port.at(change.atUs, () => this.isHealed || this.make(change));
   }
 
@@ -90,7 +89,7 @@ export class RunTls implements MemberTls {
 
   private visit(visit: Visit): void {
     this.visited = visit.member;
-    this.rounds?.start([visit], false);
+    this.rounds.start([visit], false);
   }
 
   private rotate(holder: string): void {
@@ -142,7 +141,7 @@ export class RunTls implements MemberTls {
   *finish(): Phases<boolean> {
     const {port, members} = this.scene;
     const serving = members.all.filter(({isWanted, name}) => isWanted && port.serving.includes(name));
-    if (this.rounds === undefined || serving.length === 0) return true;
+    if (serving.length === 0) return true;
     // The returning caller has sessions with the member that it has visited.
     const {name: member} = serving.find(({name}) => name === this.visited) ?? port.random('callers').pick(serving);
     const visits: Visit[] = [

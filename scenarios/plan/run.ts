@@ -107,7 +107,9 @@ export class Run implements EndingRun {
     const programHosts = [...(this.program?.names ?? []), ...(intermediary?.hosts ?? [])];
     const faulted = [...clientHosts, ...programHosts, ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
     this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
-    this.tls = plan.tls && startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis});
+    this.tls =
+      plan.tls &&
+      startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis, release: newestReleaseOf(plan)});
     if (intermediary?.name === 'clientv3') intermediary.tls = this.tls?.forDriver();
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});

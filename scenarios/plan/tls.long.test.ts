@@ -123,11 +123,9 @@ describe.runIf(build)('a plan with TLS', () => {
     expect(leftOutIn(record)).toContain('driver-tls');
   });
 
-  test('says what it has left out without a driver', () => {
+  test('does not run without a driver, which has the callers', () => {
     const {driver: _, ...plain} = build;
-    const record = run({tls: KUBEADM}, {'3.7.5': plain});
-    expect([record.verdict, answersIn(record)]).toEqual(['ok', []]);
-    expect(leftOutIn(record)).toContain('tls-callers');
+    expect(() => run({tls: KUBEADM}, {'3.7.5': plain})).toThrow(/client|driver/);
   });
 
   test('finds #15755 only without exemptions', () => {
