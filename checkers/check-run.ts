@@ -31,6 +31,7 @@ import {checkRequestsWithoutPut, checkSpace} from './kv/space.ts';
 import {checkLeases, hasEndlessTime} from './lease/check-leases.ts';
 import {checkLocks} from './lease/check-locks.ts';
 import {excusesInEffect} from './lease/lease-times.ts';
+import {checkPackages} from './packages/check-packages.ts';
 import {checkRevisionReuse} from './revision-reuse.ts';
 import {beganWithData, type RunEvidence} from './run-evidence.ts';
 import {withIntermediaryNamed} from './through.ts';
@@ -98,6 +99,8 @@ function checkGenerations(
   for (const name of checked.at(-1)?.skipped ?? []) {
     if ((name !== 'watches' && name !== 'leases') || checked.every(({skipped}) => skipped.has(name))) leftOut.add(name);
   }
+  for (const name of ['packages', 'bypassed-leasing'] as const)
+    if (checked.some(({skipped}) => skipped.has(name))) leftOut.add(name);
   const findings: Finding[] = [];
   for (const one of checked.flatMap(({found}) => found)) {
     const exemption = exemptionFor(one, evidence);
@@ -149,6 +152,8 @@ function checkGeneration(evidence: RunEvidence, stepsMax: number, skipped: Set<L
   if (watches.length > 0) findings.push(...checkWatchesOf({...evidence, operations}, watches, result));
   else skip('watches');
   if (watches.length > 0 && evidence.settled === undefined) skip('last-events');
+  const isWhole = applied !== undefined && evidence.earlierParts === undefined;
+  findings.push(...checkPackages({calls, operations, store: isWhole ? result.order?.store : undefined}, skipped));
   // Without the log, too little is known about the writes that members make for locks.
   if (applied === undefined) skip('locks');
   else if (calls.length > 0 && result.order !== undefined) {

@@ -25,6 +25,16 @@ type attempts struct {
 	loginCount int
 	// successCount has all other RPCs, such as those of a lock.
 	successCount int
+	// roundCount says how often a package has made the call.
+	roundCount int
+}
+
+// beginRound is for a package that makes the call, perhaps again after a response that it does not accept.
+func (a *attempts) beginRound() {
+	a.mutex.Lock()
+	defer a.mutex.Unlock()
+	a.count = 0
+	a.roundCount++
 }
 
 func (a *attempts) beginning(c *call, method string) {

@@ -30,6 +30,8 @@ type clientKey struct {
 	user credentials
 	// member is empty for a client with all endpoints.
 	member string
+	// instance is not 0 for a client that belongs to a package (own_calls.go).
+	instance int
 }
 
 // creation is a client that may still be logging in.
@@ -105,15 +107,18 @@ func (all *clients) ownerOf(token string) (credentials, bool) {
 
 // of returns the user's client. With a member, that is its only endpoint.
 func (all *clients) of(ctx context.Context, user credentials, member string) (*clientv3.Client, error) {
-	key := clientKey{user, member}
+	return all.withKey(ctx, clientKey{user: user, member: member})
+}
+
+func (all *clients) withKey(ctx context.Context, key clientKey) (*clientv3.Client, error) {
 	all.mutex.Lock()
 	made := all.created[key]
 	if made == nil {
 		made = &creation{done: make(chan struct{})}
 		all.created[key] = made
 		members := slices.Clone(all.members)
-		if member != "" {
-			members = []string{member}
+		if key.member != "" {
+			members = []string{key.member}
 		}
 		go all.create(key, members, made)
 	}
@@ -129,16 +134,16 @@ func (all *clients) of(ctx context.Context, user credentials, member string) (*c
 func (all *clients) create(key clientKey, members []string, made *creation) {
 	defer close(made.done)
 	seen := newObserver()
-	config := clientv3.Config{
-		Context:              context.WithValue(context.Background(), observerKey{}, seen),
-		Endpoints:            all.endpointsOf(members),
-		Username:             key.user.name,
-		Password:             key.user.password,
-		DialTimeout:          dialTimeout,
-		DialKeepAliveTime:    pingInterval,
-		DialKeepAliveTimeout: pingTimeout,
-		DialOptions:          append(seen.dialOptions(), dialOptions()...),
-	}
+	seen.reportsWrites = key.instance != 0
+	config := all.settings.config
+	config.Context = context.WithValue(context.Background(), observerKey{}, seen)
+	config.Endpoints = all.endpointsOf(members)
+	config.Username = key.user.name
+	config.Password = key.user.password
+	config.DialTimeout = dialTimeout
+	config.DialKeepAliveTime = pingInterval
+	config.DialKeepAliveTimeout = pingTimeout
+	config.DialOptions = append(seen.dialOptions(), dialOptions()...)
 	if key.user.hasCertificate {
 		config.Username = ""
 	}

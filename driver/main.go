@@ -4,6 +4,7 @@
 package main
 
 import (
+	"encoding/json"
 	"flag"
 	"fmt"
 	"math"
@@ -11,6 +12,7 @@ import (
 	"os"
 	"strings"
 
+	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
 )
 
@@ -21,6 +23,9 @@ type settings struct {
 	// A lease that a caller has renewed is kept alive until the caller ends that stream.
 	keepsAlive bool
 	tlsFolder  string
+	// config has the settings of the client that a plan has chosen.
+	config   clientv3.Config
+	packages packageSettings
 }
 
 func readSettings(args []string) settings {
@@ -30,6 +35,8 @@ func readSettings(args []string) settings {
 	endpoints := flags.String("endpoints", "", "the members, as host:port")
 	flags.BoolVar(&given.keepsAlive, "keep-alive", false, "use KeepAlive for each lease that a caller renews")
 	flags.StringVar(&given.tlsFolder, "tls-dir", "", "reach the members with TLS, and the certificates in this folder")
+	flags.Func("config", "fields of clientv3.Config, as JSON", func(text string) error { return json.Unmarshal([]byte(text), &given.config) })
+	given.packages.declare(flags)
 	_ = flags.Parse(args) // ExitOnError
 	given.endpoints = strings.Split(*endpoints, ",")
 	return given
@@ -41,6 +48,7 @@ func main() {
 		return
 	}
 	given := readSettings(os.Args[1:])
+	given.packages.install()
 	listener, err := net.Listen("tcp", given.listenAddress)
 	if err == nil {
 		handler := grpc.UnknownServiceHandler(newDriver(given).serve)

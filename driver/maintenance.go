@@ -1,4 +1,4 @@
-// The service Maintenance. The client has no method for Hash, or to raise an alarm, and none for Downgrade in etcd 3.5.
+// The service Maintenance. The client has no method for Hash, or to raise an alarm.
 
 package main
 
@@ -66,6 +66,10 @@ func snapshot(c *call, client *clientv3.Client, _ *pb.SnapshotRequest) error {
 	if err != nil {
 		return err
 	}
+	return sendSnapshot(c, reader)
+}
+
+func sendSnapshot(c *call, reader io.ReadCloser) error {
 	defer reader.Close()
 	for {
 		blob := make([]byte, 32*1024)

@@ -13,6 +13,8 @@ import (
 
 type observer struct {
 	id int64
+	// No caller sees the writes of this client as they are.
+	reportsWrites bool
 
 	mutex sync.Mutex
 	// deletions counts the requests that would delete a key.
@@ -37,14 +39,20 @@ func (o *observer) dialOptions() []grpc.DialOption {
 func (o *observer) unary(
 	ctx context.Context, method string, request, response any,
 	connection *grpc.ClientConn, invoke grpc.UnaryInvoker, options ...grpc.CallOption,
-) error {
+) (err error) {
 	o.noteDeletions(request)
+	slowBusyLoop(ctx, method)
+	defer noteHeader(ctx, response)
+	if o.reportsWrites {
+		ended := reportWrite(method, request)
+		defer func() { ended(response, err) }()
+	}
 	c := callOf(ctx)
 	if c == nil {
 		return invoke(ctx, method, request, response, connection, options...)
 	}
 	c.attempts.beginning(c, method)
-	err := invoke(ctx, method, request, response, connection, options...)
+	err = invoke(ctx, method, request, response, connection, options...)
 	c.attempts.ended(c, method, err)
 	return err
 }

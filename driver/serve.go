@@ -121,7 +121,10 @@ func withRequest[Request any](do func(*call, *clientv3.Client, *Request) error) 
 	}
 }
 
-func unary[Request, Response any](do func(*call, *clientv3.Client, *Request) (*Response, error)) handler {
+// unaryCall makes a unary call with the client.
+type unaryCall[Request, Response any] func(*call, *clientv3.Client, *Request) (*Response, error)
+
+func unary[Request, Response any](do unaryCall[Request, Response]) handler {
 	return withRequest(func(c *call, client *clientv3.Client, request *Request) error {
 		response, err := do(c, client, request)
 		if err != nil {

@@ -20,9 +20,24 @@ func init() {
 
 const noWatch = -1
 
+// watcher is the client's, or that of a package.
+type watcher interface {
+	watch(ctx context.Context, request *pb.WatchCreateRequest) clientv3.WatchChan
+	RequestProgress(ctx context.Context) error
+	Close() error
+}
+
+type plainWatcher struct{ clientv3.Watcher }
+
+func (w plainWatcher) watch(ctx context.Context, request *pb.WatchCreateRequest) clientv3.WatchChan {
+	return w.Watch(ctx, string(request.Key), watchOptions(request)...)
+}
+
+var newWatcher = func(_ *call, client *clientv3.Client) watcher { return plainWatcher{clientv3.NewWatcher(client)} }
+
 type watches struct {
 	*call
-	watcher clientv3.Watcher
+	watcher watcher
 	sending sync.Mutex
 	// turn is closed when all earlier requests are done. Creations must be answered in order, and Watch blocks.
 	turn chan struct{}
@@ -40,7 +55,7 @@ func serveWatches(c *call) error {
 		return statusOf(err).Err()
 	}
 	w := &watches{
-		call: c, watcher: clientv3.NewWatcher(client), turn: make(chan struct{}),
+		call: c, watcher: newWatcher(c, client), turn: make(chan struct{}),
 		cancels: map[int64]context.CancelFunc{}, created: map[int64]bool{}, lastID: noWatch,
 	}
 	close(w.turn)
@@ -135,7 +150,7 @@ func (w *watches) create(request *pb.WatchCreateRequest) {
 	}
 	w.inTurn(func() {
 		ended := expectEnd(ctx, "the channel of Watch")
-		responses := w.watcher.Watch(ctx, string(request.Key), watchOptions(request)...)
+		responses := w.watcher.watch(ctx, request)
 		first := <-responses
 		isCreated := first.Created && !first.Canceled
 		if isCreated {

@@ -9,6 +9,10 @@ export type IntermediaryName = (typeof INTERMEDIARIES)[number];
 export const isIntermediary = (name: string | undefined): name is IntermediaryName =>
   INTERMEDIARIES.some((one) => one === name);
 
+/** What the driver's flag `package` can name. `stm` is part of the package concurrency. */
+export const CLIENT_PACKAGES = ['namespace', 'ordering', 'kubernetes', 'cache', 'leasing', 'stm', 'naming'] as const;
+export type ClientPackage = (typeof CLIENT_PACKAGES)[number];
+
 export interface Through {
   readonly program: IntermediaryName;
   /** For its command line, without dashes. */

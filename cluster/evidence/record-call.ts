@@ -4,6 +4,8 @@
 import type {LeaseId} from '../../base/ids.ts';
 import type {CallOutcome} from '../../history/call-log.ts';
 import type {KvRequest, Outcome} from '../../history/operation.ts';
+import {INTERMEDIARY_CLIENT, type OwnKeyPackage, packageFor, packageMethod} from '../../history/package-calls.ts';
+import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
 import {effectBehindProxy} from '../../server-core/client/effects.ts';
 import type {LockRequest, ResignRequest} from '../../server-core/etcdserverpb/concurrency-messages.ts';
@@ -70,6 +72,12 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
   };
   const known = readBy(oldestRelease);
   const calledUs = recorder.now();
+  const isOfCaller =
+    client >= (recorder.through?.firstCaller ?? FIRST_PLANNED_CLIENT) &&
+    client !== INTERMEDIARY_CLIENT &&
+    user === undefined;
+  const own = known !== undefined && isOfCaller ? packageFor(recorder.through?.package, known) : undefined;
+  if (known !== undefined && own !== undefined) return recordPackageCall(caller, own, known);
   if (known !== undefined) {
     const id = recorder.call(client, known, calledUs, user);
     return (seen) => {
@@ -94,6 +102,15 @@ export function recordCall(caller: Caller, {method, request}: Call, isStreamed =
     }
     if (method === '/etcdserverpb.Lease/LeaseGrant')
       recordGrant(recorder, request as LeaseGrantRequest, result, calledUs);
+  };
+}
+
+/** It is no operation, because the history has what the package sends for it. */
+function recordPackageCall(caller: Caller, name: OwnKeyPackage, request: KvRequest): (result: CallResult) => void {
+  const logged = logCall(caller, packageMethod(name), request);
+  return (result) => {
+    const outcome = outcomeOf(request, result);
+    logged(outcome.kind === 'ok' ? {kind: 'ok', response: loggedFields(outcome.response)} : outcome);
   };
 }
 

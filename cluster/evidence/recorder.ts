@@ -47,6 +47,8 @@ export interface RecordedIntermediary {
   readonly program: IntermediaryName;
   /** See `firstCallerThrough` of a record. */
   readonly firstCaller?: number | undefined;
+  /** The package of the client that the driver uses. */
+  readonly package?: string | undefined;
   /** The member whose response this endpoint has passed on. Empty: it is not known. Undefined: the endpoint is a member. */
   memberBehind(endpoint: string, response: object): string | undefined;
 }

@@ -1,5 +1,6 @@
 // cluster/intermediary/driver-events.ts: what the driver says about the client, one line each (driver/report.go).
 import {z} from 'zod';
+import {attemptSchemaWith, viewSchemaWith} from '../../history/package-calls.ts';
 import {type GrpcCode, isGrpcCode} from '../../server-core/rpctypes/code.ts';
 
 const PREFIX = 'etcdsim: ';
@@ -7,6 +8,8 @@ const PREFIX = 'etcdsim: ';
 const id = z.int();
 const count = z.int();
 const text = z.string();
+const wire = text.transform((base64) => Buffer.from(base64, 'base64'));
+const bytes = wire.transform((buffer) => buffer.toString('latin1'));
 const error = z.object({code: z.custom<GrpcCode>(isGrpcCode), message: text});
 
 const eventSchema = z.discriminatedUnion('event', [
@@ -41,6 +44,23 @@ const eventSchema = z.discriminatedUnion('event', [
   z.object({event: z.literal('returned'), id}),
   /** A wait for a lock or an election was given up after its key was stored. */
   z.object({event: z.literal('abandoned'), method: text, key: text, deletionCount: count}),
+  /** A request that leasing, STM or naming sends and that can write, and its end. */
+  z.object({event: z.literal('writing'), id, method: text, request: wire}),
+  z.object({event: z.literal('written'), id, response: wire, error: error.nullable()}),
+  attemptSchemaWith(bytes).extend({event: z.literal('attempted')}),
+  /** A watch channel or a resolver of naming is opened, shows endpoints, and is closed. */
+  z.object({event: z.literal('following'), id, source: text}),
+  viewSchemaWith(bytes).extend({event: z.literal('endpoints')}),
+  z.object({event: z.literal('followed'), id}),
+  /** A call through ordering, and its end: with a response, with ErrNoGreaterRev, or with another error. */
+  z.object({event: z.literal('ordering'), call: id, client: id}),
+  z.object({
+    event: z.literal('ordered'),
+    call: id,
+    method: text,
+    revision: z.int().optional(),
+    gaveUp: z.object({attemptCount: count, endpointCount: count}).optional(),
+  }),
 ]);
 
 export type DriverEvent = z.infer<typeof eventSchema>;

@@ -23,6 +23,7 @@ import {commandOf} from './command-line.ts';
 import {driverEventIn} from './driver-events.ts';
 import {demandService} from './final-read.ts';
 import {OwnRenewals} from './own-renewals.ts';
+import {OwnWrites} from './own-writes.ts';
 import {ClientPromises} from './promises/client-promises.ts';
 
 /** As under systemd. */
@@ -82,8 +83,11 @@ export class Intermediary implements FaultedProgram, Replicas {
     this.machine = port.guests.machine(program);
     this.connections = new ProgramConnections(port, this);
     port.machines.clients.rules.isOfUser = false;
+    const used = options.through.flags?.['package'];
+    if (used === 'cache') port.recorder.leftOut.add('members-behind-cache');
     port.recorder.through = {
       program,
+      package: used,
       firstCaller: options.firstCaller,
       memberBehind: (endpoint, response) => this.memberBehind(endpoint, response),
     };
@@ -178,6 +182,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const {through, release, members} = this.options;
     const number = this.processCount++;
     const renewals = new OwnRenewals(port.recorder, name);
+    const writes = new OwnWrites(port.recorder, number);
     const promises = name === 'clientv3' ? new ClientPromises(port) : undefined;
     const tap = renewals.tap();
     this.promises = promises;
@@ -190,12 +195,14 @@ export class Intermediary implements FaultedProgram, Replicas {
         const event = promises && driverEventIn(line);
         if (event === undefined) return;
         renewals.take(event);
+        writes.take(event);
         must(promises, 'only the driver has events').take(event);
       },
       service: {
         dialled: (socket) => this.dialled(socket, number, tap),
         ended: (exit) => {
           renewals.end();
+          writes.end();
           this.restartUs = serves.ready() ? RESTART_US : 2 * this.restartUs;
           this.ended(number, exit);
         },

@@ -1,7 +1,7 @@
 // cluster/intermediary/own-renewals.ts: the keep-alives that an intermediary sends by itself. No caller sees them, but the
 // checks must know them, because a lease lasts longer with each. etcd: lessor.KeepAlive in clientv3, leaseProxyStream.
 
-import {FIRST_PLANNED_CLIENT} from '../../history/program-log.ts';
+import {INTERMEDIARY_CLIENT} from '../../history/package-calls.ts';
 import type {IntermediaryName} from '../../history/through.ts';
 import type {Method} from '../../server-core/etcdserverpb/rpc.ts';
 import type {Recorder} from '../evidence/recorder.ts';
@@ -11,7 +11,6 @@ import {RpcTap} from '../outside/rpc-tap.ts';
 import type {DriverEvent} from './driver-events.ts';
 
 const KEEP_ALIVE: Method = '/etcdserverpb.Lease/LeaseKeepAlive';
-const CLIENT = FIRST_PLANNED_CLIENT - 1;
 
 const UNRECORDED: RecordedRpc = {sent: () => undefined, received: () => undefined, ended: () => undefined};
 
@@ -52,6 +51,11 @@ export class OwnRenewals {
   }
 
   private record(): RecordedRpc {
-    return recordRpc({recorder: this.recorder, client: CLIENT, user: undefined}, this.program, KEEP_ALIVE, []);
+    return recordRpc(
+      {recorder: this.recorder, client: INTERMEDIARY_CLIENT, user: undefined},
+      this.program,
+      KEEP_ALIVE,
+      [],
+    );
   }
 }

@@ -4,6 +4,7 @@ import type {Rule} from './rule.ts';
 import {AUDIT_RULES} from './rules/audit.ts';
 import {AUTH_RULES} from './rules/auth.ts';
 import {CLIENT_RULES} from './rules/client.ts';
+import {CLIENT_PACKAGE_RULES} from './rules/client-packages.ts';
 import {CLUSTER_RULES} from './rules/cluster.ts';
 import {END_OF_RUN_RULES} from './rules/end-of-run.ts';
 import {EXIT_RULES} from './rules/exits.ts';
@@ -51,6 +52,7 @@ export const RULES = {
   ...PROGRAM_TRAFFIC_RULES,
   ...EXPERIMENT_RULES,
   ...CLIENT_RULES,
+  ...CLIENT_PACKAGE_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

@@ -16,8 +16,11 @@ interface Feature {
 
 export const FEATURES: readonly Feature[] = [
   {tag: 'cache', package: 'go.etcd.io/etcd/cache/v3', isModule: true},
+  {tag: 'downgrade', package: 'go.etcd.io/etcd/client/v3', declares: /^func \(\w+ \*maintenance\) Downgrade\(/m},
   {tag: 'kubernetes', package: 'go.etcd.io/etcd/client/v3/kubernetes'},
   {tag: 'rangestream', package: 'go.etcd.io/etcd/client/v3', declares: /^func \(\w+ \*kv\) GetStream\(/m},
+  // Before etcd 3.5.10, its gRPC has another interface for resolvers.
+  {tag: 'resolver', package: 'go.etcd.io/etcd/client/v3/naming/resolver', declares: /\btarget\.URL\b/},
 ];
 
 /** The names of the files that Go may compile, without tests. */

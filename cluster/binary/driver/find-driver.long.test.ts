@@ -63,7 +63,7 @@ describe.runIf(go !== undefined && installed !== undefined)('the driver of a bin
     const before = listing();
     first = await driverOf(etcd);
     expect(first.said).toEqual([expect.stringContaining(`Go client from ${checkout}.`)]);
-    expect(first.driver.features).toEqual(['kubernetes', 'rangestream']);
+    expect(first.driver.features).toEqual(['downgrade', 'kubernetes', 'rangestream', 'resolver']);
     expect(sha256Of(locateDriver(first))).toBe(first.driver.sha256);
     expect(listing()).toBe(before);
   });

@@ -6,7 +6,9 @@ import {type Phases, waitUntil} from '../../end/phases.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {DriverEvent} from '../driver-events.ts';
 import {Cancellations} from './cancellations.ts';
+import {Endpoints} from './endpoints.ts';
 import {KeepAlives} from './keep-alives.ts';
+import {Ordering} from './ordering.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 import {Reconnections} from './reconnections.ts';
 import {RETRIES} from './retries.ts';
@@ -23,6 +25,8 @@ export class ClientPromises {
     new Watches(),
     new KeepAlives(),
     new Cancellations(),
+    new Ordering(),
+    new Endpoints(),
   ];
 
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {

@@ -21,7 +21,7 @@ interface Kept {
   readonly lease: string;
   /** The channels of KeepAlive and the sessions that are open. */
   keeperCount: number;
-  closedUs: number;
+  closedUs?: number;
   sentUs: number;
   response?: {readonly atUs: number; readonly ttlUs: number} | undefined;
 }
@@ -62,7 +62,8 @@ export class KeepAlives implements ClientPromise {
     return [...this.leases.values()].flatMap(({lease, keeperCount, closedUs, sentUs, response}) => {
       const facts = {...now, lease};
       if (keeperCount === 0) {
-        const isRenewed = sentUs > Math.max(closedUs, calmUs) + LAST_US;
+        // A lease that was never closed belongs to a session that a package has made by itself.
+        const isRenewed = closedUs !== undefined && sentUs > Math.max(closedUs, calmUs) + LAST_US;
         return isRenewed
           ? [finding('abandoned-lease-renewed', {...facts, atUs: sentUs, agoUs: sentUs - closedUs})]
           : [];
@@ -74,7 +75,7 @@ export class KeepAlives implements ClientPromise {
 
   private keptBy(client: number, lease: string): Kept {
     const name = `${client} ${lease}`;
-    const kept = this.leases.get(name) ?? {lease, keeperCount: 0, closedUs: 0, sentUs: 0};
+    const kept = this.leases.get(name) ?? {lease, keeperCount: 0, sentUs: 0};
     this.leases.set(name, kept);
     return kept;
   }

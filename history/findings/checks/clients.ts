@@ -203,6 +203,11 @@ export const CLIENT_CHECKS = {
     GO_CLIENT,
     {harm: 'outage', group: 'recovery'},
   ),
+  'client-packages': client(
+    "A package of etcd's Go client *broke its promise*",
+    'the packages leasing, ordering and naming, and the STM of concurrency, behave as their documentation says',
+    GO_CLIENT,
+  ),
   'client-cleanup': client(
     "etcd's Go client *keeps what was given up*",
     'its Go client ends the calls, watches, keep-alives and waits for locks that an application has given up',

@@ -9,6 +9,7 @@ import type {Build} from '../../../history/overrides.ts';
 import {INTERMEDIARIES, type IntermediaryName, type Through} from '../../../history/through.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import {newestReleaseOf, type Plan} from '../../plan/plan-schema.ts';
+import {drawPackage} from './client-packages.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {PROGRAM_FAULTS, type ProgramFaultEntry} from './program-faults.ts';
@@ -33,7 +34,10 @@ const ENTRIES: Readonly<Record<IntermediaryName, IntermediaryEntry>> = {
   clientv3: {
     percent: 33,
     isIn: ({driver}) => driver !== undefined,
-    flags: [{name: 'keep-alive', value: 'true', oneIn: 2}],
+    flags: [
+      {name: 'keep-alive', value: 'true', oneIn: 2},
+      {name: 'config', value: '{"max-unary-retries":3,"permit-without-stream":true}', oneIn: 6},
+    ],
   },
   'grpc-proxy': {
     percent: 7,
@@ -100,8 +104,12 @@ function drawFaults({cluster, safetyUs}: Plan, {random, readyUs}: IntermediarySc
   return [...stalls, ...some.map((fault): Fault => ({...fault, atUs: random.between(readyUs, safetyUs - 1)}))];
 }
 
-function drawRequests({safetyUs}: Plan, {random, readyUs, drawerOf}: IntermediaryScene): RequestGroup[] {
-  const calls = drawerOf(random.shuffle(CLIENT_TOPICS).slice(0, 2));
+function drawRequests(
+  {safetyUs}: Plan,
+  {random, readyUs, drawerOf}: IntermediaryScene,
+  own?: TopicName,
+): RequestGroup[] {
+  const calls = drawerOf(own === undefined ? random.shuffle(CLIENT_TOPICS).slice(0, 2) : [own]);
   return Array.from({length: random.between(GROUP_COUNT_MAX / 2, GROUP_COUNT_MAX)}, () =>
     sent(random.between(readyUs, safetyUs - 1), {who: 'members', count: 1}, calls(anyScale(random, 4, 16))),
   );
@@ -114,10 +122,18 @@ const inOrder = <Move extends {readonly atUs: number}>(moves: readonly Move[]): 
 export function withIntermediary(plan: Plan, scene: IntermediaryScene): Plan {
   const through = scene.readyUs < plan.safetyUs ? drawThrough(plan, scene) : undefined;
   if (through === undefined) return plan;
+  const build =
+    scene.engine.program === 'model' || scene.engine.clock === 'real'
+      ? undefined
+      : scene.engine.binaries[newestReleaseOf(plan)];
+  const used =
+    through.program === 'clientv3' && build !== undefined
+      ? drawPackage(plan, build, scene.random.stream('package'))
+      : undefined;
   return {
     ...plan,
-    through,
+    through: used === undefined ? through : {...through, flags: {...through.flags, ...used.flags}},
     faults: inOrder([...plan.faults, ...drawFaults(plan, scene)]),
-    requests: inOrder([...(plan.requests ?? []), ...drawRequests(plan, scene)]),
+    requests: inOrder([...(plan.requests ?? []), ...drawRequests(plan, scene, used?.topic)]),
   };
 }

@@ -19,6 +19,15 @@ import type {PlannedCall} from '../../../cluster/requests/request-schema.ts';
 import {call, edgeRevision, endWatches, read, revisionAt, sleep, USUAL_KEYS, WATCH, watch, write} from './calls.ts';
 import {type Clients, drawHabits} from './habits.ts';
 import {anyScale, oneIn} from './odds.ts';
+import {
+  ofCachedKeys,
+  ofEndpoints,
+  ofLeasedKeys,
+  ofNamespaces,
+  ofObjects,
+  ofStaleReads,
+  ofTransactions,
+} from './package-calls.ts';
 import {PROCEDURES} from './procedures.ts';
 import type {Entry} from './scene.ts';
 import {WORKS} from './works.ts';
@@ -155,6 +164,12 @@ function ofKeepAlives(random: Random): PlannedCall[] {
   ]);
 }
 
+/** Only runs through that package of the client have it. */
+const ofPackage = (draw: (random: Random) => PlannedCall[]): Topic => ({
+  percent: 0,
+  make: () => (_, random) => draw(random),
+});
+
 export const TOPICS = {
   writes: {percent: 20, make: () => (_, random) => [write(random)]},
   keys: ofOps(35, kvOp),
@@ -178,6 +193,13 @@ export const TOPICS = {
   /** Runs through a client or a proxy can have these two. */
   'brief watches': {percent: 0, make: () => (_, random) => ofBriefWatches(random)},
   'keep-alives': {percent: 0, make: () => (_, random) => ofKeepAlives(random)},
+  namespaces: ofPackage(ofNamespaces),
+  'stale reads': ofPackage(ofStaleReads),
+  objects: ofPackage(ofObjects),
+  'cached keys': ofPackage(ofCachedKeys),
+  'leased keys': ofPackage(ofLeasedKeys),
+  transactions: ofPackage(ofTransactions),
+  endpoints: ofPackage(ofEndpoints),
 } as const satisfies Record<string, Topic>;
 
 export type TopicName = keyof typeof TOPICS;

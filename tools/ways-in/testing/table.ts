@@ -2,6 +2,7 @@
 // docs/contributors/ways-in.md describes the table.
 import {AUDIT_RULES} from '../../../history/findings/rules/audit.ts';
 import {CLIENT_RULES} from '../../../history/findings/rules/client.ts';
+import {CLIENT_PACKAGE_RULES} from '../../../history/findings/rules/client-packages.ts';
 import {CLUSTER_RULES} from '../../../history/findings/rules/cluster.ts';
 import {EXIT_RULES} from '../../../history/findings/rules/exits.ts';
 import {EXPERIMENT_RULES} from '../../../history/findings/rules/experiment.ts';
@@ -103,6 +104,7 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
   ...because('it is about the store that `etcdctl migrate` has written', MIGRATION_RULES),
   ...because('it is about the end of a process, or about a data race', EXIT_RULES),
   ...because("it is about what etcd's client or a proxy sends", CLIENT_RULES),
+  ...because('only the driver calls the packages of the client', CLIENT_PACKAGE_RULES),
   ...because('it is about a limit of the simulation', UNSIMULATED_RULES),
   ...because('it is about what a program sends', PROGRAM_TRAFFIC_RULES),
   ...because('the callers of a plan with TLS make their own connections, without a recorder', TLS_RULES),
