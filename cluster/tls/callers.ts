@@ -1,5 +1,6 @@
 // cluster/tls/callers.ts: how each caller differs from the good one. Whether a member serves it is not written here; that
 // follows from the settings (expectations.ts).
+import {WALL_EPOCH_US} from '../../sim/clock.ts';
 import {type Authority, type Certificate, REVOKED_SERIALS, rootOf, SERIALS} from './certificate.ts';
 import {type CallerName, CIPHER_SUITES, type Side, settingsOf, type Tls} from './tls-schema.ts';
 
@@ -40,6 +41,9 @@ export function goodCertificate(
   return {serial: SERIALS.caller, issuer, key: 'first', commonName, hosts: [...hosts, ...pick(hostnames)]};
 }
 
+const START_MS = WALL_EPOCH_US / 1_000;
+const DAY_MS = 86_400_000;
+
 const ANY_VERSION = {minVersion: VERSIONS['TLS1.2'], maxVersion: VERSIONS['TLS1.3']} as const;
 const ONLY_1_2 = {maxVersion: VERSIONS['TLS1.2']} as const;
 
@@ -70,9 +74,9 @@ export function offerOf(caller: CallerName, {tls, side, hostsOf, returning}: Cal
     case 'revoked-intermediate-ca':
       return having({issuer: below(REVOKED_SERIALS[side].intermediate)});
     case 'expired':
-      return having({notAfterMs: Date.UTC(2019, 11, 31)});
+      return having({notAfterMs: START_MS - DAY_MS});
     case 'not-yet-valid':
-      return having({notBeforeMs: Date.UTC(2020, 1, 1)});
+      return having({notBeforeMs: START_MS + 30 * DAY_MS});
     case 'revoked':
       return having({serial: REVOKED_SERIALS[side].caller});
     case 'revoked-for-other-port':

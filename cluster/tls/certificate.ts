@@ -1,6 +1,6 @@
 // cluster/tls/certificate.ts: certificates as plain facts, which the check reads, and their files, which programs read.
-import {derivedKey} from './derived-key.ts';
-import {type Issuer, issued, type Limits, revocationList} from './reissue.ts';
+import {derivedKey} from '../binary/x509/derived-key.ts';
+import {type Issuer, issued, type Limits, revocationList} from '../binary/x509/reissue.ts';
 import type {Side, Tls} from './tls-schema.ts';
 
 export interface Authority {

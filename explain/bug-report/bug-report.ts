@@ -133,7 +133,7 @@ function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Fin
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
-  if (finding.check === 'tls') return 'their members have no certificates';
+  if (finding.check === 'tls') return 'it needs certificates, which only the replay makes';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
     return 'the run has too many requests';
   if (new Set(starts.map(({spec}) => spec.release)).size > 1) return 'the members run more than one release';

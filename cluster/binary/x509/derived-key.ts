@@ -1,10 +1,10 @@
-// cluster/tls/derived-key.ts: keys and signatures that follow from a label. They protect nothing. Random ones
+// cluster/binary/x509/derived-key.ts: keys and signatures that follow from a label. They protect nothing. Random ones
 // would change the size of handshakes, so the same question would not give the same run twice.
 import {checkPrimeSync, createHash, createPrivateKey, type KeyObject, sign} from 'node:crypto';
 import {invert} from '@noble/curves/abstract/modular.js';
 import {ed25519} from '@noble/curves/ed25519.js';
 import {bytesToNumberBE, numberToVarBytesBE} from '@noble/curves/utils.js';
-import {CURVES, type CurveName} from '../../server-core/auth/jwt-keys.ts';
+import {CURVES, type CurveName} from '../../../server-core/auth/jwt-keys.ts';
 
 /** A number is the size of an RSA key in bits. */
 export type KeyKind = CurveName | 'Ed25519' | number;

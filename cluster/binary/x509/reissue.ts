@@ -1,10 +1,10 @@
-// cluster/tls/reissue.ts: a certificate with another key. It edits the ASN.1 of the original, so that all else
+// cluster/binary/x509/reissue.ts: a certificate with another key. It edits the ASN.1 of the original, so that all else
 // stays byte for byte, including what a library would refuse to write. RFC 5280, 4.1.
 import {createPublicKey, type KeyObject, X509Certificate} from 'node:crypto';
 import {isIPv4} from 'node:net';
 import type forge from 'node-forge';
 import asn1 from 'node-forge/lib/asn1.js';
-import {must} from '../../base/assert.ts';
+import {must} from '../../../base/assert.ts';
 import {signatureOf} from './derived-key.ts';
 
 type Node = forge.asn1.Asn1;
