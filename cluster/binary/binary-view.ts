@@ -4,6 +4,7 @@
 import {must} from '../../base/assert.ts';
 import type {Promised} from '../../base/env/sync.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
+import {persistedFromSteps} from '../../checkers/watch/persisted-writes.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import type {KvStep} from '../../history/operation.ts';
@@ -14,6 +15,7 @@ import {CommittedLog} from '../evidence/committed-log.ts';
 import {onDatabaseMoments} from '../evidence/database-moments.ts';
 import {promisesDurability} from '../evidence/durable-log.ts';
 import type {FinalState} from '../evidence/final-state.ts';
+import {type PendingWatches, pendingWatches} from '../evidence/late-watches.ts';
 import {LogLineages} from '../evidence/log-lineages.ts';
 import {tapPeers} from '../evidence/peer-tap.ts';
 import type {RaftMessages} from '../evidence/raft-messages.ts';
@@ -24,7 +26,7 @@ import {type WatchedLineage, WatchedProcess} from '../evidence/watched-process.t
 import {DATA_DIR, PEER_PORT, type ProgramPlace} from '../members/member-program.ts';
 import {OutsideView, type OutsideViewOptions, type SeenCluster} from '../members/outside-view.ts';
 import type {EndOfRun, StartSpec} from '../port.ts';
-import {writesUpTo} from '../specification/committed-writes.ts';
+import {allWrites, writesUpTo} from '../specification/committed-writes.ts';
 import type {RunView} from '../specification/run-view.ts';
 import {type SeenProcess, tapCalls} from '../specification/seen-calls.ts';
 import {Specification} from '../specification/specification.ts';
@@ -282,6 +284,21 @@ export class BinaryView extends OutsideView {
       this.keepDatabase(data, 'end');
     }
     return super.endOfRun(isIdle);
+  }
+
+  /**
+   * When a client or a proxy fails, the outcomes of many writes are unknown, and finding their order can take longer than
+   * the whole run. The log of an idle leader has them in order.
+   */
+  override pendingWatches(): PendingWatches | undefined {
+    const {committed, isLost} = this.lineage;
+    const {recorder, watches} = this.place;
+    const {process, release = ''} = this.data.get(this.leader() ?? '') ?? {};
+    if (recorder.through === undefined || this.watched.length > 1 || isLost || process === undefined)
+      return super.pendingWatches();
+    const known = [...committed.entries];
+    const writes = allWrites([...known, ...process.entriesAfter(known.length)], release);
+    return writes === undefined ? super.pendingWatches() : pendingWatches(watches, 0, persistedFromSteps(writes, {}));
   }
 
   /** The last commit may not have been seen, so the end of each member's own log is tried. */

@@ -20,7 +20,7 @@ export interface ConnectionOwner extends PayloadTap {
   spawn(fiber: Fiber<void>): void;
 }
 
-const UNREAD: Frame = {payload: undefined, sizeBytes: 0};
+const UNREAD: Frame = {payload: {}, sizeBytes: 0};
 
 interface HeldStream {
   holdCount: number;

@@ -15,11 +15,21 @@ export function writesUpTo(final: StoreState, entries: readonly Entry[], release
   return withModel({release}, undefined, ({applier}) => replay(applier, final, entries, release));
 }
 
-function replay(applier: Applier, final: StoreState, entries: readonly Entry[], release: string): KvStep[] | undefined {
+/** The write requests of all these entries, which no state confirms yet. */
+export function allWrites(entries: readonly Entry[], release: string): KvStep[] | undefined {
+  return withModel({release}, undefined, ({applier}) => replay(applier, undefined, entries, release));
+}
+
+function replay(
+  applier: Applier,
+  final: StoreState | undefined,
+  entries: readonly Entry[],
+  release: string,
+): KvStep[] | undefined {
   const {store} = applier;
   const log = new AppliedLog();
   for (const entry of entries) {
-    if (store.currentRevision >= final.revision) break;
+    if (final !== undefined && store.currentRevision >= final.revision) break;
     const {type, data, index} = entry;
     if (type === 'EntryNormal' && data !== undefined && data.length > 0) {
       const logged = decodeEntryRequest(data, {takesV2: true, index});
@@ -27,6 +37,7 @@ function replay(applier: Applier, final: StoreState, entries: readonly Entry[], 
     }
     log.add(entry, store, 0, release);
   }
+  if (final === undefined) return log.writes();
   const {revision, kvs} = stateOf(store);
   return revision === final.revision && JSON.stringify(kvs) === JSON.stringify(final.kvs) ? log.writes() : undefined;
 }
