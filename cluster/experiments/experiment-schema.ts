@@ -1,7 +1,9 @@
 // cluster/experiments/experiment-schema.ts: experiments as data. Each lists all that it does, from its first put to its last
 // read, so a stored one does not depend on the tables from which it was made.
+
 import {z} from 'zod';
 import {LIMITS} from '../../base/limits.ts';
+import {INTERMEDIARIES} from '../../history/through.ts';
 import {faultSchema, memberName} from '../faults/fault-schema.ts';
 import {sourceLine} from '../faults/fault-settings.ts';
 import {callProblems} from '../requests/request-problems.ts';
@@ -32,12 +34,13 @@ const moveSchema = z.discriminatedUnion('do', [
         .string()
         .regex(/^[a-z]+\d*:\d{1,5}$/)
         .optional(),
+      through: z.enum(INTERMEDIARIES).optional(),
       route: z.string().startsWith('/').optional(),
       method: z.enum(['POST', 'PUT', 'DELETE', 'OPTIONS']).optional(),
       bodyBytes: whole(1, BODY_BYTES_MAX).optional(),
     })
     .describe(
-      'requests that are sent together; with everyUs, again and again in the background, without a result; waitUs: the next move begins after this time at the latest; server: to this host and port; route: as JSON to this route of the gateway; method and bodyBytes: for calls of `http`, whose body is so many letters',
+      'requests that are sent together; with everyUs, again and again in the background, without a result; waitUs: the next move begins after this time at the latest; server: to this host and port; through: through the program that `through` of the plan starts; route: as JSON to this route of the gateway; method and bodyBytes: for calls of `http`, whose body is so many letters',
     ),
   z
     .strictObject({
@@ -126,9 +129,9 @@ export const stepsIn = (experiments: Experiments | undefined): Step[] =>
     move.do === 'step' ? [move.step] : [],
   );
 
-/** The checks do not see what such a move sends to the members. */
+/** The checks do not see what such a move sends to the members. An intermediary can have flags that change the keys. */
 export const isUnseen = (move: Move): boolean =>
-  move.do === 'command' || (move.do === 'requests' && (move.server ?? move.route) !== undefined);
+  move.do === 'command' || (move.do === 'requests' && (move.server ?? move.through ?? move.route) !== undefined);
 
 /** After such a move, a request can get an error without a mistake of etcd. */
 export const disturbs = (move: Move): boolean =>

@@ -1,6 +1,8 @@
 // cluster/experiments/experimenter.ts: makes the experiments of a plan, one after the other. It empties the cluster before each.
+
 import type {Env} from '../../base/env/env.ts';
 import {after, type Fiber, until} from '../../base/env/fiber.ts';
+import {SetupProblem} from '../../base/input-error.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {ProgramHandle} from '../port.ts';
 import {REQUESTS_HOST} from '../requests/planned-requests.ts';
@@ -45,7 +47,13 @@ export class Experimenter {
   private readonly cluster: Cluster;
   private readonly observer: ExperimentsObserver | undefined;
 
+  /** Throws InputError. */
   constructor(experiments: Experiments, cluster: Cluster, observer?: ExperimentsObserver) {
+    for (const move of [...experiments.opening, ...experiments.list.flatMap(allMovesOf)])
+      if (move.do === 'requests' && move.through !== undefined && move.through !== cluster.intermediary?.name)
+        throw new SetupProblem(
+          `experiments: a move goes through ${move.through}; add through: {program: ${move.through}} to the plan`,
+        );
     this.experiments = experiments;
     this.cluster = cluster;
     this.observer = observer;
@@ -56,11 +64,18 @@ export class Experimenter {
   }
 
   private *run(env: Env): Fiber<void> {
-    const {port} = this.cluster;
-    const requester = new Requester(env, {port, timeoutUs: REQUEST_US, isHealed: () => false});
+    const {port, intermediary} = this.cluster;
+    const requester = new Requester(env, {
+      port,
+      intermediary,
+      takesAddresses: true,
+      timeoutUs: REQUEST_US,
+      isHealed: () => false,
+    });
     const observations = this.observer?.observations;
     const hands = {...this.cluster, env, requester, observations};
     port.onMemberEnd((member, {lastWords}) => lastWords !== undefined && observations?.exited(member, lastWords));
+    intermediary?.onEnd((exit) => exit && observations?.exited(intermediary.name, exit.reason));
     const used = yield* this.makeAll(hands);
     this.hasEnded = true;
     yield* aside(hands, handOver(hands, `${rpcsIn(this.experiments.opening)} ${used}`));

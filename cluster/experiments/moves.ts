@@ -1,8 +1,10 @@
 // cluster/experiments/moves.ts: makes the moves of one experiment, and keeps their results.
+import {must} from '../../base/assert.ts';
 import {type Fiber, type FiberHandle, sleepUs, until} from '../../base/env/fiber.ts';
 import {masked} from '../../history/findings/masked.ts';
 import {describeStepFailure} from '../../history/findings/step-failure.ts';
 import type {Nemesis} from '../faults/nemesis.ts';
+import type {Intermediary} from '../intermediary/intermediary.ts';
 import type {Operator} from '../operator/operator.ts';
 import {type CallOf, isApiCall, type PlannedCall} from '../requests/request-schema.ts';
 import {HOUR_US} from '../setup/limits.ts';
@@ -25,6 +27,7 @@ export const AFTER_SIGTERM = ', after SIGTERM,';
 export interface Hands extends Site {
   readonly nemesis: Nemesis;
   readonly operator: Operator;
+  readonly intermediary?: Intermediary | undefined;
   /** Present if more than the responses is compared. */
   readonly observations?: Observations | undefined;
 }
@@ -166,8 +169,10 @@ export class Moves {
   }
 
   /** A step can have removed the member of the experiment. */
-  private receiversOf({member = this.member, server}: MoveOf<'requests'>): string[] {
-    const {members} = this.hands;
+  private receiversOf({member = this.member, server, through}: MoveOf<'requests'>): string[] {
+    const {members, intermediary} = this.hands;
+    if (through !== undefined)
+      return [must(intermediary, 'the plan has it').addressOf(member === 'all' ? this.member : member)];
     if (server !== undefined) return [server];
     if (member === 'all') return votersOf(members);
     return members.names.includes(member) ? [member] : votersOf(members).slice(0, 1);

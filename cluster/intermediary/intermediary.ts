@@ -57,7 +57,7 @@ export class Intermediary implements FaultedProgram, Replicas {
   private readonly guests: Guests;
   private readonly machine: Machine;
   private readonly connections: ProgramConnections;
-  private readonly endListeners: (() => void)[] = [];
+  private readonly endListeners: ((exit: GuestExit | undefined) => void)[] = [];
   private processCount = 0;
   /** Of its latest process. */
   private serves: GuestProcess['serves'] | undefined;
@@ -114,8 +114,8 @@ export class Intermediary implements FaultedProgram, Replicas {
     return hostOf(endpoint).split('.').at(-1) === this.name;
   }
 
-  /** The listener is called for each of its processes that ends. */
-  onEnd(listener: () => void): void {
+  /** The listener is called for each of its processes that ends, without an exit if a fault has killed it. */
+  onEnd(listener: (exit: GuestExit | undefined) => void): void {
     this.endListeners.push(listener);
   }
 
@@ -224,7 +224,7 @@ export class Intermediary implements FaultedProgram, Replicas {
     const {port, name: program} = this;
     this.promises = undefined;
     this.connections.ended(number);
-    for (const listener of this.endListeners) listener();
+    for (const listener of this.endListeners) listener(exit);
     const [rejection] = REJECTS_FLAGS.exec(exit?.output ?? '') ?? [];
     if (rejection !== undefined)
       port.recorder.obstacle ??= new SetupProblem(`${program} rejects its flags: ${printable(rejection)}`);

@@ -25,6 +25,8 @@ export interface RequesterOptions {
   readonly isHealed: () => boolean;
   /** Takes the calls of sendAll(), except for HTTP. */
   readonly intermediary?: Intermediary | undefined;
+  /** Only calls to an address of the intermediary go through it. Default: all do. */
+  readonly takesAddresses?: boolean;
 }
 
 export interface Answer {
@@ -62,9 +64,9 @@ export class Requester {
   /** Ends early if the member takes no connection or no watch, or the faults are over. Returns the calls that it has not made. */
   *sendAll(calls: readonly PlannedCall[], target: string): Fiber<readonly PlannedCall[]> {
     const {env, links, known} = this;
-    const {isHealed, port, intermediary} = this.options;
+    const {isHealed, port, intermediary, takesAddresses = false} = this.options;
     for (const [at, call] of calls.entries()) {
-      const member = call.op === 'http' ? target : (intermediary?.addressOf(target) ?? target);
+      const member = call.op === 'http' || takesAddresses ? target : (intermediary?.addressOf(target) ?? target);
       if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
       else if (call.op === 'read') links.existing(member)?.streams.get(keyOf(call))?.credit(call.bytes);
       else if (call.op === 'close') this.close(call, member);

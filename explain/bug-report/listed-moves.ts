@@ -77,7 +77,7 @@ function callText(call: PlannedCall): string {
 function moveLines(move: Move, to: string): string[] {
   if (move.do === 'command') return [`${move.name}: ${[move.program, ...move.args].join(' ')}`];
   if (move.do !== 'requests') return [move.name];
-  const member = move.member === 'all' ? 'each member' : (move.server ?? move.member ?? to);
+  const member = move.member === 'all' ? 'each member' : (move.server ?? move.through ?? move.member ?? to);
   const repeated = move.everyUs === undefined ? '' : `, every ${msText(move.everyUs)} in the background`;
   return [`${move.name}, to ${member}${repeated}:`, ...move.calls.map((call) => `  ${callText(call)}`)];
 }

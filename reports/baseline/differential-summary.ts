@@ -55,6 +55,6 @@ export interface DifferentialSummary
 
 /** For the kind of a change: its RPC, and whether it came another way than by gRPC from a member. */
 export function rpcOf(kind: string): {readonly rpc: string; readonly isIndirect: boolean} | undefined {
-  const [, way, rpc] = /^(gateway |proxy )?(\w+\/\w+) /.exec(kind) ?? [];
+  const [, way, rpc] = /^(gateway |proxy |clientv3 |tcp-gateway )?(\w+\/\w+) /.exec(kind) ?? [];
   return rpc === undefined ? undefined : {rpc, isIndirect: way !== undefined};
 }

@@ -143,7 +143,8 @@ export class Run implements EndingRun {
     const {experiments} = plan;
     const {members, nemesis, operator} = this;
     this.experimenter =
-      experiments && new Experimenter(experiments, {port, members, nemesis, operator, transcript}, observer);
+      experiments &&
+      new Experimenter(experiments, {port, members, nemesis, operator, intermediary, transcript}, observer);
   }
 
   private newOperator(clients: readonly Client[], {comparison, transcript, moments: noted}: RunObservers): Operator {

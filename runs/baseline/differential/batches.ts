@@ -1,8 +1,9 @@
 // runs/baseline/differential/batches.ts: all of the differential test, in batches of a few CPU seconds. Each is one run of a campaign.
 // Guarantee: their number and order depend only on the binaries and the change, so threads, shards and workers can divide them.
+
 import {dirname, join} from 'node:path';
 import {gatewayRoutesOf} from '../../../cluster/binary/api-schema.ts';
-import {locateBuild, sha256Of, supervisedOutput} from '../../../cluster/binary/build-file.ts';
+import {locateBuild, locateDriver, sha256Of, supervisedOutput} from '../../../cluster/binary/build-file.ts';
 import {isOutsideMembers} from '../../../cluster/binary/outside-members.ts';
 import {minorBefore} from '../../../scenarios/search/space/procedures.ts';
 import {flagsInHelp} from '../../../scenarios/search/space/settings.ts';
@@ -16,7 +17,7 @@ import {nearestFirst} from './nearest-first.ts';
 import type {Script} from './script.ts';
 import {CHANNELS} from './server-start.ts';
 import type {Groups} from './setting-groups.ts';
-import {scriptOfHelp, scriptOfTool, scriptsOfProxy, type Tool} from './tables/commands.ts';
+import {scriptOfHelp, scriptOfTool, type Tool} from './tables/commands.ts';
 import {scriptsOfFaults, scriptsOfProcedures, scriptsOfRecoveries, scriptsOfSetting} from './tables/events.ts';
 import {
   allForms,
@@ -30,6 +31,7 @@ import {
 import {scriptsOfRoutes} from './tables/routes.ts';
 import {groupsOfFlags, scriptOfStart, scriptsOfTls} from './tables/starts.ts';
 import {STATES, scriptsOfState} from './tables/states.ts';
+import {scriptsOfProxy, scriptThrough, scriptWithoutQuorum, scriptWithUsers} from './tables/through.ts';
 import {scriptsOfVersions} from './tables/versions.ts';
 import {subcommandIn, subcommandsOf} from './tool-help.ts';
 
@@ -191,7 +193,28 @@ function toolBatches({build, baseline = build, change}: Subject, tools: readonly
   });
   const scripts = (): Script[] =>
     scriptsOfProxy(mayChangeProxy ? subcommandIn(helpOf(locateBuild(build.build), 'etcd', proxy), proxy).flags : []);
-  return [...ofTools, {topic: 'tools', title: 'grpc-proxy', scripts}];
+  return [
+    ...ofTools,
+    {topic: 'tools', title: 'grpc-proxy', scripts},
+    {
+      topic: 'tools',
+      title: 'etcd gateway',
+      scripts: () => (mayChangeProxy ? [scriptThrough({program: 'gateway'})] : []),
+    },
+    ...(hasDrivers(build, baseline) ? [clientBatch(build, baseline)] : []),
+  ];
+}
+
+const hasDrivers = (...sides: readonly Side[]): boolean => sides.every(({build}) => build.driver !== undefined);
+
+/** What a change of the server does to these requests shows in other batches. */
+function clientBatch({build}: Side, baseline: Side): Batch {
+  let hasChanged: boolean | undefined;
+  const hasChangedTool = (): boolean =>
+    (hasChanged ??= hasOtherCode(locateDriver(build), locateDriver(baseline.build)));
+  const makers = [scriptThrough, scriptWithUsers, scriptWithoutQuorum];
+  const scripts = (): Script[] => (hasChangedTool() ? makers.map((make) => make({program: 'clientv3'})) : []);
+  return {topic: 'tools', title: 'clientv3', hasChangedTool, scripts};
 }
 
 /** Throws InputError. */

@@ -1,7 +1,7 @@
 // runs/baseline/differential/differences.ts: in what two runs of one script differ.
 
 import {must} from '../../../base/assert.ts';
-import {allMovesOf, disturbs, type Move} from '../../../cluster/experiments/experiment-schema.ts';
+import {allMovesOf, disturbs, type Move, type MoveOf} from '../../../cluster/experiments/experiment-schema.ts';
 import {AFTER_SIGTERM} from '../../../cluster/experiments/moves.ts';
 import {type Observation, SOURCES, type Source} from '../../../cluster/experiments/observations.ts';
 import {crashIn} from '../../../cluster/experiments/outcome.ts';
@@ -73,15 +73,21 @@ function namesOf(move: Move): string[] {
   return [move.name, `${move.name}${AFTER_SIGTERM}`, ...streams];
 }
 
+/** Users' accept files have these words. `gateway` is the one for JSON. */
+const WAYS = {clientv3: 'clientv3 ', 'grpc-proxy': 'proxy ', gateway: 'tcp-gateway '} as const;
+
+function wayOf({route, server, through}: MoveOf<'requests'>): string {
+  if (route !== undefined) return 'gateway ';
+  if (through !== undefined) return WAYS[through];
+  return server?.startsWith('proxy') === true ? WAYS['grpc-proxy'] : '';
+}
+
 function kindOf({source, place, subject}: Observation, field: string, move: Move | undefined): string {
   const path = kindOfField(field)
     .replace(/^watch -?\d+\.?/, 'events ')
     .trim();
   const [call] = move?.do === 'requests' ? move.calls : [];
-  const way =
-    move?.do === 'requests'
-      ? ((move.route && 'gateway ') ?? (move.server?.startsWith('proxy') === true ? 'proxy ' : ''))
-      : '';
+  const way = move?.do === 'requests' ? wayOf(move) : '';
   const kinds: Readonly<Record<Source, () => string>> = {
     exit: () => `exit ${subject}`,
     response: () => `${way}${call !== undefined && 'rpc' in call ? call.rpc : place} ${path || 'result'}`,

@@ -1,10 +1,12 @@
 // runs/baseline/differential/run-scripts.ts: runs scripts on one build, and returns all that could be seen. No check looks at the members,
 // because the other build is the oracle. So no request is left out for a known bug either.
+
 import {must} from '../../../base/assert.ts';
 import {InputError} from '../../../base/input-error.ts';
 import type {FileCall} from '../../../cluster/experiments/file-calls.ts';
 import {Observations, type Observed, observe} from '../../../cluster/experiments/observations.ts';
 import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
+import {driverEventIn} from '../../../cluster/intermediary/driver-events.ts';
 import {runUnchecked} from '../../../scenarios/plan/run-plan.ts';
 import {type Draft, isEvent} from '../experiments/draft.ts';
 import {inClusters, type Lab} from '../experiments/lab.ts';
@@ -65,7 +67,8 @@ function runDrafts(
       engine: lab.engineOf(plan),
       seed,
       plant: lab.plant,
-      log: ({line}) => observations.logged(String(line)),
+      // The events of the driver are for the checks, and no user sees them.
+      log: ({line}) => driverEventIn(String(line)) === undefined && observations.logged(String(line)),
       experiments: {lines: [], made, observations, onMove, listsFileCalls},
     });
   const findings = probe === undefined ? run() : probe.during(run);

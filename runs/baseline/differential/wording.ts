@@ -121,7 +121,9 @@ function subjectOf({source, place, action}: Difference): Pick<BehaviourChange, '
   if (!hasSubject) return {subject: ''};
   const [call] = action === undefined ? [] : callsOf(action);
   const isPlain =
-    action?.moves.every((move) => move.do === 'requests' && (move.server ?? move.route) === undefined) === true;
+    action?.moves.every(
+      (move) => move.do === 'requests' && (move.server ?? move.through ?? move.route) === undefined,
+    ) === true;
   // Any other form keeps its own name, which has its fields and its caller.
   if (call !== undefined && isPlain && action?.fields?.length === 0 && call.rpc !== 'KV/Txn')
     return {subject: call.rpc.replace(/.*\//, ''), caller: action.caller};

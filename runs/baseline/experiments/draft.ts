@@ -51,8 +51,12 @@ export const subjectsOf = ({actions}: Pick<Draft, 'actions'>): Set<Subject> =>
 export const isEvent = ({moves, kind}: Action): boolean =>
   moves.some(disturbs) || kind === 'time' || kind === 'snapshot';
 
+export const throughOf = ({actions}: Pick<Draft, 'actions'>): Action['through'] =>
+  actions.find(({through}) => through !== undefined)?.through;
+
+/** Emptying the cluster does not empty the cache of a proxy. */
 export const needsOwnCluster = ({isAlone, actions}: Draft): boolean =>
-  isAlone === true || actions.some(({usesUpCluster}) => usesUpCluster === true);
+  isAlone === true || actions.some(({usesUpCluster, through}) => usesUpCluster === true || through !== undefined);
 
 export const hasFaults = ({moves, looks}: Draft): boolean => moves.some(disturbs) || looks === 'restart';
 

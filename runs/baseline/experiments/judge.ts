@@ -103,9 +103,12 @@ const isMemberCrash = (one: Finding): boolean => isExit(one) && isCrashMessage(o
  */
 function judgedPartOf(result: Result, {failsOnlyByCrash = false}: Draft, others: readonly Result[]): Result {
   const exits = others.flatMap(({problems}) => problems.filter(isExit));
-  const problems = result.problems.filter((one) =>
-    isMemberCrash(one) ? !exits.some(isMemberCrash) : !failsOnlyByCrash && !(isExit(one) && exits.length > 0),
-  );
+  const isIntermediaryCrash = ({rule, error = ''}: Finding): boolean =>
+    rule === 'intermediary-exited' && isCrashMessage(error);
+  const problems = result.problems.filter((one) => {
+    if (isIntermediaryCrash(one)) return !others.some((other) => other.problems.some(isIntermediaryCrash));
+    return isMemberCrash(one) ? !exits.some(isMemberCrash) : !failsOnlyByCrash && !(isExit(one) && exits.length > 0);
+  });
   if (!failsOnlyByCrash) return {...result, problems};
   const crashes = Object.entries(result.outcome).filter(
     ([name, text]) => isCrashText(text) && !others.some(({outcome}) => isCrashText(outcome[name] ?? '')),

@@ -21,7 +21,7 @@ import type {GoFrame} from '../../../sim/function-traps.ts';
 import {problemsOf, timeOf} from '../runs/judge-pair.ts';
 import {SNAPSHOT_LIMITS} from './actions/events.ts';
 import {AUTHENTICATION} from './actions/histories.ts';
-import {type Draft, experimentOf, needsOwnCluster, subjectsOf} from './draft.ts';
+import {type Draft, experimentOf, needsOwnCluster, subjectsOf, throughOf} from './draft.ts';
 import {type LabOptions, OTHER_BINARIES, type OtherBinary, type Side, type Subject} from './task.ts';
 
 /** A start and the checks at the end cost as much as ten experiments. A longer run would only lose more when it breaks. */
@@ -138,7 +138,12 @@ export class Lab {
     // A timer that has never fired behaves differently.
     const timerUs = timerUsOf(first.site.setting);
     const aged = timerUs > 0 ? [pause(2 * timerUs)] : [];
-    return {...plan, experiments: {opening: [...(hasUsers(first) ? AUTHENTICATION : []), ...aged], list}};
+    const through = throughOf(first);
+    return {
+      ...plan,
+      ...(through && {through}),
+      experiments: {opening: [...(hasUsers(first) ? AUTHENTICATION : []), ...aged], list},
+    };
   }
 
   record(plan: Plan, {seed, lines = [], isEnough}: RunOptions, made: ExperimentRun[] = []): RunRecord {

@@ -1,16 +1,14 @@
-// runs/baseline/differential/tables/commands.ts: each subcommand of etcdctl and etcdutl, and requests through grpc-proxy. Commands,
+// runs/baseline/differential/tables/commands.ts: each subcommand of etcdctl and etcdutl. Commands,
 // arguments and flags come from the help of each program.
 
 import {COPIED_DATA} from '../../../../cluster/experiments/commands.ts';
 import type {MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
 import {GENERATED_ROOT} from '../../../../cluster/generator/auth.ts';
 import {CLIENT_PORT} from '../../../../cluster/members/member-program.ts';
-import {type Action, varied} from '../../experiments/actions/action.ts';
+import type {Action} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 import type {Subcommand} from '../tool-help.ts';
-import {asCaller, chained, needsUsers, usualForms} from './requests.ts';
-import {NO_QUORUM, scriptsOfState} from './states.ts';
 
 type Command = MoveOf<'command'>;
 
@@ -120,61 +118,3 @@ export const scriptOfHelp = (): Script => ({
     command(`\`etcd ${line}\``, {program: 'etcd', args: line.split(' ')}),
   ),
 });
-
-export const proxyTo = (name: string, args: readonly string[]): Action =>
-  command(name, {
-    program: 'etcd',
-    host: 'proxy',
-    isServer: true,
-    args: ['grpc-proxy', 'start', `--listen-addr=0.0.0.0:${CLIENT_PORT}`, ...args],
-  });
-
-/** Those flags of the proxy that change what it does with requests. */
-const OF_REQUESTS = /namespace|prefix|ordering|logging/;
-
-/** The proxy keeps responses to reads, so those come again after the writes. `flags`: of `grpc-proxy start`; none if its code has not changed. */
-export function scriptsOfProxy(flags: Subcommand['flags']): Script[] {
-  const through = (action: Action, words = 'through grpc-proxy'): Action =>
-    varied(action, words, (move) => ({...move, server: `proxy:${CLIENT_PORT}`}));
-  const usual = usualForms().filter(({usesUpCluster}) => usesUpCluster !== true);
-  const plain = usual.filter((action) => !needsUsers(action));
-  const readsAgain = plain
-    .filter(({isRead}) => isRead === true)
-    .map((action) => through(action, 'through grpc-proxy, again'));
-  const scriptWith = (more: readonly string[], actions: readonly Action[]): Script => ({
-    site: ONE,
-    setup: [proxyTo(['a start of grpc-proxy', ...more].join(' '), [MEMBER, ...more])],
-    actions,
-  });
-  const all = [
-    ...chained(
-      plain.map((action) => through(action)),
-      ONE,
-    ),
-    ...readsAgain,
-  ];
-  const withUsers = (['dave', 'root'] as const).flatMap((caller) =>
-    usual.map((action) => through(asCaller(action, caller))),
-  );
-  const [blocked] = scriptsOfState(NO_QUORUM, [], new Set()) as [Script];
-  const withoutQuorum: Script = {
-    ...blocked,
-    setup: [
-      proxyTo('a start of grpc-proxy', [MEMBER.replace(ONE.member, blocked.site.member)]),
-      ...(blocked.setup ?? []),
-    ],
-    actions: blocked.actions.map((action) => through(action)),
-  };
-  const settings = flags
-    .filter(({name}) => OF_REQUESTS.test(name))
-    .map(({name, takesValue}) => [
-      takesValue ? `--${name}=p/` : `--${name}`,
-      ...(name.startsWith('resolver') ? ['--resolver-ttl=60'] : []),
-    ]);
-  return [
-    scriptWith([], all),
-    scriptWith([], chained(withUsers, ONE)),
-    ...settings.map((more) => scriptWith(more, all)),
-    ...(flags.length === 0 ? [] : [withoutQuorum]),
-  ];
-}

@@ -1,14 +1,16 @@
 // runs/baseline/differential/tables/starts.ts: a start of etcd with each flag and gate of its help, and with TLS. A start costs as much as
 // a hundred requests, so it has many settings at once. One that fails is halved until the others have been tried too.
+
 import {groupBy} from '../../../../base/group-by.ts';
 import {CLIENT_PORT, SECOND_CLIENT_PORT} from '../../../../cluster/members/member-program.ts';
 import {call} from '../../../../scenarios/search/space/calls.ts';
 import {requests} from '../../../../scenarios/search/space/moves.ts';
 import {type Described, type Option, otherValuesOf, type Setting} from '../../../../scenarios/search/space/settings.ts';
+import type {Action} from '../../experiments/actions/action.ts';
 import {ONE} from '../../experiments/draft.ts';
 import type {Script} from '../script.ts';
 import type {ServerStart} from '../server-start.ts';
-import {command, proxyTo} from './commands.ts';
+import {command} from './commands.ts';
 
 const urls = (scheme: string, ...ports: number[]): string => ports.map((port) => `${scheme}://0.0.0.0:${port}`).join();
 
@@ -121,6 +123,15 @@ const withCertificate = (name: string | undefined): string[] => [
   '--cacert=/ca.crt',
   ...(name === undefined ? [] : [`--cert=/${name}.crt`, '--key=/ec.key']),
 ];
+
+/** The `through` of a plan leads only to members. This proxy is for a further server. */
+const proxyTo = (name: string, args: readonly string[]): Action =>
+  command(name, {
+    program: 'etcd',
+    host: 'proxy',
+    isServer: true,
+    args: ['grpc-proxy', 'start', `--listen-addr=0.0.0.0:${CLIENT_PORT}`, ...args],
+  });
 
 /** etcdsim's own clients have no TLS, so they go through grpc-proxy. That refuses a certificate with a user, which etcdctl takes. */
 export function scriptsOfTls(release: string, flags: readonly Described[], hasEtcdctl: boolean): Script[] {

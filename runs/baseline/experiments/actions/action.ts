@@ -3,6 +3,7 @@
 import type {Move, MoveOf} from '../../../../cluster/experiments/experiment-schema.ts';
 import {hasOperation} from '../../../../cluster/requests/request-contents.ts';
 import {type ApiCall, isApiCall, type PlannedCall} from '../../../../cluster/requests/request-schema.ts';
+import type {Through} from '../../../../history/through.ts';
 
 /** What exists in every short history before an action that concerns it, and is looked at afterwards. Keys always do. */
 export type Subject = 'keys' | 'history' | 'watches' | 'leases' | 'short leases' | 'locks' | 'users' | 'members';
@@ -32,6 +33,8 @@ export interface Action {
   readonly needsSnapshots?: boolean;
   /** It leaves a cluster that later experiments cannot use. */
   readonly usesUpCluster?: boolean;
+  /** Its requests go through this client or proxy of etcd. */
+  readonly through?: Through | undefined;
 }
 
 const FIRST_CALLER_STREAM = 10;
