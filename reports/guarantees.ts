@@ -1,8 +1,8 @@
 // reports/guarantees.ts: the title of a finding, and the guarantee of etcd that it breaks.
 
 import {checkNamed} from '../history/findings/checks.ts';
-import {isSeenThrough} from '../history/findings/independent.ts';
 import type {Subject} from '../history/findings/rule.ts';
+import {isIntermediary} from '../history/through.ts';
 import {type Titled, titleWithRequest} from './request-titles.ts';
 import {BY_RULE} from './rule-titles.ts';
 
@@ -27,9 +27,14 @@ export function headline(marked: string): Headline {
   return {title: parts.join(''), emphasis: parts[1]};
 }
 
+/** How the titles of checks begin if they are about one process. */
+const SOME_PROGRAM = /^(?:A member|A client or a proxy of etcd|etcd's Go client)(?= )/;
+
 /** The title of a failure that is one of this client or proxy. */
-export const withProgram = (title: string, program: string | undefined): string =>
-  program === undefined ? title : `${program}: ${title}`;
+export function withProgram(title: string, program: string | undefined): string {
+  if (program === undefined || title.startsWith(program)) return title;
+  return SOME_PROGRAM.test(title) ? title.replace(SOME_PROGRAM, program) : `${program}: ${title}`;
+}
 
 export function guaranteeOf(finding: Titled & Pick<Subject, 'program'>): Guarantee {
   const {check, rule, error} = finding;
@@ -41,7 +46,7 @@ export function guaranteeOf(finding: Titled & Pick<Subject, 'program'>): Guarant
     ? 'Clients with a correct password were *rejected*'
     : (titleWithRequest(finding) ?? ownTitle);
   return {
-    ...headline(withProgram(marked, isSeenThrough(finding) ? finding.program : undefined)),
+    ...headline(withProgram(marked, isIntermediary(finding.program) ? finding.program : undefined)),
     rule: guaranteed,
     source,
     isForClients: harm !== 'hidden',

@@ -28,6 +28,7 @@ export async function logsCommand(path: string, {member, since, stacksAt}: LogsA
   // A program need not print anything.
   const program = programIn(recorded.overrides ?? []);
   const names = new Set(program === undefined ? [] : replicaNames(program.replicas));
+  if (recorded.through !== undefined) names.add(recorded.through);
   const first = replayLogs(recorded, path);
   const repetition = await repeatAndTell(recorded, path, {played: first.played});
   const {lines} = repetition.repeated === undefined ? first : replayLogs(repetition.record, path);

@@ -113,6 +113,7 @@ export class BinaryProgram implements MemberProgram {
   /** A line of a program that is no member. */
   private logOf({name, clock}: Machine, line: string): void {
     const times = {atUs: this.cluster.nowUs(), wallUs: clock.wallUs()};
+    this.options.steps?.activities.printed({member: name, atUs: times.atUs, text: line});
     this.options.log?.({member: name, release: '', flags: {}, ...times, line});
   }
 

@@ -1,5 +1,6 @@
 // cluster/evidence/translate.ts: translates between the types of history/ and those of server-core/, which are separate on
 // purpose.
+
 import {hostOf} from '../../base/address.ts';
 import {assert, unreachable} from '../../base/assert.ts';
 import type {LeaseId} from '../../base/ids.ts';
@@ -16,6 +17,7 @@ import type {
   StepResponse,
 } from '../../history/operation.ts';
 import {isReadOnly} from '../../history/operation.ts';
+import {isIntermediary} from '../../history/through.ts';
 import type {Call, CallResult} from '../../server-core/client/client.ts';
 import type {LeaseRevokeRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
 import {leaseRevokeRequest} from '../../server-core/etcdserverpb/lease-messages.ts';
@@ -113,7 +115,11 @@ function compareOf({key, end = '', target, result, operand}: Compare): pb.Compar
 }
 
 /** The name of the member with this address. */
-export const memberAt = hostOf;
+export function memberAt(address: string): string {
+  const host = hostOf(address);
+  // A client or proxy has an address for each member, and may pass a call on to any.
+  return host.split('.').slice(-1).find(isIntermediary) ?? host;
+}
 
 /** A client's response, with the types of history/. */
 export function outcomeOf(request: KvRequest, result: CallResult): Outcome {

@@ -27,7 +27,7 @@ export function actOnProgram(fault: ClientFault, scene: ProgramScene): void {
   switch (fault.kind) {
     case 'pause-client':
       action.atEnd(activity.pause(scene.replica));
-      action.did(`the program is paused (SIGSTOP)${trigger === undefined ? '' : ` at its ${described(trigger)}`}`);
+      action.did(`${action.who} is paused (SIGSTOP)${trigger === undefined ? '' : ` at its ${described(trigger)}`}`);
       return action.endAfter(fault.holdUs);
     case 'delay-request':
       if (trigger !== undefined) action.atEnd(program.hold(trigger.call));
@@ -79,7 +79,7 @@ function cutConnections(which: 'one' | 'all' | 'idle', scene: ProgramScene): voi
   const busy = new Set(which === 'idle' ? [...activity.openWrites].map(({c}) => c) : []);
   const open = connectionsOf(scene).filter(({c}) => !busy.has(c));
   const one = (which === 'idle' ? undefined : trigger?.call) ?? open[0];
-  if (one === undefined) return action.giveUp(`the program has no ${which === 'idle' ? 'idle ' : ''}connection`);
+  if (one === undefined) return action.giveUp(`${action.who} has no ${which === 'idle' ? 'idle ' : ''}connection`);
   const cut = which === 'one' ? [one] : open.toSorted((a, b) => a.c - b.c);
   const what = cut.length === 1 ? `a connection to ${one.member} is` : `${cut.length} connections are`;
   for (const {c} of cut) program.cut(c);
@@ -97,7 +97,7 @@ function refuseStreams(holdUs: number | undefined, scene: ProgramScene): void {
     program.refuse(call);
   };
   action.did('its streams of watches and keep-alives end as unavailable', 'acting');
-  action.doubt = 'the program had no watch, and sent no keep-alive';
+  action.doubt = `${action.who} had no watch, and sent no keep-alive`;
   for (const call of [...activity.watchStreams]) refuse(call);
   action.atEnd(
     activity.listen(({side, call, moments, lease}) => {
@@ -111,10 +111,10 @@ function refuseStreams(holdUs: number | undefined, scene: ProgramScene): void {
 function silenceMember(holdUs: number | undefined, scene: ProgramScene): void {
   const {action} = scene;
   const [used] = connectionsOf(scene);
-  if (used === undefined) return action.giveUp('the program has no connection');
+  if (used === undefined) return action.giveUp(`${action.who} has no connection`);
   action.members = [used.member];
   action.atEnd(scene.isolate(used.member));
-  action.did(`${used.member}, which the program uses, goes silent`);
+  action.did(`${used.member}, which ${action.who} uses, goes silent`);
   action.endAfter(holdUs);
 }
 
@@ -124,7 +124,7 @@ function expireLeases(ttlMaxUs: number | undefined, scene: ProgramScene): void {
   const live = activity.liveLeases.filter((lease) => isOf(replica, lease));
   const leases = live.filter(({ttlUs}) => ttlUs <= (ttlMaxUs ?? ttlUs));
   if (leases.length === 0)
-    return action.giveUp(live.length === 0 ? 'the program has no lease' : 'all leases have a TTL above ttlMax');
+    return action.giveUp(live.length === 0 ? `${action.who} has no lease` : 'all leases have a TTL above ttlMax');
   const ids = new Set(leases.map(({id}) => id));
   action.atEnd(
     activity.listen(({call, lease}) => {
@@ -165,7 +165,7 @@ function compact(holdUs: number, scene: ProgramScene): void {
     const how = watching.size === 0 ? '' : 'watches lose their connections, and before they can resume, ';
     action.did(`${how}the history is compacted up to revision ${revision}`, 'acting');
     if (isOfEarlierVersion(scene)) return action.endAfter(AFTER_COMPACTION_US);
-    action.doubt = isHolding ? 'no watch was cancelled while it lasted' : 'the program has no watch';
+    action.doubt = isHolding ? 'no watch was cancelled while it lasted' : `${action.who} has no watch`;
     if (!isHolding) return action.endAfter(AFTER_COMPACTION_US);
     port.at(port.nowUs() + AFTER_COMPACTION_US, () => awaitCancellation(scene));
   });

@@ -44,7 +44,7 @@ export function armClientFault(
   });
   return () => {
     stopWaiting();
-    if (action.state === 'waiting') action.giveUp(`the program did not ${PROGRAM_MOMENTS[at]} in time`);
+    if (action.state === 'waiting') action.giveUp(`${action.who} did not ${PROGRAM_MOMENTS[at]} in time`);
     else action.end();
   };
 }
@@ -55,6 +55,7 @@ class FaultAction implements Action {
   isOver = false;
   doubt: string | undefined;
   members: readonly string[] = [];
+  readonly who: string;
   private readonly kind: ClientFault['kind'];
   private readonly port: ClusterPort;
   private readonly replica: string | undefined;
@@ -68,6 +69,7 @@ class FaultAction implements Action {
     activity: ProgramActivity,
   ) {
     this.replica = replica;
+    this.who = port.recorder.through?.program ?? 'the program';
     this.kind = kind;
     this.port = port;
     this.activity = activity;
@@ -80,7 +82,7 @@ class FaultAction implements Action {
 
   did(text: string, state: 'acting' | 'acted' = 'acted'): void {
     if (this.isOver) return;
-    this.text = this.replica === undefined ? text : `${this.replica}: ${text}`;
+    this.text = this.replica === undefined || text.startsWith(this.replica) ? text : `${this.replica}: ${text}`;
     this.state = state;
     this.activity.onFault?.(`${this.kind}: ${this.text}`);
   }

@@ -109,7 +109,7 @@ export function* putKey(env: Env, place: Place, key: string, value: string): Fib
  */
 export function resetPasswords(scene: ProgramScene): void {
   const {activity, action, port} = scene;
-  if (activity.logins.size === 0) return action.giveUp('the program has not logged in');
+  if (activity.logins.size === 0) return action.giveUp(`${action.who} has not logged in`);
   if (port.recorder.root === undefined) return action.giveUp("it needs root's password, which no client has used");
   spawn(scene, function* (env) {
     const names: string[] = [];

@@ -5,6 +5,8 @@ import type {ClusterPort} from '../port.ts';
 /** One fault, from its moment on. */
 export interface Action extends FaultProgress {
   readonly isOver: boolean;
+  /** What texts call its target: `the program`, or the name of a client or proxy of etcd. */
+  readonly who: string;
   /** Says what it has done, for people. `acting`: the effect is complete only at the end. */
   did(text: string, state?: 'acting' | 'acted'): void;
   /** Why it would have had no effect if it ended now. Undefined: it has had its effect. */

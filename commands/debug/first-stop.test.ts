@@ -84,3 +84,15 @@ test.each([
 ])('%j changes only what it names', (wanted, place) => {
   expect(firstStopOf(recordWith(stale), wanted).place).toMatchObject(place);
 });
+
+test('a failure of a client or proxy of etcd stops in that program', () => {
+  const stopFor = (found) => {
+    const record = {findings: [found], members: ['m1'], plan: {}, timeline: [], operations: [], statistics: {}};
+    return firstStopOf({...record, watches: [{id: 3, openedUs: 70}]}, {}).place;
+  };
+  const of = {kind: 'violation', program: 'grpc-proxy', atUs: 90};
+  const crash = stopFor({...of, check: 'intermediary-crash', rule: 'intermediary-exited'});
+  expect(crash).toMatchObject({at: 'call', machines: ['grpc-proxy'], functions: expect.stringContaining('fatalpanic')});
+  const wrong = stopFor({...of, check: 'protocol', rule: 'watch-id-replaced', member: 'm1', watch: 3});
+  expect(wrong).toEqual({at: 'time', machines: ['grpc-proxy'], fromUs: 70});
+});

@@ -3,7 +3,7 @@
 
 import {mainFinding} from '../../explain/cause/failure.ts';
 import type {Finding} from '../../history/findings/finding.ts';
-import {isIndependentViolation} from '../../history/findings/independent.ts';
+import {isIndependentViolation, isSeenThrough} from '../../history/findings/independent.ts';
 import {isExit} from '../../history/findings/same-failure.ts';
 import type {Operation} from '../../history/operation.ts';
 import type {RunRecord} from '../../history/run-record.ts';
@@ -72,13 +72,16 @@ function usualStop(record: RunRecord): FirstStop {
   const isOfProgram =
     record.program !== undefined && (found?.check ?? 'program') === 'program' && !isServedPlan(record.plan);
   const all = found === undefined ? record.members.slice(0, 1) : record.members;
-  const members = found?.member === undefined ? all : [found.member];
+  const failed = found?.program ?? found?.member;
+  const members = failed === undefined ? all : [failed];
   const machines = isOfProgram ? 'programs' : members;
   if (found === undefined) return stopAtStart(machines, 'at its first instruction, because the run has no finding');
   const atUs = found.atUs ?? record.statistics.simulatedUs;
   const atFinding = stopAtTime(machines, Math.max(0, atUs - 1), 'just before the finding');
   if (isTestPlan(record.plan)) return atHold(record, atUs) ?? atFailureOfProgram(record, atFinding);
   if (isOfProgram) return found.rule === 'user-program-failed' ? atFailureOfProgram(record, atFinding) : atFinding;
+  if (found.rule === 'intermediary-exited') return atCall(atFinding, ENDS, Math.max(0, atUs - LAST_WORDS_US));
+  if (isSeenThrough(found)) return atCallerOf(record, found, atFinding);
   if (isIndependentViolation(found)) return atFinding;
   if (isExit(found)) return atExit(record, members, atFinding);
   const [hold, request] = [atHold(record, atUs), atRequest(record, found, members)];
@@ -180,6 +183,19 @@ function atLastRequest({operations, calls = [], watches = []}: RunRecord, atFind
   return momentUs - lastUs > RECENT_US
     ? stopAtTime(machines, momentUs, atFinding.why)
     : stopAtTime(machines, lastUs, 'when the last request before the finding is sent');
+}
+
+/** In the client or proxy, before it gets the request or the watch that has the wrong response. */
+function atCallerOf(record: RunRecord, found: Finding, atFinding: FirstStop): FirstStop {
+  const watch = record.watches?.find(({id}) => id === found.watch);
+  const sentUs = watch?.openedUs ?? failedRequest(record, found)?.callUs;
+  return sentUs === undefined
+    ? atLastRequest(record, atFinding)
+    : stopAtTime(
+        atFinding.place.machines,
+        sentUs,
+        `when the ${watch === undefined ? 'request' : 'watch'} of the finding is sent`,
+      );
 }
 
 function atRequest(record: RunRecord, found: Finding, members: readonly string[]): FirstStop | undefined {

@@ -21,6 +21,7 @@ import {playRecord} from '../repeat/repeat-record.ts';
 import {withShownFrames} from '../story/go-stack.ts';
 import type {Seen} from '../story/seen.ts';
 import {storyOf} from '../story/tell.ts';
+import {needsIntermediary, throughLines} from '../story/through.ts';
 import {faultWords} from '../story/words.ts';
 import {failingScript} from './failing-script.ts';
 import {goName} from './go-literal.ts';
@@ -120,6 +121,7 @@ function environmentOf(record: RunRecord, {starts}: Transcript, engine: VirtualE
     ...(plant === undefined ? [] : [`deliberate defect of etcdsim: ${plant}`]),
     `cluster: ${counted(members.length, 'member')}`,
     ...[...new Set(flags)].map((line) => `flags: ${line}`),
+    ...throughLines(record),
     ...tlsLinesOf(record),
     `etcdsim: ${codeVersion}`,
   ];
@@ -134,6 +136,8 @@ function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Fin
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
   if (finding.check === 'tls') return 'it needs certificates, which only the replay makes';
+  if (record.through === 'clientv3' && needsIntermediary(finding))
+    return 'they send plain gRPC, and this failure needs the Go client. In the steps below, an application makes each request with the matching method of clientv3';
   if (record.excerpt !== undefined || calls.filter(({host}) => host !== 'status').length > CALLS_MAX)
     return 'the run has too many requests';
   if (new Set(starts.map(({spec}) => spec.release)).size > 1) return 'the members run more than one release';

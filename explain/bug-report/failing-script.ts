@@ -15,6 +15,7 @@ import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {Budget, explanationEvents} from '../repeat/budget.ts';
 import {type Action, variablesIn, variablesUsedBy} from '../script/script.ts';
 import {writeScript} from '../script/write-script.ts';
+import {needsIntermediary, throughIn} from '../story/through.ts';
 import {playScript, type Result, type Stage} from './play-script.ts';
 import {withProbes} from './probes.ts';
 import {commonResult, firstWrongResult, type WrongResult} from './wrong-result.ts';
@@ -58,6 +59,7 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
   const specOf = engine.program === 'binary' ? withKnownFlags : undefined;
   // With all fixes, the model differs from a binary in more than its defect. So it is only the second choice.
   const choices = engine.program === 'model' && record.plant === undefined ? [true] : [false, true];
+  const proxy = needsIntermediary(finding) ? throughIn(record) : undefined;
   const ends = new Set([finding.atUs ?? Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
   for (const needsFixes of choices) {
     const correct = {specOf, fixes: needsFixes ? fixableBugsIn(record.releases) : []};
@@ -65,7 +67,7 @@ export function failingScript(record: RunRecord, transcript: Transcript, finding
     for (const untilUs of ends) {
       const found = budget.isSpent
         ? undefined
-        : trials.find(withProbes(writeScript(record, transcript, untilUs, 'shell')));
+        : trials.find(withProbes(writeScript(record, transcript, untilUs, 'shell', proxy)));
       if (found !== undefined) return {...trials.counted(trials.shrunk(found)), needsFixes};
     }
   }
@@ -81,7 +83,7 @@ interface TrialOptions {
 
 /** Without the first ones, real members would differ from the simulated ones in ways that no trial shows. */
 const isRemovable = (action: Action, at: number): boolean =>
-  at > 0 && !['identify', 'lead', 'await'].includes(action.do);
+  at > 0 && !['identify', 'lead', 'await', 'start-proxy'].includes(action.do);
 
 class Trials {
   private readonly options: TrialOptions;

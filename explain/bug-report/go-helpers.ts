@@ -3,7 +3,7 @@
 // `OwnCluster` and `OwnStream` get other names in each file, so that several tests fit into one package.
 
 import {SECOND_US} from '../../base/time-units.ts';
-import {CALL_US, EVENTS_US, MOVED, PATIENCE_US} from '../script/script.ts';
+import {CALL_US, EVENTS_US, MOVED, PATIENCE_US, PROXY} from '../script/script.ts';
 
 const seconds = (us: number): string => `${us / SECOND_US}*time.Second`;
 
@@ -99,6 +99,31 @@ func (c *OwnCluster) conn(name string) *grpc.ClientConn {
 		c.conns[name] = conn
 	}
 	return c.conns[name]
+}
+`;
+
+const START_PROXY = `
+// startProxy starts that command of etcd in front of these members. Afterwards, "${PROXY}" can stand for a member.
+func (c *OwnCluster) startProxy(command string, members []string, flags ...string) *expect.ExpectProcess {
+	var endpoints []string
+	for _, name := range members {
+		endpoints = append(endpoints, strings.TrimPrefix(c.procs[name].Config().ClientURL, "http://"))
+	}
+	address := fmt.Sprintf("127.0.0.1:%d", e2e.EtcdProcessBasePort+5*len(c.names))
+	args := []string{e2e.BinPath.Etcd, command, "start", "--endpoints=" + strings.Join(endpoints, ","), "--listen-addr=" + address}
+	proc, err := e2e.SpawnCmd(append(args, flags...), nil)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() {
+		_ = proc.Signal(os.Kill)
+		proc.Wait()
+		_ = proc.Close()
+	})
+	options := grpc.WithDefaultCallOptions(grpc.WaitForReady(true), grpc.MaxCallRecvMsgSize(math.MaxInt32))
+	c.conns["${PROXY}"], err = grpc.NewClient("passthrough:///"+address, grpc.WithTransportCredentials(insecure.NewCredentials()), options)
+	require.NoError(c.t, err)
+	c.t.Cleanup(func() { c.conns["${PROXY}"].Close() })
+	require.NoError(c.t, c.await("${PROXY}"))
+	return proc
 }
 `;
 
@@ -289,6 +314,7 @@ func (s *OwnStream) events() []string {
 
 /** Each by the call that needs it. A helper uses only those after it. */
 export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
+  ['c.startProxy(', START_PROXY],
   ['c.memberID(', MEMBER_ID],
   ['c.lead(', LEAD],
   ['c.await(', AWAIT],
@@ -304,7 +330,7 @@ export const GO_HELPERS: readonly (readonly [call: string, code: string])[] = [
 
 /** In the groups of etcd's style. Each is imported if the code uses its last part, or its name before the space. */
 export const GO_IMPORTS: readonly (readonly string[])[] = [
-  ['context', 'errors', 'fmt', 'maps', 'math', 'slices', 'strings', 'sync', 'testing', 'time'],
+  ['context', 'errors', 'fmt', 'maps', 'math', 'os', 'slices', 'strings', 'sync', 'testing', 'time'],
   [
     'github.com/stretchr/testify/require',
     'google.golang.org/grpc',
@@ -316,6 +342,7 @@ export const GO_IMPORTS: readonly (readonly string[])[] = [
   [
     'go.etcd.io/etcd/api/v3/authpb',
     'pb go.etcd.io/etcd/api/v3/etcdserverpb',
+    'go.etcd.io/etcd/pkg/v3/expect',
     'go.etcd.io/etcd/server/v3/etcdserver/api/v3election/v3electionpb',
     'go.etcd.io/etcd/server/v3/etcdserver/api/v3lock/v3lockpb',
     'go.etcd.io/etcd/tests/v3/framework/e2e',

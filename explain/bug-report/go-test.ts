@@ -2,10 +2,11 @@
 // members do, so it fails as long as etcd has the defect.
 
 import {SECOND_US} from '../../base/time-units.ts';
+import {argumentsOf} from '../../cluster/binary/real-flags.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {requestTypeOf} from '../script/messages.ts';
-import {type Action, type ActionOf, idOf, isRepeated, type Request, variableOf} from '../script/script.ts';
+import {type Action, type ActionOf, idOf, isRepeated, PROXY, type Request, variableOf} from '../script/script.ts';
 import type {Fact} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
 import {GO_CLUSTER, GO_HELPERS, GO_IMPORTS} from './go-helpers.ts';
@@ -81,6 +82,16 @@ class BodyWriter {
         const names = action.starts.map(({member}) => goText(member)).join(', ');
         return [...this.configuration(action), assertion(`c.start(${names})`, expected)];
       }
+      case 'start-proxy': {
+        const {through, members} = action;
+        const args = [
+          goText(through.program),
+          `[]string{${members.map(goText).join(', ')}}`,
+          ...argumentsOf(through.flags ?? {}).map(goText),
+        ];
+        const isWatched = this.script.actions.some((one) => one.do === 'is-running' && one.member === PROXY);
+        return [`${isWatched ? 'proxy := ' : ''}c.startProxy(${args.join(', ')})`];
+      }
       case 'stop':
         return [`c.stop(${goText(action.member)}, e2e.EtcdProcess.${action.signal === 'SIGKILL' ? 'Kill' : 'Stop'})`];
       case 'identify':
@@ -104,6 +115,12 @@ class BodyWriter {
       case 'close':
         return [`stream${action.stream}.cancel()`];
       case 'is-running': {
+        if (action.member === PROXY)
+          return [
+            'time.Sleep(time.Second)',
+            '_, running := proxy.ExitCode()',
+            'require.ErrorIs(t, running, expect.ErrProcessRunning, "the proxy has exited")',
+          ];
         const member = goText(action.member);
         return expected === undefined
           ? []

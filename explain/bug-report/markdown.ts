@@ -5,12 +5,13 @@ import type {Experiments} from '../../cluster/experiments/experiment-schema.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
+import {INTERMEDIARIES} from '../../history/through.ts';
 import {guaranteeOf, isOnlyExpected, promiseOf} from '../../reports/guarantees.ts';
 import type {Story} from '../../reports/story/story.ts';
 import {eventLines, lastLinesTitle, rateText} from '../../reports/story/story-text.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
 import {escapedBytes} from '../script/messages.ts';
-import {type Action, variableOf} from '../script/script.ts';
+import {type Action, PROXY, variableOf} from '../script/script.ts';
 import {type Fact, pathText} from './facts.ts';
 import type {FailingScript} from './failing-script.ts';
 import {listedMoves} from './listed-moves.ts';
@@ -78,7 +79,8 @@ function resultLines(result: Result, asserted: readonly Fact[]): string[] {
 }
 
 function subjectOf(action: Action | undefined): string {
-  if (action?.do === 'call') return `The last request, ${action.rpc} to ${action.member},`;
+  if (action?.do === 'call')
+    return `The last request, ${action.rpc} to ${action.member === PROXY ? 'the proxy' : action.member},`;
   return action?.do === 'events' ? 'The watch' : 'The last step';
 }
 
@@ -91,10 +93,12 @@ export function titleOf(finding: Finding): string {
   return `${guaranteeOf(finding).title}: ${said.length > TITLE_LENGTH_MAX ? `${said.slice(0, TITLE_LENGTH_MAX)}…` : said}`;
 }
 
-/** The message follows the first colon. */
+/** The message follows the first colon that does not end the name of a client or proxy. */
+const MESSAGE = new RegExp(`(?<!^(?:${INTERMEDIARIES.join('|')})): (.*)`);
+
 const headingOf = (title: string): string =>
   title.replace(
-    /: (.*)/,
+    MESSAGE,
     (_, said: string) => `: ${[fenceFor(said, 1), said, fenceFor(said, 1)].join(said.includes('`') ? ' ' : '')}`,
   );
 
@@ -108,7 +112,10 @@ function evidenceOf({stack, ...finding}: Finding, story: Story | undefined): str
     ...(panic.length === 0 ? [] : ['The stack:', block(panic.map((line) => line.replace('\t', '    ')))]),
     ...(story?.lastLines === undefined
       ? []
-      : [`${lastLinesTitle('that member')}:`, block([`${story.lastLines.member}:`, ...story.lastLines.lines])]),
+      : [
+          `${lastLinesTitle(finding.program ?? 'that member')}:`,
+          block([`${story.lastLines.member}:`, ...story.lastLines.lines]),
+        ]),
   ];
 }
 

@@ -9,7 +9,7 @@ import type {VirtualEngine} from '../../history/engine.ts';
 import type {RunRecord} from '../../history/run-record.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
-import {type Action, MOVED, nameInPeerUrl, variablesUsedBy} from '../script/script.ts';
+import {type Action, MOVED, nameInPeerUrl, PROXY, variablesUsedBy} from '../script/script.ts';
 
 export interface MemberFlags {
   /** Such as `--snapshot-count=5`. */
@@ -48,7 +48,7 @@ export const initialClusterOf = ({initialCluster}: StartSpec): {readonly name: s
 export function machinesOf(actions: readonly Action[]): string[] {
   const starts = actions.flatMap((action) => (action.do === 'start' ? action.starts : []));
   const started = starts.flatMap(({member, spec}) => [member, ...initialClusterOf(spec).map(({name}) => name)]);
-  const asked = actions.flatMap((action) => ('member' in action ? [action.member] : []));
+  const asked = actions.flatMap((action) => ('member' in action && action.member !== PROXY ? [action.member] : []));
   const named = actions.flatMap(variablesUsedBy).flatMap(({$, name}) => ($ === 'url' ? [name.replace(MOVED, '')] : []));
   return [...new Set([...started, ...asked, ...named])].sort();
 }

@@ -1,11 +1,13 @@
 // explain/bug-report/play-script.ts: executes a script in the simulation, as its Go test does with real members.
 
+import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import {after, condition, type Fiber, Signal, select, sleepUs} from '../../base/env/fiber.ts';
 import {SECOND_US} from '../../base/time-units.ts';
 import {clientAddress} from '../../cluster/etcdctl/commands.ts';
 import {type Fields, textOf} from '../../cluster/generator/bindings.ts';
 import {type Plain, sharedCodec} from '../../cluster/generator/codec.ts';
+import {Intermediary} from '../../cluster/intermediary/intermediary.ts';
 import type {SimulatedOptions} from '../../cluster/model/simulated-options.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
@@ -23,6 +25,7 @@ import {
   idOf,
   isRepeated,
   PATIENCE_US,
+  PROXY,
   peerUrlNamed,
   type Request,
   type Variable,
@@ -78,6 +81,9 @@ class Player {
   private readonly port: SimulatedCluster;
   private readonly specOf: (spec: StartSpec) => StartSpec;
   private readonly host: ReturnType<SimulatedCluster['host']>;
+  /** A correct proxy answers as a member does, so on the model the first member stands for it. */
+  private proxyAddress = '';
+  private release = '';
   private readonly endpoints = new Map<string, Endpoint>();
   private readonly streams = new Map<number, WatchStream>();
   private readonly values = new Map<string, {readonly variable: Variable; readonly value: string}>();
@@ -94,6 +100,8 @@ class Player {
     switch (action.do) {
       case 'start':
         return this.start(action);
+      case 'start-proxy':
+        return this.startProxy(action);
       case 'stop':
         if (this.isRunning(action.member)) port.signal(action.member, action.signal);
         port.runUntil(() => !this.isRunning(action.member), PATIENCE_US);
@@ -112,7 +120,20 @@ class Player {
     return ['starting', 'serving'].includes(this.port.stateOf(member).kind);
   }
 
+  private startProxy({through, members}: ActionOf<'start-proxy'>): Result {
+    const {port, release} = this;
+    const first = must(members[0], 'a cluster has a member');
+    const proxy = port.guests && new Intermediary(port, {through, members, release});
+    this.proxyAddress = proxy?.addressOf(first) ?? clientAddress(first);
+    port.runUntil(() => proxy?.hasServed !== false, PATIENCE_US);
+    return DONE;
+  }
+
   private exitOf(member: string): Result | undefined {
+    if (member === PROXY) {
+      const exit = this.port.recorder.reported.find(({rule}) => rule === 'intermediary-exited');
+      return exit && {kind: 'exited', error: `${exit.program} has exited: ${exit.error}`};
+    }
     const state = this.port.stateOf(member);
     if (this.isRunning(member)) return undefined;
     return {kind: 'exited', error: `${member} has exited${state.kind === 'exited' ? `: ${state.message}` : ''}`};
@@ -120,6 +141,7 @@ class Player {
 
   private start({starts}: ActionOf<'start'>): Result {
     const {port} = this;
+    this.release ||= starts[0]?.spec.release ?? '';
     for (const {member, spec} of starts) if (!this.isRunning(member)) port.start(member, this.specOf(spec));
     port.runUntil(() => starts.every(({member}) => port.stateOf(member).kind !== 'starting'), PATIENCE_US);
     return starts.flatMap(({member}) => this.exitOf(member) ?? [])[0] ?? DONE;
@@ -243,7 +265,7 @@ class Player {
     if (known?.state === 'ready') return known;
     known?.close();
     const changed = new Signal();
-    const endpoint = new Endpoint(env, clientAddress(member), changed);
+    const endpoint = new Endpoint(env, member === PROXY ? this.proxyAddress : clientAddress(member), changed);
     this.endpoints.set(member, endpoint);
     env.spawn('connection', endpoint.run());
     const dialled = condition(changed, () => endpoint.state !== 'connecting');

@@ -2,7 +2,7 @@
 // members and their files, which a test cannot do.
 
 import {textOf} from '../../cluster/generator/bindings.ts';
-import type {Action, ActionOf, Request, Start, Variable} from '../script/script.ts';
+import {type Action, type ActionOf, PROXY, type Request, type Start, type Variable} from '../script/script.ts';
 
 const EVERY_KEY = {key: '\0', range_end: '\0'};
 const SET_PASSWORDS: readonly string[] = ['Auth/UserAdd', 'Auth/UserChangePassword'];
@@ -34,7 +34,15 @@ export function withProbes(actions: readonly Action[]): Action[] {
   let stream = Math.max(0, ...actions.map((action) => (action.do === 'watch' ? action.stream : 0)));
   const states = (): Action[] => members.flatMap((member) => stateOf(member, calls, ++stream));
   const probes = [...states(), ...restart, ...states()];
-  return [...own, ...read(() => true), ...probes.map(asProbe)];
+  // The state of the members says nothing about a proxy.
+  const hasProxy = actions.some((action) => action.do === 'start-proxy');
+  const ofProxy = [{do: 'is-running', member: PROXY} as const];
+  return [
+    ...own,
+    ...(hasProxy ? ofProxy.map(asProbe) : []),
+    ...read(() => true),
+    ...(hasProxy ? [] : probes.map(asProbe)),
+  ];
 }
 
 /** `stream`: a number that no other probe has. */

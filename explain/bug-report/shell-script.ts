@@ -3,6 +3,7 @@
 
 import {must} from '../../base/assert.ts';
 import {SECOND_US} from '../../base/time-units.ts';
+import {argumentsOf} from '../../cluster/binary/real-flags.ts';
 import {textOf} from '../../cluster/generator/bindings.ts';
 import type {VirtualEngine} from '../../history/engine.ts';
 import {
@@ -13,6 +14,7 @@ import {
   isRepeated,
   MOVED,
   PATIENCE_US,
+  PROXY,
   type Request,
 } from '../script/script.ts';
 import {type EtcdctlCommand, etcdctlCommand, interactiveLine} from './etcdctl.ts';
@@ -64,7 +66,7 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
     ...writer.linesOf(action, at === actions.length - 1),
   ]);
   const check = writer.check();
-  if (check === undefined) return undefined;
+  if (check === undefined || writer.needsMoreOfProxy) return undefined;
   const body = [...steps, `${check} || { echo 'The failure shows.'; exit 1; }`, "echo 'The failure does not show.'"];
   let used = body.join('\n');
   const functions = FUNCTIONS.flatMap(([name, code]) => {
@@ -72,7 +74,7 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
     used += `\n${code}`;
     return [code];
   });
-  const machines = machinesOf(actions);
+  const machines = [...machinesOf(actions), ...(actions.some((one) => one.do === 'start-proxy') ? [PROXY] : [])];
   const cases = (offset: number, hasMoved: boolean): string[] =>
     machines.flatMap((name, at) => {
       const port = FIRST_PORT + 2 * at + offset;
@@ -91,7 +93,22 @@ export function shellScript(script: FailingScript, engine: VirtualEngine): strin
   ].join('\n');
 }
 
+function startOfProxy({through: {program, flags = {}}, members}: ActionOf<'start-proxy'>): string[] {
+  const address = (name: string): string => `$(client ${name} | cut -d/ -f3)`;
+  const words = [
+    `--endpoints "${members.map(address).join()}"`,
+    `--listen-addr "${address(PROXY)}"`,
+    ...argumentsOf(flags).map(textWord),
+  ];
+  return [
+    `etcd ${program} start ${words.join(' ')} >>${PROXY}.log 2>&1 &`,
+    `echo $! >${PROXY}.pid; retry serves ${PROXY}; alive ${PROXY} || exit 2`,
+  ];
+}
+
 class ShellWriter {
+  /** grpc-proxy has no JSON gateway. It also joins watches, so it matters that etcdctl leaves when its own has ended. */
+  needsMoreOfProxy = false;
   private readonly script: FailingScript;
   private readonly actions: readonly Action[];
   private readonly last: Action;
@@ -137,6 +154,8 @@ class ShellWriter {
     switch (action.do) {
       case 'start':
         return this.start(action, isLast);
+      case 'start-proxy':
+        return startOfProxy(action);
       case 'stop':
         return [`stop ${action.member} ${action.signal.slice('SIG'.length)}`];
       case 'identify':
@@ -209,6 +228,7 @@ class ShellWriter {
     const {stream, member, request} = action;
     const own = this.actions.filter((one): one is typeof action => one.do === 'watch' && one.stream === stream);
     const isOpen = this.streams.has(stream);
+    this.needsMoreOfProxy ||= this.streams.size > 0 && this.isGrpcProxy(member);
     this.streams.add(stream);
     const etcdctl = [`etcdctl --endpoints "$(client ${member})"`, ...this.userOf(action)].join(' ');
     const output = `>>watch${stream}.out 2>&1`;
@@ -243,6 +263,12 @@ class ShellWriter {
       : etcdctlCommand(action.rpc, action.request);
   }
 
+  private isGrpcProxy(name: string): boolean {
+    return (
+      name === PROXY && this.actions.some((one) => one.do === 'start-proxy' && one.through.program === 'grpc-proxy')
+    );
+  }
+
   private needsToken(name: string): boolean {
     return this.actions.some(
       (one) => 'rpc' in one && typeof one.token === 'object' && one.token.name === name && !this.commandOf(one),
@@ -259,6 +285,7 @@ class ShellWriter {
   }
 
   private post({member, rpc, request, token, requiresLeader}: Request, limit = ' --max-time 5'): string {
+    this.needsMoreOfProxy ||= this.isGrpcProxy(member);
     const authorization =
       typeof token === 'object' ? `"Authorization: $${token.name}"` : textWord(`Authorization: ${token}`);
     const headers = [

@@ -7,6 +7,7 @@ import type {Finding} from '../../history/findings/finding.ts';
 import {isIndependent} from '../../history/findings/independent.ts';
 import {isAlike, isWrongData} from '../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import {isIntermediary} from '../../history/through.ts';
 import type {Certainty} from '../../reports/story/story.ts';
 import {fixableBugsIn} from '../../scenarios/known-bugs/catalogue.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
@@ -68,7 +69,9 @@ export function mainFinding({findings}: Pick<RunRecord, 'findings'>): Finding | 
   const [first] = violations;
   // An independent finding comes before other violations only if the engine has selected it.
   if (first !== undefined && isIndependent(first)) return first;
-  return violations.filter((one) => !isIndependent(one)).toSorted((a, b) => rankOf(a.check) - rankOf(b.check))[0];
+  const [main] = violations.filter((one) => !isIndependent(one)).toSorted((a, b) => rankOf(a.check) - rankOf(b.check));
+  // As for members, a general check says more about a client or proxy than an assertion of a case.
+  return main?.check === 'expectation' ? (violations.find(({program}) => isIntermediary(program)) ?? main) : main;
 }
 
 /** The finding of a run that has the symptom of `like`, whatever else went wrong in it. */

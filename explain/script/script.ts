@@ -4,6 +4,7 @@
 import {type Fields, fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {StartSpec} from '../../cluster/port.ts';
+import type {Through} from '../../history/through.ts';
 
 /**
  * It stands in a request in place of a value. `url` is the peer URL of a member, or of a machine without one. All others
@@ -39,6 +40,8 @@ export type Action = {
   readonly span?: {readonly beginUs: number; readonly endUs: number};
 } & (
   | {readonly do: 'start'; readonly starts: readonly Start[]}
+  /** Afterwards, PROXY can stand in the place of a member. */
+  | {readonly do: 'start-proxy'; readonly through: Through; readonly members: readonly string[]}
   | {readonly do: 'stop'; readonly member: string; readonly signal: 'SIGKILL' | 'SIGTERM'}
   | {readonly do: 'identify'; readonly member: string; readonly variable: Variable}
   /** The member becomes the leader, as it was in the run. */
@@ -57,6 +60,8 @@ export type Action = {
 );
 
 export type ActionOf<Kind extends Action['do']> = Extract<Action, {readonly do: Kind}>;
+
+export const PROXY = 'proxy';
 
 /** The limit for a call, and that for a start or for what is repeated. */
 export const CALL_US = 5_000_000;

@@ -8,9 +8,10 @@ import {sharedCodec} from '../../cluster/generator/codec.ts';
 import type {TranscribedCall, TranscribedStart, Transcript} from '../../cluster/members/transcript.ts';
 import type {StartSpec} from '../../cluster/port.ts';
 import type {RunRecord} from '../../history/run-record.ts';
+import type {Through} from '../../history/through.ts';
 import {ChosenValues} from '../script/chosen-values.ts';
 import {plainRequest, plainResponse, rpcNameOf, valueAt} from '../script/messages.ts';
-import {type Action, idOf, type Request} from '../script/script.ts';
+import {type Action, idOf, PROXY, type Request} from '../script/script.ts';
 
 /** The machines from which etcdsim only looks at the cluster, and those from which it also operates it. */
 const OBSERVERS: readonly string[] = ['status', 'end', 'end-of-run', 'final-read'];
@@ -33,21 +34,29 @@ interface Timed {
 /** A shell reads no stream but that of a watch. */
 type Runner = 'shell' | 'plan';
 
-/** What the run has done until that time. */
-export function writeScript(record: RunRecord, transcript: Transcript, untilUs: number, runner: Runner): Action[] {
-  return new ScriptWriter(record, transcript, runner).write(untilUs);
+/** What the run has done until that time. Without `proxy`, each request goes to the member that its caller has meant. */
+export function writeScript(
+  record: RunRecord,
+  transcript: Transcript,
+  untilUs: number,
+  runner: Runner,
+  proxy?: Through,
+): Action[] {
+  return new ScriptWriter(record, transcript, runner, proxy).write(untilUs);
 }
 
 class ScriptWriter {
   private readonly record: RunRecord;
   private readonly transcript: Transcript;
   private readonly runner: Runner;
+  private readonly proxy: Through | undefined;
   private readonly values: ChosenValues;
   /** The members that must find a leader again before they can be relied on. */
   private unsettled = new Set<string>();
   private streamCount = 0;
 
-  constructor(record: RunRecord, transcript: Transcript, runner: Runner) {
+  constructor(record: RunRecord, transcript: Transcript, runner: Runner, proxy: Through | undefined) {
+    this.proxy = proxy;
     this.runner = runner;
     this.record = record;
     this.transcript = transcript;
@@ -74,6 +83,7 @@ class ScriptWriter {
       {do: 'start', starts: founders.map(({member, spec}) => ({member, spec: portable(spec)}))},
       ...initial.map((member) => ({do: 'identify', member, variable: idOf(member)}) as const),
       ...this.leadership(initial, timed[0]?.endUs ?? 0),
+      ...(this.proxy === undefined ? [] : [{do: 'start-proxy', through: this.proxy, members: initial} as const]),
     ];
     let lastUs = timed[0]?.beginUs ?? 0;
     for (const {beginUs, endUs, write} of timed) {
@@ -133,7 +143,8 @@ class ScriptWriter {
   private unary(call: TranscribedCall, message: object, response: Fields | undefined): Action[] {
     const request = this.requestOf(call, message);
     if (response === undefined) return [{do: 'call', ...request}];
-    const {rpc, member} = request;
+    const {rpc} = request;
+    const {member} = call;
     const binds = this.values.bind(rpc, response);
     // A write that reaches a member without a leader can be lost. A read at that moment may be what fails.
     const waits = !READS.test(rpc) && this.unsettled.delete(member);
@@ -155,7 +166,11 @@ class ScriptWriter {
       : [...sent, at(cancelledUs, () => [{do: 'close', stream}])];
   }
 
-  private requestOf({member, method, token, requiresLeader}: TranscribedCall, message: object): Request {
+  private requestOf(
+    {member: meant, through, method, token, requiresLeader}: TranscribedCall,
+    message: object,
+  ): Request {
+    const member = this.proxy !== undefined && through !== undefined ? PROXY : meant;
     const rpc = rpcNameOf(method);
     const request = this.values.withVariables(rpc, plainRequest(method, message));
     return {member, rpc, request, token: this.values.tokenFor(token), requiresLeader};

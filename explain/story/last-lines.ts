@@ -1,4 +1,4 @@
-// explain/story/last-lines.ts: what the failing member of a run of binaries has logged last, in a form that fits beside the story.
+// explain/story/last-lines.ts: what the failing member, client or proxy has logged last, in a form that fits beside the story.
 import {printable} from '../../base/printable.ts';
 import type {PrintedLine} from '../../cluster/evidence/activities.ts';
 import type {Story} from '../../reports/story/story.ts';
@@ -37,9 +37,11 @@ export function lastLinesOf(seen: Seen): Story['lastLines'] {
   const crashes = record.timeline.flatMap((one) =>
     one.kind === 'stop' && one.how !== 'panic' && one.atUs < untilUs ? [one] : [],
   );
-  const [member] = [...members, crashes.at(-1)?.member, ...record.members].filter(
-    (name) => name !== undefined && record.members.includes(name),
-  );
+  const member =
+    seen.finding.program ??
+    [...members, crashes.at(-1)?.member, ...record.members].find(
+      (name) => name !== undefined && record.members.includes(name),
+    );
   const own = steps.activities.lines.filter(
     (line) => line.member === member && line.atUs <= untilUs && !NOISE.test(line.text),
   );

@@ -51,6 +51,9 @@ export function pictureOf(seen: Seen, events: readonly StoryEvent[]): Picture {
   const lanes: Lane[] = [
     ...(named.includes('operator') ? [{name: 'operator', kind: 'operator' as const, spans: [], releases: []}] : []),
     ...clients.map((name) => ({name, kind: kindOf(name), spans: [], releases: []})),
+    ...(record.through === undefined
+      ? []
+      : [{name: record.through, kind: 'intermediary' as const, spans: [], releases: []}]),
     ...record.members
       .map((name) => untilServing(laneOf(name, ordered, {record, ...window}), seen))
       .filter(

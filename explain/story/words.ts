@@ -46,6 +46,10 @@ export const faultWords = (kind: string): string => FAULTS[kind]?.[0] ?? kind;
 export const faultText = (kind: string, members: readonly string[]): string =>
   `${listed(members)} ${FAULTS[kind]?.[members.length === 1 ? 1 : 2] ?? `: ${kind}`}`;
 
+/** For a fault that is aimed at the calls of a client or proxy. Its detail says what it has done. */
+export const intermediaryFaultText = (program: string, {detail}: {readonly detail: string}): string =>
+  detail.includes(program) ? detail : `${program}: ${detail}`;
+
 /** 'm1 crashes at the failpoint raftBeforeSave'. */
 export function failpointText(members: readonly string[], name: string | undefined, isCrash: boolean): string {
   const failpoint = name === undefined ? 'a failpoint' : `the failpoint ${name}`;

@@ -1,7 +1,6 @@
 // library/journal/driver.ts: executes the inputs of a case. Each is written to the journal first, so a replay can do the same again; nothing else
 // may touch the world.
 
-import {hostOf} from '../../base/address.ts';
 import {must} from '../../base/assert.ts';
 import type {Env} from '../../base/env/env.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
@@ -16,7 +15,6 @@ import type {HttpAnswer} from '../../cluster/etcdctl/commands.ts';
 import {saveSnapshot} from '../../cluster/etcdctl/commands.ts';
 import type {RecordedMember} from '../../cluster/evidence/cluster-recording.ts';
 import {recordSnapshot} from '../../cluster/evidence/received-snapshot.ts';
-import {Recorder} from '../../cluster/evidence/recorder.ts';
 import {untilMet} from '../../cluster/members/expectations.ts';
 import {ClusterChanges} from '../../cluster/operator/cluster-changes.ts';
 import {flipBit} from '../../cluster/operator/damaged-data.ts';
@@ -26,7 +24,7 @@ import {GoPrograms} from '../../cluster/outside/go-programs.ts';
 import {OutsideHistory} from '../../cluster/outside/history.ts';
 import {withRootPassword} from '../../cluster/outside/root-password.ts';
 import {watchProgram} from '../../cluster/outside/watch-program.ts';
-import type {ClusterHistory, ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
+import type {ClusterPort, Host, StartSpec} from '../../cluster/port.ts';
 import {noteOfInput} from '../../history/case-steps.ts';
 import type {StepFailure} from '../../history/findings/step-failure.ts';
 import {noteOf} from '../../history/notes.ts';
@@ -36,6 +34,7 @@ import {isV2Only} from '../../server-core/release/released.ts';
 import {CallLog} from '../run/call-log.ts';
 import {CaseIntermediary} from '../run/case-intermediary.ts';
 import {tooManyCalls} from '../run/case-limits.ts';
+import {ClientRoutes} from '../run/client-routes.ts';
 import {Connection} from '../run/connection.ts';
 import {CaseFaults} from '../run/faults.ts';
 import {currentProgram} from '../run/incarnation.ts';
@@ -108,10 +107,7 @@ export class Driver {
   hasEnded = false;
   /** Undefined until a Go program starts. */
   programs: GoPrograms | undefined;
-  /** Undefined: the clients reach the members directly. */
-  intermediary: CaseIntermediary | undefined;
-  /** No check reads it. */
-  private readonly unchecked: ClusterHistory;
+  readonly routes: ClientRoutes;
   private readonly write: (entry: JournalEntry) => void;
   private readonly prepare: DrivenStage['prepare'];
   private actionCount = 0;
@@ -128,7 +124,7 @@ export class Driver {
     this.outside = new OutsideHistory(port);
     this.faults = new CaseFaults(port, this.specs);
     this.log = new CallLog(() => port.nowUs());
-    this.unchecked = {recorder: new Recorder(() => port.nowUs()), watches: []};
+    this.routes = new ClientRoutes(port, (host) => this.programs?.hosts.has(host) === true);
   }
 
   /** Writes the input to the journal and executes it. */
@@ -186,18 +182,8 @@ export class Driver {
       ...tools,
       ...outside,
       ...(this.programs?.hosts ?? []),
-      ...(this.intermediary?.process.hosts ?? []),
+      ...(this.routes.intermediary?.process.hosts ?? []),
     ];
-  }
-
-  /** What a Go program of the user asks of the members is in the history, so the calls that it serves must not be there too. */
-  historyAt(endpoint = ''): ClusterHistory {
-    return this.programs?.hosts.has(hostOf(endpoint)) === true ? this.unchecked : this.port.historyOf(endpoint);
-  }
-
-  /** The journal names the members, also if the clients reach them through an intermediary. */
-  private routed<T extends {readonly endpoints: readonly string[]}>(options: T): T {
-    return {...options, endpoints: this.intermediary?.endpointsFor(options.endpoints) ?? options.endpoints};
   }
 
   /** The simulated members that have files of the cluster under test. */
@@ -237,13 +223,13 @@ export class Driver {
 
   private readonly handlers: Handlers = {
     'open-client': ({options}) => {
-      const connection = new Connection(this, this.connections.length, this.routed(options));
+      const connection = new Connection(this, this.connections.length, this.routes.routed(options));
       currentProgram()?.clients.push(this.connections.length);
       this.connections.push(connection);
       return connection;
     },
     'signal-client': ({client, signal}) => this.client(client).signal(signal),
-    'set-endpoints': (input) => this.client(input.client).setEndpoints(this.routed(input).endpoints),
+    'set-endpoints': (input) => this.client(input.client).setEndpoints(this.routes.routed(input).endpoints),
     call: ({do: _, client, ...call}) => this.client(client).call(call),
     watch: ({client, request, requiresLeader = false}) => {
       const id = this.watches.length;
@@ -292,7 +278,7 @@ export class Driver {
     },
     'start-traffic': ({spec}) => {
       const place = this.step ?? userLine();
-      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, this.routed(spec), () =>
+      const {hosts, setMode} = startTraffic(this.port, this.traffic.length, this.routes.routed(spec), () =>
         this.countTraffic(place),
       );
       this.trafficHosts.push(...hosts);
@@ -436,11 +422,9 @@ export class Driver {
     },
     'new-lineage': ({isSame}) => this.port.startLineage(isSame),
     'start-intermediary': ({through, members, release}) => {
-      this.intermediary = new CaseIntermediary(this.port, {through, members, release});
+      this.routes.intermediary = new CaseIntermediary(this.port, {through, members, release});
     },
     'start-program': (start) => {
-      if (this.intermediary !== undefined)
-        throw new InputError('exec: a case with the option through cannot start Go programs; remove one of the two');
       this.programs ??= new GoPrograms(this.port, this.outside, start.name);
       return this.programs.start(start);
     },
@@ -459,7 +443,7 @@ export class Driver {
     },
     probe: ({spec}) => {
       const probe = new Probe(this.port, spec);
-      this.intermediary?.finishAfter(probe);
+      this.routes.intermediary?.finishAfter(probe);
       return probe;
     },
   };

@@ -71,7 +71,7 @@ async function findAll(place: FaultPlace, wanted: NonNullable<FaultSpec['on']>):
 
 function findTarget(place: FaultPlace, target: Named | string): Named | Promise<Named> {
   const name = typeof target === 'string' ? target : target.name;
-  if (place.driver.programs?.hosts.has(name) === true || place.driver.intermediary?.process.name === name)
+  if (place.driver.programs?.hosts.has(name) === true || place.driver.routes.intermediary?.process.name === name)
     return {name};
   return name === 'lock-holder' ? findLockHolder(place) : place.find(target);
 }

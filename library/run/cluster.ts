@@ -14,7 +14,6 @@ import {addMember, migrateData, restoreSnapshot, startOnBackup} from '../../clus
 import type {ClusterPort, ListedMember, RestoreSpec} from '../../cluster/port.ts';
 import type {DiscoveryState} from '../../cluster/setup/states.ts';
 import {NO_CHANGES} from '../../history/case-changes.ts';
-import type {Through} from '../../history/through.ts';
 import type {MemberMessage} from '../../server-core/etcdserverpb/cluster-messages.ts';
 import {switchesOf} from '../../server-core/release/ledger/change.ts';
 import {V2_TOOL_CHANGES} from '../../server-core/release/ledger/v2-tools.ts';
@@ -154,23 +153,6 @@ export class Cluster implements api.Cluster {
     const {members} = this;
     for (const member of members) member.launch({initialCluster: members, initialClusterState: 'new'});
     for (const member of members) await member.served('60s');
-  }
-
-  /** Clients that are opened from now on connect through it. One that never serves is a finding at the end of the case. */
-  async startIntermediary(through: Through): Promise<void> {
-    const {driver, members, listed} = this;
-    const release = must(
-      members
-        .map((one) => one.release)
-        .sort(byRelease)
-        .at(-1),
-      'a cluster has a member',
-    );
-    driver.perform({do: 'start-intermediary', through, members: listed, release});
-    const {recorder} = this.port;
-    const isDecided = (): boolean => driver.intermediary?.process.hasServed === true || recorder.obstacle !== undefined;
-    await this.time.until(isDecided, toUs(WITHIN, 'through'));
-    if (driver.intermediary?.process.hasServed !== true && recorder.obstacle !== undefined) throw recorder.obstacle;
   }
 
   /** Gives the initial members the data directories and names of real ones. They are not started. */

@@ -11,6 +11,7 @@ import type {ClusterHistory, Host, Signal} from '../../cluster/port.ts';
 import type {Call, CallResult, Client, ClientOptions} from '../../server-core/client/client.ts';
 import {LeaseClient} from '../../server-core/client/lease-client.ts';
 import type {RecipeClient} from '../../server-core/client/recipe-calls.ts';
+import type {ClientRoutes} from './client-routes.ts';
 import {EtcdError} from './etcd-error.ts';
 import type {Stage} from './time.ts';
 
@@ -26,8 +27,7 @@ const ENDLESS = ['watch', 'keep-alive'];
 export type ConnectionOptions = ClientOptions;
 
 interface ClientStage extends Stage {
-  /** The history in which the calls to this endpoint are recorded. */
-  historyAt(endpoint: string | undefined): ClusterHistory;
+  readonly routes: ClientRoutes;
 }
 
 export interface ClientParts extends RecipeClient {
@@ -63,11 +63,11 @@ export class Connection {
   }
 
   get history(): ClusterHistory {
-    return this.stage.historyAt(this.endpoints[0]);
+    return this.stage.routes.historyAt(this.endpoints[0]);
   }
 
   setEndpoints(endpoints: readonly string[]): Promise<void> {
-    const {recorder} = this.stage.historyAt(endpoints[0]);
+    const {recorder} = this.stage.routes.historyAt(endpoints[0]);
     // biome-ignore lint/correctness/useYield: nothing to wait for
     return this.run('set endpoints', function* ({client, watcher}) {
       client.setEndpoints(endpoints);

@@ -40,6 +40,8 @@ export class GoProcess implements api.GoProcess {
     checkNames(options, Object.keys(OPTIONS), 'exec');
     if (!Array.isArray(command) || command.length === 0 || command.some((word) => typeof word !== 'string'))
       throw new InputError("exec: takes the program and its arguments as a list of texts: ['./controller', '-v']");
+    if (driver.routes.intermediary !== undefined)
+      throw new InputError('exec: a case with the option through cannot start Go programs; remove one of the two');
     const {env: variables = {}, files = [], mayFail = false} = options;
     const program = inspectProgram({command, variables, files, directory}, changed.programs);
     // A program that replaces another one may have another name, and the case knows the machine by the old one.

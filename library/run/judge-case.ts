@@ -132,7 +132,7 @@ export class CaseEnd implements EndingRun {
   }
 
   *awaitClients(): Phases<boolean> {
-    const {intermediary} = this.driver;
+    const {intermediary} = this.driver.routes;
     if (intermediary === undefined || this.probe?.isMet() !== true) return true;
     while (!intermediary.isFinished) if (!(yield {untilUs: this.port.nowUs() + LOOK_EVERY_US})) return false;
     return true;
@@ -164,8 +164,8 @@ export class CaseEnd implements EndingRun {
     const serving = new Set(port.serving.map(clientAddress));
     const paused = new Set([...this.facts.paused].map(clientAddress));
     // Nobody knows at which member the watch behind an intermediary is.
-    if (paused.size === 0 && driver.intermediary?.hasMember === true)
-      for (const endpoint of driver.intermediary.endpointsFor([...serving])) serving.add(endpoint);
+    if (paused.size === 0 && driver.routes.intermediary?.hasMember === true)
+      for (const endpoint of driver.routes.intermediary.endpointsFor([...serving])) serving.add(endpoint);
     // These do not resume, so they may wait on a dead connection.
     for (const record of driver.streamRecords) record.end(GIVEN_UP);
     for (const watch of port.watches) {

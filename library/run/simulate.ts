@@ -19,7 +19,9 @@ import {releasesWithBinary, type VirtualEngine} from '../../history/engine.ts';
 import type {Excuse} from '../../history/findings/excuse.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {LeftOut} from '../../history/left-out.ts';
+import type {Through} from '../../history/through.ts';
 import {verdictOf} from '../../history/verdict.ts';
+import {compareReleases, releaseOf} from '../../server-core/release/release.ts';
 import {newestOf} from '../../server-core/release/released.ts';
 import type {ServerDefects} from '../../server-core/server/config.ts';
 import type * as api from '../api/case.ts';
@@ -49,6 +51,7 @@ import {withVirtualTime} from './virtual-globals.ts';
 
 const MEMBERS = 3;
 const SEED = 1;
+const INTERMEDIARY_START_US = 60 * SECOND_US;
 /** No password of the real cluster is known, and its quota need not be: clients are root by their certificate, and there is no quota. */
 const ON_REAL_DATA = {certificateName: 'root', quotaBackendBytes: -1};
 const NO_DIGEST = '0000000000000000';
@@ -228,7 +231,7 @@ async function runIn(
     if (data.length === 0) await bootstrap(cluster);
     else cluster.load(data);
     const through = throughOf(options);
-    if (through !== undefined) await cluster.startIntermediary(through);
+    if (through !== undefined) await startIntermediary(cluster, through);
     hasStarted = true;
     if (changed.startUs > 0) await stage.time.sleep(changed.startUs);
     const context = {cluster, client: cluster.client(), random};
@@ -292,6 +295,16 @@ async function runIn(
 
 const canFinishAfter = (mistake: InputError): boolean =>
   ![LimitExceeded, ForeignCall, MissingProgram, HostLimit].some((kind) => mistake instanceof kind);
+
+/** Clients that are opened afterwards connect through it. One that never serves is a finding at the end of the case. */
+async function startIntermediary({driver, members, port, time}: Cluster, through: Through): Promise<void> {
+  const releases = members.map(({release}) => release);
+  const release = releases.reduce((a, b) => (compareReleases(releaseOf(a), releaseOf(b)) < 0 ? b : a));
+  driver.perform({do: 'start-intermediary', through, members: members.map(({name}) => name), release});
+  const hasServed = (): boolean => driver.routes.intermediary?.process.hasServed === true;
+  await time.until(() => hasServed() || port.recorder.obstacle !== undefined, INTERMEDIARY_START_US);
+  if (!hasServed() && port.recorder.obstacle !== undefined) throw port.recorder.obstacle;
+}
 
 /** A flag that the release does not have is a mistake in the case. */
 async function bootstrap(cluster: Cluster): Promise<void> {

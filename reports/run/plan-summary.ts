@@ -17,6 +17,8 @@ export function summarizePlan(plan: Readonly<Record<string, unknown>>): string[]
       : counted(members, 'member') + (typeof release === 'string' ? ` of ${release}` : ''),
   );
   add(describeTraffic(section(plan, 'traffic')));
+  const {program} = section(plan, 'through');
+  add(typeof program === 'string' ? `listed requests through ${program}` : undefined);
   add(describeFaults(plan['faults']));
   const safetyUs = whole(plan, 'safetyUs');
   const livenessUs = whole(plan, 'livenessUs');

@@ -205,7 +205,7 @@ export interface Picture {
 
 export interface Lane {
   readonly name: string;
-  readonly kind: 'client' | 'operator' | 'watcher' | 'member';
+  readonly kind: 'client' | 'operator' | 'watcher' | 'intermediary' | 'member';
   /** Of a member: what it was over time. Without a span it did not exist. */
   readonly spans: readonly RoleSpan[];
   /** Of a member: which binary ran. */

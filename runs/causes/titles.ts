@@ -42,7 +42,7 @@ export function titleOf(finding: Identity, scenario: string, told?: string): str
   // A title that names the request can have the detail already, and an audit has only the name of its expectation.
   if (finding.rpc !== undefined && detail !== undefined && title.includes(` ${detail}`)) return title;
   const fact = detail ?? (error || (finding.rpc === undefined ? expectation : undefined));
-  return withFact(title, [program, fact].filter(Boolean).join(', '));
+  return withFact(withProgram(title, program), fact);
 }
 
 /** A reader must see why causes whose titles begin alike are not one, so each of these titles ends with its name. */

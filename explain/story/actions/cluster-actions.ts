@@ -2,6 +2,7 @@
 
 import {DEFAULTS} from '../../../base/defaults.ts';
 import {AWAITED_STATES} from '../../../cluster/evidence/awaited-states.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {namesMoments} from '../../../cluster/faults/function-fault.ts';
 import type {Transcript} from '../../../cluster/members/transcript.ts';
 import {virtualEngineOf} from '../../../history/engine.ts';
@@ -15,7 +16,8 @@ import {memberFlags, tlsLines} from '../../bug-report/member-flags.ts';
 import {lossText} from '../causality/interrupted.ts';
 import {isOfEtcd} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
-import {faultText, faultWords} from '../words.ts';
+import {throughLines} from '../through.ts';
+import {faultText, faultWords, intermediaryFaultText} from '../words.ts';
 import {durationText, type ListedAction} from './action.ts';
 
 /** The list has their requests, or the time that they take. */
@@ -57,6 +59,7 @@ export function clusterLines(record: RunRecord, {starts}: Transcript, plan: Plan
   return [
     `cluster: ${counted(count, 'member')} of etcd ${first.spec.release}`,
     ...flags.map(([release, line]) => `flags${flagsByRelease.size > 1 ? ` of ${release}` : ''}: ${line}`),
+    ...throughLines(record),
     ...tlsLines(record, plan),
     ...(settings.length === 0 ? [] : [`settings: ${settings.join(', ')}`]),
   ];
@@ -104,6 +107,8 @@ function actionsOf(event: TimelineEvent, record: RunRecord, isExperiment: boolea
   const {fault, members, detail, untilUs, failpoint} = event;
   // Such a fault waits for its place, and the line of the stall or the crash names that.
   if (fault === 'function') return [];
+  if (record.through !== undefined && isClientFaultKind(fault))
+    return [{atUs, kind: 'fault', text: intermediaryFaultText(record.through, event)}];
   const isArmed = failpoint !== undefined || fault === 'power-off-before-fsync';
   const what = isArmed ? `a fault is armed on ${listed(members)}` : faultText(fault, members);
   // The detail of a plain crash only repeats its kind.

@@ -135,12 +135,12 @@ class RequestWriter {
   }
 
   private sentText(call: TranscribedCall, message: object, stream?: string): string {
-    const {method, member, token, requiresLeader, purpose} = call;
+    const {method, member, through, token, requiresLeader, purpose} = call;
     const rpc = rpcNameOf(method);
     return [
       `${rpc} ${this.texts.of(requestTypeOf(rpc), plainRequest(method, message))}`,
       ...(stream === undefined ? [] : [`on ${stream}`]),
-      ...this.to(member),
+      ...(through === undefined ? this.to(member) : [`through ${through}`]),
       ...(token === undefined ? [] : [this.texts.caller(token)]),
       ...(requiresLeader ? ['requires a leader'] : []),
       ...(purpose === 'aside' ? ['sent by etcdsim itself'] : []),

@@ -2,8 +2,10 @@
 
 import {SECOND_US} from '../../../base/time-units.ts';
 import {checkNamed} from '../../../history/findings/checks.ts';
+import {isSeenThrough} from '../../../history/findings/independent.ts';
 import {isCasePlan} from '../../../library/journal/record.ts';
 import {strong, type Text} from '../../../reports/story/story.ts';
+import {framesIn} from '../go-stack.ts';
 import {clientName, type Seen} from '../seen.ts';
 import {
   DIRECT,
@@ -59,6 +61,10 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
       touches: ['failure'],
       ...(checkNamed(check).dependsOn?.includes('message') ? {messages: 'sent'} : {}),
     });
+  if (finding.program !== undefined && !isSeenThrough(finding)) {
+    const said = event(finding.atUs ?? untilUs, finding.program, cutInside(message, MESSAGE_SIZE_MAX));
+    return finding.stack === undefined ? said : {...said, stack: framesIn(finding.stack)};
+  }
   const own = members[0] ?? record.members[0] ?? '';
   if (rule === 'write-lost-by-member')
     return event(
@@ -78,7 +84,8 @@ function foundEvent(seen: Seen, subject: Subject): Happening {
     );
   const atUs = Math.max(finding.atUs ?? untilUs, ...operations.map(({returnUs = 0}) => returnUs));
   const lane = asker === undefined ? own : clientName(asker.client);
-  if (finding.watch !== undefined) return event(atUs, lane, `the watch of ${lane} `, strong(brief ?? message));
+  if (finding.watch !== undefined && brief !== undefined)
+    return event(atUs, lane, `the watch of ${lane} `, strong(brief));
   if (check === 'permission' && brief !== undefined && asker !== undefined)
     return event(
       atUs,
@@ -124,6 +131,8 @@ export function failureNeeds(seen: Seen, subject: Subject, entries: readonly App
     // An audit has steps between all its rounds.
     need(NEAR, 'step', {count: seen.finding.check === 'audit' ? 1 : 3}),
 
+    // A client or a proxy fails because of what it was asked.
+    ...(seen.finding.program !== undefined && !isSeenThrough(seen.finding) ? [need(NEAR, 'request', {count: 3})] : []),
     ...(isCaseAlone ? [need(operations.length === 0 && topic === 'other' ? NEAR : FAR, 'request', {count: 3})] : []),
     need(FAR + 1, ['new leader', 'first leader']),
     need(FAR + 2, 'beginning'),

@@ -2,13 +2,14 @@
 
 import type {MemberChange} from '../../../cluster/evidence/change-recording.ts';
 import type {HeldState} from '../../../cluster/evidence/step-recording.ts';
+import {isClientFaultKind} from '../../../cluster/faults/fault-settings.ts';
 import {isExit} from '../../../history/findings/same-failure.ts';
 import type {RunRecord} from '../../../history/run-record.ts';
 import {listed} from '../../../reports/format.ts';
 import {code, strong, type Text} from '../../../reports/story/story.ts';
 import {framesIn} from '../go-stack.ts';
 import type {Seen} from '../seen.ts';
-import {failpointText, faultText} from '../words.ts';
+import {failpointText, faultText, intermediaryFaultText} from '../words.ts';
 import {filesText, stallHappenings} from './binaries.ts';
 import {type Blamed, withBlame} from './differences.ts';
 import {DIRECT, ESSENTIAL, FAR, type Happening, happening, NEAR, type Need, need, Thing} from './happening.ts';
@@ -39,11 +40,14 @@ export function faultHappenings(seen: Seen, subject: Subject): Happening[] {
       (one) =>
         isArmed && one.kind === 'stop' && members.includes(one.member) && one.atUs >= event.atUs && one.atUs <= untilUs,
     );
-    const text =
+    const through = isClientFaultKind(fault) ? record.through : undefined;
+    const ofMembers =
       fault === 'failpoint'
         ? failpointText(members, event.failpoint?.name, crash !== undefined)
         : faultText(fault, members);
-    const [lane = '', ...otherLanes] = members;
+    const text = through === undefined ? ofMembers : intermediaryFaultText(through, event);
+    const [lane = '', ...otherLanes] =
+      through === undefined ? members : [through, ...members.filter((one) => one !== through)];
     const touches: Thing[] = ['fault', ...members.map(Thing.fault)];
     const {atUs} = crash ?? event;
     const loss = isArmed || fault === 'power-off' ? lossText(seen, members, atUs, isArmed ? untilUs : atUs) : '';

@@ -44,7 +44,11 @@ function arrowOf(message: DrawnMessage, {events, picture}: Story, lanes: readonl
     tip: `${from} to ${to}: ${text}, sent at ${exactSeconds(sentUs)}, ${times}`,
     event,
     // A request of a client is not wrong; the answer can be.
-    isBad: start.kind === 'member' && isHarmless !== true && event !== undefined && events[event]?.isBad === true,
+    isBad:
+      ['member', 'intermediary'].includes(start.kind) &&
+      isHarmless !== true &&
+      event !== undefined &&
+      events[event]?.isBad === true,
   };
   const drawn = (fate: Arrow['fate'], words: string, ...path: Arrow['path']): Arrow[] => {
     const [[left, top], [right, bottom]] = path;
