@@ -13,6 +13,12 @@ export const isIntermediary = (name: string | undefined): name is IntermediaryNa
 export const CLIENT_PACKAGES = ['namespace', 'ordering', 'kubernetes', 'cache', 'leasing', 'stm', 'naming'] as const;
 export type ClientPackage = (typeof CLIENT_PACKAGES)[number];
 
+/** An intermediary that the search must use, with the package of the client if that matters. */
+export interface IntermediaryChoice {
+  readonly program: IntermediaryName;
+  readonly package?: ClientPackage | undefined;
+}
+
 export interface Through {
   readonly program: IntermediaryName;
   /** For its command line, without dashes. */

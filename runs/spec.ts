@@ -131,8 +131,11 @@ export const lastBuildOf = ({overrides}: CampaignSpec): string =>
 export const changeIn = ({baseline, nightlyChange}: CampaignSpec): Change | undefined => baseline ?? nightlyChange;
 
 /** Nights with the same key plan the same experiments. */
-export const changeKeyOf = (spec: CampaignSpec, {since}: NightlyChange): string =>
-  `${since.sha256}..${lastBuildOf(spec)}`;
+export function changeKeyOf(spec: CampaignSpec, {since}: NightlyChange): string {
+  const last = lastBuildOf(spec);
+  // If the binary is the same, only its driver tells one change from the next.
+  return `${since.sha256}..${since.sha256 === last ? driverHashesOf(spec).at(-1) : last}`;
+}
 
 /** They take the place of a scenario, and each seed is one of their parts. */
 export const PARTS: readonly string[] = [DIFFERENTIAL, COST, EXPERIMENTS];

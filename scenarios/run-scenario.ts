@@ -39,7 +39,10 @@ export interface RunScenarioOptions {
  * Returns the plan of a seed with the overrides; with a plan of the user among them, that plan. Throws InputError for an unknown scenario and
  * for overrides that do not fit.
  */
-export function planOf(scenarioName: string, {seed, overrides: given = []}: RunScenarioOptions): Plan {
+export function planOf(
+  scenarioName: string,
+  {seed, overrides: given = [], through}: RunScenarioOptions & Pick<DrawChoice, 'through'>,
+): Plan {
   const overrides = settingsIn(given);
   const own = planFileIn(given);
   const builds = buildsIn(given);
@@ -56,7 +59,7 @@ export function planOf(scenarioName: string, {seed, overrides: given = []}: RunS
   const exemptions = !hasNoExemptions(rest);
   const draw = (from: DrawChoice) => {
     const drawn = drawPlan(
-      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed, engine, exemptions} : from),
+      arbitraryOf(scenario, scenario.isComplete === true ? {...from, turn: seed, engine, exemptions, through} : from),
       seedOfPlan,
     );
     if (clientOf(engine) !== undefined)

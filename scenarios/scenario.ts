@@ -4,6 +4,7 @@ import {InputError} from '../base/input-error.ts';
 import {similarNames} from '../base/nearest.ts';
 import {EXPERIMENTS} from '../cluster/experiments/experiment-schema.ts';
 import type {Engine} from '../history/engine.ts';
+import type {IntermediaryChoice} from '../history/through.ts';
 import type {Plan} from './plan/plan.ts';
 
 /** A problem that real etcd servers have, and how operators avoid it. */
@@ -60,6 +61,8 @@ export interface DrawChoice {
   readonly engine?: Engine | undefined;
   /** False, as with `--no-exemptions`: such a scenario also draws what shows known bugs. */
   readonly exemptions?: boolean | undefined;
+  /** For a scenario that draws intermediaries: this one, if the build has it. */
+  readonly through?: IntermediaryChoice | undefined;
 }
 
 /** Makes a scenario from its definition. */

@@ -6,12 +6,13 @@ import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {haveSamePrograms} from '../../commands/pull-request/kept-builds.ts';
 import {type Build, buildsIn, nameOfBuild, type PlanOverride} from '../../history/overrides.ts';
 import {counted} from '../../reports/format.ts';
-import type {Change} from '../../runs/baseline/change/change.ts';
+import {type Change, changedLinesIn} from '../../runs/baseline/change/change.ts';
 import {type BuildComparison, changeOf, compareBuilds} from '../../runs/baseline/change/changed-functions.ts';
 import type {FileDiff} from '../../runs/baseline/change/source-diff.ts';
 import type {CampaignSpec} from '../../runs/spec.ts';
 import {missingRestoreTool} from '../../scenarios/plan/setup-problem.ts';
 import {hasRaceDetector} from '../../sim/linux/executable/go-build.ts';
+import {throughNotes} from './nightly-change.ts';
 
 export interface Baseline {
   readonly inSpec: NonNullable<CampaignSpec['baseline']>;
@@ -36,7 +37,7 @@ export function baselineOf(
   requireSameDetector(tested, build);
   const compared = compareBuilds(tested, build);
   const change = changeOf({build: tested, baseline: build}, compared, diff);
-  const hasOtherTools = compared.kind === 'same-file' && !haveSamePrograms(tested, build);
+  const hasOtherTools = tested.sha256 === build.sha256 && !haveSamePrograms(tested, build);
   const {sha256, version, commit} = build;
   const inSpec = {
     build: {sha256, version, ...(commit !== undefined && {commit})},
@@ -51,8 +52,8 @@ export function baselineOf(
     tested.driver === undefined || build.withoutDriver === undefined
       ? []
       : [`A failure through the Go client cannot be compared with the baseline, because ${build.withoutDriver}.`];
-  const difference = `${named(tested)}; ${hasOtherTools ? 'only its tools differ from the baseline' : differenceText(compared, build, change)}`;
-  return {inSpec, build, notes: [difference, ...diffNotes(change), ...ofTool, ...ofDriver]};
+  const difference = `${named(tested)}; ${hasOtherTools && compared.kind === 'same-file' ? 'only its tools differ from the baseline' : differenceText(compared, build, change)}`;
+  return {inSpec, build, notes: [difference, ...diffNotes(change), ...throughNotes(change), ...ofTool, ...ofDriver]};
 }
 
 /** The detector changes the code of every function and the order of goroutines, and only one build could have a data race. */
@@ -83,12 +84,14 @@ function differenceText(compared: BuildComparison, baseline: Build, change: Chan
   return `${differ(edited)} ${from}${others}${tooMany}`;
 }
 
-function diffNotes({diff}: Change): string[] {
+function diffNotes(change: Change): string[] {
+  const {diff} = change;
   if (diff === undefined) return [];
-  const fileCount = new Set(diff.lines.map(({file}) => file)).size;
+  const lines = changedLinesIn(change);
+  const fileCount = new Set(lines.map(({file}) => file)).size;
   const found =
     fileCount === 0
       ? 'no changed line with code was found in the binary'
-      : `the search is aimed at ${counted(diff.lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
+      : `the search is aimed at ${counted(lines.length, 'changed line')} with code, in ${counted(fileCount, 'file')}`;
   return [found, ...diff.warnings.map((warning) => `warning: ${warning}`)];
 }

@@ -1,11 +1,11 @@
 // cli/campaign/nightly-change.ts: what a campaign without a baseline aims at: the functions that differ from those of the last build in its state.
-import {locateBuild} from '../../cluster/binary/build-file.ts';
+import {driverPathOf, locateBuild} from '../../cluster/binary/build-file.ts';
 import {clientOf, engineOf} from '../../history/engine.ts';
 import {type Build, buildsIn, nameOfBuild, planFileIn} from '../../history/overrides.ts';
 import {aimText} from '../../reports/campaign/coverage-rows.ts';
-import {BUILD_NAME, type NightlyChange} from '../../runs/baseline/change/change.ts';
-import {changeOf, compareWithDigests} from '../../runs/baseline/change/changed-functions.ts';
-import {stallLinesOf} from '../../runs/baseline/experiments/places.ts';
+import {BUILD_NAME, type Change, type NightlyChange} from '../../runs/baseline/change/change.ts';
+import {changeOf, compareWithDigests, joined} from '../../runs/baseline/change/changed-functions.ts';
+import {stallLinesAt} from '../../runs/baseline/experiments/places.ts';
 import {aimOf} from '../../runs/schedule/weights.ts';
 import {type CampaignSpec, changeKeyOf} from '../../runs/spec.ts';
 import type {LastBuild} from '../../runs/state/last-build.ts';
@@ -33,21 +33,38 @@ function searchedBuildOf(spec: CampaignSpec): Build | undefined {
 export function compareWithLast(spec: CampaignSpec, before: LastBuild | undefined): Tonight | undefined {
   const build = searchedBuildOf(spec);
   if (build === undefined) return undefined;
-  if (build.sha256 === before?.build.sha256) return {last: before, reason: 'the last campaign had the same build'};
+  const driverPath = driverPathOf(build);
+  const hasSameDriver = driverPath === undefined || build.driver?.sha256 === before?.driver?.sha256;
+  if (build.sha256 === before?.build.sha256 && hasSameDriver)
+    return {last: before, reason: 'the last campaign had the same build'};
   const table = tableOf(locateBuild(build));
   if (table === undefined) return undefined;
   const compiler = `${goVersionOf(table.file)}${build.hasRaceDetector === true ? ' -race' : ''} for ${build.processor}`;
   const {digests, compared} = compareWithDigests(table, before?.digests ?? {});
-  const last = {build: BUILD_NAME.parse(build), compiler, digests};
+  const driverTable = driverPath === undefined ? undefined : tableOf(driverPath);
+  const ofDriver = driverTable && compareWithDigests(driverTable, before?.driver?.digests ?? {});
+  const driver = driverTable &&
+    ofDriver &&
+    build.driver && {sha256: build.driver.sha256, compiler: goVersionOf(driverTable.file), digests: ofDriver.digests};
+  const last = {build: BUILD_NAME.parse(build), compiler, digests, ...(driver && {driver})};
   if (before === undefined) return {last, reason: 'the state has no earlier build'};
   if (before.compiler !== compiler)
     return {last, reason: `this build was made with ${compiler}, and the last one with ${before.compiler}`};
-  const change = changeOf({build}, compared);
+  // The driver is built with the user's Go, which need not be that of the binary.
+  const canCompareDrivers = before.driver !== undefined && before.driver.compiler === driver?.compiler;
+  const change = changeOf({build}, joined(compared, canCompareDrivers ? ofDriver?.compared : undefined));
   const since = `since etcd ${nameOfBuild(before.build)}`;
   if (change.isTooDifferent === true) return {last, reason: `too many functions have changed ${since}`};
   if (change.changed.length === 0) return {last, reason: `no function has changed ${since}`};
   return {
-    last: {...last, change: {...change, since: before.build, stallLines: stallLinesOf(build, change)}},
+    last: {
+      ...last,
+      change: {
+        ...change,
+        since: before.build,
+        stallLines: change.sparesMembers === true ? [] : stallLinesAt(locateBuild(build), change.changed, []),
+      },
+    },
     reason: 'earlier campaigns have made all experiments for the change',
   };
 }
@@ -66,6 +83,15 @@ export function openChangeOf(
 /** For the log. */
 export function aimNotes(spec: CampaignSpec, tonight: Tonight | undefined): string[] {
   const aim = aimOf(spec);
-  if (aim !== undefined) return [`aimed at ${aimText(aim)}`];
+  if (aim !== undefined) return [`aimed at ${aimText(aim)}`, ...throughNotes(spec.nightlyChange)];
   return tonight === undefined ? [] : [`not aimed at a change: ${tonight.reason}`];
+}
+
+/** For the log. */
+export function throughNotes(change: Change | undefined): string[] {
+  const names = (change?.intermediaries ?? []).map(
+    (one) => one.program + (one.package === undefined ? '' : ` with ${one.package}`),
+  );
+  const share = change?.sparesMembers === true ? 'most' : 'half of the';
+  return names.length === 0 ? [] : [`${share} runs of the search go through the changed code: ${names.join(', ')}`];
 }

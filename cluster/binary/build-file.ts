@@ -238,3 +238,13 @@ function mayAccess(file: string, mode: number): boolean {
     return false;
   }
 }
+
+/** Undefined: the build has no driver, or this machine lacks its file. */
+export function driverPathOf(build: Build): string | undefined {
+  try {
+    return locateDriver(build);
+  } catch (error) {
+    if (error instanceof InputError) return undefined;
+    throw error;
+  }
+}

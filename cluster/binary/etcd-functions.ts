@@ -6,9 +6,8 @@ import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {type CodeObserver, type CountedPlace, Coverage} from '../../sim/linux/traps/coverage.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
-import {locateBuild, sha256Of} from './build-file.ts';
+import {driverPathOf, locateBuild, sha256Of} from './build-file.ts';
 import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
-import {isOutsideMembers} from './outside-members.ts';
 
 /** Old releases have other import paths, and some builds have their libraries in a vendor folder. */
 const OWN = /^(?:[^[(]*\/vendor\/)?(?:go\.etcd\.io\/|github\.com\/coreos\/(?:etcd|bbolt))/;
@@ -109,7 +108,7 @@ export function functionSpecOfProgram(path: string): FunctionSpec | undefined {
 export const coverageOf: Observers = (path) => observers?.(path);
 
 export interface Covered {
-  /** The Go functions of etcd, raft and bbolt that members have executed, in the order of their first calls. */
+  /** The Go functions of etcd, raft and bbolt that members, proxies and the driver have executed, in the order of their first calls. */
   readonly functions?: readonly string[] | undefined;
   /** If known blocks were given: the others that they have executed (etcd-blocks.ts). */
   readonly newBlocks?: readonly string[] | undefined;
@@ -136,11 +135,14 @@ interface Reached {
 export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
-  diff?: CountedLines,
+  diff?: CountedLines & {readonly ofDriver?: CountedLines | undefined},
   {knownBlocks, knownFunctions}: Reached = {},
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};
-  const lines: CountedPlace[] = (diff?.lines ?? []).map((one) => ({name: nameOfLine(one), addresses: one.addresses}));
+  const programs = [diff, diff?.ofDriver].filter((one) => one !== undefined);
+  const placesIn = (all: readonly CountedLines[]): CountedPlace[] =>
+    all.flatMap(({lines}) => lines.map((one) => ({name: nameOfLine(one), addresses: one.addresses})));
+  const lines = placesIn(programs);
   const known = new Set(knownFunctions);
   const coverages = new Map<GoTable, Coverage>();
   const result = await withObservers((path) => {
@@ -148,64 +150,72 @@ export async function withCoverage<T>(
     if (table === undefined || coverages.has(table)) return table && coverages.get(table);
     const entries = measurableFunctions(table, counted).map(({name, address}) => ({name, addresses: [address]}));
     // An upgrade also runs other binaries, in which these addresses mean nothing.
-    const hasLines = diff !== undefined && sha256Of(path) === diff.sha256;
+    const ownLines = placesIn(programs.filter(({sha256}) => sha256 === sha256Of(path)));
     const own = ownFunctionsOf(table);
     const blocks = knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
     const awaited = own.filter(({name}) => !known.has(name));
-    coverages.set(table, new Coverage(table, awaited, hasLines ? [...entries, ...lines] : entries, blocks));
+    coverages.set(table, new Coverage(table, awaited, [...entries, ...ownLines], blocks));
     return coverages.get(table);
   }, run);
   const all = [...coverages.values()];
   const functions = [...new Set(all.flatMap(({ran}) => [...ran].map(({name}) => name)))];
-  const calls = Object.fromEntries(all.flatMap((one) => [...one.calls]));
+  const calls: Record<string, number> = {};
+  for (const [name, count] of all.flatMap((one) => [...one.calls])) calls[name] = (calls[name] ?? 0) + count;
   const deciding = lines.length > 0 ? lines.map(({name}) => name) : counted;
   const executesChange = deciding.some((name) => Object.hasOwn(calls, name));
   const blocks = knownBlocks && {newBlocks: [...new Set(all.flatMap(({ranBlocks}) => [...ranBlocks]))]};
   return {result, functions, calls, ...blocks, ...(deciding.length === 0 ? {} : {executesChange})};
 }
 
-/** What coverage can say about a binary. */
+/** What coverage can say about a binary and its driver. */
 export interface KnownFunctions {
   readonly names: readonly string[];
-  /** Those of them that no member can reach. */
-  readonly outsideMembers: ReadonlySet<string>;
   /** Those of the changed functions whose calls can be counted. */
   readonly measurable: readonly string[];
   /** For a function that was inlined, those that contain its code. Its own copy may never be called. */
   readonly inlinedInto: ReadonlyMap<string, readonly string[]>;
 }
 
+/** Of the binary and of its driver, as far as they can be read. Throws InputError if the binary is missing. */
+const tablesOf = (build: Build): GoTable[] =>
+  [locateBuild(build), driverPathOf(build)].flatMap((path) => (path === undefined ? [] : (tableOf(path) ?? [])));
+
 /** Throws InputError if the file is missing. */
 export function functionsOf(build: Build, changed: readonly string[] = []): KnownFunctions {
-  const table = tableOf(locateBuild(build));
-  const own = table === undefined ? [] : ownFunctionsOf(table);
+  const own: GoFunction[] = [];
+  const counted: GoFunction[] = [];
   const inlinedInto = new Map<string, string[]>();
-  const counted = table === undefined ? [] : measurableFunctions(table, changed);
-  for (const outer of new Set([...own, ...counted])) {
-    for (const inner of new Set(table?.inlinedInto(outer).map(shortName))) {
-      const outers = inlinedInto.get(inner) ?? [];
-      inlinedInto.set(inner, outers);
-      outers.push(outer.name);
+  for (const table of tablesOf(build)) {
+    const [ownHere, countedHere] = [ownFunctionsOf(table), measurableFunctions(table, changed)];
+    own.push(...ownHere);
+    counted.push(...countedHere);
+    for (const outer of new Set([...ownHere, ...countedHere])) {
+      for (const inner of new Set(table.inlinedInto(outer).map(shortName))) {
+        const outers = inlinedInto.get(inner) ?? [];
+        inlinedInto.set(inner, outers);
+        outers.push(outer.name);
+      }
     }
   }
   // A function that is always inlined has no code of its own.
   const withCode = new Set(counted.map(({name}) => name));
   const measurable = changed.filter((name) => withCode.has(name) || inlinedInto.has(name));
-  const isOutside = ({name, address}: GoFunction): boolean =>
-    isOutsideMembers(table?.framesAt(address).at(-1)?.file ?? '', name);
-  const outsideMembers = new Set(own.filter(isOutside).map(({name}) => name));
-  return {names: [...new Set(own.map(({name}) => name))], outsideMembers, measurable, inlinedInto};
+  return {names: [...new Set(own.map(({name}) => name))], measurable, inlinedInto};
 }
 
 /** Where those of the changed functions begin that have run, themselves or inlined. Throws InputError if the file is missing. */
 export function changedPlaces(build: Build, changed: readonly string[], ran: readonly string[]): StackFrame[] {
-  const table = changed.length === 0 ? undefined : tableOf(locateBuild(build));
-  if (table === undefined) return [];
+  if (changed.length === 0) return [];
+  const tables = tablesOf(build);
   const {inlinedInto} = functionsOf(build, changed);
   return changed
     .filter((name) => [name, ...(inlinedInto.get(name) ?? [])].some((one) => ran.includes(one)))
-    .flatMap((name) => {
-      const found = table.functions.find((one) => one.name === name);
-      return found === undefined ? [] : table.framesAt(found.address).slice(-1);
-    });
+    .flatMap((name) =>
+      tables
+        .flatMap((table) => {
+          const found = table.functions.find((one) => one.name === name);
+          return found === undefined ? [] : table.framesAt(found.address).slice(-1);
+        })
+        .slice(0, 1),
+    );
 }

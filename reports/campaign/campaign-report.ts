@@ -164,8 +164,6 @@ export interface Night {
 export interface CoveredFunctions {
   readonly count: number;
   readonly neverRan: readonly string[];
-  /** Those of `neverRan` that no member can reach, such as the gRPC proxy. Absent: none. */
-  readonly unreachable?: readonly string[] | undefined;
 }
 
 /** What has changed since the last build of the state. */
@@ -195,8 +193,6 @@ export interface ReportedLine {
   readonly line: number;
   readonly function: string;
   readonly hasRun: boolean;
-  /** It has not run, and no member can reach it. */
-  readonly isUnreachable?: boolean | undefined;
 }
 
 export interface ChangedLines {

@@ -21,13 +21,3 @@ test('changed functions that did not run, or were not measured, are named', () =
   );
   expect(changedText({packages})).toBeUndefined();
 });
-
-test('code that no member can reach is told from code that was not reached', () => {
-  const proxy = {...packages[1], unreachable: ['proxy.New', 'proxy.run']};
-  expect(packageLines({packages: [packages[0], proxy]})).toEqual({
-    text: '2 of 5; no member can reach 2 of the others',
-    items: ['lease: 2 of 3; never ran: (*lessor).Checkpoint', 'proxy: 0 of 2; no member can reach 2 of the others'],
-  });
-  const changed = {count: 3, neverRan: ['lease.Grant', 'proxy.run'], unreachable: ['proxy.run'], notMeasured: []};
-  expect(changedText({packages, changed})).toBe('1 of 3; not executed: lease.Grant; no member can reach: proxy.run');
-});

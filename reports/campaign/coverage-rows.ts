@@ -18,13 +18,6 @@ const NAMES_SHOWN = 5;
 const executed = ({count, neverRan}: CoveredFunctions): string =>
   `${grouped(count - neverRan.length)} of ${grouped(count)}`;
 
-/** Those that a longer or a better search could have reached. */
-const missedOf = ({neverRan, unreachable = []}: CoveredFunctions): string[] =>
-  neverRan.filter((name) => !unreachable.includes(name));
-
-const unreachableText = ({unreachable = []}: CoveredFunctions): string =>
-  unreachable.length === 0 ? '' : `; no member can reach ${grouped(unreachable.length)} of the others`;
-
 function someOf(names: readonly string[]): string {
   const more = names.length > NAMES_SHOWN ? ` and ${grouped(names.length - NAMES_SHOWN)} more` : '';
   return `${names.slice(0, NAMES_SHOWN).join(', ')}${more}`;
@@ -38,19 +31,17 @@ export function aimText({since, functions, percent}: Aim): string {
 /** A pass says nothing about a changed function that never ran, so the terminal and the job summary have this line. */
 export function changedText({changed}: Coverage): string | undefined {
   if (changed === undefined) return undefined;
-  const {unreachable = [], notMeasured, movedCount = 0} = changed;
-  const missed = missedOf(changed);
+  const {neverRan: missed, notMeasured, movedCount = 0} = changed;
   return [
     executed(changed),
     ...(missed.length === 0 ? [] : [`not executed: ${someOf(missed)}`]),
-    ...(unreachable.length === 0 ? [] : [`no member can reach: ${someOf(unreachable)}`]),
     ...(notMeasured.length === 0 ? [] : [`not measured, in Go's own library or in assembly: ${someOf(notMeasured)}`]),
     ...(movedCount === 0 ? [] : [`in ${counted(movedCount, 'other function')}, only offsets have moved`]),
   ].join('; ');
 }
 
 /** Changed lines of one function that never ran, with no changed line between them that did. */
-export interface MissedRange extends Pick<ReportedLine, 'file' | 'function' | 'isUnreachable'> {
+export interface MissedRange extends Pick<ReportedLine, 'file' | 'function'> {
   readonly first: number;
   last: number;
 }
@@ -61,11 +52,11 @@ const GAP_LINES_MAX = 2;
 export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
   const ranges: MissedRange[] = [];
   let open: MissedRange | undefined;
-  for (const {file, line, function: name, hasRun, isUnreachable} of lines) {
+  for (const {file, line, function: name, hasRun} of lines) {
     if (hasRun) open = undefined;
     else if (open?.file === file && open.function === name && line - open.last <= GAP_LINES_MAX + 1) open.last = line;
     else {
-      open = {file, function: name, first: line, last: line, ...(isUnreachable === true && {isUnreachable})};
+      open = {file, function: name, first: line, last: line};
       ranges.push(open);
     }
   }
@@ -75,8 +66,7 @@ export function missedRanges(lines: readonly ReportedLine[]): MissedRange[] {
 export const placeOf = ({file, first, last}: MissedRange): string =>
   `${file}:${first}${last === first ? '' : `-${last}`}`;
 
-export const missedText = (range: MissedRange): string =>
-  `${placeOf(range)} in ${range.function}${range.isUnreachable === true ? ', which no member can reach' : ''}`;
+export const missedText = (range: MissedRange): string => `${placeOf(range)} in ${range.function}`;
 
 export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
   const missed = missedRanges(lines);
@@ -98,13 +88,12 @@ export function changedLineRows({lines, warnings}: ChangedLines): TrustRow[] {
 export function packageLines({packages}: Coverage): {readonly text: string; readonly items: string[]} {
   const count = packages.reduce((sum, one) => sum + one.count, 0);
   const lineOf = (one: Coverage['packages'][number]): string => {
-    const names = missedOf(one).map((name) => name.slice(one.name.length + 1));
+    const names = one.neverRan.map((name) => name.slice(one.name.length + 1));
     const isListed = names.length > 0 && one.neverRan.length < one.count;
-    return `${one.name}: ${executed(one)}${unreachableText(one)}${isListed ? `; never ran: ${names.join(', ')}` : ''}`;
+    return `${one.name}: ${executed(one)}${isListed ? `; never ran: ${names.join(', ')}` : ''}`;
   };
   const neverRan = packages.flatMap((one) => one.neverRan);
-  const all = {count, neverRan, unreachable: packages.flatMap(({unreachable = []}) => unreachable)};
-  return {text: executed(all) + unreachableText(all), items: packages.map(lineOf)};
+  return {text: executed({count, neverRan}), items: packages.map(lineOf)};
 }
 
 export function situationRow(counts: NonNullable<CampaignReport['trust']['situationCounts']>): TrustRow {

@@ -6,7 +6,6 @@ import {afterAll, describe, expect, test} from 'vitest';
 import {hashText} from '../../base/digest.ts';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
 import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
-import {functionsOf} from '../../cluster/binary/etcd-functions.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
@@ -101,22 +100,5 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     expect(second.newBlocks).toEqual(first.newBlocks.slice(-100));
     const {digest} = await run(current, plan);
     expect([first.digest, second.digest]).toEqual([digest, digest]);
-  });
-
-  test('tells the code of proxies and clients from that of members', () => {
-    const {outsideMembers} = functionsOf(buildsAt(current)[RELEASE]);
-    const outside = [
-      'grpcproxy.(*kvProxy).Put',
-      'etcdmain.startGateway',
-      'leasing.(*leasingKV).Put',
-      'client.(*maintenance).Status',
-    ];
-    const inside = [
-      'etcdmain.startEtcdOrProxyV2',
-      'client.(*kv).Put',
-      'adapter.(*kvs2kvc).Put',
-      'client.(*authClient).Authenticate',
-    ];
-    expect([...outside, ...inside].filter((name) => outsideMembers.has(name))).toEqual(outside);
   });
 });

@@ -5,10 +5,10 @@ import {InputError} from '../../base/input-error.ts';
 import {unknownApiOf} from '../../cluster/binary/api-schema.ts';
 import {locateBuild} from '../../cluster/binary/build-file.ts';
 import {functionsOf, type KnownFunctions} from '../../cluster/binary/etcd-functions.ts';
-import {isOutsideMembers} from '../../cluster/binary/outside-members.ts';
 import {buildsIn} from '../../history/overrides.ts';
 import type {ChangedLines, Coverage, CoveredFunctions} from '../../reports/campaign/campaign-report.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
+import {changedLinesIn} from '../baseline/change/change.ts';
 import {type CampaignSpec, changeIn} from '../spec.ts';
 import type {Tally} from './tally.ts';
 
@@ -32,14 +32,13 @@ function functionsIn(spec: CampaignSpec): KnownFunctions | undefined {
 export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 'called'>): Coverage | undefined {
   const functions = tally.functions.size === 0 ? undefined : functionsIn(spec);
   if (functions === undefined) return undefined;
-  const {names, outsideMembers, measurable, inlinedInto} = functions;
+  const {names, measurable, inlinedInto} = functions;
   const hasRun = (name: string): boolean =>
     [name, ...(inlinedInto.get(name) ?? [])].some((one) => tally.functions.has(one) || tally.called.has(one));
-  const partOf = (all: readonly string[]): CoveredFunctions => {
-    const neverRan = all.filter((name) => !hasRun(name));
-    const unreachable = neverRan.filter((name) => outsideMembers.has(name));
-    return {count: all.length, neverRan, ...(unreachable.length > 0 && {unreachable})};
-  };
+  const partOf = (all: readonly string[]): CoveredFunctions => ({
+    count: all.length,
+    neverRan: all.filter((name) => !hasRun(name)),
+  });
   const byPackage = groupBy(names.toSorted(), (name) => name.slice(0, name.indexOf('.')));
   const measured = new Set(measurable);
   const {changed = [], movedCount} = changeIn(spec) ?? {};
@@ -53,13 +52,12 @@ export function coverageOf(spec: CampaignSpec, tally: Pick<Tally, 'functions' | 
 /** Undefined: the campaign has no diff. The spec has all that this needs, so a merge does not need the binary. */
 export function changedLinesOf({baseline}: CampaignSpec, {called}: Pick<Tally, 'called'>): ChangedLines | undefined {
   if (baseline?.diff === undefined) return undefined;
-  const {lines, warnings} = baseline.diff;
   return {
-    lines: lines.map(({addresses: _, text: _text, ...line}) => {
-      const hasRun = called.has(nameOfLine(line));
-      return {...line, hasRun, ...(!hasRun && isOutsideMembers(line.file, line.function) && {isUnreachable: true})};
-    }),
-    warnings,
+    lines: changedLinesIn(baseline).map(({addresses: _, text: _text, ...line}) => ({
+      ...line,
+      hasRun: called.has(nameOfLine(line)),
+    })),
+    warnings: baseline.diff.warnings,
   };
 }
 

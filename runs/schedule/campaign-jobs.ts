@@ -6,16 +6,16 @@ import {groupBy} from '../../base/group-by.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {engineOf, offers, releasesWithBinary} from '../../history/engine.ts';
 import {choiceOf, planFileIn, planFileOverride} from '../../history/overrides.ts';
-import {releasesOf} from '../../scenarios/plan/plan.ts';
+import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {withChangeStalls} from '../../scenarios/search/change-stalls.ts';
+import {withChangeStalls, withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
 import type {Job} from '../jobs/job.ts';
 import {jobOf, type LocalFiles} from '../local-files.ts';
 import {folderOfRun} from '../output/result-store.ts';
 import {type CampaignSpec, changeIn, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
-import {stallLinesIn} from './weights.ts';
+import {intermediariesIn, stallLinesIn} from './weights.ts';
 
 /** In the output folder; see ExperimentsTask. */
 const SHARED_FOLDER = 'reached';
@@ -31,8 +31,22 @@ export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles):
 const roundOf = ({seeds, shard}: CampaignSpec, {seed}: RunKey): number =>
   Math.floor((seed - seeds.first) / shard.count);
 
+/** Undefined: this run is not one of those that go through a changed client or proxy. Every second one of them stalls there. */
+function planThroughChange(spec: CampaignSpec, run: RunKey, job: Job): Plan | undefined {
+  const {all, eighths} = intermediariesIn(spec);
+  const round = roundOf(spec, run);
+  const aim = round % 8 < eighths ? all[Math.floor(round / 2) % all.length] : undefined;
+  if (aim === undefined) return undefined;
+  const plan = planOf(SEARCH, {...job, through: aim});
+  if (plan.through?.program !== aim.program) return undefined;
+  const stalls = round % 2 === 1 && aim.stallLines.length > 0;
+  return (stalls ? withIntermediaryStalls(plan, aim.stallLines, run.seed) : undefined) ?? plan;
+}
+
 /** Every second run of the search stalls in the changed functions. `out` is only for printed commands. */
 export function aimedJob(spec: CampaignSpec, run: RunKey, job: Job, out = ''): Job {
+  const through = run.scenario === SEARCH ? planThroughChange(spec, run, job) : undefined;
+  if (through !== undefined) return jobWithPlan(job, through, out, run);
   const lines = stallLinesIn(spec);
   if (run.scenario !== SEARCH || lines.length === 0 || roundOf(spec, run) % 2 === 0) return job;
   const plan = withChangeStalls(planOf(SEARCH, job), lines, run.seed);

@@ -5,6 +5,7 @@ import {COST} from '../../reports/baseline/cost-summary.ts';
 import {DIFFERENTIAL} from '../../reports/baseline/differential-summary.ts';
 import type {Aim} from '../../reports/campaign/campaign-report.ts';
 import {audits} from '../../scenarios/catalog/audits.ts';
+import type {Change} from '../baseline/change/change.ts';
 import {type CampaignSpec, changeIn, isOwnBaseline, isPart, SEARCH} from '../spec.ts';
 
 /**
@@ -28,7 +29,15 @@ export type SourceName = keyof typeof WEIGHTS;
 
 export const hasChange = (spec: CampaignSpec): boolean => changeIn(spec) !== undefined && !isOwnBaseline(spec);
 
+/** Only the search goes through a client or a proxy, and experiments hold only members. */
+const FACTORS_WITHOUT_MEMBERS: Readonly<Partial<Record<SourceName, number>>> = {search: 4, experiments: 0.1};
+
 export function weightOf(source: SourceName, spec: CampaignSpec): number {
+  const factor = changeIn(spec)?.sparesMembers === true ? FACTORS_WITHOUT_MEMBERS[source] : undefined;
+  return (factor ?? 1) * usualWeightOf(source, spec);
+}
+
+function usualWeightOf(source: SourceName, spec: CampaignSpec): number {
   if (spec.nightlyChange !== undefined) return WEIGHTS[source].aimed;
   return WEIGHTS[source][hasChange(spec) ? 'change' : 'night'];
 }
@@ -42,9 +51,22 @@ export function sourceOf({scenario, takesTurns}: CampaignSpec['targets'][number]
   return isOwnSource && isPart(spec, scenario) ? scenario : 'scenarios';
 }
 
-/** Where every second run of the search stalls. The user's own faults and requests stay as they are. */
-export const stallLinesIn = ({nightlyChange, overrides}: CampaignSpec): readonly string[] =>
-  overrides.some(({path}) => /^(?:faults|requests)\b/.test(path)) ? [] : (nightlyChange?.stallLines ?? []);
+/** The user's own faults, requests and intermediary stay as they are. */
+const hasOwnMoves = ({overrides}: CampaignSpec): boolean =>
+  overrides.some(({path}) => /^(?:faults|requests|through)\b/.test(path));
+
+/** Where every second run of the search stalls. */
+export const stallLinesIn = (spec: CampaignSpec): readonly string[] =>
+  hasOwnMoves(spec) ? [] : (spec.nightlyChange?.stallLines ?? []);
+
+/** The changed clients and proxies, and in how many of eight rounds the search goes through one of them. */
+export function intermediariesIn(spec: CampaignSpec): {
+  readonly all: NonNullable<Change['intermediaries']>;
+  readonly eighths: number;
+} {
+  const {intermediaries: all = [], sparesMembers} = hasOwnMoves(spec) ? {} : (changeIn(spec) ?? {});
+  return {all, eighths: all.length === 0 ? 0 : sparesMembers === true ? 7 : 4};
+}
 
 /** Undefined: the state has shown no change. */
 export function aimOf(spec: CampaignSpec): Aim | undefined {
@@ -52,7 +74,9 @@ export function aimOf(spec: CampaignSpec): Aim | undefined {
   if (nightlyChange === undefined) return undefined;
   const sources = [...new Set(targets.map((target) => sourceOf(target, spec)))];
   const weightIn = (source: SourceName): number => (sources.includes(source) ? weightOf(source, spec) : 0);
-  const aimed = weightIn('experiments') + (stallLinesIn(spec).length > 0 ? weightIn('search') / 2 : 0);
+  const through = intermediariesIn(spec).eighths / 8;
+  const ofSearch = through + (stallLinesIn(spec).length > 0 ? (1 - through) / 2 : 0);
+  const aimed = weightIn('experiments') + ofSearch * weightIn('search');
   const total = sources.reduce((sum, source) => sum + weightIn(source), 0);
   return {
     since: nameOfBuild(nightlyChange.since),

@@ -19,6 +19,10 @@ const schema = z.object({
   change: NIGHTLY_CHANGE.optional(),
   /** See FunctionDigests. */
   digests: z.record(z.string(), z.string()),
+  /** The same for its driver, if it had one. */
+  driver: z
+    .object({sha256: z.string(), compiler: z.string().optional(), digests: z.record(z.string(), z.string())})
+    .optional(),
 });
 
 export type LastBuild = Readonly<z.infer<typeof schema>>;

@@ -36,22 +36,38 @@ function withSmallSizes(cluster: Plan['cluster'], lines: readonly string[]): Pla
     : {...cluster, goVariables: {...cluster.goVariables, ...Object.fromEntries(sizes)}};
 }
 
+const someOf = <T>(random: Random, items: readonly T[], count: number): T[] => random.shuffle(items).slice(0, count);
+
+const stallsAt = (lines: readonly string[], target: Fault['target'], {safetyUs}: Plan, random: Random): Fault => ({
+  kind: 'stalls',
+  atUs: 0,
+  durationUs: safetyUs,
+  target,
+  at: 'lines',
+  lines: someOf(random, lines, random.pick(LINE_COUNTS)),
+  delayUs: random.pick(DELAYS_US),
+  oneIn: 1,
+  pick: 0,
+});
+
+/** For a plan with an intermediary, which then stalls at these lines instead of its locks. Undefined: the plan cannot take more. */
+export function withIntermediaryStalls(plan: Plan, lines: readonly string[], seed: number): Plan | undefined {
+  const stalls = stallsAt(
+    lines,
+    {who: 'replica', number: 1},
+    plan,
+    Random.fromSeed(seed).stream('stalls at the change'),
+  );
+  const others = plan.faults.filter(({kind, target}) => kind !== 'stalls' || target.who !== 'replica');
+  return validPlan({...plan, faults: [stalls, ...others]}, parsePlan);
+}
+
 /** `lines`: as `file.go:12`. Undefined: there are none, or the plan cannot take more. */
 export function withChangeStalls(plan: Plan, lines: readonly string[], seed: number): Plan | undefined {
   const {faults, requests = [], steps} = plan;
   const random = Random.fromSeed(seed).stream('stalls at the change');
-  const some = <T>(items: readonly T[], count: number): T[] => random.shuffle(items).slice(0, count);
-  const stalls: Fault = {
-    kind: 'stalls',
-    atUs: 0,
-    durationUs: plan.safetyUs,
-    target: {who: 'all'},
-    at: 'lines',
-    lines: some(lines, random.pick(LINE_COUNTS)),
-    delayUs: random.pick(DELAYS_US),
-    oneIn: 1,
-    pick: 0,
-  };
+  const some = <T>(items: readonly T[], count: number): T[] => someOf(random, items, count);
+  const stalls = stallsAt(lines, {who: 'all'}, plan, random);
   const crashes = steps.length === 0 && random.below(CRASH_ONE_IN) === 0 ? some(faults.filter(isCrash), 1) : [];
   const groups = some(requests.filter(canRepeat), REPEATED_GROUPS_MAX);
   const aimed = {

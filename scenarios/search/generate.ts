@@ -18,6 +18,7 @@ import {constrained} from './constraints.ts';
 import {withFlags} from './draw-flags.ts';
 import {type Mix, Sampler} from './sample.ts';
 import {call, put} from './space/calls.ts';
+import {allowsUsers} from './space/client-packages.ts';
 import {configured, type Wishes} from './space/configuration.ts';
 import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
@@ -41,7 +42,7 @@ export interface ListedMix extends Mix {
 }
 
 /** What is decided before the tables are. */
-export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'> {
+export interface Frame extends Pick<Wishes, 'releases' | 'hasOperator'>, Pick<IntermediaryScene, 'through'> {
   readonly engine: Engine;
   /** An older release that only stores the first users, leases and keys. */
   readonly origin: string | undefined;
@@ -172,7 +173,7 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
 /** `base` has the members and the length. */
 export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: Random): Plan {
   const {releases, engine, hasOperator} = frame;
-  const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame);
+  const hasUsers = random.below(100) < USERS_PERCENT && canLogIn(base, frame) && allowsUsers(frame.through?.package);
   const canInject = (kind: Fault['kind']): boolean => obstacleTo({kind}, engine) === undefined;
   const topics = fewOf(FEW.topics, TOPICS, random.stream('topics'), mix.topics);
   if (hasUsers) topics.push(random.pick(['permissions', 'permissions', 'users', 'logins']));
@@ -212,6 +213,7 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
     engine,
     random: random.stream('intermediary'),
     readyUs,
+    through: frame.through,
     drawerOf: (own) => callDrawer(own, features, {hasUsers, streamsRanges}, random.stream('calls of intermediary')),
   };
   const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;

@@ -52,6 +52,7 @@ function drawFrame({steps}: Preset, path: readonly string[], choice: DrawChoice,
   return {
     releases,
     engine,
+    through: choice.through,
     hasOperator: upgrades || (random.below(100) < (steps?.percent ?? 0) && operable.length > 0),
     origin: upgrades && engine.program === 'model' && random.below(3) === 0 ? originOf(releases) : undefined,
     hasFixedLength: safetyUs !== undefined,

@@ -1,5 +1,6 @@
 // runs/baseline/change/change.ts: what a build has changed, as the plain data that a campaign stores and sends to its workers.
 import {z} from 'zod';
+import {CLIENT_PACKAGES, INTERMEDIARIES} from '../../../history/through.ts';
 
 const LINE = z.object({
   /** As in the diff. */
@@ -12,6 +13,9 @@ const LINE = z.object({
   addresses: z.array(z.number()),
 });
 
+/** `sha256`: the program that has these addresses. */
+const PLACED = z.object({sha256: z.string(), lines: z.array(LINE)});
+
 /** The fields of a change. All but `changed` are absent in the campaigns of earlier releases. */
 export const CHANGE_FIELDS = {
   /** The functions at which the search is aimed. Empty also if the builds cannot be compared. */
@@ -20,8 +24,20 @@ export const CHANGE_FIELDS = {
   movedCount: z.number().optional(),
   /** So much differs that the search is not aimed: `changed` is empty, and there is no `diff`. */
   isTooDifferent: z.literal(true).optional(),
-  /** Present if a diff was given. `sha256`: the binary that has these addresses. */
-  diff: z.object({sha256: z.string(), lines: z.array(LINE), warnings: z.array(z.string())}).optional(),
+  /** Present if a diff was given. `ofDriver`: its lines in the driver, some of which the binary can have too. */
+  diff: PLACED.extend({warnings: z.array(z.string()), ofDriver: PLACED.optional()}).optional(),
+  /** The clients and proxies that have changed code, and the lines at which they stall. Absent: none. */
+  intermediaries: z
+    .array(
+      z.object({
+        program: z.enum(INTERMEDIARIES),
+        package: z.enum(CLIENT_PACKAGES).optional(),
+        stallLines: z.array(z.string()),
+      }),
+    )
+    .optional(),
+  /** All of the change is in those. */
+  sparesMembers: z.literal(true).optional(),
 };
 
 export const BUILD_NAME = z.object({sha256: z.string(), version: z.string(), commit: z.string().optional()});
@@ -32,3 +48,9 @@ export const NIGHTLY_CHANGE = z.object({...CHANGE_FIELDS, since: BUILD_NAME, sta
 export type NightlyChange = Readonly<z.infer<typeof NIGHTLY_CHANGE>>;
 export type ChangedLine = Readonly<z.infer<typeof LINE>>;
 export type Change = Readonly<z.infer<z.ZodObject<typeof CHANGE_FIELDS>>>;
+
+/** Those of the binary and of the driver, each once. Their addresses are of either. */
+export function changedLinesIn({diff}: Change): ChangedLine[] {
+  const all = [...(diff?.lines ?? []), ...(diff?.ofDriver?.lines ?? [])];
+  return [...new Map(all.map((one) => [`${one.file}:${one.line}`, one])).values()];
+}

@@ -172,8 +172,7 @@ function toolBatches({build, baseline = build, change}: Subject, tools: readonly
   const helpOf = (path: string, name: string, words: readonly string[]): string =>
     supervisedOutput(path, [name, ...words, '--help']);
   const mayChangeProxy =
-    change?.diff?.lines.some((line) => isOutsideMembers(line.file, line.function) || line.file.includes('client/')) !==
-    false;
+    change?.diff?.lines.some((line) => isOutsideMembers(line.file) || line.file.includes('client/')) !== false;
   const proxy = ['grpc-proxy', 'start'];
   const ofTools = tools.map((program): Batch => {
     const path = toolOf(build, program);

@@ -9,7 +9,7 @@ import {spellingsOf} from '../../../sim/linux/executable/go-lines.ts';
 import type {GoFunction, GoTable} from '../../../sim/linux/executable/go-table.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
 import {nameOfLine, ownLinesOf} from '../../../sim/linux/traps/stall-places.ts';
-import type {Change} from '../change/change.ts';
+import type {Change, ChangedLine} from '../change/change.ts';
 
 /** From the nearest to the farthest. `function`: another line of a changed one. */
 export const DISTANCES = ['changed', 'function', 'file', 'package'] as const;
@@ -77,7 +77,7 @@ function linesOf(
 function locksIn(functions: FunctionSpec, files: readonly string[]): Line[] {
   const {table} = functions;
   return files
-    .filter((file) => !IRRELEVANT.test(file) && !isOutsideMembers(file, ''))
+    .filter((file) => !IRRELEVANT.test(file) && !isOutsideMembers(file))
     .flatMap((file) =>
       [...effectsOfLines(functions, file)].flatMap(([line, effects]): Line[] => {
         const lock = effects.find(({synchronizes}) => synchronizes);
@@ -116,17 +116,22 @@ const byName = (lines: readonly Line[]): Places => new Map(lines.map((line) => [
 
 /** Empty if the binary has no table of functions, or its Go is too old for holds. Throws InputError. */
 export function placesOf(build: Build, change: Change | undefined): Places {
-  const functions = functionSpecOf(locateBuild(build));
+  return placesAt(locateBuild(build), change?.changed, change?.diff?.sha256 === build.sha256 ? change.diff.lines : []);
+}
+
+/** `lines`: those of a diff in the program at this path. */
+function placesAt(path: string, names: readonly string[] | undefined, lines: readonly ChangedLine[]): Places {
+  const functions = functionSpecOf(path);
   if (functions === undefined || !functions.table.knowsSafePoints) return new Map();
   const {table} = functions;
-  const ofDiff = (change?.diff?.sha256 === build.sha256 ? change.diff.lines : []).flatMap((one) => {
+  const ofDiff = lines.flatMap((one) => {
     const frame = table
       .framesAt(one.addresses[0] ?? 0)
       .find(({line, name}) => line === one.line && name === one.function);
     return frame === undefined ? [] : [{...one, recorded: frame.file}];
   });
   // With a diff, the others have changed only because they inline these, or use a constant.
-  const changed = new Set(ofDiff.length > 0 ? ofDiff.map((one) => one.function) : change?.changed);
+  const changed = new Set(ofDiff.length > 0 ? ofDiff.map((one) => one.function) : names);
   const files = ofDiff.length > 0 ? [...new Set(ofDiff.map(({recorded}) => recorded))] : filesOf(functions, changed);
   const all = filesOf(functions);
   if (files.length === 0) return byName(locksIn(functions, all));
@@ -142,9 +147,9 @@ export function placesOf(build: Build, change: Change | undefined): Places {
   return byName([...near, ...locksIn(functions, others)]);
 }
 
-/** The changed lines before which a stall can make a difference to another goroutine. Throws InputError. */
-export const stallLinesOf = (build: Build, change: Change): string[] =>
-  [...placesOf(build, change).values()]
+/** The changed lines before which a stall can make a difference to another goroutine, in the program at this path. */
+export const stallLinesAt = (path: string, changed: readonly string[], lines: readonly ChangedLine[]): string[] =>
+  [...placesAt(path, changed, lines).values()]
     .filter((line) => isAimedAt(line) && line.isNoticeable && !isInitializer(line))
     .map(({name}) => name);
 
@@ -156,7 +161,7 @@ export function diskLinesOf(build: Build): string[] {
   const functions = functionSpecOf(locateBuild(build));
   if (functions === undefined) return [];
   return filesOf(functions)
-    .filter((file) => !IRRELEVANT.test(file) && !isOutsideMembers(file, ''))
+    .filter((file) => !IRRELEVANT.test(file) && !isOutsideMembers(file))
     .flatMap((file) =>
       [...effectsOfLines(functions, file)]
         .filter(([, effects]) => effects.some(({callee = ''}) => OF_FILES.test(callee)))

@@ -3,6 +3,7 @@
 import {pickerOf, type StallsFault} from '../../../cluster/faults/stalls-fault.ts';
 import {notesAbout} from '../../../history/notes.ts';
 import {innerStallsIn} from '../../../history/stalls.ts';
+import {isIntermediary} from '../../../history/through.ts';
 import type {StackFrame, TimelineEvent} from '../../../history/timeline.ts';
 import type {Plan} from '../../../scenarios/plan/plan.ts';
 import type {FunctionSpec} from '../../../sim/linux/supervision.ts';
@@ -42,8 +43,10 @@ function withBaselineLines(fault: StallsFault, timeline: readonly TimelineEvent[
 }
 
 /** For the locks that have stalled and that the baseline lacks: a fault at their lines, while they did. */
-function forLackedLocks(timeline: readonly TimelineEvent[], builds: Builds): StallsFault[] {
-  const notes = notesAbout(timeline, 'stalls').filter(({about}) => about.at === 'locks');
+function forLackedLocks(timeline: readonly TimelineEvent[], builds: Builds, isOfDriver: boolean): StallsFault[] {
+  const notes = notesAbout(timeline, 'stalls').filter(
+    ({about, member}) => about.at === 'locks' && (member === 'clientv3') === isOfDriver,
+  );
   const names = new Set(notes.length === 0 ? [] : stallPlacesOf(builds.baseline, 'locks').map(({name}) => name));
   return notes.flatMap((note): StallsFault[] => {
     const stalls = innerStallsIn([note]).filter(({place}) => !names.has(place.name));
@@ -53,15 +56,26 @@ function forLackedLocks(timeline: readonly TimelineEvent[], builds: Builds): Sta
     const atUs = Math.max(0, (stalls[0]?.atUs ?? 0) - 1);
     const durationUs = (stalls.at(-1)?.atUs ?? 0) + 1 - atUs;
     const delayUs = Math.max(...note.about.stalls.map(([, us]) => us));
-    const target = {who: 'named' as const, names: [note.member]};
+    const target: StallsFault['target'] = isIntermediary(note.member)
+      ? {who: 'replica', number: 1}
+      : {who: 'named', names: [note.member]};
     return [{kind: 'stalls', atUs, durationUs, target, at: 'lines', lines, delayUs, oneIn: 1, pick: 0}];
   });
 }
 
-/** `timeline`: of a run of the plan on the own build. */
-export function withCorrespondingStalls(plan: Plan, timeline: readonly TimelineEvent[], builds: Builds): Plan {
+/** `timeline`: of a run of the plan on the own build. `isOfDriver`: the builds are drivers, and only their stalls move. */
+export function withCorrespondingStalls(
+  plan: Plan,
+  timeline: readonly TimelineEvent[],
+  builds: Builds,
+  isOfDriver = false,
+): Plan {
+  const hitsDriver = ({target}: StallsFault): boolean =>
+    target.who === 'replica' && plan.through?.program === 'clientv3';
   const faults = plan.faults.map((fault) =>
-    fault.kind === 'stalls' && fault.at === 'lines' ? withBaselineLines(fault, timeline, builds) : fault,
+    fault.kind === 'stalls' && fault.at === 'lines' && hitsDriver(fault) === isOfDriver
+      ? withBaselineLines(fault, timeline, builds)
+      : fault,
   );
-  return {...plan, faults: [...faults, ...forLackedLocks(timeline, builds)]};
+  return {...plan, faults: [...faults, ...forLackedLocks(timeline, builds, isOfDriver)]};
 }

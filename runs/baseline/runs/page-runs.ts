@@ -66,7 +66,7 @@ export async function baselinePageOf(
     engine.program === 'model' ? undefined : engine.binaries[baseline.replaces],
     'it has run the build',
   );
-  const isOfDiff = linesOfDiff(change, build).length > 0;
+  const isOfDiff = linesOfDiff(change, build).length > 0 || change.diff?.ofDriver !== undefined;
   const fromUs = Math.max(0, (difference?.sentUs ?? atUs) - TRACED_US);
   const trace = () => withChangedLines(build, change, {fromUs, untilUs: atUs}, () => runs.onBuild({untilUs: atUs + 1}));
   const traced = isOfDiff || change.changed.length > 0 ? await trace() : undefined;

@@ -1,6 +1,6 @@
 // runs/baseline/runs/paired-runs.ts: makes the run of a record again, on its own build and on the baseline, with the same seed.
 import {InputError} from '../../../base/input-error.ts';
-import {locateBuild} from '../../../cluster/binary/build-file.ts';
+import {driverPathOf, locateBuild} from '../../../cluster/binary/build-file.ts';
 import {withView} from '../../../cluster/binary/current-view.ts';
 import {functionSpecOf, functionsOf} from '../../../cluster/binary/etcd-functions.ts';
 import {matcherOf, namesMoments} from '../../../cluster/faults/function-fault.ts';
@@ -118,8 +118,14 @@ function atCorrespondingFunctions(plan: Plan, {timeline}: RunRecord, build: Buil
 /** A binary without a table of functions has no stalls. */
 function atCorrespondingPlaces(plan: Plan, {overrides = [], timeline}: RunRecord, {build, replaces}: Baseline): Plan {
   if (!plan.faults.some(({kind}) => kind === 'stalls')) return plan;
-  const [own, baseline] = [buildsIn(overrides)?.[replaces], build].map(
-    (one) => one && functionSpecOf(locateBuild(one)),
-  );
-  return own === undefined || baseline === undefined ? plan : withCorrespondingStalls(plan, timeline, {own, baseline});
+  const builds = [buildsIn(overrides)?.[replaces], build];
+  const moved = (given: Plan, isOfDriver: boolean): Plan => {
+    const paths = builds.map((one) => one && (isOfDriver ? driverPathOf(one) : locateBuild(one)));
+    const [own, baseline] = paths.map((path) => (path === undefined ? undefined : functionSpecOf(path)));
+    return own === undefined || baseline === undefined
+      ? given
+      : withCorrespondingStalls(given, timeline, {own, baseline}, isOfDriver);
+  };
+  const inBinary = moved(plan, false);
+  return plan.through?.program === 'clientv3' ? moved(inBinary, true) : inBinary;
 }

@@ -4,7 +4,7 @@ import type {Random} from '../../../base/random.ts';
 import {apiCallsOf} from '../../../cluster/requests/request-schema.ts';
 import type {Build} from '../../../history/overrides.ts';
 import {ISOLATIONS} from '../../../history/package-calls.ts';
-import {CLIENT_PACKAGES, type ClientPackage} from '../../../history/through.ts';
+import {CLIENT_PACKAGES, type ClientPackage, type IntermediaryChoice} from '../../../history/through.ts';
 import type {Plan} from '../../plan/plan-schema.ts';
 import {oneIn} from './odds.ts';
 import type {TopicName} from './topics.ts';
@@ -43,16 +43,28 @@ export interface DrawnPackage {
   readonly flags: Readonly<Record<string, string>>;
 }
 
-/** Undefined: the run uses the plain client. */
-export function drawPackage(plan: Plan, {driver}: Build, random: Random): DrawnPackage | undefined {
+export const allowsUsers = (name: ClientPackage | undefined): boolean =>
+  name === undefined || ENTRIES[name].lacksUsers !== true;
+
+/** Undefined: the run uses the plain client. `aim`: what the search is aimed at. */
+export function drawPackage(
+  plan: Plan,
+  {driver}: Build,
+  random: Random,
+  aim?: IntermediaryChoice,
+): DrawnPackage | undefined {
   const hasUsers = apiCallsOf(plan.requests).some(({rpc}) => rpc === 'Auth/AuthEnable');
   const possible = CLIENT_PACKAGES.filter((name) => {
     const {feature, lacksUsers} = ENTRIES[name];
     return (feature === undefined || driver?.features.includes(feature) === true) && !(lacksUsers && hasUsers);
   });
-  // Runs with users have fewer packages to choose from.
-  if (hasUsers ? !oneIn(random, 4) : oneIn(random, 3)) return undefined;
-  const name = random.pickWeighted(possible.map((item) => ({item, weight: ENTRIES[item].weight})));
+  // Runs with users have fewer packages to choose from, and a change of the client itself needs none.
+  const isPlain = hasUsers || aim !== undefined ? !oneIn(random, 4) : oneIn(random, 3);
+  const drawn = isPlain
+    ? undefined
+    : random.pickWeighted(possible.map((item) => ({item, weight: ENTRIES[item].weight})));
+  const name = possible.find((one) => one === aim?.package) ?? drawn;
+  if (name === undefined) return undefined;
   const {topic, flags = {}} = ENTRIES[name];
   const given = Object.entries(flags).map(([flag, values]) => [flag, random.pick(values)]);
   return {topic, flags: {package: name, ...Object.fromEntries(given)}};

@@ -6,7 +6,12 @@ import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
-import {INTERMEDIARIES, type IntermediaryName, type Through} from '../../../history/through.ts';
+import {
+  INTERMEDIARIES,
+  type IntermediaryChoice,
+  type IntermediaryName,
+  type Through,
+} from '../../../history/through.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import {newestReleaseOf, type Plan} from '../../plan/plan-schema.ts';
 import {drawPackage} from './client-packages.ts';
@@ -66,20 +71,24 @@ export interface IntermediaryScene {
   readonly random: Random;
   /** By then the cluster has its first leases and users. */
   readonly readyUs: number;
+  /** The search is aimed at it. */
+  readonly through?: IntermediaryChoice | undefined;
   /** Returns what draws about that many requests of these kinds. */
   readonly drawerOf: (topics: readonly TopicName[]) => (count: number) => PlannedCall[];
 }
 
-function drawThrough(plan: Plan, {engine, random}: IntermediaryScene): Through | undefined {
+function drawThrough(plan: Plan, {engine, random, through}: IntermediaryScene): Through | undefined {
   if (engine.program === 'model' || engine.clock === 'real' || engine.client !== undefined) return undefined;
   const release = newestReleaseOf(plan);
   const build = engine.binaries[release];
   if (build === undefined || !isSince(release, FIRST_RELEASE)) return undefined;
   let lot = random.below(100);
-  const program = INTERMEDIARIES.find((name) => {
-    lot -= ENTRIES[name].percent;
-    return lot < 0;
-  });
+  const program =
+    through?.program ??
+    INTERMEDIARIES.find((name) => {
+      lot -= ENTRIES[name].percent;
+      return lot < 0;
+    });
   if (program === undefined || !ENTRIES[program].isIn(build)) return undefined;
   const flags = ENTRIES[program].flags.filter(
     (flag) => oneIn(random, flag.oneIn) && isSince(release, flag.since ?? FIRST_RELEASE),
@@ -128,7 +137,7 @@ export function withIntermediary(plan: Plan, scene: IntermediaryScene): Plan {
       : scene.engine.binaries[newestReleaseOf(plan)];
   const used =
     through.program === 'clientv3' && build !== undefined
-      ? drawPackage(plan, build, scene.random.stream('package'))
+      ? drawPackage(plan, build, scene.random.stream('package'), scene.through)
       : undefined;
   return {
     ...plan,

@@ -31,7 +31,7 @@ const SAFE_POINT = -1;
 const INLINE = {pcdata: 2, funcdata: 3, bytes: 16, name: 4, parentPc: 8} as const;
 /** Indexes of pointers in the runtime's moduledata. That of `gofunc` depends on the release. */
 const MODULE = {minPc: 20, goFunc: [40, 41, 42, 43]} as const;
-const TABLES_KEPT = 4;
+const TABLES_KEPT = 6;
 
 export function shortName(fullName: string): string {
   const pathEnd = fullName.search(/[[(]|$/);
