@@ -42,8 +42,22 @@ func cacheOf(c *call, client *clientv3.Client) *cache.Cache {
 		if err != nil {
 			panic(err)
 		}
+		go reportReadiness(made)
 		return made
 	})
+}
+
+// patience is how long the driver waits for the cache before it gives a watch to a member.
+const patience = 500 * time.Millisecond
+
+func reportReadiness(cached *cache.Cache) {
+	id, wasReady := nextID(), true
+	for range time.Tick(patience) {
+		if isReady := cached.Ready(); isReady != wasReady {
+			report("cache", facts{"id": id, "isReady": isReady})
+			wasReady = isReady
+		}
+	}
 }
 
 func needsMember(err error) bool {
@@ -86,12 +100,13 @@ func (w *cacheWatcher) watch(ctx context.Context, request *pb.WatchCreateRequest
 	}
 	keys := rangeOptions(request.Key, request.RangeEnd)
 	cachedCtx, cancel := context.WithCancel(withoutCall(ctx))
+	late := time.AfterFunc(patience, cancel)
 	fromCache := w.cached.Watch(cachedCtx, key, keys.
 		with(request.StartRevision != 0, clientv3.WithRev(request.StartRevision)).
 		with(request.ProgressNotify, clientv3.WithProgressNotify())...)
 	// The watch exists before this read, so it must get all later events.
 	now, err := w.cached.Get(cachedCtx, key, keys...)
-	if err != nil {
+	if !late.Stop() || err != nil {
 		cancel()
 		return w.plainWatcher.watch(ctx, request)
 	}

@@ -52,6 +52,8 @@ const eventSchema = z.discriminatedUnion('event', [
   z.object({event: z.literal('following'), id, source: text}),
   viewSchemaWith(bytes).extend({event: z.literal('endpoints')}),
   z.object({event: z.literal('followed'), id}),
+  /** What Ready of a cache returns, when that has changed. */
+  z.object({event: z.literal('cache'), id, isReady: z.boolean()}),
   /** A call through ordering, and its end: with a response, with ErrNoGreaterRev, or with another error. */
   z.object({event: z.literal('ordering'), call: id, client: id}),
   z.object({

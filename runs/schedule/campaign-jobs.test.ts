@@ -60,3 +60,19 @@ test('an aimed run has the smallest batches in the changed package', () => {
     planOf('search', jobOf({scenario: 'search', seed})).cluster.goVariables?.['backend.defragLimit'];
   expect([2, 4, 6].map(limitOf)).toEqual([10, 10, 10]);
 });
+
+test('most runs of the search go through a changed package of the client, and half of those stall in it', () => {
+  const driver = {file: 'etcdsim-driver', sha256: '1', features: []};
+  const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14', driver})];
+  const intermediaries = [{program: 'clientv3', package: 'leasing', stallLines: ['kv.go:7']}];
+  const spec = fakeSpec({
+    overrides,
+    seeds: {first: 1},
+    baseline: {changed: ['leasing.changed'], intermediaries, sparesMembers: true},
+  });
+  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
+  const plans = [1, 2, 3, 4, 5, 6, 7].map((seed) => planOf('search', jobOf({scenario: 'search', seed})));
+  expect(plans.map(({through}) => through.flags.package)).toEqual(Array(7).fill('leasing'));
+  const stalls = plans.flatMap(({faults}) => faults.filter(({at}) => at === 'lines'));
+  expect(stalls).toMatchObject(Array(3).fill({lines: ['kv.go:7'], target: {who: 'replica'}}));
+});

@@ -5,6 +5,7 @@ import type {Finding} from '../../../history/findings/finding.ts';
 import {type Phases, waitUntil} from '../../end/phases.ts';
 import type {ClusterPort} from '../../port.ts';
 import type {DriverEvent} from '../driver-events.ts';
+import {Caches} from './caches.ts';
 import {Cancellations} from './cancellations.ts';
 import {Endpoints} from './endpoints.ts';
 import {KeepAlives} from './keep-alives.ts';
@@ -27,6 +28,7 @@ export class ClientPromises {
     new Cancellations(),
     new Ordering(),
     new Endpoints(),
+    new Caches(),
   ];
 
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {

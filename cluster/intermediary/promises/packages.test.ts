@@ -1,4 +1,5 @@
 import {expect, it} from 'vitest';
+import {Caches} from './caches.ts';
 import {Endpoints} from './endpoints.ts';
 import {Ordering} from './ordering.ts';
 
@@ -31,4 +32,10 @@ it('expects an open resolver to catch up with List', () => {
   expect(failuresOf(new Endpoints(), behind)).toEqual(['endpoints-not-updated']);
   expect(failuresOf(new Endpoints(), [...behind, shows('resolver', 1)])).toEqual([]);
   expect(failuresOf(new Endpoints(), [...behind, {event: 'followed', id: 1}])).toEqual([]);
+});
+
+it('expects a cache to be ready in the end', () => {
+  const cache = (isReady) => ({event: 'cache', id: 1, isReady});
+  expect(failuresOf(new Caches(), [cache(true), cache(false)])).toEqual(['cache-not-ready']);
+  expect(failuresOf(new Caches(), [cache(false), cache(true)])).toEqual([]);
 });

@@ -205,7 +205,7 @@ export const CLIENT_CHECKS = {
   ),
   'client-packages': client(
     "A package of etcd's Go client *broke its promise*",
-    'the packages leasing, ordering and naming, and the STM of concurrency, behave as their documentation says',
+    'the packages cache, leasing, ordering and naming, and the STM of concurrency, behave as their documentation says',
     GO_CLIENT,
   ),
   'client-cleanup': client(

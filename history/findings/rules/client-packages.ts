@@ -77,6 +77,12 @@ export const CLIENT_PACKAGE_RULES = {
     ),
     ({source}) => source,
   ),
+  /** cache, Cache.Ready and Config.InitialBackoff: it retries its watch after an error. */
+  'cache-not-ready': rule(
+    'client-packages',
+    ({forUs}: Of & Numbers<'forUs'>) =>
+      `the cluster makes progress, but the cache has not been ready for ${Math.floor(forUs / 1_000_000)} s`,
+  ),
   /** ordering, NewKV: no response has a revision "less than the previous returned revision". */
   'ordering-went-back': withDetail(
     rule(
