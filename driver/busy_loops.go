@@ -28,7 +28,7 @@ func slowBusyLoop(ctx context.Context, method string) {
 	count := attemptsAfterEnd.counts[ctx.Done()]
 	attemptsAfterEnd.Unlock()
 	if count == attemptsAfterEndMax {
-		report("outlives", facts{"id": nextID(), "what": "a busy loop of " + path.Base(method)})
+		report("outlives", facts{"id": nextID(), "what": path.Base(method) + " in a busy loop"})
 	}
 	if count >= attemptsAfterEndMax {
 		time.Sleep(time.Second)
