@@ -1,5 +1,6 @@
 // cluster/intermediary/driver-events.ts: what the driver says about the client, one line each (driver/report.go).
 import {z} from 'zod';
+import {toBytes} from '../../base/byte-string.ts';
 import {attemptSchemaWith, viewSchemaWith} from '../../history/package-calls.ts';
 import {type GrpcCode, isGrpcCode} from '../../server-core/rpctypes/code.ts';
 
@@ -8,8 +9,8 @@ const PREFIX = 'etcdsim: ';
 const id = z.int();
 const count = z.int();
 const text = z.string();
-const wire = text.transform((base64) => Buffer.from(base64, 'base64'));
-const bytes = wire.transform((buffer) => buffer.toString('latin1'));
+const bytes = text.transform((base64) => atob(base64));
+const wire = bytes.transform((given) => toBytes(given));
 const error = z.object({code: z.custom<GrpcCode>(isGrpcCode), message: text});
 
 const eventSchema = z.discriminatedUnion('event', [
