@@ -9,7 +9,7 @@ import {FIRST_PLANNED_CLIENT} from './program-log.ts';
 export const INTERMEDIARY_CLIENT = FIRST_PLANNED_CLIENT - 1;
 
 /** Each gets the requests for keys under `/NAME/`. */
-export const OWN_KEY_PACKAGES = ['leasing', 'stm', 'naming'] as const;
+const OWN_KEY_PACKAGES = ['leasing', 'stm', 'naming'] as const;
 export type OwnKeyPackage = (typeof OWN_KEY_PACKAGES)[number];
 
 /** driver/package_naming.go follows the endpoints under it. */

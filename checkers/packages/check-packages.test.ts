@@ -101,7 +101,7 @@ describe('naming', () => {
   it('lets only List go back, and nothing show what was never stored', () => {
     expect(shown('List', '2', '1')).toEqual([]);
     expect(shown('resolver', '1', '2')).toEqual([]);
-    expect(shown('NewWatchChannel', '2', '1')).toEqual(['endpoints-never-stored: NewWatchChannel']);
-    expect(shown('List', '3')).toEqual(['endpoints-never-stored: List']);
+    expect(shown('NewWatchChannel', '2', '1')).toEqual(['endpoints-never-stored: naming NewWatchChannel']);
+    expect(shown('List', '3')).toEqual(['endpoints-never-stored: naming List']);
   });
 });

@@ -42,7 +42,7 @@ export const CLIENT_PACKAGE_RULES = {
       ({isolation, key, how}: OfAttempt & Names<'how'>) =>
         `in an attempt of STM with ${isolation}, the read of ${describeBytes(key)} ${how}`,
     ),
-    ({isolation}) => isolation,
+    ({isolation}) => `STM ${isolation}`,
   ),
   /** concurrency, STM.Get: the key is in the read set; Isolation: SerializableSnapshot "also checks for write conflicts". */
   'stm-conflict-missed': withDetail(
@@ -51,13 +51,16 @@ export const CLIENT_PACKAGE_RULES = {
       ({isolation, key, revision, use}: OfAttempt & Numbers<'revision'> & Names<'use'>) =>
         `STM with ${isolation} committed at revision ${revision} despite a conflict on ${describeBytes(key)}, which was ${use} by another client`,
     ),
-    ({isolation, use}) => `${isolation}, ${use}`,
+    ({isolation, use}) => `STM ${isolation}, ${use}`,
   ),
   /** concurrency, STM.Put and STM.Del. */
-  'stm-write-missing': rule(
-    'client-packages',
-    ({isolation, key, revision}: OfAttempt & Numbers<'revision'>) =>
-      `STM with ${isolation} committed at revision ${revision}, but ${describeBytes(key)} does not have what it wrote last`,
+  'stm-write-missing': withDetail(
+    rule(
+      'client-packages',
+      ({isolation, key, revision}: OfAttempt & Numbers<'revision'>) =>
+        `STM with ${isolation} committed at revision ${revision}, but ${describeBytes(key)} does not have what it wrote last`,
+    ),
+    () => 'STM',
   ),
   /** naming/endpoints, Manager.List and Manager.NewWatchChannel. */
   'endpoints-never-stored': withDetail(
@@ -66,7 +69,7 @@ export const CLIENT_PACKAGE_RULES = {
       ({source, seen}: Of & Names<'source' | 'seen'>) =>
         `${source} of naming showed the endpoints [${seen}], which the store did not have at any revision since what it showed before`,
     ),
-    ({source}) => source,
+    ({source}) => `naming ${source}`,
   ),
   /** naming/endpoints, Manager.NewWatchChannel; etcd documentation, "gRPC naming and discovery". */
   'endpoints-not-updated': withDetail(
@@ -75,13 +78,16 @@ export const CLIENT_PACKAGE_RULES = {
       ({source, seen, listed}: Of & Names<'source' | 'seen' | 'listed'>) =>
         `${source} of naming is open and still shows the addresses [${seen}], but List has [${listed}]`,
     ),
-    ({source}) => source,
+    ({source}) => `naming ${source}`,
   ),
   /** cache, Cache.Ready and Config.InitialBackoff: it retries its watch after an error. */
-  'cache-not-ready': rule(
-    'client-packages',
-    ({forUs}: Of & Numbers<'forUs'>) =>
-      `the cluster makes progress, but the cache has not been ready for ${Math.floor(forUs / 1_000_000)} s`,
+  'cache-not-ready': withDetail(
+    rule(
+      'client-packages',
+      ({forUs}: Of & Numbers<'forUs'>) =>
+        `the cluster makes progress, but the cache has not been ready for ${Math.floor(forUs / 1_000_000)} s`,
+    ),
+    () => 'cache',
   ),
   /** ordering, NewKV: no response has a revision "less than the previous returned revision". */
   'ordering-went-back': withDetail(
@@ -90,12 +96,15 @@ export const CLIENT_PACKAGE_RULES = {
       ({rpc, revision, before}: Of & Names<'rpc'> & Numbers<'revision' | 'before'>) =>
         `ordering answered ${rpc} with revision ${revision}, although it had returned revision ${before} before the call`,
     ),
-    ({rpc}) => rpc,
+    ({rpc}) => `ordering ${rpc}`,
   ),
   /** ordering, the package's documentation and ErrNoGreaterRev: it tries other endpoints, until no member has the revision. */
-  'ordering-gave-up': rule(
-    'client-packages',
-    ({attemptCount, endpointCount}: Of & Numbers<'attemptCount' | 'endpointCount'>) =>
-      `ordering said that no member has a newer revision, but it had asked only ${attemptCount} of ${endpointCount} endpoints`,
+  'ordering-gave-up': withDetail(
+    rule(
+      'client-packages',
+      ({attemptCount, endpointCount}: Of & Numbers<'attemptCount' | 'endpointCount'>) =>
+        `ordering said that no member has a newer revision, but it had asked only ${attemptCount} of ${endpointCount} endpoints`,
+    ),
+    () => 'ordering',
   ),
 };
