@@ -13,9 +13,14 @@ import {NO_QUORUM, scriptsOfState} from './states.ts';
 /** Those flags of grpc-proxy that change what it does with requests. */
 const OF_REQUESTS = /namespace|prefix|ordering|logging/;
 
+const asksForPage = ({moves}: Action): boolean =>
+  moves.some((move) => move.do === 'requests' && move.calls.some(({op}) => op === 'http'));
+
 function sentThrough(through: Through, actions: readonly Action[], more = ''): Action[] {
   const {program} = through;
-  return actions.map((action) => ({
+  // The driver serves only gRPC.
+  const possible = program === 'clientv3' ? actions.filter((action) => !asksForPage(action)) : actions;
+  return possible.map((action) => ({
     ...varied(action, `through ${program}${more}`, (move) => ({...move, through: program})),
     through,
   }));
