@@ -22,3 +22,10 @@ test('a finding names the intermediary if it rests on a response that has come t
 test('what a direct client has seen is not hidden by an earlier wrong response of the intermediary', () => {
   expect(blamed([0, put], [THROUGH, staleRead], [0, staleRead])).toEqual(['members']);
 });
+
+test('a write that was executed twice names the intermediary, also if a direct client notices it', () => {
+  const kvs = [{key: 'a', value: '1', createRevision: 2, modRevision: 3, version: 2}];
+  const read = {...staleRead, outcome: ok({kind: 'range', revision: 3, kvs, count: 1, more: false})};
+  expect(blamed([THROUGH, put], [0, read])).toEqual(['grpc-proxy']);
+  expect(blamed([0, put], [0, read])).toEqual(['members']);
+});

@@ -3,8 +3,10 @@
 
 import type {Finding} from '../history/findings/finding.ts';
 import {isIndependent} from '../history/findings/independent.ts';
+import type {RuleName} from '../history/findings/rules.ts';
 import {exactSignatureOf} from '../history/findings/same-failure.ts';
 import {isNoteAbout} from '../history/notes.ts';
+import {isReadOnly} from '../history/operation.ts';
 import {FIRST_PLANNED_CLIENT} from '../history/program-log.ts';
 import type {RunEvidence} from './run-evidence.ts';
 
@@ -26,6 +28,16 @@ function directEvidence(evidence: RunEvidence): RunEvidence {
   };
 }
 
+/** Anyone can see these if the intermediary has repeated or changed a write. */
+const OF_UNSENT_WRITES: readonly RuleName[] = [
+  'revision-without-write',
+  'revision-beyond-writes',
+  'response-does-not-fit',
+];
+
+const hasWrittenThrough = ({operations, firstCallerThrough = FIRST_PLANNED_CLIENT}: RunEvidence): boolean =>
+  operations.some(({client, request}) => client >= firstCallerThrough && !isReadOnly(request));
+
 const isOrdinaryViolation = (one: Finding): boolean => one.kind === 'violation' && !isIndependent(one);
 
 /**
@@ -46,5 +58,6 @@ export function withIntermediaryNamed(
     if (!isOrdinaryViolation(one)) return [one];
     return signatures.has(exactSignatureOf(one)) ? [] : [{...one, program}];
   });
-  return [...direct, ...others];
+  const mayBeUnsent = (one: Finding): boolean => OF_UNSENT_WRITES.includes(one.rule) && hasWrittenThrough(evidence);
+  return [...direct.map((one) => (mayBeUnsent(one) ? {...one, program} : one)), ...others];
 }
