@@ -12,6 +12,7 @@ interface Series {
   /** Undefined: its last stream is open, or has not ended as unavailable. */
   failedUs: number | undefined;
   hastyCount: number;
+  /** Of the first stream that was opened without a pause. */
   firstUs: number;
 }
 
@@ -31,7 +32,11 @@ export class Reconnections implements ClientPromise {
     const before = this.series.get(purpose);
     const isHasty = before?.failedUs !== undefined && atUs - before.failedUs < PAUSE_US_MIN;
     const series: Series = isHasty
-      ? {failedUs: undefined, hastyCount: before.hastyCount + 1, firstUs: before.firstUs}
+      ? {
+          failedUs: undefined,
+          hastyCount: before.hastyCount + 1,
+          firstUs: before.hastyCount === 0 ? atUs : before.firstUs,
+        }
       : {failedUs: undefined, hastyCount: 0, firstUs: atUs};
     this.series.set(purpose, series);
     this.streams.set(event.stream, series);
