@@ -16,7 +16,7 @@ func init() {
 	register("etcdserverpb.Lease", map[string]handler{
 		"LeaseGrant":      unary(grant),
 		"LeaseRevoke":     unary(revoke),
-		"LeaseTimeToLive": unary(timeToLive),
+		"LeaseTimeToLive": withLeaseKeys(timeToLive),
 		"LeaseLeases":     unary(listLeases),
 		"LeaseKeepAlive":  serveRenewals,
 	})

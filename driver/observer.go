@@ -43,6 +43,7 @@ func (o *observer) unary(
 	o.noteDeletions(request)
 	slowBusyLoop(ctx, method)
 	defer noteHeader(ctx, response)
+	defer noteLeaseKeys(ctx, request, response)
 	if o.reportsWrites {
 		ended := reportWrite(method, request)
 		defer func() { ended(response, err) }()

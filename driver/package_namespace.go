@@ -22,7 +22,7 @@ func init() {
 			"DeleteRange": unary(inNamespace(deleteRange)),
 			"Txn":         unary(inNamespace(commit)),
 		})
-		register("etcdserverpb.Lease", map[string]handler{"LeaseTimeToLive": unary(timeToLiveInNamespace)})
+		register("etcdserverpb.Lease", map[string]handler{"LeaseTimeToLive": withLeaseKeys(timeToLiveInNamespace)})
 		newWatcher = func(_ *call, client *clientv3.Client) watcher {
 			return &namespaceWatcher{Watcher: clientv3.NewWatcher(client), byPrefix: map[string]clientv3.Watcher{}}
 		}

@@ -11,6 +11,7 @@ const count = z.int();
 const text = z.string();
 const bytes = text.transform((base64) => atob(base64));
 const wire = bytes.transform((given) => toBytes(given));
+const leaseKeys = z.object({asked: z.boolean(), keys: z.array(bytes).optional()});
 const error = z.object({code: z.custom<GrpcCode>(isGrpcCode), message: text});
 
 const eventSchema = z.discriminatedUnion('event', [
@@ -53,6 +54,8 @@ const eventSchema = z.discriminatedUnion('event', [
   z.object({event: z.literal('following'), id, source: text}),
   viewSchemaWith(bytes).extend({event: z.literal('endpoints')}),
   z.object({event: z.literal('followed'), id}),
+  /** One TimeToLive, between the client and the member, and between the application and the client. */
+  z.object({event: z.literal('lease-keys'), lease: text, member: leaseKeys, application: leaseKeys}),
   /** What Ready of a cache returns, when that has changed. */
   z.object({event: z.literal('cache'), id, isReady: z.boolean()}),
   /** A call through ordering, and its end: with a response, with ErrNoGreaterRev, or with another error. */

@@ -46,6 +46,15 @@ describe.skipIf(build === undefined)('requests through a package of the client',
     expect(record.watches[0].entries.flatMap(({events = []}) => events)).toMatchObject([{key: 'k/1'}]);
   });
 
+  it('shows the keys of a lease, inside and outside of the namespace', () => {
+    const lease = {$: 'lease', slot: 0};
+    const grant = call('Lease/LeaseGrant', {TTL: 60}, {bind: {kind: 'lease', slot: 0}});
+    const puts = ['a', 'k0'].map((key) => call('KV/Put', {key, lease}));
+    const {calls, lines} = run('namespace', [grant, ...puts, call('Lease/LeaseTimeToLive', {ID: lease, keys: true})]);
+    expect(calls.find(({request}) => request.keys === true).outcome.response.keys).toEqual(['a', 'k0']);
+    expect(lines.join()).toContain('"event":"lease-keys"');
+  });
+
   it('makes the responses to optimistic writes and lists from the results of kubernetes', () => {
     const key = 'k/a';
     const compare = [{key, target: 'MOD', result: 'EQUAL', mod_revision: 0}];

@@ -9,6 +9,7 @@ import {Caches} from './caches.ts';
 import {Cancellations} from './cancellations.ts';
 import {Endpoints} from './endpoints.ts';
 import {KeepAlives} from './keep-alives.ts';
+import {LEASE_KEYS} from './lease-keys.ts';
 import {Ordering} from './ordering.ts';
 import type {ClientPromise, Moment} from './promise.ts';
 import {Reconnections} from './reconnections.ts';
@@ -29,6 +30,7 @@ export class ClientPromises {
     new Ordering(),
     new Endpoints(),
     new Caches(),
+    LEASE_KEYS,
   ];
 
   constructor(port: Pick<ClusterPort, 'nowUs' | 'recorder'>) {

@@ -1,6 +1,7 @@
 import {expect, it} from 'vitest';
 import {Caches} from './caches.ts';
 import {Endpoints} from './endpoints.ts';
+import {LEASE_KEYS} from './lease-keys.ts';
 import {Ordering} from './ordering.ts';
 
 const now = {program: 'clientv3', atUs: 0};
@@ -38,4 +39,12 @@ it('expects a cache to be ready in the end', () => {
   const cache = (isReady) => ({event: 'cache', id: 1, isReady});
   expect(failuresOf(new Caches(), [cache(true), cache(false)])).toEqual(['cache-not-ready']);
   expect(failuresOf(new Caches(), [cache(false), cache(true)])).toEqual([]);
+});
+
+it('expects the keys of a lease that the member has sent, in any order', () => {
+  const member = {asked: true, keys: ['a', 'k0']};
+  const got = (application) => failuresOf(LEASE_KEYS, [{event: 'lease-keys', lease: '7', member, application}]);
+  expect(got({asked: true, keys: ['k0', 'a']})).toEqual([]);
+  expect(got({asked: true, keys: ['a', 'kk0']})).toEqual(['lease-keys-wrong']);
+  expect(got({...member, asked: false})).toEqual(['lease-keys-wrong']);
 });

@@ -80,6 +80,15 @@ export const CLIENT_PACKAGE_RULES = {
     ),
     ({source}) => `naming ${source}`,
   ),
+  /** clientv3, WithAttachedKeys; namespace, NewLease: it keeps the keys with its prefix, and removes that. */
+  'lease-keys-wrong': withDetail(
+    rule(
+      'client-packages',
+      ({lease, application, client}: Of & Names<'lease' | 'application' | 'client'>) =>
+        `in TimeToLive of lease ${lease}, the application ${application}, but the client ${client}`,
+    ),
+    () => 'TimeToLive',
+  ),
   /** cache, Cache.Ready and Config.InitialBackoff: it retries its watch after an error. */
   'cache-not-ready': withDetail(
     rule(

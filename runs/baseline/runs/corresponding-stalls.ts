@@ -71,7 +71,7 @@ export function withCorrespondingStalls(
   isOfDriver = false,
 ): Plan {
   const hitsDriver = ({target}: StallsFault): boolean =>
-    target.who === 'replica' && plan.through?.program === 'clientv3';
+    plan.through?.program === 'clientv3' && target.who === 'replica';
   const faults = plan.faults.map((fault) =>
     fault.kind === 'stalls' && fault.at === 'lines' && hitsDriver(fault) === isOfDriver
       ? withBaselineLines(fault, timeline, builds)
