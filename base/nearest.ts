@@ -51,7 +51,7 @@ export function meantName(name: string, names: readonly string[]): string | unde
 }
 
 /** Lists of up to this length are short enough for an error message. */
-const LISTED_MAX = 16;
+const LISTED_MAX = 17;
 
 /** How the message about an unknown name ends: with the name that was meant, or with the valid names. */
 export function nameAdvice(name: string, names: readonly string[]): string {

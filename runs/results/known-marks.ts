@@ -75,6 +75,7 @@ export const KNOWN_MARKS: readonly string[] = [
   'snapshot: log compacted',
   'snapshot: log not compacted, a snapshot is being sent',
   'snapshot: saved to disk',
+  'tls: a certificate was rotated',
   'traffic: lease kept alive',
   'version: downgrade finished',
   'version: proposed',

@@ -17,7 +17,7 @@ import {newestReleaseOf, type Plan} from '../../plan/plan-schema.ts';
 import {drawPackage} from './client-packages.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
-import {PROGRAM_FAULTS, type ProgramFaultEntry} from './program-faults.ts';
+import {INTERMEDIARY_FAULTS, type ProgramFaultEntry} from './program-faults.ts';
 import {sent} from './targets.ts';
 import type {TopicName} from './topics.ts';
 
@@ -101,7 +101,7 @@ function drawThrough(plan: Plan, {engine, random, through}: IntermediaryScene): 
 function drawFaults({cluster, safetyUs}: Plan, {random, readyUs}: IntermediaryScene): Fault[] {
   const {memberCount, tickMs, electionTicks} = cluster;
   const scene = {random, memberCount, replicas: 1, profile: undefined};
-  const atPrograms = Object.values(PROGRAM_FAULTS)
+  const atPrograms = Object.values(INTERMEDIARY_FAULTS)
     .map((entry) => ({entry, fault: entry.draw(scene)}))
     .filter(({entry, fault}) => fits(entry, fault) && (memberCount > 1 || fault.target.who !== 'followers'))
     .map(({entry, fault}) => ({item: fault, weight: entry.count}));

@@ -129,11 +129,6 @@ export const PROGRAM_FAULTS: ProgramFaults = {
     needs: 'requests',
     draw: (scene) => ({kind: 'cut-connections', ...next(scene), at: 'now', which: 'all'}),
   },
-  'streams are refused': {
-    count: 1,
-    needs: 'watches',
-    draw: (scene) => ({kind: 'refuse-streams', ...atOnce(scene), holdUs: seconds(scene, 0.1, 1)}),
-  },
   'tokens expire': {
     count: 1,
     needs: 'logins',
@@ -177,6 +172,15 @@ export const PROGRAM_FAULTS: ProgramFaults = {
       target: {who: 'members', count: Math.floor(scene.memberCount / 2) + (scene.memberCount % 2)},
       durationUs: seconds(scene, 15, 30),
     }),
+  },
+};
+
+/** etcd's own client and proxies must also cope with a load balancer, which few programs of users meet. */
+export const INTERMEDIARY_FAULTS: ProgramFaults = {
+  ...PROGRAM_FAULTS,
+  'streams are refused': {
+    count: 2,
+    draw: (scene) => ({kind: 'refuse-streams', ...atOnce(scene), holdUs: seconds(scene, 0.1, 1)}),
   },
 };
 
