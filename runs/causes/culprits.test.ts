@@ -37,3 +37,10 @@ test('members are explained first, then the client, and the proxies only twice, 
   expect(namesWith({expectsCauses: true})).toEqual(['stale-read', 'stale-read-clientv3']);
   expect(namesWith({expectsCauses: false})).toEqual(['stale-read-grpc-proxy.a', 'stale-read-grpc-proxy.b']);
 });
+
+test('the causes of one client or proxy count as one for --stop-after', () => {
+  const findings = [...['a', 'b', 'c'].map((one) => through('grpc-proxy', one)), through('clientv3'), DIRECT];
+  const {causes} = madeUpCampaign(findings.map((one) => ({findings: [one]})));
+  attributeAll(causes, UNKNOWN);
+  expect([causes.found.causes.length, causes.failingCount]).toEqual([5, 3]);
+});

@@ -25,3 +25,7 @@ export const blamedFinding = (run: Named): Identity =>
 
 export const rankOfCause = ({counts}: Group): number =>
   Math.min(RANK_OF_PROXIES, ...counts.map(({like}) => rankOfProgram(blamedFinding(like).program)));
+
+/** Undefined: it is a cause of the members. */
+export const intermediaryOfCause = (group: Group): string | undefined =>
+  rankOfCause(group) === 0 ? undefined : group.counts.map(({like}) => blamedFinding(like).program)[0];
