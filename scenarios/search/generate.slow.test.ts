@@ -82,8 +82,19 @@ describe('over many seeds', () => {
     const used = new Set([...plans, ...onModel].flatMap(({subset}) => subset));
     const entries = [TOPICS, FAULTS, SITUATIONS].flatMap(Object.entries).filter(([, {percent}]) => percent > 0);
     expect(entries.map(([name]) => name).filter((name) => !used.has(name))).toEqual([]);
-    expect(new Set(plans.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(Object.keys(FAULTS)));
+    const direct = plans.filter(({through}) => through === undefined);
+    expect(new Set(direct.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(Object.keys(FAULTS)));
     expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThanOrEqual(12);
+  });
+
+  test('a third of the runs on a binary go through its client, a tenth through a proxy, and none on the model', () => {
+    const driver = {file: 'driver', sha256: '0', features: []};
+    const withDriver = plansOf(400, overridesFor(onBuilds({'3.7.5': {...BINARY.binaries['3.7.5'], driver}})));
+    const percentOf = (among, pattern) => among.filter(({through}) => pattern.test(through?.program)).length / 4;
+    expect(percentOf(withDriver, /clientv3/)).toSatisfy((percent) => percent > 25 && percent < 40);
+    expect(percentOf(withDriver, /proxy|gateway/)).toSatisfy((percent) => percent > 4 && percent < 13);
+    expect([percentOf(plans, /clientv3/), percentOf(onModel, /clientv3|proxy|gateway/)]).toEqual([0, 0]);
+    for (const plan of withDriver.filter(({through}) => through !== undefined)) expect(parsePlan(plan)).toEqual(plan);
   });
 
   test('requests and faults wait for each rare state', () => {

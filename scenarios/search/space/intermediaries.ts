@@ -1,8 +1,10 @@
 // scenarios/search/space/intermediaries.ts: the table of what can stand between the listed requests and the members. A run
 // with one of them keeps all of its situations and faults. It gets more requests of the kinds for which a client has
 // state of its own, and the faults that are aimed at programs.
+
 import type {Random} from '../../../base/random.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
+import {reference} from '../../../cluster/generator/arbitraries.ts';
 import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
@@ -18,7 +20,7 @@ import {drawPackage} from './client-packages.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
 import {INTERMEDIARY_FAULTS, type ProgramFaultEntry} from './program-faults.ts';
-import {sent} from './targets.ts';
+import {named, sent} from './targets.ts';
 import type {TopicName} from './topics.ts';
 
 interface IntermediaryEntry {
@@ -124,6 +126,25 @@ function drawRequests(
   );
 }
 
+const SESSION_STREAM = 18;
+/** The first leases can be late if the intermediary is. */
+const SESSIONS_AFTER_US = 100_000;
+
+/** Applications keep their leases for as long as they run, so these keep-alives meet every fault, as the standing watches do. */
+function sessionsOf({flags}: Through, {random, readyUs}: IntermediaryScene): RequestGroup[] {
+  if (flags?.['keep-alive'] === undefined) return [];
+  const calls = [0, 1].map(
+    (slot): PlannedCall => ({
+      op: 'send',
+      rpc: 'Lease/LeaseKeepAlive',
+      stream: SESSION_STREAM + slot,
+      request: {ID: reference({$: 'lease', slot})},
+      ...(oneIn(random, 2) && {requireLeader: true}),
+    }),
+  );
+  return [sent(readyUs + SESSIONS_AFTER_US, named('m1'), calls)];
+}
+
 const inOrder = <Move extends {readonly atUs: number}>(moves: readonly Move[]): Move[] =>
   moves.toSorted((a, b) => a.atUs - b.atUs);
 
@@ -143,6 +164,10 @@ export function withIntermediary(plan: Plan, scene: IntermediaryScene): Plan {
     ...plan,
     through: used === undefined ? through : {...through, flags: {...through.flags, ...used.flags}},
     faults: inOrder([...plan.faults, ...drawFaults(plan, scene)]),
-    requests: inOrder([...(plan.requests ?? []), ...drawRequests(plan, scene, used?.topic)]),
+    requests: inOrder([
+      ...(plan.requests ?? []),
+      ...sessionsOf(through, scene),
+      ...drawRequests(plan, scene, used?.topic),
+    ]),
   };
 }
