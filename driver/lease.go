@@ -93,8 +93,11 @@ func renewOnce(c *call, client *clientv3.Client, id int64) error {
 }
 
 func keepAlive(c *call, client *clientv3.Client, id int64) error {
-	closed := reportKeeping(c.ctx, c, client, id)
-	responses, err := client.KeepAlive(c.ctx, clientv3.LeaseID(id))
+	// An application need not give up what the client has ended, and doing so would clean up for the client.
+	ctx, giveUp := context.WithCancel(context.WithoutCancel(c.ctx))
+	spare := context.AfterFunc(c.ctx, giveUp)
+	closed := reportKeeping(ctx, c, client, id)
+	responses, err := client.KeepAlive(ctx, clientv3.LeaseID(id))
 	if err != nil {
 		closed()
 		return err
@@ -104,6 +107,7 @@ func keepAlive(c *call, client *clientv3.Client, id int64) error {
 		for range responses {
 			// The observer has seen it.
 		}
+		spare()
 	}()
 	return nil
 }

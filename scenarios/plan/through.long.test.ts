@@ -119,6 +119,16 @@ describe.skipIf(build === undefined)('requests through a client or proxy of etcd
     expect(listed(record).at(-1).outcome.response.kvs).toHaveLength(1);
   });
 
+  it('finds that 3.7.5 renews a lease after a lost leader has closed its channel (#22094)', () => {
+    const others = {kind: 'kill', target: {who: 'followers', count: 2}};
+    const record = run({...DRIVER, flags: {'keep-alive': 'true'}}, [grant(6), {...renew, requireLeader: true}], {
+      faults: [{...others, atUs: 2_000_000, durationUs: 2_000_000}],
+      memberCount: 3,
+      safetyUs: 4_500_000,
+    });
+    expect(record.findings.map(({rule}) => rule)).toEqual(['abandoned-lease-renewed']);
+  });
+
   it.each(['clientv3', 'grpc-proxy'])('stalls goroutines of %s, and starts it again after a kill', (program) => {
     const faults = [
       {kind: 'stalls', at: 'locks', oneIn: 1, pick: 0, delayUs: 1_000, atUs: 0, durationUs: 3_000_000, target: REPLICA},

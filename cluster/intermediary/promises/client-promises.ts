@@ -51,8 +51,9 @@ export class ClientPromises {
   /** Gives the client time to clean up, and reports what is left. False: the run has ended before. */
   *finish(calmUs: number): Phases<boolean> {
     const {port, promises} = this;
-    const untilUs = calmUs + Math.max(...promises.map((promise) => promise.calmUsMin?.() ?? 0));
-    if (untilUs > port.nowUs() && !(yield {untilUs})) return false;
+    // The cluster has only just recovered, and so can the client.
+    const untilUs = port.nowUs() + Math.max(...promises.map((promise) => promise.calmUsMin?.(this.now) ?? 0));
+    if (!(yield {untilUs})) return false;
     const pending = (): Finding[] => promises.flatMap((promise) => promise.pending?.(this.now, calmUs) ?? []);
     const end = yield* waitUntil(port, () => pending().length === 0, {limitUs: PATIENCE_US, isCostly: true});
     if (end === 'late') for (const found of pending()) port.recorder.report(found);

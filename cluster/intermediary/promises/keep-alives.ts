@@ -52,10 +52,12 @@ export class KeepAlives implements ClientPromise {
     return event.event === 'kept' ? this.closed(event.id, event.isGivenUp, now) : undefined;
   }
 
-  calmUsMin(): number {
-    const ttls = [...this.leases.values()].map(({response}) => response?.ttlUs ?? 0);
-    if (ttls.length === 0) return 0;
-    return LAST_US + LOOK_US + Math.ceil(Math.max(0, ...ttls.filter((us) => us <= AWAITED_TTL_US_MAX)) / 3);
+  /** The client opens its stream again, and then looks for leases that are due. */
+  calmUsMin({atUs}: Moment): number {
+    const duesUs = [...this.leases.values()].flatMap(({response}) =>
+      response === undefined || response.ttlUs > AWAITED_TTL_US_MAX ? [] : [response.atUs + response.ttlUs / 3 - atUs],
+    );
+    return this.leases.size === 0 ? 0 : Math.ceil(Math.max(LOOK_US, ...duesUs)) + LOOK_US;
   }
 
   pending(now: Moment, calmUs: number): readonly Finding[] {

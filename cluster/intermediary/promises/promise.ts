@@ -14,8 +14,8 @@ export interface ClientPromise {
   take(event: DriverEvent, now: Moment): Finding | undefined;
   /** What is broken if it stays so. No fault has acted since `calmUs`. */
   pending?(now: Moment, calmUs: number): readonly Finding[];
-  /** For how long the client must be left alone before that can show. */
-  calmUsMin?(): number;
+  /** For how long from now the client must be left alone with a healthy cluster before that can show. */
+  calmUsMin?(now: Moment): number;
 }
 
 /** '/etcdserverpb.KV/Put' -> 'KV/Put' */

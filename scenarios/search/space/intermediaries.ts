@@ -5,6 +5,7 @@
 import type {Random} from '../../../base/random.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {reference} from '../../../cluster/generator/arbitraries.ts';
+import {LEASE_SLOT_COUNT} from '../../../cluster/generator/lease.ts';
 import type {PlannedCall, RequestGroup} from '../../../cluster/requests/request-schema.ts';
 import type {Engine} from '../../../history/engine.ts';
 import type {Build} from '../../../history/overrides.ts';
@@ -16,6 +17,7 @@ import {
 } from '../../../history/through.ts';
 import {isSince} from '../../../server-core/release/release.ts';
 import {newestReleaseOf, type Plan} from '../../plan/plan-schema.ts';
+import {call} from './calls.ts';
 import {drawPackage} from './client-packages.ts';
 import {drawFault} from './faults.ts';
 import {anyScale, oneIn} from './odds.ts';
@@ -127,22 +129,21 @@ function drawRequests(
 }
 
 const SESSION_STREAM = 18;
-/** The first leases can be late if the intermediary is. */
-const SESSIONS_AFTER_US = 100_000;
+/** A session outlasts an election, and is renewed several times in a run. */
+const SESSION_TTLS = [3, 6, 6];
 
 /** Applications keep their leases for as long as they run, so these keep-alives meet every fault, as the standing watches do. */
 function sessionsOf({flags}: Through, {random, readyUs}: IntermediaryScene): RequestGroup[] {
   if (flags?.['keep-alive'] === undefined) return [];
-  const calls = [0, 1].map(
-    (slot): PlannedCall => ({
-      op: 'send',
-      rpc: 'Lease/LeaseKeepAlive',
-      stream: SESSION_STREAM + slot,
-      request: {ID: reference({$: 'lease', slot})},
-      ...(oneIn(random, 2) && {requireLeader: true}),
-    }),
-  );
-  return [sent(readyUs + SESSIONS_AFTER_US, named('m1'), calls)];
+  const calls = [0, 1].flatMap((index): PlannedCall[] => {
+    const slot = LEASE_SLOT_COUNT + index;
+    const renewal = {rpc: 'Lease/LeaseKeepAlive', request: {ID: reference({$: 'lease', slot})}};
+    return [
+      {...call('Lease/LeaseGrant', {TTL: random.pick(SESSION_TTLS)}), bind: {kind: 'lease', slot}},
+      {op: 'send', ...renewal, stream: SESSION_STREAM + index, ...(oneIn(random, 2) && {requireLeader: true})},
+    ];
+  });
+  return [sent(readyUs, named('m1'), calls)];
 }
 
 const inOrder = <Move extends {readonly atUs: number}>(moves: readonly Move[]): Move[] =>
