@@ -12,6 +12,7 @@ import {againstReal} from './against-real.ts';
 import {binaryBenches} from './binaries.ts';
 import {binaryBugBenches} from './bugs/binaries.ts';
 import {modelBugBenches} from './bugs/model.ts';
+import {driverBenches} from './driver.ts';
 import type {Figure} from './figure.ts';
 import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
@@ -47,6 +48,7 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   real             the model against real members; needs --binary PATH
   binary           --binary PATH on the virtual clock, against the same in real time
   race-detector    --binary PATH with -race, --against PATH without
+  driver           runs through the driver for the Go client, also with TLS, against the same without; needs --binary PATH
   first-stage      the differential test and the costs; needs --binary PATH
   night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
   phases           where the CPU time of a run of search goes, on the model or on --binary PATH
@@ -84,6 +86,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     real: () => againstReal(needed('binary'), quick),
     binary: () => binaryBenches(needed('binary'), quick),
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),
+    driver: () => driverBenches(needed('binary'), quick),
     'first-stage': () => firstStageBenches(needed('binary')),
     night: () => nightBenches(needed('binary').split(','), quick),
     phases: () => phaseBenches(values.binary, quick),
