@@ -207,10 +207,13 @@ test.each([1, 3])(
   'each plan of clients for %i members has every short fault of the program, and some a silent member',
   (members) => {
     const {round, notes} = drawChaos({scenario: 'clients', seed: 5, members});
-    const kinds = Object.keys(FAULT_KINDS).filter((kind) => isClientFaultKind(kind) && kind !== 'silence-member');
+    const others = ['silence-member', 'refuse-streams'];
+    const kinds = Object.keys(FAULT_KINDS).filter((kind) => isClientFaultKind(kind) && !others.includes(kind));
     const rounds = Array.from({length: 12}, (_, index) => round(index).faults.map(({kind}) => kind));
     for (const drawn of rounds) expect(drawn).toEqual(expect.arrayContaining(kinds));
     expect(rounds.map((drawn) => drawn.at(-1))).toContain('silence-member');
+    // Drawing it would change the plans of the seeds that users have kept.
+    expect(rounds.flat()).not.toContain('refuse-streams');
     expect([kinds.length, notes]).toEqual([8, []]);
   },
 );
