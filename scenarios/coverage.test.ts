@@ -10,6 +10,7 @@ import {FAILPOINT_ACTIONS} from '../cluster/faults/fault-settings.ts';
 import {KEY_FILES} from '../cluster/setup/token-key.ts';
 import {STEP_KINDS} from '../cluster/steps/steps.ts';
 import {WORKLOAD_NAMES} from '../cluster/traffic/traffic-schema.ts';
+import {onBuilds, overridesFor} from '../history/engine.ts';
 import {buildOverride} from '../history/overrides.ts';
 import {RPCS} from '../server-core/etcdserverpb/rpc.ts';
 import {FAILPOINT_NAMES, FAILPOINTS_WITH_ERROR} from '../server-core/release/failpoints.ts';
@@ -48,7 +49,11 @@ const wrong = (supported: readonly string[], drawn: ReadonlySet<string>): string
 describe('some scenario draws', () => {
   test('every kind of fault', () => {
     const supported = faultSchema.options.map(({shape}) => `fault ${shape.kind.value}`);
-    expect(wrong(supported, new Set(faults.map(({kind}) => `fault ${kind}`)))).toEqual([]);
+    // Some faults are only aimed at etcd's Go client and its proxies.
+    const driver = {file: 'driver', sha256: '0', features: []};
+    const overrides = overridesFor(onBuilds({'3.7.5': {file: 'etcd', sha256: '0', version: '3.7.5', driver}}));
+    const withDriver = SEEDS.slice(0, 40).flatMap((seed) => planOf('search', {seed, overrides}).faults);
+    expect(wrong(supported, new Set([...faults, ...withDriver].map(({kind}) => `fault ${kind}`)))).toEqual([]);
   });
 
   test('every failpoint with every action', () => {
