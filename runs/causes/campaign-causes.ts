@@ -381,10 +381,11 @@ export class CampaignCauses {
       (group) => isWanted(group) && this.awaitsExplanation(group, turns),
     );
     for (const group of waiting.sort((a, b) => rankOfCause(a) - rankOfCause(b) || placeOf(a) - placeOf(b))) {
-      // What a change has broken in a proxy is as urgent as any other failure.
-      const isRationed =
-        rankOfCause(group) === RANK_OF_PROXIES && baseline === undefined && Number.isFinite(secondsLeft);
-      if (isRationed && (turns.expectsCauses === true || this.proxyExplanationCount >= PROXY_EXPLANATIONS_MAX)) break;
+      // What a change has broken in the client or a proxy is as urgent as any other failure.
+      const mayWait = rankOfCause(group) > 0 && baseline === undefined && Number.isFinite(secondsLeft);
+      if (mayWait && turns.expectsCauses === true) break;
+      const isRationed = mayWait && rankOfCause(group) === RANK_OF_PROXIES;
+      if (isRationed && this.proxyExplanationCount >= PROXY_EXPLANATIONS_MAX) break;
       const decided = this.comparisons.decidedBy(group);
       const runs = group.runs.filter((one) => this.sourceOf(one) !== undefined);
       const run = decided?.run ?? this.failedReplayIn(group) ?? runs[0];

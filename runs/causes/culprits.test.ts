@@ -29,13 +29,17 @@ test("a failure that stays without the intermediary is a member's", () => {
   expect(causes.take(600)).toMatchObject({kind: 'explain', name: 'stale-read', run: {only: selectionOf(seen)}});
 });
 
-test('members are explained first, then the client, and the proxies only twice, late in the night', () => {
+test('members are explained first, and late in the night the client, and the proxies only twice', () => {
   const findings = [...['a', 'b', 'c'].map((one) => through('grpc-proxy', one)), through('clientv3'), DIRECT];
   const {causes} = madeUpCampaign(findings.map((one) => ({findings: [one]})));
   attributeAll(causes, UNKNOWN);
   const namesWith = (turns) => Array.from({length: 5}, () => causes.take(600, turns)?.name).filter(Boolean);
-  expect(namesWith({expectsCauses: true})).toEqual(['stale-read', 'stale-read-clientv3']);
-  expect(namesWith({expectsCauses: false})).toEqual(['stale-read-grpc-proxy.a', 'stale-read-grpc-proxy.b']);
+  expect(namesWith({expectsCauses: true})).toEqual(['stale-read']);
+  expect(namesWith({expectsCauses: false})).toEqual([
+    'stale-read-clientv3',
+    'stale-read-grpc-proxy.a',
+    'stale-read-grpc-proxy.b',
+  ]);
 });
 
 test('the causes of one client or proxy count as one for --stop-after', () => {

@@ -72,6 +72,7 @@ test('the search catches up after the first runs', () => {
 
 test.each([
   ['with plenty of time', 1_200, {}],
+  ['with time for three runs of each scenario', 3 * secondsOfOneRound({threadCount: 1, workOf: usualWork}), {}],
   ['if only a number of runs is required', 60, {minRuns: 1}],
 ])('the search has half of the work from the start %s', (_, limitSeconds, limits) => {
   const runs = campaign({threadCount: 1, workOf: usualWork, limitSeconds}, limits).slice(0, 40);

@@ -9,8 +9,11 @@ export interface CampaignTime {
   readonly usedSeconds: () => number;
 }
 
-/** The first runs are planned for this part of the time. The rest is for a long run of another source, and for causes. */
-const PART_OF_TIME = 0.5;
+/**
+ * The first runs are planned for this part of the time. The rest is for a long run of another source. A smaller part would
+ * keep the search, which finds the most, from the first minutes of a night.
+ */
+const PART_OF_TIME = 0.85;
 /** The work of a scenario is only a guess until it has run. */
 const MARGIN = 2;
 

@@ -4,7 +4,7 @@
 import {rmSync} from 'node:fs';
 import {join} from 'node:path';
 import {RECORD_FILE} from '../../../base/run-files.ts';
-import {isDifference} from '../../../history/findings/independent.ts';
+import {isDifference, isIndependent} from '../../../history/findings/independent.ts';
 import {exactSymptomOf, type Identity, isAlike} from '../../../history/findings/same-failure.ts';
 import {keyOfLine, type ResultLine} from '../../../runs/output/result-line.ts';
 import {type BuildWithBug, bugsOf, type ListedBuild} from './build-list.ts';
@@ -12,6 +12,9 @@ import {resultsOf, startCommand} from './watched-campaign.ts';
 
 /** From that of the run on. Another binary moves the timing, so one seed could pass by chance. */
 const SEED_COUNTS = {clean: 6, alone: 2} as const;
+
+/** A clean build has the same failures of its client and its proxies in every campaign, so each is confirmed only once. */
+const independentOfClean = new Set<string>();
 
 interface FailedRun {
   readonly record: string;
@@ -55,9 +58,18 @@ export class BinaryConfirmation {
     const bug = await this.suspectOf(run);
     if (bug === undefined) return 'no missing bug fails alone';
     if (this.foundAt.has(bug.name)) return `${bug.name} again`;
-    if (await this.failsOn(this.build.clean, run, SEED_COUNTS.clean)) return 'the clean build fails too';
+    if (await this.failsOnClean(run)) return 'the clean build fails too';
     this.foundAt.set(bug.name, seconds);
     return `FOUND ${bug.name}`;
+  }
+
+  private async failsOnClean(run: FailedRun): Promise<boolean> {
+    const {clean} = this.build;
+    const key = `${clean} ${exactSymptomOf(run.finding)}`;
+    if (independentOfClean.has(key)) return true;
+    const fails = await this.failsOn(clean, run, SEED_COUNTS.clean);
+    if (fails && isIndependent(run.finding)) independentOfClean.add(key);
+    return fails;
   }
 
   /** Most failures repeat a frequent bug, so the last one with that symptom is tried first. */
