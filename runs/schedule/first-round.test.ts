@@ -32,7 +32,7 @@ function onClock(next, {limitSeconds, threadCount, workOf}, clock = {seconds: 0}
 function campaign(options, limits = {}) {
   const targets = NAMES.map((scenario) => ({scenario}));
   const spec = {targets, overrides: [], seeds: {first: 1}, shard: {index: 1, count: 1}, limits};
-  const [order, clock] = [new RunOrder(spec), {seconds: 0}];
+  const [order, clock] = [new RunOrder(spec), {seconds: options.startSeconds ?? 0}];
   const time = {limitSeconds: options.limitSeconds, usedSeconds: () => clock.seconds};
   const scheduler = new Scheduler(spec, {isDone: () => false, time});
   const next = () => {
@@ -77,4 +77,10 @@ test.each([
 ])('the search has half of the work from the start %s', (_, limitSeconds, limits) => {
   const runs = campaign({threadCount: 1, workOf: usualWork, limitSeconds}, limits).slice(0, 40);
   expect(Math.min(...runs.map((_run, at) => partOfSearch(runs.slice(0, at + 1))))).toBeGreaterThan(0.5);
+});
+
+test('a slow start is not taken for the speed of the runs', () => {
+  const options = {threadCount: 1, workOf: usualWork, startSeconds: 20};
+  const runs = campaign({...options, limitSeconds: 4 * secondsOfOneRound(options)}).slice(0, 10);
+  expect(partOfSearch(runs)).toBeGreaterThan(0.5);
 });

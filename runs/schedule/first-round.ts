@@ -38,7 +38,9 @@ export class FirstRound {
     if (this.endedWork === 0) return true;
     const works = waiting.map(({workPerRun}) => workPerRun);
     // All threads share the runs, but the longest one has only its own thread.
-    const ofAll = (works.reduce((sum, work) => sum + work, 0) * usedSeconds()) / this.endedWork;
+    // On one thread, the time of the runs is the better measure: the start and the first causes do not come again.
+    const sharedSeconds = Math.min(usedSeconds(), this.runSeconds);
+    const ofAll = (works.reduce((sum, work) => sum + work, 0) * sharedSeconds) / this.endedWork;
     const ofLongest = (Math.max(0, ...works) * this.runSeconds) / this.endedWork;
     return usedSeconds() + MARGIN * (ofAll + ofLongest) > PART_OF_TIME * limitSeconds;
   }
