@@ -94,6 +94,15 @@ describe('judgement with the log', () => {
     expect(checkEtcdHistoryWithLog({operations}, [put('a', '2'), put('b', '1')]).verdict).toBe('ok');
   });
 
+  test('a transaction is found in the log although a client has left out the default order of its read', () => {
+    const txn = (read): KvStep => ({kind: 'txn', compare: [], success: [put('a', '1'), read], failure: []});
+    const operations = history([
+      [txn({kind: 'range', key: 'a', order: 'ascend'}), lost],
+      [put('b', '1'), ok(3, {kind: 'put'})],
+    ]);
+    expect(checkEtcdHistoryWithLog({operations}, [txn(get('a')), put('b', '1')]).verdict).toBe('ok');
+  });
+
   test('thirty writes without a response get a verdict if the log has their order', () => {
     const writes = Array.from({length: 30}, (_, i): readonly [KvRequest, Outcome] => [
       i % 3 === 0 ? del(`k${i % 4}`) : put(`k${i % 4}`, `${i}`),

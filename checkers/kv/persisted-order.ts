@@ -37,7 +37,7 @@ export function narrowByPersistedOrder(
   const texts = new Map<KvStep, string>();
   // Most applied requests are the very objects that the operations have.
   const textOf = (step: KvStep): string => {
-    const text = texts.get(step) ?? requestText(step, values);
+    const text = texts.get(step) ?? requestText(withPlainReads(step), values);
     texts.set(step, text);
     return text;
   };
@@ -65,6 +65,16 @@ export function narrowByPersistedOrder(
     if (!isOpenWrite(operation)) return operation;
     return known.get(operation) ?? neverTookPlace(operation, endUs);
   });
+}
+
+/**
+ * A client or proxy may send a read of a transaction in another form, which has no effect on what is written.
+ * etcd: WithSort in clientv3 leaves out the order that a member uses anyway.
+ */
+function withPlainReads(step: KvStep): KvStep {
+  if (step.kind === 'range') return {kind: 'range', key: step.key};
+  if (step.kind !== 'txn') return step;
+  return {...step, success: step.success.map(withPlainReads), failure: step.failure.map(withPlainReads)};
 }
 
 /**
