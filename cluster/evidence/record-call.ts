@@ -169,7 +169,9 @@ export class RecordedRenewals {
   }
 
   received(message: object): void {
-    const {id, ttl} = message as LeaseKeepAliveResponse;
+    const {id, ttl: sentTtl} = message as LeaseKeepAliveResponse;
+    // For a lease that has ended, grpc-proxy answers with the -1 of TimeToLive. clientv3 takes that like a member's 0.
+    const ttl = Math.max(0, sentTtl);
     const {recorder, unanswered} = this;
     const at = unanswered.findIndex((one) => one.id === id);
     const [request] = at < 0 ? [] : unanswered.splice(at, 1);

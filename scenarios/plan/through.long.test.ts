@@ -57,6 +57,17 @@ describe.skipIf(build === undefined)('requests through a client or proxy of etcd
     expect(valuesSeen(record)).toEqual(['1']);
   });
 
+  it('takes the negative TTL with which grpc-proxy answers for a revoked lease as its end', () => {
+    const record = run({program: 'grpc-proxy'}, [
+      grant(60),
+      call('Lease/LeaseRevoke', {ID: lease}),
+      renew,
+      sleep(1_200),
+    ]);
+    expect(record.findings).toEqual([]);
+    expect(new Set(record.leases.find(({ttl}) => ttl === 60).renewals.map(({ttl}) => ttl))).toEqual(new Set([0]));
+  });
+
   it('gives the client all endpoints, and names the member that has answered', () => {
     const record = run(DRIVER, ['1', '2', '3', '4', '5', '6'].map(put), {memberCount: 3});
     expect(record.verdict).toBe('ok');
