@@ -1,10 +1,10 @@
 // A scenario is refused by members that cannot have its faults, and a run says which faults and checks did not apply.
 import {expect, test} from 'vitest';
-import {BLACK_BOX, engineOf, offers} from '../history/engine.ts';
+import {BLACK_BOX, engineOf, offers, onRealMembers} from '../history/engine.ts';
 import {BLACK_BOX_OVERRIDE, binaryOverride, buildOverride, planFileOverride} from '../history/overrides.ts';
-import {PLAN_VERSION, releasesOf} from './plan/plan.ts';
+import {PLAN_VERSION, parsePlan, releasesOf} from './plan/plan.ts';
 import {planOf} from './run-scenario.ts';
-import {requireRunnable} from './runnable.ts';
+import {requireBinaries, requireRunnable} from './runnable.ts';
 import {runStored} from './testing/plans.ts';
 
 const ETCD = binaryOverride('3.5.16', 'etcd');
@@ -22,6 +22,13 @@ test.each([
 ])('%s is skipped on real members, and runs on the model', (scenario) => {
   expect(() => requireRunnable(scenario, [ETCD])).toThrow(`${scenario} is skipped, because these members cannot have`);
   expect(() => requireRunnable(scenario, [])).not.toThrow();
+});
+
+test('a plan for another release than that of the binary names the option that makes it run', () => {
+  const plan = parsePlan({planVersion: PLAN_VERSION, cluster: {release: '3.4.23'}});
+  expect(() => requireBinaries(plan, onRealMembers({'3.5.16': 'etcd'}))).toThrow(
+    /3\.4\.23.*, or --release 3\.5\.16 to/,
+  );
 });
 
 test.each(['healthy', 'swarm', 'crash-restart', 'partition-leader'])('%s runs on real members', (scenario) => {

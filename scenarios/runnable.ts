@@ -33,7 +33,10 @@ export function requireBinaries(plan: Plan, engine: Engine): void {
   const missing = releasesOf(plan).filter((release) => !(release in engine.binaries));
   if (missing.length === 0) return;
   const options = missing.map((release) => optionForBinary(engine, release));
-  throw new MissingProgram(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}`);
+  const [given, ...others] = Object.keys(engine.binaries);
+  const canReplace = given !== undefined && others.length === 0 && releasesOf(plan).length === 1;
+  const instead = canReplace ? `, or --release ${given} to run the plan on the binary that you have given` : '';
+  throw new MissingProgram(`this run needs etcd ${missing.join(', ')}: add ${options.join(' ')}${instead}`);
 }
 
 /** Every scenario with faults has some within this time. */
