@@ -47,6 +47,10 @@ func main() {
 		runCallers(os.Args[2:])
 		return
 	}
+	if len(os.Args) > 1 && os.Args[1] == "tunnel" {
+		runTunnel(os.Args[2:])
+		return
+	}
 	given := readSettings(os.Args[1:])
 	given.packages.install()
 	listener, err := net.Listen("tcp", given.listenAddress)

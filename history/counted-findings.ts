@@ -64,13 +64,18 @@ export function countFindings(all: readonly Finding[], {only, warnings}: Countin
 /** The record that the same run gives if only this one of its independent findings counts. */
 export function failedBy(record: RunRecord, selection: Selection | undefined): RunRecord {
   if (selection === undefined) return record;
+  const overrides = [...withoutSelections(record.overrides ?? []), selectionOverride(selection)];
+  return withFindings({...record, overrides}, []);
+}
+
+/** The record with these findings too, all counted as its overrides say. */
+export function withFindings(record: RunRecord, more: readonly Finding[]): RunRecord {
   const {warnings: warned = [], ...rest} = record;
-  const {differences = [], overrides: given = []} = record;
-  const overrides = [...withoutSelections(given), selectionOverride(selection)];
+  const {differences = [], overrides = []} = record;
   // A difference that counts is among the `differences` too.
-  const all = [...record.findings.filter((one) => !isDifference(one)), ...differences, ...warned];
+  const all = [...record.findings.filter((one) => !isDifference(one)), ...differences, ...warned, ...more];
   const {findings, warnings} = countFindings(all, countingIn(overrides));
-  return {...rest, findings, ...(warnings.length > 0 && {warnings}), verdict: verdictOf(findings), overrides};
+  return {...rest, findings, ...(warnings.length > 0 && {warnings}), verdict: verdictOf(findings)};
 }
 
 /** Each independent violation is a failure of its own. All others together are one, which comes first. */

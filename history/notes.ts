@@ -41,6 +41,7 @@ function textOf(about: NoteAbout): string {
     case 'mark':
       return `${about.isFailure === true ? 'failure' : 'mark'}: ${about.text}`;
     case 'tls':
+    case 'connection':
       return about.text;
     case 'unexpected-response':
       return describeUnexpected(about);

@@ -33,6 +33,7 @@ const noteAbout = z.discriminatedUnion('kind', [
   }),
   z.strictObject({kind: z.literal('mark'), text: z.string(), isFailure: z.boolean().optional()}),
   z.strictObject({kind: z.literal('tls'), text: z.string()}),
+  z.strictObject({kind: z.literal('connection'), text: z.string()}),
   z.strictObject({kind: z.literal('idle-fault'), reason: z.string()}),
   z.strictObject({
     kind: z.literal('unexpected-response'),

@@ -22,6 +22,7 @@ const FAULT_FAMILIES = {
   failpoint: 'process',
   function: 'process',
   stalls: 'process',
+  'block-log': 'process',
   'slow-disk': 'disk',
   'stall-disk': 'disk',
   'fsync-error': 'disk',
@@ -148,6 +149,8 @@ export type NoteAbout =
   | {readonly kind: 'mark'; readonly text: string; readonly isFailure?: boolean | undefined}
   /** A certificate is rotated or revoked, or callers have tried the listeners. Only people read `text`. */
   | {readonly kind: 'tls'; readonly text: string}
+  /** A listed connection sends its bytes. Only people read `text`. */
+  | {readonly kind: 'connection'; readonly text: string}
   | UnexpectedResponse
   /** A fault of the plan did nothing. Only people read `reason`. */
   | {readonly kind: 'idle-fault'; readonly reason: string}

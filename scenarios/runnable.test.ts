@@ -31,6 +31,14 @@ test('a plan for another release than that of the binary names the option that m
   );
 });
 
+test('the model refuses a connection with plain bytes', () => {
+  const requests = [
+    {atUs: 1, target: {who: 'all'}, calls: [{op: 'connect', listener: 'peer', sends: [], then: 'read'}]},
+  ];
+  const plan = parsePlan({planVersion: PLAN_VERSION, cluster: {release: '3.7.5'}, requests});
+  expect(() => requireBinaries(plan, BLACK_BOX)).toThrow('the op connect is only for a binary');
+});
+
 test.each(['healthy', 'swarm', 'crash-restart', 'partition-leader'])('%s runs on real members', (scenario) => {
   expect(() => requireRunnable(scenario, [ETCD])).not.toThrow();
 });

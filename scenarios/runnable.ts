@@ -18,6 +18,9 @@ const SEEDS_TRIED = 30;
 export function requireBinaries(plan: Plan, engine: Engine): void {
   if (plan.experiments !== undefined && !offers(engine, 'functions'))
     throw new InputError('experiments: they are only for a binary on the virtual clock; add --binary PATH');
+  const connects = plan.requests?.some(({calls}) => calls.some(({op}) => op === 'connect'));
+  if (connects === true && !offers(engine, 'functions'))
+    throw new InputError('requests: the op connect is only for a binary on the virtual clock; add --binary PATH');
   const [flag] = Object.keys(plan.cluster.binaryFlags ?? {});
   if (flag !== undefined && !offers(engine, 'functions'))
     throw new InputError(`cluster.binaryFlags: ${flag} is only for a binary on the virtual clock; add --binary PATH`);

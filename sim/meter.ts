@@ -17,14 +17,13 @@ export interface HeapReading {
   readonly freed: Float64Array;
 }
 
-/** A GET of this path makes a metered program collect its garbage, if it serves Go's net/http/pprof. */
-export const COLLECT_PATH = '/debug/pprof/cmdline';
-
 /** Its methods throw InputError if the program's Go is not known. */
 export interface Heap {
   /** Only objects that are allocated while it records are counted, also when they are freed. */
   record(isOn: boolean): void;
   read(): HeapReading;
+  /** While this is on, each new connection makes the program collect its garbage. */
+  collectAtConnections(isOn: boolean): void;
 }
 
 export class Meter {

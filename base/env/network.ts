@@ -67,6 +67,8 @@ export interface Listener {
 export interface Network {
   /** The name under which others reach this machine. */
   readonly host: string;
+  /** The network that carries its bytes, if its connections translate frames. */
+  readonly carrier?: Network;
   /** Throws NetworkError 'address-in-use'. */
   listen(port: number): Listener;
   /** Connects to 'host:port'; throws NetworkError 'refused' or, after timeoutUs, 'timeout'. */

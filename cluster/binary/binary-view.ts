@@ -5,6 +5,7 @@ import {must} from '../../base/assert.ts';
 import type {Promised} from '../../base/env/sync.ts';
 import type {StateAgreement} from '../../checkers/kv/state-agreement.ts';
 import {persistedFromSteps} from '../../checkers/watch/persisted-writes.ts';
+import {operationCounts} from '../../history/call-log.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import type {DatabaseMoment} from '../../history/findings/rules/model.ts';
 import type {KvStep} from '../../history/operation.ts';
@@ -34,6 +35,9 @@ import {storedState} from '../specification/stored-state.ts';
 import type {PayloadTap} from '../wire/wire-network.ts';
 
 const DATABASE = `${snapFolder(DATA_DIR)}/db`;
+
+/** The order of so many writes without a response can still be found from the history alone. */
+const UNKNOWN_MAX = 60;
 
 interface Lineage extends WatchedLineage {
   readonly agreement: StateAgreement;
@@ -287,15 +291,16 @@ export class BinaryView extends OutsideView {
   }
 
   /**
-   * When a client or a proxy fails, the outcomes of many writes are unknown, and finding their order can take longer than
-   * the whole run. The log of an idle leader has them in order.
+   * When a client or a proxy fails, or a crowd gives up, the outcomes of many writes are unknown, and finding their order
+   * can take longer than the whole run. The log of an idle leader has them in order.
    */
   override pendingWatches(): PendingWatches | undefined {
     const {committed, isLost} = this.lineage;
     const {recorder, watches} = this.place;
     const {process, release = ''} = this.data.get(this.leader() ?? '') ?? {};
-    if (recorder.through === undefined || this.watched.length > 1 || isLost || process === undefined)
-      return super.pendingWatches();
+    const isHard =
+      recorder.through !== undefined || operationCounts(recorder.operations).operationUnknownCount > UNKNOWN_MAX;
+    if (!isHard || this.watched.length > 1 || isLost || process === undefined) return super.pendingWatches();
     const known = [...committed.entries];
     const writes = allWrites([...known, ...process.entriesAfter(known.length)], release);
     return writes === undefined ? super.pendingWatches() : pendingWatches(watches, 0, persistedFromSteps(writes, {}));

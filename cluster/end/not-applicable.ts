@@ -12,6 +12,8 @@ const NOT_CHECKED: Readonly<Record<CheckNeeds, readonly LeftOutName[]>> = {
   clients: [],
   raft: ['raft'],
   inside: ['member-states', 'cluster'],
+  // Only a plan can ask for these checks, and its run says if they were not possible.
+  functions: [],
 };
 
 const CHECK_NEEDS = new Set(Object.values(ETCD_CHECKS).map(({needs}) => needs));

@@ -73,6 +73,18 @@ export class CommittedLog {
     return configurations.slice(Math.max(0, first)).map(({voters}) => voters.filter((id) => started.has(id)));
   }
 
+  /** How often the voters that have started change in the committed entries of this log after `commit`. */
+  voterChangesAfter(commit: number, log: Pick<WrittenLog, 'termAt'>): number {
+    const {configurations, started} = this;
+    const votersAt = (at: number): string | undefined =>
+      configurations[at]?.voters.filter((id) => started.has(id)).join();
+    const changes = configurations.filter(({index}, at) => {
+      const isInLog = index > commit && log.termAt(index) === this.entryAt(index)?.term;
+      return at > 0 && isInLog && votersAt(at) !== votersAt(at - 1);
+    });
+    return changes.length;
+  }
+
   private changeVoters(entry: Entry): void {
     const {configurations, removed} = this;
     const change = confChangeOfEntry(entry);

@@ -9,7 +9,7 @@ import {CommittedLog} from './committed-log.ts';
 import {OutsideRules} from './outside-rules.ts';
 import {WrittenLog} from './written-log.ts';
 
-const [A, B, C, D] = [1, 2, 3, 4].map(toMemberId);
+const [A, B, C, D, E] = [1, 2, 3, 4, 5].map(toMemberId);
 const entry = (index, term, byte = 0) => ({kind: 'entry', entry: makeEntry({index, term, data: Uint8Array.of(byte)})});
 const state = (term, vote, commit) => ({kind: 'state', state: {term, vote, commit}});
 const snapshot = (index, term) => ({kind: 'snapshot', snapshot: {index, term}});
@@ -58,6 +58,20 @@ function cluster() {
   return {a, b, c, start, store, commit, lead, found, invariants};
 }
 
+/** C has stored changes of the voters that are committed, but not the commit index, and campaigns after a restart. */
+function campaignWithout(changeCount, {a, b, start}) {
+  const added = [D, E].slice(0, changeCount);
+  const entries = [entry(4, 2), ...added.map((id, at) => adding(id, 5 + at, 2))];
+  const last = 4 + changeCount;
+  a.write(...entries.slice(1));
+  for (const follower of [b, ...added.map((id) => start(id))]) {
+    follower.write(state(2, A, 3), ...entries);
+    follower.send('MsgAppResp', 2, {index: last});
+  }
+  a.send('MsgApp', 2, {commit: last});
+  start(C, [...BOOTSTRAP, state(2, NO_MEMBER, 3), ...entries]).send('MsgPreVote', 3);
+}
+
 const VIOLATIONS = {
   'election-safety': ({c, lead}) => lead(c, C, 2),
   'one-vote-per-term': ({b}) => b.send('MsgVoteResp', 2, {to: C}),
@@ -91,6 +105,7 @@ const VIOLATIONS = {
     lead(a, A, 3);
     a.send('MsgApp', 3, {commit: 4});
   },
+  'campaign-configuration': (members) => campaignWithout(2, members),
   'commit-monotonic': ({b}) => b.write(state(2, A, 2)),
 };
 
@@ -138,6 +153,7 @@ const CORRECT = {
     store(entry(4, 2), adding(D, 5, 2), entry(6, 2), entry(7, 2));
     for (const commit of [5, 6, 7]) a.send('MsgApp', 2, {commit});
   },
+  'a candidate is one change of the voters behind': (members) => campaignWithout(1, members),
   'a disk that has lied loses entries': ({start, commit, invariants}) => {
     commit();
     start(B, BOOTSTRAP, true);

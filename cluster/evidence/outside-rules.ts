@@ -2,9 +2,11 @@
 // rules of raft in checkers/. member-rules.ts does that for the model, after each step.
 // Both sources are late. The WAL shows the state after a batch of steps, and a new commit index only with the next
 // entry. A message can reach its socket after the WAL has moved on to a later term.
+
 import {NO_MEMBER} from '../../base/ids.ts';
 import {PromiseWatch} from '../../checkers/raft/durable-promises.ts';
 import type {RaftInvariants, RaftMemberWatch, RaftReader} from '../../checkers/raft/raft-invariants.ts';
+import {finding} from '../../history/findings/finding.ts';
 import type {HardState, Message} from '../../server-core/raftpb/types.ts';
 import {type AwaitedState, isCompaction} from './awaited-states.ts';
 import type {CommittedLog} from './committed-log.ts';
@@ -42,6 +44,8 @@ export class OutsideRules implements RaftReader {
   /** The newest term in which it has sent what only a leader sends. */
   ledTerm = 0;
   private commit = 0;
+  /** A leader may have told this process a commit index that its WAL does not show yet. */
+  private hasFollowed = false;
   private readonly parts: OutsideRulesParts;
   private readonly watch: RaftMemberWatch;
   private readonly promises: PromiseWatch;
@@ -113,6 +117,8 @@ export class OutsideRules implements RaftReader {
 
   sent(message: Message): void {
     const {type, term, from, to, reject} = message;
+    if (type === 'MsgPreVote' || type === 'MsgVote') this.campaigns();
+    else if (type === 'MsgAppResp' || type === 'MsgHeartbeatResp') this.hasFollowed = true;
     // A pre-vote carries a term that nobody has entered.
     if (this.isLost || term === 0 || type === 'MsgPreVote' || type === 'MsgPreVoteResp') return;
     this.watch.termSent(term);
@@ -120,6 +126,14 @@ export class OutsideRules implements RaftReader {
     else if (type === 'MsgVoteResp' && !reject) this.voteSent(term, to);
     else if (type === 'MsgAppResp' && !reject) this.ackSent(message);
     else if (OF_LEADERS.has(type)) this.led(message);
+  }
+
+  /** A member uses the voters of its commit index. */
+  private campaigns(): void {
+    const {identity: member, log, committed, invariants, hasLyingDisk} = this.parts;
+    if (this.isLost || this.hasFollowed || hasLyingDisk() || !committed.isWhole) return;
+    const count = committed.voterChangesAfter(this.commit, log);
+    if (count >= 2) invariants.report(finding('campaign-two-changes-behind', {member, commit: this.commit, count}));
   }
 
   private voteSent(term: number, candidate: string): void {

@@ -4,19 +4,17 @@ import {must} from '../../base/assert.ts';
 import type {Fiber} from '../../base/env/fiber.ts';
 import {MissingProgram} from '../../base/input-error.ts';
 import type {GoFrame} from '../../sim/function-traps.ts';
-import {shortName} from '../../sim/linux/executable/go-table.ts';
-import {COLLECT_PATH, type HeapReading, type Meter} from '../../sim/meter.ts';
+import type {HeapReading, Meter} from '../../sim/meter.ts';
+import {isOfEtcd} from '../evidence/go-stacks.ts';
 import {tapPeers} from '../evidence/peer-tap.ts';
 import {PEER_PORT} from '../members/member-program.ts';
 import type {VirtualMachines} from '../port.ts';
+import {collectGarbage} from './garbage.ts';
 import type {Hands} from './moves.ts';
 import {votersOf} from './reset.ts';
 
-/** Members need this for collect() and goroutines(). */
-export const METER_FLAGS = {'enable-pprof': 'true'} as const;
 /** Members probe each other with slow timers, which would fall into only some measurements. */
 const PROBE_BYTES_MAX = 1_000;
-const GOROUTINES_PATH = '/debug/pprof/goroutine?debug=1';
 
 export interface Reading {
   readonly atUs: number;
@@ -27,24 +25,6 @@ export interface Reading {
   /** Between members: the messages of raft, and their bytes with those of snapshots. */
   readonly messages: number;
   readonly sentBytes: number;
-}
-
-export interface Goroutines {
-  /** The innermost frame first. */
-  readonly stack: readonly GoFrame[];
-  readonly count: number;
-}
-
-/** go: printCountProfile in runtime/pprof. */
-function goroutinesIn(profile: string): Goroutines[] {
-  return [...profile.matchAll(/^(\d+) @.*\n((?:#.*\n)*)/gm)].map(([, count, lines = '']) => ({
-    count: Number(count),
-    stack: [...lines.matchAll(/^#\t\w+\t(\S+)\+0x\w+\t+(.*):(\d+)$/gm)].map(([, name = '', file = '', line]) => ({
-      name: shortName(name),
-      file,
-      line: Number(line),
-    })),
-  }));
 }
 
 export class Meters {
@@ -99,21 +79,16 @@ export class Meters {
   /** Makes each member collect its garbage. Throws InputError. */
   *collect(): Fiber<void> {
     for (const member of votersOf(this.hands.members))
-      if ((yield* this.get(COLLECT_PATH, member)) !== '')
+      if (!(yield* collectGarbage(this.hands.env, this.machines.machine(member))))
         throw new MissingProgram('etcdsim cannot make this binary collect its garbage');
   }
 
-  /** Throws InputError. */
-  *goroutines(): Fiber<Goroutines[]> {
-    const all: Goroutines[] = [];
-    for (const member of votersOf(this.hands.members))
-      all.push(...goroutinesIn(yield* this.get(GOROUTINES_PATH, member)));
-    return all;
-  }
-
-  private *get(path: string, member: string): Fiber<string> {
-    const end = yield* this.hands.requester.get(path, member);
-    if (end?.kind !== 'http' || end.status !== 200) throw new MissingProgram(`${member} has not served ${path}`);
-    return end.body;
+  /** The stack of each, the innermost frame first. Throws InputError. */
+  goroutines(): (readonly GoFrame[])[] {
+    return votersOf(this.hands.members).flatMap((member) => {
+      const all = this.machines.machine(member).inspector.process?.goroutines();
+      if (all === undefined) throw new MissingProgram(`etcdsim cannot read the goroutines of ${member}`);
+      return all.filter(isOfEtcd).map((one) => one.stack().filter(({name}) => !name.startsWith('runtime.')));
+    });
   }
 }

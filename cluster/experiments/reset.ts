@@ -133,7 +133,11 @@ function joined<T>({env}: Site, fiber: Fiber<T>): Fiber<T | undefined> {
 
 /** `used`: the RPCs of the last experiment. Returns the oldest revision of the next; undefined: the cluster is of no use. */
 export function* reset(site: Site, used: string): Fiber<number | undefined> {
-  if (!(yield* aside(site, lead(site)))) return undefined;
+  return (yield* aside(site, lead(site))) ? yield* empty(site, used) : undefined;
+}
+
+/** The same, whichever member leads. */
+export function* empty(site: Site, used: string): Fiber<number | undefined> {
   // An alarm can forbid the other changes. Without their keys, leases end sooner.
   if (ALARMS.after.test(used) && !(yield* remove(site, ALARMS))) return undefined;
   if ((yield* aside(site, ask(site, 'KV/DeleteRange', ALL_KEYS))) === undefined) return undefined;

@@ -103,6 +103,10 @@ function onMachines(fault: Exclude<Fault, ClientFault>, targets: Targets, scene:
       return onDisks(targets, {kind: 'slow', factor: fault.factor}, `${fault.factor} times as slow`, port);
     case 'stall-disk':
       return onDisks(targets, {kind: 'stalled'}, 'nothing returns', port);
+    case 'block-log': {
+      const drains = machinesOf(targets, port).map(({log}) => log.block());
+      return {detail: 'its log is not read', lift: () => releaseAll(drains)};
+    }
     case 'fsync-error':
       // The page cache drops the data that was not written. If a kernel keeps it, etcd starts again on pages that the
       // next power cut removes ("fsyncgate"): a WAL with a gap, which etcd correctly rejects. The fault atlas limits

@@ -18,6 +18,7 @@ const NEEDS: Readonly<Record<Fault['kind'], FaultNeed>> = {
   'power-off-before-fsync': 'machines',
   'slow-disk': 'machines',
   'stall-disk': 'machines',
+  'block-log': 'functions',
   'fsync-error': 'machines',
   'disk-full': 'machines',
   'bad-sectors': 'machines',
@@ -63,6 +64,7 @@ export function obstacleTo(fault: WantedFault, engine: Engine): string | undefin
   if (fault.kind === 'hold-message') return 'a held raft message needs the model seen from inside, or --binary';
   if (need === 'inside' || need === 'raft')
     return `waiting for the state '${fault.when?.state}' needs the model, seen from inside`;
+  if (fault.kind === 'block-log') return 'a blocked log needs --binary';
   if (need === 'functions') return 'a fault at a Go function needs --binary';
   if (need === 'failpointErrors') return 'a failpoint that returns an error needs the model';
   if (need === 'failpoints' && engine.clock === 'virtual') return 'failpoints need a binary that was built with gofail';

@@ -28,6 +28,7 @@ const TRAITS: Readonly<Record<Fault['kind'], Traits>> = {
   'power-off-before-fsync': {scope: 'etcd'},
   'slow-disk': {scope: 'anything', keepsPageCache: true},
   'stall-disk': {scope: 'anything', keepsPageCache: true},
+  'block-log': {scope: 'anything', keepsPageCache: true},
   'fsync-error': {scope: 'anything'},
   'disk-full': {scope: 'anything'},
   'bad-sectors': {scope: 'etcd'},

@@ -92,6 +92,7 @@ export const FAULT_SETTINGS = {
   'unknown-host': {},
   'slow-disk': {factor: setting(whole(1, 10_000), 100)},
   'stall-disk': {},
+  'block-log': {},
   'fsync-error': {},
   'disk-full': {},
   'bad-sectors': {file: dataFile, damage: setting(z.enum(SECTOR_DAMAGES), 'corrupt'), oneIn: odds},

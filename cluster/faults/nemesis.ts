@@ -21,6 +21,8 @@ export type Lift = () => void;
 export interface NemesisOptions extends FaultScene {
   /** Chooses the targets of a fault. */
   readonly random: Random;
+  /** Is told when a fault has been applied. */
+  readonly onFault?: (fault: Fault, targets: readonly string[]) => void;
 }
 
 export class Nemesis {
@@ -100,6 +102,7 @@ export class Nemesis {
     const awaited = this.awaited.get(fault);
     const facts = {fault: fault.kind, members: [...targets], ...settings, ...(awaited && {awaited})};
     this.hold(facts, fault.durationUs, liftEffect);
+    this.options.onFault?.(fault, targets);
   }
 
   /** Records a fault that has just been applied, and lifts it after its time or with all others. */

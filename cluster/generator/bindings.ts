@@ -104,6 +104,8 @@ function resolveReference(reference: Reference, bindings: Bindings, shared: Shar
       return bindings.leaders.get(reference.slot) ?? {name: 'nobody', key: 'nobody/1', rev: '1', lease: NO_LEASE};
     case 'repeat':
       return reference.text.repeat(reference.count);
+    case 'turn':
+      return reference.plus;
     case 'numbered':
       return `${reference.text}${bindings.numberedCount++}`;
   }

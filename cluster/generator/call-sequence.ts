@@ -34,6 +34,8 @@ export const referenceSchema = z.discriminatedUnion('$', [
   z.strictObject({$: z.literal('repeat'), text: z.string().max(16), count: z.int().min(0).max(REPEATED_MAX)}),
   // The text, followed by a number that no earlier request had.
   z.strictObject({$: z.literal('numbered'), text: z.string()}),
+  // Among the requests of one call with `times`, the first has `plus`, and each further one a number more.
+  z.strictObject({$: z.literal('turn'), plus: z.int()}),
 ]);
 
 export type Reference = Readonly<z.infer<typeof referenceSchema>>;

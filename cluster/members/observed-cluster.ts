@@ -4,7 +4,7 @@
 import type {Promised} from '../../base/env/sync.ts';
 import type {MemberId} from '../../base/ids.ts';
 import {switchedOff} from '../../history/exemptions.ts';
-import type {Finding} from '../../history/findings/finding.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {PendingWatches} from '../evidence/late-watches.ts';
 import {loggedMethod} from '../evidence/record-call.ts';
@@ -65,9 +65,18 @@ export abstract class ObservedCluster implements ClusterHistory, ClusterView {
     return {
       sent: (payload) => tap?.sent(payload),
       received: (payload) => tap?.received(payload),
-      malformed: (method, problem) =>
-        this.historyOf(member).recorder.unexpected(member, {method: loggedMethod(method), problem}),
+      malformed: (path, problem) => {
+        const {recorder} = this.historyOf(member);
+        const method = loggedMethod(path);
+        if (problem !== 'endless') return recorder.unexpected(member, {method, problem});
+        recorder.report(finding('stream-without-end', {...this.senderOf(member, method), method, atUs: this.nowUs()}));
+      },
     };
+  }
+
+  /** Who sends a stream of this method that comes from that host, as far as it can be seen. */
+  protected senderOf(host: string, _method: string): Pick<Finding, 'member' | 'program' | 'stack'> {
+    return {member: host};
   }
 
   protected memberSignalled(member: string, signal: Signal): void {

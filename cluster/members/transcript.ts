@@ -18,6 +18,9 @@ export interface TimedMessage {
 /** `aside`: etcdsim only looks at the cluster, waits for it, or executes a step. */
 export type Purpose = 'test' | 'aside';
 
+/** The machine that examines the processes after the history has ended. Its calls are in no transcript. */
+export const EXAMINER = 'examiner';
+
 const HOSTS_ASIDE: readonly string[] = ['status', 'end', 'end-of-run', 'final-read', 'operator', 'tools', 'faults'];
 
 interface Exchange {

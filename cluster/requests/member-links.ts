@@ -90,6 +90,11 @@ export class MemberLinks {
     for (const {endpoint, isStale} of this.links.values()) if (isStale) endpoint.close();
   }
 
+  closeAll(): void {
+    for (const {endpoint} of this.links.values()) endpoint.close();
+    this.links.clear();
+  }
+
   private usable(member: string): MemberLink {
     const known = this.links.get(member);
     if (known !== undefined && !known.isStale && known.endpoint.state !== 'failed') return known;

@@ -16,7 +16,7 @@ import type {ClusterPort} from '../port.ts';
 import type {CurrentStep} from '../steps/steps.ts';
 import {listIn} from './known-values.ts';
 import {apiCallsOf, type PlannedCall, type RequestGroup} from './request-schema.ts';
-import {Requester} from './requester.ts';
+import {Requester, type RequesterOptions} from './requester.ts';
 import {noTarget, noteUnsent, PAUSED, TOO_LATE, whyPending} from './unsent-requests.ts';
 
 /** The machine of the client. */
@@ -27,11 +27,13 @@ const REPEAT_US = 100_000;
 /** A request that has timed out can still take effect, so cleaning up is repeated until the run is over. */
 const CLEAN_UP_US = 200_000;
 
-export interface PlannedRequestsOptions {
+export interface PlannedRequestsOptions extends Pick<RequesterOptions, 'rude' | 'snapshotWindowBytes'> {
   readonly groups: readonly RequestGroup[];
   readonly port: ClusterPort;
   readonly members: Members;
   readonly intermediary?: Intermediary | undefined;
+  /** Is told when a member begins to get the calls of a group, and returns what is told when they have been sent. */
+  readonly onGroup?: ((calls: readonly PlannedCall[], member: string) => () => void) | undefined;
   readonly timeoutUs: number;
   readonly isHealed: () => boolean;
   readonly isOver: () => boolean;
@@ -108,8 +110,13 @@ export class PlannedRequests {
     for (;;) env.spawn('group', must(yield* until(this.due.receive), 'it is never closed')(requester, env));
   }
 
-  private *send(requester: Requester, {calls, roams}: RequestGroup, first: string): Fiber<void> {
-    if (roams === undefined) return yield* this.sendTo(requester, calls, first);
+  private *send(requester: Requester, {calls, roams}: RequestGroup, member: string): Fiber<void> {
+    const ended = this.options.onGroup?.(calls, member);
+    yield* roams === undefined ? this.sendTo(requester, calls, member) : this.roam(requester, calls, member);
+    ended?.();
+  }
+
+  private *roam(requester: Requester, calls: readonly PlannedCall[], first: string): Fiber<void> {
     const {port, members, isHealed, isPaused} = this.options;
     const {names} = members;
     for (const [index, call] of calls.entries()) {
@@ -121,7 +128,10 @@ export class PlannedRequests {
   private *sendTo(requester: Requester, calls: readonly PlannedCall[], member: string): Fiber<void> {
     const {port, isHealed, intermediary} = this.options;
     const unsent = yield* requester.sendAll(calls, member);
-    const why = intermediary === undefined ? `${member} took no connection` : `${intermediary.name} did not answer`;
+    const why =
+      intermediary === undefined || unsent[0]?.op === 'connect'
+        ? `${member} took no connection`
+        : `${intermediary.name} did not answer`;
     noteUnsent(port, unsent, isHealed() ? TOO_LATE : why);
   }
 

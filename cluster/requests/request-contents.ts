@@ -1,5 +1,5 @@
 // cluster/requests/request-contents.ts: what a request of a plan contains, and whether it writes.
-import {objectsIn, valuesNamed} from '../../base/nested-fields.ts';
+import {objectsIn, valuesNamed, withEachField} from '../../base/nested-fields.ts';
 import {isMethod, RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {type Reference, referenceSchema} from '../generator/call-sequence.ts';
 import {type Plain, sharedCodec} from '../generator/codec.ts';
@@ -11,6 +11,21 @@ export const referencesIn = (request: Plain | undefined): Reference[] =>
 /** The most repetitions of a text in the request; 0 if all its values are written out. */
 export const repetitionsIn = (request: Plain | undefined): number =>
   Math.max(0, ...referencesIn(request).map((one) => (one.$ === 'repeat' ? one.count : 0)));
+
+/** Each request of a call with `times`. */
+export function turnsOf<Call extends ApiCall>(call: Call): Call[] {
+  const {times = 1, request} = call;
+  const counts = referencesIn(request).some((one) => one.$ === 'turn');
+  const inTurn =
+    (turn: number) =>
+    (_name: string, field: unknown): unknown => {
+      const reference = referenceSchema.safeParse(field).data;
+      return reference?.$ === 'turn' ? reference.plus + turn : field;
+    };
+  return Array.from({length: times}, (_, turn) =>
+    counts ? {...call, request: withEachField(request, inTurn(turn))} : call,
+  );
+}
 
 /** Does a transaction have such an operation, in any branch and at any depth? */
 export const hasOperation = (request: Plain | undefined, kind: 'request_put' | 'request_delete_range'): boolean =>

@@ -89,6 +89,7 @@ function valueProblems(value: Plain, field: FieldShape, at: string): Problem[] {
 const REFERENCE_KINDS: Readonly<Record<string, readonly string[]>> = {
   lease: ['int64'],
   rev: ['int64'],
+  turn: ['int64'],
   member: ['uint64'],
   added: ['uint64'],
   url: ['string'],

@@ -8,6 +8,8 @@ import {CALLERS} from '../generator/call-sequence.ts';
 import {HOUR_US, TIME_US_MAX, whole} from '../setup/limits.ts';
 
 const TIMES_MAX = 10_000;
+const REPEATS_MAX = 100_000_000;
+const bytes = z.string().regex(/^[^\u0100-\uffff]*$/, 'write one character up to \\u00ff for each byte');
 const slot = whole(0, 999);
 const rpc = z.string().meta({examples: ['KV/Put', 'Watch/Watch']});
 
@@ -38,9 +40,15 @@ export const callSchema = z.discriminatedUnion('op', [
       'one request; times: so many at once; timeoutUs: the client cancels it then; detached: the next call does not wait for it',
     ),
   z
-    .strictObject({op: z.literal('send'), ...message, stream: slot, windowBytes: whole(1, 1_000_000_000).optional()})
+    .strictObject({
+      op: z.literal('send'),
+      ...message,
+      stream: slot,
+      times: whole(1, TIMES_MAX).optional(),
+      windowBytes: whole(1, 1_000_000_000).optional(),
+    })
     .describe(
-      'a message on this stream of the member, which is opened if necessary; with windowBytes, the client then takes only that much until a `read`',
+      'a message on this stream of the member, which is opened if necessary; times: so many in a row; with windowBytes, the client then takes only that much until a `read`',
     ),
   z
     .strictObject({op: z.literal('read'), rpc, stream: slot, bytes: whole(1, 1_000_000_000)})
@@ -49,6 +57,17 @@ export const callSchema = z.discriminatedUnion('op', [
     .strictObject({op: z.literal('close'), rpc, stream: slot, how: z.enum(['half', 'cancel'])})
     .describe('the client ends its side of a stream, or cancels the stream'),
   z.strictObject({op: z.literal('http'), path: z.string().startsWith('/')}).describe('GET on the client port'),
+  z
+    .strictObject({
+      op: z.literal('connect'),
+      listener: z.enum(['client', 'http', 'peer', 'metrics']),
+      tls: z.enum(['none', 'h2', 'http/1.1']).optional(),
+      sends: z.array(z.union([bytes, z.strictObject({text: bytes.min(1).max(100), count: whole(1, REPEATS_MAX)})])),
+      then: z.enum(['read', 'ignore', 'close', 'reset']),
+    })
+    .describe(
+      'only for --binary: a new connection sends these bytes, and then reads all responses, ignores them, or ends; tls: to the listener with TLS, after a handshake for this protocol',
+    ),
   z.strictObject({op: z.literal('sleep'), us: whole(1, HOUR_US)}).describe('a pause before the next call'),
 ]);
 
@@ -71,11 +90,13 @@ export type CallOf<Op extends PlannedCall['op']> = Extract<PlannedCall, {op: Op}
 export type ApiCall = CallOf<'call' | 'send'>;
 export type RequestGroup = z.infer<typeof requestGroupSchema>;
 
+type WithCalls = {readonly calls: readonly PlannedCall[]};
+
 export const isApiCall = (call: PlannedCall): call is ApiCall => call.op === 'call' || call.op === 'send';
 
-export const apiCallsOf = (groups: readonly RequestGroup[] = []): ApiCall[] =>
+export const apiCallsOf = (groups: readonly WithCalls[] = []): ApiCall[] =>
   groups.flatMap(({calls}) => calls.filter(isApiCall));
 
 /** How many messages the groups send to one member each. */
-export const requestCountOf = (groups: readonly RequestGroup[] = []): number =>
-  apiCallsOf(groups).reduce((count, call) => count + (call.op === 'call' ? (call.times ?? 1) : 1), 0);
+export const requestCountOf = (groups: readonly WithCalls[] = []): number =>
+  apiCallsOf(groups).reduce((count, call) => count + (call.times ?? 1), 0);

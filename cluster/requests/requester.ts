@@ -1,4 +1,5 @@
 // cluster/requests/requester.ts: the client that sends the calls of a plan, each to the member that it is meant for.
+
 import type {Env} from '../../base/env/env.ts';
 import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
 import type {ClientStream} from '../../server-core/client/client-stream.ts';
@@ -6,13 +7,16 @@ import type {CallEnd} from '../../server-core/client/endpoint.ts';
 import {RPCS} from '../../server-core/etcdserverpb/rpc.ts';
 import {ERR_AUTH_FAILED} from '../../server-core/rpctypes/errors.ts';
 import type {HttpRequest} from '../../server-core/v2api/http.ts';
-import {type Fields, NEEDS_TOKEN} from '../generator/bindings.ts';
+import {type Fields, fieldsOf, NEEDS_TOKEN, textOf} from '../generator/bindings.ts';
 import type {Intermediary} from '../intermediary/intermediary.ts';
 import type {ClusterPort} from '../port.ts';
 import {certificateTokenOf} from '../tls/driver-tls.ts';
 import {KnownValues, namesMember, type PreparedCall} from './known-values.ts';
 import {type MemberLink, MemberLinks} from './member-links.ts';
+import {turnsOf} from './request-contents.ts';
 import {type ApiCall, type CallOf, isApiCall, type PlannedCall} from './request-schema.ts';
+import {namesIdentity} from './rude-bytes.ts';
+import type {RudeConnections} from './rude-connections.ts';
 import {WatchCreations} from './watch-creations.ts';
 
 /** More than any run sends on one stream. */
@@ -27,6 +31,10 @@ export interface RequesterOptions {
   readonly intermediary?: Intermediary | undefined;
   /** Only calls to an address of the intermediary go through it. Default: all do. */
   readonly takesAddresses?: boolean;
+  /** A member can then send only that much of a snapshot ahead. Absent: any amount. */
+  readonly snapshotWindowBytes?: number | undefined;
+  /** Absent: connections with plain bytes cannot be made. */
+  readonly rude?: RudeConnections | undefined;
 }
 
 export interface Answer {
@@ -70,7 +78,9 @@ export class Requester {
       if (call.op === 'sleep') yield* sleepUs(env.clock, call.us);
       else if (call.op === 'read') links.existing(member)?.streams.get(keyOf(call))?.credit(call.bytes);
       else if (call.op === 'close') this.close(call, member);
-      else {
+      else if (call.op === 'connect') {
+        if (!(yield* this.connect(call, target))) return calls.slice(at);
+      } else {
         if (isApiCall(call) && !known.hasMembers && namesMember(call.request))
           yield* this.ask({op: 'call', rpc: 'Cluster/MemberList'}, member);
         const link = yield* links.connected(member);
@@ -78,7 +88,7 @@ export class Requester {
         if (link === undefined || isHealed()) return calls.slice(at);
         if (call.op === 'http') link.endpoint.http('GET', call.path);
         else if (call.op === 'send') {
-          if (!(yield* this.sendInTurn(call, link))) return calls.slice(at);
+          for (const one of turnsOf(call)) if (!(yield* this.sendInTurn(one, link))) return calls.slice(at);
         } else yield* this.call(call, member);
       }
       if (isHealed()) return calls.slice(at + 1);
@@ -96,6 +106,11 @@ export class Requester {
 
   closeStale(): void {
     this.links.closeStale();
+  }
+
+  /** A later call makes a new connection. */
+  disconnect(): void {
+    this.links.closeAll();
   }
 
   /** One call. Like clientv3, it gets a new token if necessary. Returns what decodes the response; undefined: it has failed. */
@@ -141,10 +156,25 @@ export class Requester {
     return (yield* this.links.connected(member))?.endpoint.openHttp(request);
   }
 
+  /** False: the member has taken no connection. */
+  private *connect(call: CallOf<'connect'>, member: string): Fiber<boolean> {
+    const {rude} = this.options;
+    if (rude === undefined) return false;
+    const status = namesIdentity(call) ? (yield* this.ask({op: 'call', rpc: 'Maintenance/Status'}, member))?.() : {};
+    if (status === undefined) return false;
+    const hexadecimal = (field: string): string => BigInt(textOf(fieldsOf(status['header'])?.[field])).toString(16);
+    const identities = {
+      cluster: hexadecimal('cluster_id'),
+      member: hexadecimal('member_id'),
+      version: textOf(status['version']),
+    };
+    return yield* rude.connect(this.env, call, member, identities);
+  }
+
   private *call(call: CallOf<'call'>, member: string): Fiber<void> {
     const {times = 1, detached = false} = call;
     if (times === 1 && !detached) return void (yield* this.ask(call, member));
-    const sent = Array.from({length: times}, () => this.env.spawn(call.rpc, this.ask(call, member)));
+    const sent = turnsOf(call).map((one) => this.env.spawn(call.rpc, this.ask(one, member)));
     if (!detached) for (const {ended} of sent) yield* until(ended);
   }
 
@@ -170,7 +200,8 @@ export class Requester {
     {method, request, metadata}: PreparedCall,
     {endpoint}: MemberLink,
   ): Fiber<Answer> {
-    const stream = endpoint.openStream(method, metadata);
+    const windowBytes = call.rpc === 'Maintenance/Snapshot' ? this.options.snapshotWindowBytes : undefined;
+    const stream = endpoint.openStream(method, metadata, windowBytes);
     if (stream === undefined) return {end: undefined};
     const messages: object[] = [];
     stream.send(request);
@@ -180,6 +211,7 @@ export class Requester {
       const next = yield* select(this.env, {event: stream.receive, late});
       if (next.kind === 'event' && next.value.kind === 'message') {
         messages.push(next.value.message);
+        if (windowBytes !== undefined) stream.credit(RPCS[method].response.encode(next.value.message).length);
         continue;
       }
       stream.cancel();

@@ -4,7 +4,7 @@ import {groupBy} from '../../base/group-by.ts';
 import {NEMESIS, noteOf, notesAbout} from '../../history/notes.ts';
 import type {TimelineEvent} from '../../history/timeline.ts';
 import type {ClusterPort} from '../port.ts';
-import type {PlannedCall, RequestGroup} from './request-schema.ts';
+import {isApiCall, type PlannedCall, type RequestGroup} from './request-schema.ts';
 
 export const TOO_LATE = 'the phase with faults ended first';
 export const PAUSED = 'the operator had paused the traffic';
@@ -22,8 +22,8 @@ export function whyPending({atUs, when, target}: RequestGroup, nowUs: number): s
 }
 
 function countOf(call: PlannedCall): number {
-  if (call.op === 'call') return call.times ?? 1;
-  return call.op === 'send' || call.op === 'http' ? 1 : 0;
+  if (isApiCall(call)) return call.times ?? 1;
+  return call.op === 'connect' || call.op === 'http' ? 1 : 0;
 }
 
 /** Pauses, and what a client does with its streams, are no requests. */

@@ -18,6 +18,7 @@ import {clientPayloadOf} from '../../server-core/api/payloads.ts';
 import {isV2Only} from '../../server-core/release/released.ts';
 import {LISTENER_PORTS, otherPortsOf} from '../../server-core/server/listeners.ts';
 import type {EtcdServer} from '../../server-core/server/server.ts';
+import type {Goroutine} from '../../sim/inspection.ts';
 import type {KernelEvent} from '../../sim/kernel.ts';
 import type {Machine} from '../../sim/machine.ts';
 import type {ProcessEnd} from '../../sim/process.ts';
@@ -26,6 +27,7 @@ import {BinaryProgram} from '../binary/binary-program.ts';
 import {BinaryView} from '../binary/binary-view.ts';
 import {takeView} from '../binary/current-view.ts';
 import type {ClientExchanges} from '../evidence/client-exchanges.ts';
+import {goroutinesText, handles, stuckGoroutines} from '../evidence/go-stacks.ts';
 import {ProgramActivity} from '../evidence/program-activity.ts';
 import {RaftMessages} from '../evidence/raft-messages.ts';
 import {isScratchFile} from '../faults/file-roles.ts';
@@ -40,7 +42,7 @@ import {
 import {type MembersView, ObservedCluster} from '../members/observed-cluster.ts';
 import {OutsideView} from '../members/outside-view.ts';
 import {testerFailure} from '../members/process-failure.ts';
-import type {Transcript} from '../members/transcript.ts';
+import {EXAMINER, type Transcript} from '../members/transcript.ts';
 import type {InsideView} from '../model/inside-view.ts';
 import {ModelProgram} from '../model/model-program.ts';
 import type {SimulatedOptions} from '../model/simulated-options.ts';
@@ -58,7 +60,7 @@ import type {
 } from '../port.ts';
 import {listenersOfStart} from '../setup/start-flags.ts';
 import type {MemberState} from '../setup/states.ts';
-import {type PayloadTap, withWireProtocols} from '../wire/wire-network.ts';
+import {bothTaps, type PayloadTap, withWireProtocols} from '../wire/wire-network.ts';
 
 const MACHINE_ADDRESS = new RegExp(`^m\\d+:${CLIENT_PORT}$`);
 
@@ -81,6 +83,8 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   readonly inside: InsideView | undefined;
   protected readonly view: MembersView;
   readonly binaries: BinaryProgram | undefined;
+  /** Gives each new connection to a binary one more tap. */
+  responseTapOf: ((member: string) => PayloadTap) | undefined;
   private readonly etcd: MemberProgram;
   private readonly options: SimulatedOptions;
   private readonly members = new Map<string, Machine>();
@@ -202,14 +206,27 @@ export class SimulatedCluster extends ObservedCluster implements ClusterPort, Pr
   /** For a new connection of a client to a binary, whose responses are compared with the model. */
   tapOf(member: string, host = PROGRAM, address = ''): PayloadTap | undefined {
     if (!(this.view instanceof BinaryView)) return undefined;
-    const compared = this.view.tapOf(member);
+    const documented = this.members.has(member) ? this.responseTapOf?.(member) : undefined;
+    const compared = bothTaps(this.view.tapOf(member), documented);
     const program = this.recorder.through?.program;
     // A call through an intermediary is transcribed once, at its caller.
-    const transcript = program !== undefined && host === PROGRAM ? undefined : this.options.transcript;
+    const isLeftOut = host === EXAMINER || (program !== undefined && host === PROGRAM);
+    const transcript = isLeftOut ? undefined : this.options.transcript;
     return this.recordingMalformed(
       member,
       transcript?.tap(host, member === program ? hostOf(address) : member, this.nowUs, compared) ?? compared,
     );
+  }
+
+  /** A proxy only passes on what a member sends. */
+  protected override senderOf(host: string, method: string): Pick<Finding, 'member' | 'program' | 'stack'> {
+    const goroutinesOf = (name: string): readonly Goroutine[] =>
+      this.sim.machine(name).inspector.process?.goroutines() ?? [];
+    const member = this.members.has(host)
+      ? host
+      : this.serving.find((name) => goroutinesOf(name).some(handles(method)));
+    if (member === undefined) return {program: host};
+    return {member, stack: goroutinesText(stuckGoroutines(goroutinesOf(member), handles(method)))};
   }
 
   /** The member that serves clients at this address, if any. */

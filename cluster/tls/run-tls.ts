@@ -1,5 +1,6 @@
 // cluster/tls/run-tls.ts: executes the field `tls` of a plan: it gives the members their flags and files, makes the
 // changes at their times, and sends the callers once more when all faults have ended.
+
 import {assert} from '../../base/assert.ts';
 import {noteOf} from '../../history/notes.ts';
 import {WALL_EPOCH_US} from '../../sim/clock.ts';
@@ -16,6 +17,7 @@ import {listenersOf} from './listeners.ts';
 import {CALLER_TIMEOUT_MS, Rounds} from './rounds.ts';
 import {folderOf, plainListenersOf, tlsFlagsOf} from './tls-flags.ts';
 import {CALLER_NAMES, type CertificateFault, type Tls, type TlsChange} from './tls-schema.ts';
+import {Tunnel} from './tunnel.ts';
 
 interface TlsScene {
   readonly port: ClusterPort;
@@ -43,6 +45,7 @@ export function startTls(tls: Tls, scene: TlsScene): RunTls | undefined {
 export class RunTls implements MemberTls {
   /** Flags for the start of each member, from which the cluster learns where its own tools find HTTP. */
   readonly plainListeners: Readonly<Record<string, string>>;
+  readonly tunnel: Tunnel;
   private readonly tls: Tls;
   private readonly scene: TlsScene;
   private readonly holders: Holders;
@@ -57,6 +60,7 @@ export class RunTls implements MemberTls {
     this.scene = scene;
     this.holders = holders;
     this.plainListeners = plainListenersOf(tls);
+    this.tunnel = new Tunnel({tls, port, holders, release});
     const events = () => [...port.recorder.timeline, ...nemesis.unfinished];
     this.rounds = new Rounds({tls, port, holders, release, events});
     for (const change of tls.changes ?? []) port.at(change.atUs, () => this.isHealed || this.make(change));

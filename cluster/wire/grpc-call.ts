@@ -67,13 +67,17 @@ export function errorOfReset(code: number): RpcError {
   return rpcError(status, `stream terminated by RST_STREAM with error code: ${name}`);
 }
 
-/** `unrequested`: a second message for a unary call. `undecodable`: also none at all. */
-export type MessageProblem = 'unrequested' | 'undecodable';
+/** `unrequested`: a second message for a unary call. `undecodable`: also none at all. `endless`: the same one again and again. */
+export type MessageProblem = 'unrequested' | 'undecodable' | 'endless';
+
+/** Each message of a stream with one request must bring it forward, so this many equal ones in a row show that it never ends. */
+const EQUAL_MESSAGES_MAX = 100;
 
 /** As grpc-go ends such a call. */
 export const ERROR_OF_PROBLEM: Readonly<Record<MessageProblem, RpcError>> = {
   unrequested: rpcError('Internal', 'the server sent more than one response message'),
   undecodable: rpcError('Internal', 'the server sent no response message that can be decoded'),
+  endless: rpcError('Canceled', 'the server sent the same message again and again'),
 };
 
 /** Undefined: the message is damaged. */
@@ -109,6 +113,7 @@ export class GrpcCall implements StreamListener {
   /** Who sends bytes gets bytes. */
   private isRaw = false;
   private keepsOriginals = false;
+  private last: {readonly encoded: Uint8Array; count: number} | undefined;
   /** Bytes of messages that the client is willing to take; undefined if it takes everything. */
   private creditBytes: number | undefined;
   /** What the server may still send, if there is a limit. */
@@ -197,12 +202,21 @@ export class GrpcCall implements StreamListener {
     const message = this.isRaw ? bytesMessage(encoded) : responseIn(this.rpc, encoded);
     if (message === undefined) return this.reject('undecodable');
     if (this.response !== undefined) return this.reject('unrequested');
+    if (this.rpc.kind === 'server-stream' && this.repetitionsOf(encoded) >= EQUAL_MESSAGES_MAX)
+      return this.reject('endless');
     if (this.isUnary) this.response = this.keepsOriginals ? withOriginal(message, encoded) : message;
     else if (this.creditBytes === undefined) this.deliver({kind: 'message', id, message});
     else {
       this.creditBytes -= encoded.length;
       this.deliver({kind: 'message', id, message, encoded});
     }
+  }
+
+  private repetitionsOf(encoded: Uint8Array): number {
+    const {last} = this;
+    const isSame = last?.encoded.length === encoded.length && last.encoded.every((byte, at) => byte === encoded[at]);
+    this.last = isSame ? last : {encoded, count: 0};
+    return ++this.last.count;
   }
 
   private reject(problem: MessageProblem): void {

@@ -26,6 +26,20 @@ export interface PayloadTap {
   malformed?(method: Method, problem: MessageProblem): void;
 }
 
+export function bothTaps(first: PayloadTap | undefined, second: PayloadTap | undefined): PayloadTap | undefined {
+  if (first === undefined || second === undefined) return first ?? second;
+  return {
+    sent: (payload) => {
+      first.sent(payload);
+      second.sent(payload);
+    },
+    received: (payload) => {
+      first.received(payload);
+      second.received(payload);
+    },
+  };
+}
+
 /**
  * The same environment, in which each dialled connection speaks the protocols of etcd's client port. `isHttpOnly`: no
  * gRPC is served at that address. `tokenFor`: for calls that have none.
@@ -38,6 +52,7 @@ export function withWireProtocols(
 ): Env {
   const network: Network = {
     host: env.network.host,
+    carrier: env.network,
     listen: (port) => env.network.listen(port),
     *dial(address, timeoutUs) {
       const socket = yield* env.network.dial(address, timeoutUs);

@@ -6,6 +6,7 @@ import {EXPERIMENTS} from '../../cluster/experiments/experiment-schema.ts';
 import {heldStacksOf} from '../../cluster/experiments/line-traps.ts';
 import {Transcript} from '../../cluster/members/transcript.ts';
 import {clientOf, type VirtualEngine, virtualEngineOf} from '../../history/engine.ts';
+import {checkNamed} from '../../history/findings/checks.ts';
 import {isRace} from '../../history/findings/data-race.ts';
 import type {Finding} from '../../history/findings/finding.ts';
 import {namesOfReleases} from '../../history/overrides.ts';
@@ -135,6 +136,8 @@ function obstacleIn(record: RunRecord, {starts, calls}: Transcript, finding: Fin
   if (finding.check === 'program' && clientOf(virtualEngineOf(record)) !== undefined)
     return 'it is your program that has failed';
   if (isRace(finding)) return 'a data race shows in no response';
+  if (checkNamed(finding.check).needs === 'functions')
+    return 'they compare only responses, and this failure needs a look at the process';
   if (finding.check === 'tls') return 'it needs certificates, which only the replay makes';
   if (record.through === 'clientv3' && needsIntermediary(finding))
     return 'they send plain gRPC, and this failure needs the Go client. In the steps below, an application makes each request with the matching method of clientv3';

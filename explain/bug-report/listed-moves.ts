@@ -5,6 +5,7 @@ import {fieldsOf} from '../../cluster/generator/bindings.ts';
 import type {Reference} from '../../cluster/generator/call-sequence.ts';
 import type {Plain} from '../../cluster/generator/codec.ts';
 import type {ApiCall, PlannedCall} from '../../cluster/requests/request-schema.ts';
+import {describeConnection} from '../../cluster/requests/rude-bytes.ts';
 
 const TEXT_LENGTH_MAX = 60;
 
@@ -27,6 +28,8 @@ function referenceText(reference: Reference): string {
       return `member ${reference.slot}`;
     case 'repeat':
       return `${reference.count} times ${JSON.stringify(reference.text)}`;
+    case 'turn':
+      return `${reference.plus}, and one more each time`;
     case 'numbered':
       return `${JSON.stringify(reference.text)} and a new number`;
     default:
@@ -48,7 +51,11 @@ function valueText(value: Plain): string {
 function optionsOf(call: ApiCall): string[] {
   const own =
     call.op === 'send'
-      ? [`on stream ${call.stream}`, call.windowBytes && `the client takes only ${call.windowBytes} bytes`]
+      ? [
+          `on stream ${call.stream}`,
+          call.times && `${call.times} in a row`,
+          call.windowBytes && `the client takes only ${call.windowBytes} bytes`,
+        ]
       : [
           call.times && `${call.times} at once`,
           call.timeoutUs && `cancelled after ${msText(call.timeoutUs)}`,
@@ -65,6 +72,8 @@ function callText(call: PlannedCall): string {
       return `wait ${msText(call.us)}`;
     case 'http':
       return `GET ${call.path}`;
+    case 'connect':
+      return `${describeConnection(call)}: ${valueText(call.sends)}`;
     case 'read':
       return `take ${call.bytes} bytes from stream ${call.stream} of ${call.rpc}`;
     case 'close':

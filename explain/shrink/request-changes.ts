@@ -46,13 +46,14 @@ const OPTIONS: readonly string[] = ['times', 'timeoutUs', 'detached', 'requireLe
 /** Each has one change, except the first ones, which try to do without most of the call. */
 export function simplerCalls(call: PlannedCall): PlannedCall[] {
   if (call.op === 'sleep') return call.us > 2_000 ? [{...call, us: Math.round(call.us / 4)}] : [];
+  if (call.op === 'connect') return call.sends.map((_, at) => ({...call, sends: call.sends.toSpliced(at, 1)}));
   if (!isApiCall(call)) return [];
   const {request = {}, rpc} = call;
   const entries = Object.entries(call);
   const withoutOne = OPTIONS.filter((name) => name in call).map(
     (name) => Object.fromEntries(entries.filter(([other]) => other !== name)) as PlannedCall,
   );
-  const times = call.op === 'call' ? (call.times ?? 1) : 1;
+  const {times = 1} = call;
   // The least number that fills a log or a batch with one seed is too small for others.
   const fewer = [2, Math.ceil(times / 2), ...(times <= FEW_TIMES ? [times - 1] : [])].filter(
     (count) => count > 1 && count < times,

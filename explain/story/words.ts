@@ -27,6 +27,7 @@ const FAULTS: Readonly<Record<string, FaultWords>> = {
   function: ['fault at a function', 'waits for a call of a function', 'wait for a call of a function'],
   stalls: ['stalled goroutines', 'has goroutines that stall', 'have goroutines that stall'],
   'slow-disk': ['slow disk', 'has a slow disk', 'have slow disks'],
+  'block-log': ['blocked log', 'has a log that nobody reads', 'have logs that nobody reads'],
   'stall-disk': ['disk stall', 'has a disk that does not answer', 'have disks that do not answer'],
   'fsync-error': ['fsync error', 'gets an error from fsync', 'get errors from fsync'],
   'disk-full': ['full disk', 'has a full disk', 'have full disks'],

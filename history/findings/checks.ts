@@ -1,12 +1,14 @@
 // history/findings/checks.ts: the one table of checks. Code that treats checks differently reads a column of it, and
 // never guesses from a name. Records and users' accept lists contain the names, so a released name never changes.
+
 import {type Check, checksWith, type Harm} from './checks/check.ts';
 import {CLIENT_CHECKS} from './checks/clients.ts';
 import {CLUSTER_CHECKS} from './checks/cluster.ts';
+import {PROCESS_CHECKS} from './checks/processes.ts';
 import {RAFT_CHECKS} from './checks/raft.ts';
 
 /** The checks that judge etcd. */
-export const ETCD_CHECKS = {...RAFT_CHECKS, ...CLIENT_CHECKS, ...CLUSTER_CHECKS};
+export const ETCD_CHECKS = {...RAFT_CHECKS, ...CLIENT_CHECKS, ...CLUSTER_CHECKS, ...PROCESS_CHECKS};
 
 const NO_GUARANTEE: Check = checksWith({
   topic: 'other',

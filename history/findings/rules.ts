@@ -17,6 +17,7 @@ import {MIGRATION_RULES} from './rules/migration.ts';
 import {MODEL_RULES} from './rules/model.ts';
 import {OPERATOR_RULES} from './rules/operator.ts';
 import {ORDER_RULES} from './rules/order.ts';
+import {PROCESS_RULES} from './rules/processes.ts';
 import {PROGRAM_TRAFFIC_RULES} from './rules/program-traffic.ts';
 import {PROTOCOL_RULES} from './rules/protocol.ts';
 import {RAFT_RULES} from './rules/raft.ts';
@@ -53,6 +54,7 @@ export const RULES = {
   ...EXPERIMENT_RULES,
   ...CLIENT_RULES,
   ...CLIENT_PACKAGE_RULES,
+  ...PROCESS_RULES,
 };
 
 export type RuleName = keyof typeof RULES;

@@ -61,7 +61,7 @@ export interface ResultLine {
   /** Of a run of a campaign: one difference from the model for each signature. */
   readonly differences?: readonly Identity[];
   /** About the requests of the user's program: the first of each rule. */
-  readonly warnings?: readonly Pick<Identity, 'rule' | 'message'>[];
+  readonly warnings?: readonly Pick<Identity, 'rule' | 'detail' | 'message'>[];
   /** Of a campaign with a baseline: it has executed changed code, or nobody knows which code has changed. */
   readonly executesChange?: boolean;
   /** If the baseline has made the same run. */
@@ -83,8 +83,8 @@ export function lineOf(result: JobResult, reproduce?: string): ResultLine {
   const {scenario, seed, verdict, releases, digest, eventCount} = result;
   const head = {run: `${scenario}/${seed}`, verdict};
   const warnings = (result.warnings ?? [])
-    .filter((one, at, all) => all.findIndex(({rule}) => rule === one.rule) === at)
-    .map(({rule, message}) => ({rule, message}));
+    .filter((one, at, all) => all.findIndex(({rule, detail}) => rule === one.rule && detail === one.detail) === at)
+    .map(({rule, detail, message}) => ({rule, ...(detail !== undefined && {detail}), message}));
   const tail = {
     releases,
     digest,

@@ -146,9 +146,10 @@ export class Tally {
       this.experiments.add(line.experiments);
       for (const name of this.experiments.executed) this.called.add(name);
     }
-    for (const {rule, message} of line.warnings ?? []) {
-      const first = this.warned.get(rule) ?? {rule, message, run: `${listedName(scenario)} seed ${seed}`, runCount: 0};
-      this.warned.set(rule, {...first, runCount: first.runCount + 1});
+    for (const {rule, detail, message} of line.warnings ?? []) {
+      const key = [rule, detail].join();
+      const first = this.warned.get(key) ?? {rule, message, run: `${listedName(scenario)} seed ${seed}`, runCount: 0};
+      this.warned.set(key, {...first, runCount: first.runCount + 1});
     }
     if (details !== undefined) this.addStatistics(row, details.result);
     if (line.accepted === true) {

@@ -5,7 +5,7 @@ import {expect, onTestFinished, test} from 'vitest';
 import {buildOverride} from '../../history/overrides.ts';
 import {releasesOf} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
-import {withoutChangeStalls} from '../../scenarios/search/change-stalls.ts';
+import {withChangeStalls, withoutChangeStalls} from '../../scenarios/search/change-stalls.ts';
 import {readStoredPlans, storePlans} from '../state/stored-plans.ts';
 import {fakeSpec} from '../testing/fake-shards.ts';
 import {aimedJob, jobsWithFolders, measuredJob} from './campaign-jobs.ts';
@@ -51,14 +51,17 @@ test('after a change, every second run of the search stalls in it, also on a wor
 
 test('an aimed run has the smallest batches in the changed package', () => {
   const overrides = [buildOverride('3.6.14', {file: 'etcd', sha256: '0', version: '3.6.14'})];
-  const spec = fakeSpec({
-    overrides,
-    nightlyChange: {changed: ['backend.defragdb'], stallLines: ['storage/backend/backend.go:7']},
-  });
-  const jobOf = jobsWithFolders(spec, {out: 'out', local: {}, stored: []});
-  const limitOf = (seed) =>
-    planOf('search', jobOf({scenario: 'search', seed})).cluster.goVariables?.['backend.defragLimit'];
-  expect([2, 4, 6].map(limitOf)).toEqual([10, 10, 10]);
+  const thresholds = new Map([
+    ['backend.defragLimit', [10, 30]],
+    ['mvcc.chanBufLen', [1, 4]],
+  ]);
+  const plan = withChangeStalls(
+    planOf('search', {seed: 2, overrides}),
+    ['storage/backend/backend.go:7'],
+    2,
+    thresholds,
+  );
+  expect(plan.cluster.goVariables).toEqual({'backend.defragLimit': 10});
 });
 
 test('most runs of the search go through a changed package of the client, and half of those stall in it', () => {

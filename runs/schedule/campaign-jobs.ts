@@ -10,6 +10,7 @@ import {type Plan, releasesOf} from '../../scenarios/plan/plan.ts';
 import {missingIntermediary} from '../../scenarios/plan/setup-problem.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import {withChangeStalls, withIntermediaryStalls} from '../../scenarios/search/change-stalls.ts';
+import {thresholdsOf} from '../../scenarios/search/space/thresholds.ts';
 import type {Job} from '../jobs/job.ts';
 import {jobOf, type LocalFiles} from '../local-files.ts';
 import {folderOfRun} from '../output/result-store.ts';
@@ -49,7 +50,7 @@ export function aimedJob(spec: CampaignSpec, run: RunKey, job: Job, out = ''): J
   if (through !== undefined) return jobWithPlan(job, through, out, run);
   const lines = stallLinesIn(spec);
   if (run.scenario !== SEARCH || lines.length === 0 || roundOf(spec, run) % 2 === 0) return job;
-  const plan = withChangeStalls(planOf(SEARCH, job), lines, run.seed);
+  const plan = withChangeStalls(planOf(SEARCH, job), lines, run.seed, thresholdsOf(engineOf(job)));
   return plan === undefined ? job : jobWithPlan(job, plan, out, run);
 }
 

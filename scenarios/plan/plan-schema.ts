@@ -128,6 +128,12 @@ export const planSchema = z.strictObject({
   tls: tlsSchema
     .optional()
     .describe('only for --binary: the members also listen with TLS, and callers check whom they serve'),
+  checksProcesses: z
+    .boolean()
+    .optional()
+    .describe(
+      'only for --binary: the processes are also checked for leaks, hangs, recovered panics and their limits, most of that after the end of the history',
+    ),
   subset: z
     .array(z.string())
     .optional()

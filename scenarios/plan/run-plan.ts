@@ -34,6 +34,7 @@ import type {TraceLine} from '../../sim/trace.ts';
 import type {World} from '../../sim/world.ts';
 import {undrawnTraffic} from '../search/undrawn.ts';
 import {runDiscoveryCluster, startProxy} from './discovery-cluster.ts';
+import {examined} from './examination.ts';
 import {checkpointsOf} from './lease-checkpoints.ts';
 import type {Plan} from './plan.ts';
 import {releasesOf} from './plan.ts';
@@ -114,7 +115,7 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
   const {digest, eventCount} = port.fingerprint;
   // The record must name its engine, so that it can be repeated.
   const {overrides = overridesFor(port.engine)} = options;
-  const record = recordOf(
+  const judged = recordOf(
     run,
     plan,
     {...options, overrides},
@@ -126,6 +127,10 @@ function runOn(port: SimulatedCluster, plan: Plan, options: RunOptions): RunOutc
       digest: digestOf(digest, port.recorder),
     },
   );
+  // The examination removes the data that `inspect` wants to see.
+  const mayExamine = options.inspect === undefined && eventCount < untilEvent;
+  const goesOn = (): boolean => run.members.findings.length === 0 && run.processes?.busy.hasFinding() !== true;
+  const record = mayExamine ? examined(judged, run, (phases) => playSimulated(phases, port, goesOn)) : judged;
   if (options.inspect === undefined) for (const {disk} of world.machines) disk.discard();
   else options.inspect(world);
   return {record, trace: trace.lines, acts: port.acts, operator: run.operator};
@@ -171,8 +176,9 @@ export function runUnchecked(plan: Plan, options: RunOptions & Pick<SimulatedOpt
 }
 
 /** Runs the events of the simulation up to the times that the phases want. */
-function playSimulated(phases: Phases, {sim}: SimulatedCluster, mayContinue: () => boolean): void {
-  for (let next = phases.next(); next.done !== true; ) {
+function playSimulated<T>(phases: Phases<T>, {sim}: SimulatedCluster, mayContinue: () => boolean): T {
+  for (let next = phases.next(); ; ) {
+    if (next.done === true) return next.value;
     let goesOn = true;
     sim.runUntil(next.value.untilUs, () => {
       goesOn = mayContinue();

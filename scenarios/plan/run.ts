@@ -20,7 +20,9 @@ import type {Transcript} from '../../cluster/members/transcript.ts';
 import type {StepComparison} from '../../cluster/operator/look.ts';
 import {Operator} from '../../cluster/operator/operator.ts';
 import type {ClusterPort, ProgramHandle, StartSpec} from '../../cluster/port.ts';
+import type {ProcessChecks} from '../../cluster/processes/process-checks.ts';
 import {PlannedRequests, REQUESTS_HOST} from '../../cluster/requests/planned-requests.ts';
+import {RudeConnections} from '../../cluster/requests/rude-connections.ts';
 import {joinFlags} from '../../cluster/setup/unsimulated-flags.ts';
 import {joiningNames} from '../../cluster/steps/steps.ts';
 import {type RunTls, startTls} from '../../cluster/tls/run-tls.ts';
@@ -38,6 +40,7 @@ import {isV2Only} from '../../server-core/release/released.ts';
 import {runAudit} from '../audit/run-audit.ts';
 import {auditSettingsOf} from '../audits.ts';
 import {discoveryOf, proxyEndpointOf} from './discovery-cluster.ts';
+import {processChecksOf, requestBytesMaxOf} from './examination.ts';
 import {initialCheckUsMax} from './initial-check.ts';
 import {Liveness, revocationsUs} from './liveness.ts';
 import type {Plan} from './plan.ts';
@@ -69,6 +72,7 @@ export class Run implements EndingRun {
   readonly liveness: Liveness;
   readonly end: RunEnd;
   readonly program: PlanProgram | undefined;
+  readonly processes: ProcessChecks | undefined;
   private readonly tls: RunTls | undefined;
   private readonly intermediary: Intermediary | undefined;
   mode: Mode = 'draw';
@@ -106,11 +110,27 @@ export class Run implements EndingRun {
     const {requests: groups} = this.moves;
     const programHosts = [...(this.program?.names ?? []), ...(intermediary?.hosts ?? [])];
     const faulted = [...clientHosts, ...programHosts, ...(groups.length === 0 ? [] : [REQUESTS_HOST])];
-    this.nemesis = new Nemesis({port, members: this.members, clientHosts: faulted, random: port.random('nemesis')});
+    this.nemesis = new Nemesis({
+      port,
+      members: this.members,
+      clientHosts: faulted,
+      random: port.random('nemesis'),
+      onFault: (fault, targets) => this.processes?.faultBegins(fault, targets),
+    });
     this.tls =
       plan.tls &&
       startTls(plan.tls, {port, members: this.members, nemesis: this.nemesis, release: newestReleaseOf(plan)});
     if (intermediary?.name === 'clientv3') intermediary.tls = this.tls?.forDriver();
+    const timeoutUs = traffic.requestTimeoutUs;
+    const requestBytesMax = requestBytesMaxOf(plan);
+    const rude = port.guests && new RudeConnections({port, requestBytesMax, tunnel: this.tls?.tunnel});
+    this.processes = processChecksOf(plan, port, {
+      members: this.members,
+      nemesis: this.nemesis,
+      intermediary,
+      rude,
+      timeoutUs,
+    });
     this.testers = new TesterPrograms({port, mayEnd: () => this.mode === 'stop'});
     this.liveness = new Liveness({plan, port, members: this.members});
     this.end = new RunEnd(port, this);
@@ -121,8 +141,35 @@ export class Run implements EndingRun {
       isOver: () => this.mode === 'stop',
       isPaused: () => this.isPaused,
     };
+    this.startBackground(clients, moments);
+    const watched = {rude, ...this.processes?.ofRequests};
+    this.requests =
+      groups.length === 0
+        ? undefined
+        : new PlannedRequests({
+            groups,
+            port,
+            members: this.members,
+            intermediary,
+            timeoutUs,
+            ...watched,
+            ...moments,
+          });
+    this.operator = this.newOperator(clients, observers);
+    const {experiments} = plan;
+    const {members, nemesis, operator} = this;
+    this.experimenter =
+      experiments &&
+      new Experimenter(experiments, {port, members, nemesis, operator, intermediary, transcript}, observer);
+  }
+
+  private startBackground(
+    clients: Client[],
+    moments: Readonly<Record<'isHealed' | 'isOver' | 'isPaused', () => boolean>>,
+  ): void {
+    const {plan, port} = this;
     startBackground({
-      traffic,
+      traffic: plan.traffic,
       oldestRelease: oldestReleaseOf(plan),
       releases: releasesOf(plan),
       // Binaries get a static member list.
@@ -130,21 +177,10 @@ export class Run implements EndingRun {
       port,
       startClient: (host, program) => {
         this.testers.expectToLast(host);
-        port.program(host, 'client', (env) => program(env, names.map(clientAddress), clients));
+        port.program(host, 'client', (env) => program(env, initialNames(plan).map(clientAddress), clients));
       },
       ...moments,
     });
-    const timeoutUs = traffic.requestTimeoutUs;
-    this.requests =
-      groups.length === 0
-        ? undefined
-        : new PlannedRequests({groups, port, members: this.members, intermediary, timeoutUs, ...moments});
-    this.operator = this.newOperator(clients, observers);
-    const {experiments} = plan;
-    const {members, nemesis, operator} = this;
-    this.experimenter =
-      experiments &&
-      new Experimenter(experiments, {port, members, nemesis, operator, intermediary, transcript}, observer);
   }
 
   private newOperator(clients: readonly Client[], {comparison, transcript, moments: noted}: RunObservers): Operator {
@@ -251,11 +287,12 @@ export class Run implements EndingRun {
 
   /** What was watched while it ran, and found. */
   get watched(): Finding[] {
-    const {liveness, members, operator, port, testers} = this;
+    const {liveness, members, operator, port, processes, testers} = this;
     const steps = operator.findings.map((finding) => liveness.explainStep(finding));
     return [
       ...testers.findings,
-      ...members.findings,
+      ...members.findings.map((exit) => processes?.withOrigin(exit) ?? exit),
+      ...(processes?.busy.findings ?? []),
       ...port.observed,
       ...steps,
       ...(this.experimenter?.findings ?? []),
@@ -352,6 +389,7 @@ export class Run implements EndingRun {
     // Called after every event.
     if (members.findings.length > 0 || operator.findings.length > 0 || testers.findings.length > 0) return true;
     if (port.inside !== undefined) return port.inside.lineages.hasFinding;
+    if (this.processes?.busy.hasFinding() === true) return true;
     // Binaries continue, so that the history shows the harm. But a broken cluster can stay busy without an end.
     return this.isOverBudget() && port.observed.length > 0;
   }

@@ -32,10 +32,12 @@ import {tableOf} from './executable/go-table.ts';
 import {setIntegers} from './executable/go-variables.ts';
 import {GoMonitor} from './go-runtime/go-monitor.ts';
 import {dumpGoroutines} from './go-runtime/goroutine-dump.ts';
-import {attachMeter, meterCall, meteredEnvironment} from './go-runtime/metering.ts';
+import {meterCall, meteredEnvironment} from './go-runtime/metering.ts';
 import {mappingsBaseOf, separateTimers, withRaceSettings} from './go-runtime/race-detector.ts';
+import {watchRecoveries} from './go-runtime/recoveries.ts';
 import {guardSelects} from './go-runtime/select-guard.ts';
 import {steadyRuntime} from './go-runtime/steady-runtime.ts';
+import {ProcessInspection} from './process-inspection.ts';
 import type {StartingProgram} from './processors/processor.ts';
 import {HOST, NR, nameOfCall, numbersOf} from './processors/processors.ts';
 import {
@@ -47,7 +49,7 @@ import {
   type ThreadTraps,
   VIRTUAL_PID,
 } from './supervision.ts';
-import {limitBehind, requireCpuSecond, signalEachCpuSecond} from './tracing/host-limits.ts';
+import {limitBehind, limitData, requireCpuSecond, signalEachCpuSecond} from './tracing/host-limits.ts';
 import {change, launch} from './tracing/launch.ts';
 import {Mailbox} from './tracing/mailbox.ts';
 import {sys} from './tracing/native.ts';
@@ -160,11 +162,12 @@ class SupervisedProcess implements Supervision {
   umask = USUAL_UMASK;
   directory: string;
   breakpoints: Breakpoints | undefined;
-  readonly selectGuard: ThreadTraps | undefined;
+  readonly runtimeTraps: readonly ThreadTraps[];
   readonly debugger: ProcessDebugger | undefined;
   readonly prepared: PreparedCalls | undefined;
   readonly mailbox: Mailbox | undefined;
   private readonly process: Process;
+  private readonly inspection = new ProcessInspection(this);
   private readonly leaveCore: () => void;
   private readonly tickPhaseUs: number;
   /** The moment of the last random bytes, and how many words it has given. */
@@ -198,8 +201,9 @@ class SupervisedProcess implements Supervision {
       this.digest.text(text);
       this.suspectedLimit ??= limitBehind(text);
       const failpoint = failpointIn(text);
-      if (failpoint === undefined) spec.output(text);
-      return failpoint !== undefined && env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
+      if (failpoint !== undefined) return env.failpoints.armed ? env.failpoints.hit(failpoint) : undefined;
+      spec.output(text);
+      return machine.log.wait();
     });
     this.descriptors = [new Descriptor(), output, output];
     this.debugger = debuggerOf(this);
@@ -232,9 +236,22 @@ class SupervisedProcess implements Supervision {
     if (spec.coverage !== undefined) this.loadBreakpoints();
     // After the breakpoints of coverage, which are written together with the code between them.
     change(this.tracee, HOST.runtime.hideHost(starting(spec, isPatched)));
-    if (spec.isMetered === true) attachMeter(this);
-    this.selectGuard = spec.guardsSelects === true ? guardSelects(this) : undefined;
+    this.runtimeTraps = [
+      spec.guardsSelects === true ? guardSelects(this) : undefined,
+      machine.inspector.onRecovery && watchRecoveries(this, machine.inspector.onRecovery),
+    ].filter((one) => one !== undefined);
+    this.attachInspection();
     this.addThread(this.tracee.pid);
+  }
+
+  private attachInspection(): void {
+    const {inspection, spec, tracee} = this;
+    const {inspector, meter} = this.machine;
+    inspector.process = inspection;
+    if (spec.isMetered === true) meter.heap = inspection.heap;
+    // The race detector maps terabytes, of which it uses little.
+    if (inspector.memoryBytesMax !== undefined && !hasRaceDetector(spec.path))
+      limitData(tracee.pid, inspection.dataBytes() + inspector.memoryBytesMax);
   }
 
   private loadBreakpoints(): void {
@@ -310,7 +327,8 @@ class SupervisedProcess implements Supervision {
     if (env.trace.enabled) env.trace.event(`thread ${thread.id}: ${nameOfCall(call)} = ${shown(result)}`);
   }
 
-  install(descriptor: Descriptor): number {
+  install(descriptor: Descriptor, thread: Thread): number {
+    this.inspection.opens(descriptor, thread);
     const free = this.descriptors.indexOf(undefined);
     const fd = free < 0 ? this.descriptors.length : free;
     this.descriptors[fd] = descriptor;
@@ -354,6 +372,7 @@ class SupervisedProcess implements Supervision {
   usedCpuSecond(): void {
     requireCpuSecond(++this.cpuSeconds);
     this.spec.usedCpu?.(this.cpuSeconds);
+    this.machine.inspector.onCpuSecond?.();
   }
 
   end(status: ExitStatus): void {
@@ -378,6 +397,7 @@ class SupervisedProcess implements Supervision {
     this.debugger?.beforeEnd(this.process.ended, this.status);
     this.breakpoints?.release();
     this.machine.meter.heap = undefined;
+    this.machine.inspector.process = undefined;
     this.tracee.kill();
     this.memory.close();
     this.leaveCore();

@@ -172,7 +172,8 @@ export interface Supervision extends SocketPlace {
   readonly futexes: Map<number, OtherThread[]>;
   /** Undefined: none has been needed yet, or the functions of the program are not known. */
   readonly breakpoints: ThreadTraps | undefined;
-  readonly selectGuard: ThreadTraps | undefined;
+  /** Breakpoints in Go's runtime. */
+  readonly runtimeTraps: readonly ThreadTraps[];
   readonly debugger: ProcessDebugger | undefined;
   /** Undefined: each call stops. */
   readonly prepared: CallLog | undefined;
@@ -182,7 +183,7 @@ export interface Supervision extends SocketPlace {
   recordCall(thread: OtherThread, beganUs: number, call: number, result: number): void;
   addThread(tid: number): void;
   /** Returns the descriptor's number. */
-  install(descriptor: Descriptor): number;
+  install(descriptor: Descriptor, thread: OtherThread): number;
   randomBytes(length: number): Uint8Array;
   signal(signal: number, thread?: OtherThread): void;
   /** It has got SIGXCPU. Throws HostLimit. */

@@ -158,6 +158,7 @@ function noteActions({atUs, member, about, stack = []}: Note, isExperiment: bool
     ];
   }
   if (about?.kind === 'tls') return [{atUs, kind: 'step', text: about.text}];
+  if (about?.kind === 'connection') return [{atUs, kind: 'request', text: `${member}: ${about.text}`}];
   if (about?.kind === 'stalls')
     return about.stalls.slice(-STALLS_SHOWN).flatMap(([fromUs, delayUs, place]): ListedAction[] => {
       const {name = '', stack: [frame] = []} = about.places[place] ?? {};

@@ -6,8 +6,9 @@
  * - `raft`: raft's messages and logs, and the stored keys. The check applies to binaries on the virtual clock, too.
  * - `inside`: the observers inside the model, such as single steps of raft, applied entries, timers,
  *   rebuilt state and the cluster log.
+ * - `functions`: the goroutines and the memory of a binary on the virtual clock.
  */
-export type CheckNeeds = 'clients' | 'raft' | 'inside';
+export type CheckNeeds = 'clients' | 'raft' | 'inside' | 'functions';
 
 /** The part of etcd that a failure depends on. A story follows the events of that part. */
 export type Topic = 'data' | 'watch' | 'lease' | 'auth' | 'space' | 'state' | 'raft' | 'exit' | 'cluster' | 'other';

@@ -42,6 +42,12 @@ export const RAFT_CHECKS = {
     'raft thesis, section 4.2.1',
     {dependsOn: ['elections']},
   ),
+  'campaign-configuration': raft(
+    'A member campaigned with voters that are *two changes old*',
+    'the voters of a candidate differ by at most one change from the newest in its log',
+    'raft thesis, section 4.1; etcd-io/raft#558',
+    {dependsOn: ['elections']},
+  ),
   'election-timer': step(
     'A member did not keep to its election timeout',
     'a voter campaigns after one to two election timeouts without a leader; a start leaves the leader two ticks',

@@ -33,6 +33,12 @@ export const RAFT_RULES = {
     'campaign-of-voter',
     ({member, term}: Facts<'term'>) => `${member} campaigns for term ${term}, but is no voter`,
   ),
+  // etcd-io/raft#558. The majorities of configurations that differ by two voters need not overlap.
+  'campaign-two-changes-behind': rule(
+    'campaign-configuration',
+    ({member, commit, count}: Facts<'commit' | 'count'>) =>
+      `${member} campaigns with the voters of index ${commit}, although its log has ${count} later changes of the voters`,
+  ),
   'term-without-entry': rule(
     'leader-begins-term',
     ({member, term}: Facts<'term'>) =>

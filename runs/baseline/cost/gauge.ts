@@ -95,7 +95,7 @@ export class Gauge {
   }
 
   *collected(): Fiber<Collected> {
-    const goroutines = yield* this.meters.goroutines();
+    const goroutines = this.meters.goroutines();
     yield* this.collect();
     return {...this.meters.read(), goroutines};
   }
@@ -121,9 +121,7 @@ export class Gauge {
     const remainingBytes = memories.reduce((most, one) => (one.total > most.total ? one : most));
     // What is freed later would be subtracted from the next action.
     const hasLeft = (memories.at(-1)?.total ?? 0) >= FLOORS.remainingBytes;
-    const after = hasLeft
-      ? yield* this.collected()
-      : {...this.meters.read(), goroutines: yield* this.meters.goroutines()};
+    const after = hasLeft ? yield* this.collected() : {...this.meters.read(), goroutines: this.meters.goroutines()};
     this.before = after;
     yield* this.sleep(AFTER_COLLECTION_US);
     const remainingGoroutines = amountOf(onlyMore(goroutineChange(before, after)));

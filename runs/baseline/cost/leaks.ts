@@ -1,7 +1,9 @@
 // runs/baseline/cost/leaks.ts: what keeps growing while actions are made and undone. The reset between two experiments undoes them.
 
+import {must} from '../../../base/assert.ts';
 import type {Fiber} from '../../../base/env/fiber.ts';
 import type {Meters} from '../../../cluster/experiments/meters.ts';
+import {add, steadyGrowth} from '../../../cluster/processes/growth.ts';
 import {SETTLE} from '../../../scenarios/search/space/moves.ts';
 import {RAFT_SNAPSHOT} from '../experiments/actions/events.ts';
 import type {Draft} from '../experiments/draft.ts';
@@ -13,7 +15,6 @@ import {
   type Cost,
   goroutineChange,
   memoryChange,
-  onlyMore,
   type Stack,
 } from './amounts.ts';
 import type {Gauge} from './gauge.ts';
@@ -25,18 +26,18 @@ const REPETITIONS = [2, 5, 11] as const;
 /** Goroutines of two readings have equal stacks, but not the same. */
 const keyOf = (stack: Stack): string => stack.map(({name}) => name).join();
 
-/** For each repetition. Only what has grown in both intervals counts, with the lower rate. */
+/** For each repetition. */
 function leakOf(readings: readonly Collected[], change: (from: Collected, to: Collected) => ByStack): Amount {
-  const [first, second, third] = readings as [Collected, Collected, Collected];
-  const [early, middle, late] = REPETITIONS;
-  const earlier = new Map<string, number>();
-  for (const [stack, amount] of change(first, second))
-    earlier.set(keyOf(stack), (earlier.get(keyOf(stack)) ?? 0) + amount);
-  const rates = [...change(second, third)].map(
-    ([stack, amount]) =>
-      [stack, Math.min(amount / (late - middle), (earlier.get(keyOf(stack)) ?? 0) / (middle - early))] as const,
-  );
-  return amountOf(onlyMore(new Map(rates)));
+  const stacks = new Map<string, Stack>();
+  const intervals = readings.slice(1).map((reading, at) => {
+    const sums = new Map<string, number>();
+    for (const [stack, amount] of change(must(readings[at], 'it has an earlier one'), reading)) {
+      stacks.set(keyOf(stack), stack);
+      add(sums, keyOf(stack), amount);
+    }
+    return {change: sums, repetitions: (REPETITIONS[at + 1] ?? 0) - (REPETITIONS[at] ?? 0)};
+  });
+  return amountOf(new Map([...steadyGrowth(intervals)].map(([key, rate]) => [stacks.get(key) ?? [], rate])));
 }
 
 /** Raft's log keeps each request until a snapshot, which is no leak. So one comes before each reading. */

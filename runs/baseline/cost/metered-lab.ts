@@ -5,7 +5,7 @@ import type {Fiber} from '../../../base/env/fiber.ts';
 import {InputError} from '../../../base/input-error.ts';
 import {countWork, workOfThread} from '../../../base/work.ts';
 import type {Move} from '../../../cluster/experiments/experiment-schema.ts';
-import {METER_FLAGS, type Meters} from '../../../cluster/experiments/meters.ts';
+import type {Meters} from '../../../cluster/experiments/meters.ts';
 import type {Outcome} from '../../../cluster/experiments/outcome.ts';
 import type {ExperimentRun} from '../../../cluster/experiments/trial.ts';
 import {onBuilds} from '../../../history/engine.ts';
@@ -41,7 +41,6 @@ function planOf(lab: Lab, all: readonly Metered[], seed: number): Plan {
   return {
     ...plan,
     world: {...plan.world, ...STEADY},
-    cluster: {...plan.cluster, binaryFlags: {...plan.cluster.binaryFlags, ...METER_FLAGS}},
     experiments: {
       opening: [...opening, pause(START_US + (seed % PHASES.count) * PHASES.us)],
       list: list.map((one, at) => ({...one, past: [...one.past, ...(all[at]?.bulk ?? [])]})),

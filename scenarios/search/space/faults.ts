@@ -28,6 +28,7 @@ interface FaultEntry<K extends Kind> extends Drawn {
 const NOT_DRAWN = {
   'bad-sectors': 'raft tolerates only limited damage; lying-disks draws it within that limit',
   'ignored-directory-fsync': 'as bad-sectors',
+  'block-log': 'it acts only if something makes the member log, so the situation `blocked log` has it',
   'unknown-host': 'members keep their connections, so it is a partition that needs another fault first',
 } as const;
 

@@ -114,10 +114,11 @@ function open(thread: Thread, path: string, flags: number, mode: number): number
   const {process} = thread;
   if ((flags & (O.PATH | O.TMPFILE)) !== 0)
     return unknownOption(thread, 'opening a file with O_PATH or O_TMPFILE', E.INVAL);
-  if (path === '/dev/null') return process.install(new Descriptor());
-  if (path === '/dev/urandom') return process.install(new RandomDevice((length) => process.randomBytes(length)));
+  if (path === '/dev/null') return process.install(new Descriptor(), thread);
+  if (path === '/dev/urandom')
+    return process.install(new RandomDevice((length) => process.randomBytes(length)), thread);
   const given = givenFile(thread, path);
-  if (given !== undefined) return process.install(new GivenFile(path, given));
+  if (given !== undefined) return process.install(new GivenFile(path, given), thread);
   if (SYSTEM_PATH.test(path)) return (flags & O.CREAT) === 0 ? E.NOENT : E.ACCES;
   return onDisk(thread, openOnDisk(thread, path, flags, mode));
 }
@@ -133,14 +134,14 @@ function* openOnDisk(thread: Thread, path: string, flags: number, mode: number):
     const file = new OpenFile(process, yield* process.disk.open(path, options), flags);
     if (before === undefined && has(O.CREAT)) setMode(process.machine, file.node, mode & ~process.umask);
     if (has(O.TRUNC)) file.modified();
-    if (!has(O.DIRECTORY)) return process.install(file);
+    if (!has(O.DIRECTORY)) return process.install(file, thread);
     file.close();
     return E.NOTDIR;
   } catch (error) {
     const node = nodeAt(thread, path);
     const isDirectory = error instanceof DiskFault && error.code === 'EISDIR';
     if (!isDirectory || has(O.ACCESS | O.CREAT | O.TRUNC) || node === undefined) throw error;
-    return process.install(new OpenDirectory(process, node, path, flags));
+    return process.install(new OpenDirectory(process, node, path, flags), thread);
   }
 }
 

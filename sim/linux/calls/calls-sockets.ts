@@ -59,13 +59,13 @@ const newSocket: Handler = (thread, [givenFamily, givenType, givenProtocol]) => 
   const {names, machine, spec} = process;
   const [family, type, protocol] = [givenFamily | 0, givenType & SOCK.TYPE, givenProtocol | 0];
   if (family === AF.INET && type === SOCK.DGRAM)
-    return process.install(new UdpSocket(names, machine.name, spec.unreachable));
+    return process.install(new UdpSocket(names, machine.name, spec.unreachable), thread);
   if (family === AF.INET && type === SOCK.STREAM)
-    return [0, IPPROTO_TCP].includes(protocol) ? process.install(new Socket(process)) : E.PROTONOSUPPORT;
+    return [0, IPPROTO_TCP].includes(protocol) ? process.install(new Socket(process), thread) : E.PROTONOSUPPORT;
   if (family === AF.INET6 || spec.isFullMachine !== true) return family === AF.INET ? E.PROTONOSUPPORT : E.AFNOSUPPORT;
-  if (family === AF.UNIX && type <= SOCK.DGRAM) return process.install(new UnixSocket(type === SOCK.STREAM));
+  if (family === AF.UNIX && type <= SOCK.DGRAM) return process.install(new UnixSocket(type === SOCK.STREAM), thread);
   if (family === AF.NETLINK && protocol === NETLINK_ROUTE)
-    return process.install(new NetlinkSocket(names.ipOf(machine.name), VIRTUAL_PID));
+    return process.install(new NetlinkSocket(names.ipOf(machine.name), VIRTUAL_PID), thread);
   return unsupported(thread, `a socket of the family ${family} and the type ${type}`);
 };
 
@@ -100,7 +100,7 @@ const accept = on(Descriptor, (listener, thread, [, address, length]) => {
   const socket = listener.accept();
   if (socket === undefined) return E.AGAIN;
   nameOf(socket, thread, [0, address, length, 0, 0, 0], true);
-  return thread.process.install(socket);
+  return thread.process.install(socket, thread);
 });
 
 const control = on(Epoll, (epoll, {process}, [, given, fd, event]) => {
@@ -152,7 +152,7 @@ export const SOCKET_CALLS: Handlers = {
   socketpair: (thread, [family, type, , into]) => {
     if ((family | 0) !== AF.UNIX || (type & SOCK.TYPE) !== SOCK.STREAM)
       return unsupported(thread, 'such a pair of sockets');
-    return answer(thread, into, int32s(...UnixSocket.pair().map((end) => thread.process.install(end))));
+    return answer(thread, into, int32s(...UnixSocket.pair().map((end) => thread.process.install(end, thread))));
   },
   bind,
   listen: on(Descriptor, (target) =>
@@ -179,17 +179,18 @@ export const SOCKET_CALLS: Handlers = {
     writeNetlinkAddress(thread, 0, address, lengthAt);
     return give(thread, into, typeof received === 'number' ? received : received.subarray(0, wanted));
   }),
-  epoll_create1: ({process}) => process.install(new Epoll()),
+  epoll_create1: (thread) => thread.process.install(new Epoll(), thread),
   epoll_ctl: control,
   epoll_wait: epollWait,
   epoll_pwait: epollWait,
   eventfd2: (thread, [count, flags]) =>
     (flags & EFD_SEMAPHORE) === 0
-      ? thread.process.install(new EventFd(count >>> 0))
+      ? thread.process.install(new EventFd(count >>> 0), thread)
       : unsupported(thread, 'an eventfd as a semaphore'),
-  pipe2: (thread, [into]) => answer(thread, into, int32s(...PipeEnd.pair().map((end) => thread.process.install(end)))),
+  pipe2: (thread, [into]) =>
+    answer(thread, into, int32s(...PipeEnd.pair().map((end) => thread.process.install(end, thread)))),
   // A machine has one process, so nobody else changes the files that it watches.
-  inotify_init1: ({process}) => process.install(new EventFd()),
+  inotify_init1: (thread) => thread.process.install(new EventFd(), thread),
   inotify_add_watch: on(EventFd, (_, {process}, [, path]) => (hashText(process.tracee.peekString(path)) >>> 1) + 1),
   inotify_rm_watch: () => 0,
 };

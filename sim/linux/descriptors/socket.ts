@@ -43,13 +43,13 @@ export class Socket extends Descriptor implements Task {
   local: SocketAddress = {ip: ANY_IP, port: 0};
   /** Undefined until it is connected. */
   remote: SocketAddress | undefined;
+  connection: Connection | undefined;
   /** SO_LINGER with no time. */
   resetsAtClose = false;
   private unacknowledgedUsMax = 0;
   private readonly place: SocketPlace;
   private listener: Listener | undefined;
   private isListening = false;
-  private connection: Connection | undefined;
   /** SO_ERROR, as the result of a call. */
   private error = 0;
   /** What a read has left of a frame. */

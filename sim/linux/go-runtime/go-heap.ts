@@ -9,6 +9,7 @@ import {goMinorOf} from '../executable/go-build.ts';
 import type {GoTable} from '../executable/go-table.ts';
 import {HOST} from '../processors/processors.ts';
 import {TRANSFER_BYTES_MAX, type Tracee} from '../tracing/tracee.ts';
+import {globalsIn} from './go-globals.ts';
 
 const WORD = 8;
 /** Offsets in a bucket. Its stack follows, and then its counts. */
@@ -47,16 +48,6 @@ const WALKERS = [
 /** They decide whether an allocation is recorded. */
 const SAMPLERS = ['runtime.profilealloc', 'runtime.nextSample'];
 const DEFAULT_RATE = 512 * 1_024;
-
-/** Releases have no symbols, so variables are found through the functions that read them. */
-const globalsIn = (table: GoTable, names: readonly string[]): number[] =>
-  names
-    .flatMap((name) => table.named(name) ?? [])
-    .flatMap((one) =>
-      (table.instructionsOf(one) ?? []).flatMap(({readsGlobal, target = 0}) =>
-        readsGlobal ? [one.address + target] : [],
-      ),
-    );
 
 /** Memory in which buckets lie close together, so that one call reads them. */
 interface Span {
@@ -97,14 +88,19 @@ export class GoHeap implements Heap {
   private newest = 0;
   private hasRecorded = false;
 
-  /** For a process that has not begun. Afterwards, COLLECT_PATH collects its garbage. */
   constructor(tracee: Tracee, table: GoTable) {
     this.tracee = tracee;
     this.table = table;
     this.cycle = cycleLayoutOf(goMinorOf(table.file));
-    const [handler, collect] = ['net/http/pprof.Cmdline', 'runtime.GC'].map((name) => table.named(name));
-    if (handler !== undefined && collect !== undefined)
-      tracee.writeCode(handler.address, HOST.code.jump(handler.address, collect.address));
+  }
+
+  /** Go calls setNoDelay for each new connection, and ignores its result. go: newTCPConn. */
+  collectAtConnections(isOn: boolean): void {
+    const {table, tracee} = this;
+    const [hook, collect] = ['net.setNoDelay', 'runtime.GC'].map((name) => table.named(name));
+    if (hook === undefined || collect === undefined) throw unknownLayout();
+    const jump = HOST.code.jump(hook.address, collect.address);
+    tracee.writeCode(hook.address, isOn ? jump : table.file.read(hook.address, jump.length));
   }
 
   /** go: MemProfileRate. */

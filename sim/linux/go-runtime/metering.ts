@@ -1,10 +1,8 @@
 // sim/linux/go-runtime/metering.ts: connects a process to the meter of its machine.
 import type {Meter} from '../../meter.ts';
 import {OnDisk} from '../descriptors/files.ts';
-import {tableOf} from '../executable/go-table.ts';
 import {NR} from '../processors/processors.ts';
 import type {Supervision} from '../supervision.ts';
-import {GoHeap} from './go-heap.ts';
 
 /** A collection empties pools and caches, so it happens only on request. */
 export const meteredEnvironment = ({
@@ -16,12 +14,6 @@ export const meteredEnvironment = ({
 
 const SYNCS: readonly number[] = [NR.fsync, NR.fdatasync];
 const WRITES: readonly number[] = [NR.write, NR.writev, NR.pwrite64];
-
-/** For a process that has not begun. */
-export function attachMeter({machine, tracee, spec}: Supervision): void {
-  const table = tableOf(spec.path);
-  machine.meter.heap = table && new GoHeap(tracee, table);
-}
 
 /** For a call that has ended. `fd`: its first argument. */
 export function meterCall(

@@ -48,6 +48,12 @@ export function signalEachCpuSecond(pid: number): void {
   sys(NR.prlimit64, pid, RESOURCES.cpu.number, scratch(words(1, Number.isFinite(hard) ? hard : -1)).address);
 }
 
+/** Above this size of its data, the process gets no more memory, and Go's runtime ends it. A lower limit of the user stays. */
+export function limitData(pid: number, sizeBytes: number): void {
+  const limit = Math.min(sizeBytes, limitOf('data'));
+  sys(NR.prlimit64, pid, RESOURCES.data.number, scratch(words(limit, limit)).address);
+}
+
 /** The process has got that many of those signals. Throws HostLimit if the next one would be SIGKILL. */
 export function requireCpuSecond(usedSeconds: number): void {
   if (usedSeconds + 1 >= limitOf('cpu', 'hard')) throw exceeded('cpu');

@@ -151,9 +151,10 @@ export class Thread implements Wait {
   }
 
   private trapped(): ReturnType<ThreadTraps['trapped']> {
-    const {breakpoints, selectGuard} = this.process;
-    const trap = breakpoints?.trapped(this) ?? 'foreign';
-    return trap === 'foreign' ? (selectGuard?.trapped(this) ?? trap) : trap;
+    const {breakpoints, runtimeTraps} = this.process;
+    let trap = breakpoints?.trapped(this) ?? 'foreign';
+    for (const other of runtimeTraps) if (trap === 'foreign') trap = other.trapped(this);
+    return trap;
   }
 
   /** Where it is, and the return addresses of its callers. */

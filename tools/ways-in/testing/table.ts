@@ -1,5 +1,6 @@
 // tools/ways-in/testing/table.ts: for each rule, how a change of responses breaks it, or why none can.
 // docs/contributors/ways-in.md describes the table.
+
 import {AUDIT_RULES} from '../../../history/findings/rules/audit.ts';
 import {CLIENT_RULES} from '../../../history/findings/rules/client.ts';
 import {CLIENT_PACKAGE_RULES} from '../../../history/findings/rules/client-packages.ts';
@@ -9,6 +10,7 @@ import {EXPERIMENT_RULES} from '../../../history/findings/rules/experiment.ts';
 import {HISTORY_RULES} from '../../../history/findings/rules/history.ts';
 import {MIGRATION_RULES} from '../../../history/findings/rules/migration.ts';
 import {OPERATOR_RULES} from '../../../history/findings/rules/operator.ts';
+import {PROCESS_RULES} from '../../../history/findings/rules/processes.ts';
 import {PROGRAM_TRAFFIC_RULES} from '../../../history/findings/rules/program-traffic.ts';
 import {RAFT_RULES} from '../../../history/findings/rules/raft.ts';
 import {REBUILT_RULES} from '../../../history/findings/rules/rebuilt.ts';
@@ -105,6 +107,7 @@ export const TABLE: Readonly<Record<RuleName, Row>> = {
   ...because('it is about the end of a process, or about a data race', EXIT_RULES),
   ...because("it is about what etcd's client or a proxy sends", CLIENT_RULES),
   ...because('only the driver calls the packages of the client', CLIENT_PACKAGE_RULES),
+  ...because('it is about what a real process does beside answering, or is judged on the wire', PROCESS_RULES),
   ...because('it is about a limit of the simulation', UNSIMULATED_RULES),
   ...because('it is about what a program sends', PROGRAM_TRAFFIC_RULES),
   ...because('the callers of a plan with TLS make their own connections, without a recorder', TLS_RULES),

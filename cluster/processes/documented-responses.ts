@@ -1,0 +1,115 @@
+// cluster/processes/documented-responses.ts: what the documentation of the API says about codes and fields, whatever the
+// store contains. The model was made to equal etcd, so it cannot notice where etcd breaks these.
+import {objectsIn} from '../../base/nested-fields.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import type {ClientPayload} from '../../server-core/api/payloads.ts';
+import {loggedMethod} from '../evidence/record-call.ts';
+import type {ClusterPort} from '../port.ts';
+import type {PayloadTap} from '../wire/wire-network.ts';
+
+type Message = Readonly<Record<string, unknown>>;
+
+interface FieldRule {
+  /** The methods whose responses have the field, at any depth. */
+  readonly methods: RegExp;
+  readonly field: string;
+  /** The comments of rpc.proto and kv.proto are the source. */
+  readonly promise: string;
+  /** Only for a message that has the field. */
+  holds(message: Message): boolean;
+}
+
+const numberIn = (message: Message, field: string): number => Number(message[field] ?? 0);
+const countOf = (list: unknown): number => (Array.isArray(list) ? list.length : 0);
+
+const FIELD_RULES: readonly FieldRule[] = [
+  {
+    methods: /^KV\/(?:Range|Txn)$/,
+    field: 'count',
+    promise: 'count is the number of keys in the range, so it is at least the number of those returned',
+    holds: (range) => numberIn(range, 'count') >= countOf(range['kvs']),
+  },
+  {
+    methods: /^KV\/(?:Range|Txn)$/,
+    field: 'more',
+    promise: 'more says that the range has further keys',
+    holds: (range) => range['more'] !== true || numberIn(range, 'count') > countOf(range['kvs']),
+  },
+  {
+    methods: /^KV\//,
+    field: 'createRevision',
+    promise: 'a key is created before its last modification, and each further version has a later revision',
+    holds: (pair) => numberIn(pair, 'version') <= 1 + numberIn(pair, 'modRevision') - numberIn(pair, 'createRevision'),
+  },
+  {
+    methods: /^Maintenance\/Status$/,
+    field: 'dbSizeInUse',
+    promise: 'the size in use is a part of the size of the database',
+    holds: (status) => numberIn(status, 'dbSizeInUse') <= numberIn(status, 'dbSize'),
+  },
+  {
+    methods: /^Lease\/LeaseTimeToLive$/,
+    field: 'grantedTtl',
+    promise: 'a lease that has time left was granted some',
+    holds: (lease) => numberIn(lease, 'ttl') <= 0 || numberIn(lease, 'grantedTtl') > 0,
+  },
+  {
+    methods: /./,
+    field: 'clusterId',
+    promise: 'a header names the cluster and the member that have sent the response, or neither',
+    holds: ({clusterId, memberId}) => /^0*$/.test(`${clusterId}`) === /^0*$/.test(`${memberId}`),
+  },
+];
+
+export function brokenFields(member: string, method: string, response: object): Finding[] {
+  const rules = FIELD_RULES.filter(({methods}) => methods.test(method));
+  return objectsIn(response).flatMap((message) =>
+    rules
+      .filter((rule) => rule.field in message && !rule.holds(message))
+      .map(({field, promise}) => finding('field-contradicts-documentation', {member, method, field, promise})),
+  );
+}
+
+/** The calls that clientv3 repeats by itself after Unavailable, and only then. etcd: withRepeatable in client/v3/retry.go. */
+const REPEATED =
+  /^(?:KV\/Range|Lease\/\w+|Cluster\/MemberList|Maintenance\/(?:Alarm|Status|Hash|HashKV|Snapshot|MoveLeader)|Auth\/(?:User|Role)(?:List|Get))$/;
+/** No call is repeated when its own time is over, or after a failure of the disk. */
+const IS_FINAL = /context (?:deadline exceeded|canceled)|input\/output error|no space left/;
+
+export class DocumentedResponses {
+  private readonly port: Pick<ClusterPort, 'recorder' | 'place'>;
+  /** By method. A later success shows that the failure has passed. */
+  private readonly unknown = new Map<string, Finding[]>();
+
+  constructor(port: DocumentedResponses['port']) {
+    this.port = port;
+  }
+
+  /** For a new connection to the member. */
+  tapOf(member: string): PayloadTap {
+    const methods = new Map<number, string>();
+    return {
+      sent: (payload) => {
+        if (payload.kind === 'call' || payload.kind === 'open') methods.set(payload.id, loggedMethod(payload.method));
+      },
+      received: (payload) => {
+        const method = 'id' in payload ? methods.get(payload.id) : undefined;
+        if (method !== undefined) this.judge(member, method, payload);
+      },
+    };
+  }
+
+  private judge(member: string, method: string, payload: ClientPayload): void {
+    const {port, unknown} = this;
+    if (payload.kind === 'reply' || payload.kind === 'message') {
+      const broken = payload.kind === 'reply' ? brokenFields(member, method, payload.response) : [];
+      for (const found of broken) port.recorder.report({...found, ...port.place()});
+      for (const found of unknown.get(method) ?? []) port.recorder.report(found);
+      unknown.delete(method);
+    }
+    const error = payload.kind === 'failure' || payload.kind === 'end' ? payload.error : undefined;
+    if (error?.code !== 'Unknown' || !REPEATED.test(method) || IS_FINAL.test(error.message)) return;
+    const found = finding('code-stops-retries', {member, method, error: error.message, ...port.place()});
+    unknown.set(method, [...(unknown.get(method) ?? []), found]);
+  }
+}

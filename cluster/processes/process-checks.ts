@@ -1,0 +1,194 @@
+// cluster/processes/process-checks.ts: executes the field `checksProcesses` of a plan. While the run lasts, it watches the real
+// processes. When its history has been judged, it examines them: their services, what they hold, and their shutdown.
+
+import {must} from '../../base/assert.ts';
+import type {Env} from '../../base/env/env.ts';
+import type {Fiber} from '../../base/env/fiber.ts';
+import type {Random} from '../../base/random.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {PROCESS_CHECKS} from '../../history/findings/checks/processes.ts';
+import {crashSiteOf} from '../../history/findings/crash-site.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {TRUSTED_PEERS} from '../../history/findings/rules/processes.ts';
+import type {LeftOutName} from '../../history/left-out.ts';
+import type {GoFrame} from '../../sim/function-traps.ts';
+import {type Phases, waitUntil} from '../end/phases.ts';
+import {placeOf, stackText} from '../evidence/go-stacks.ts';
+import {votersOf} from '../experiments/reset.ts';
+import type {Fault} from '../faults/fault-schema.ts';
+import {EXAMINER} from '../members/transcript.ts';
+import type {Host} from '../port.ts';
+import type {PlannedRequestsOptions} from '../requests/planned-requests.ts';
+import type {PlannedCall} from '../requests/request-schema.ts';
+import {Requester} from '../requests/requester.ts';
+import type {RudeConnections} from '../requests/rude-connections.ts';
+import type {SimulatedCluster} from '../simulated/simulated-cluster.ts';
+import {ActionLog} from './action-log.ts';
+import {probeBlockedLog} from './blocked-log.ts';
+import {BusyProcesses} from './busy-processes.ts';
+import {DocumentedResponses} from './documented-responses.ts';
+import {findLeaks} from './leaks.ts';
+import {isOnPurpose} from './panics.ts';
+import {CALL_US, tryServices} from './services.ts';
+import {tryShutdown} from './shutdown.ts';
+import {type Examined, LONG_TIME_US, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
+
+/** Of all processes together. With etcdsim's own memory, a run then stays within 2 GB. */
+const MEMORY_BYTES_MAX = 1_400 * 2 ** 20;
+/** That of gRPC. Sending takes no virtual time, so a stream without an end would fill any larger one before its client can leave. */
+const WINDOW_BYTES = 65_535;
+const EXAMINATION_US_MAX = 3_600 * SECOND_US;
+
+/** A parser can swallow a timeout and read again, so a connection may need several. */
+const TIMEOUTS_MAX = 5;
+/** The wait is expensive, so only one run of so many makes it for a warning. */
+const WARNING_ONE_IN = 4;
+
+function* connectionsKeptOpen(site: ProcessSite, rude: RudeConnections, random: Random): Fiber<Finding[]> {
+  const isPromised = random.below(WARNING_ONE_IN) > 0;
+  if (!rude.awaitsTimeout(isPromised)) return [];
+  for (let count = 0; count < TIMEOUTS_MAX && rude.awaitsTimeout(isPromised); count++) yield* passLongTime(site);
+  return rude.keptOpen(LONG_TIME_US);
+}
+
+export interface ProcessScene extends Pick<ProcessSite, 'members' | 'nemesis' | 'intermediary'> {
+  readonly port: SimulatedCluster;
+  readonly rude: RudeConnections;
+  /** Of a listed request. */
+  readonly timeoutUs: number;
+}
+
+export interface Examination {
+  readonly findings: Finding[];
+  readonly leftOut: LeftOutName[];
+}
+
+export class ProcessChecks {
+  readonly busy: BusyProcesses;
+  private readonly scene: ProcessScene;
+  private readonly log = new ActionLog();
+  private host: Host | undefined;
+  /** What the examination does now. Undefined: it has not begun. */
+  private during: string | undefined;
+
+  /** Before any process starts. */
+  constructor(scene: ProcessScene) {
+    this.scene = scene;
+    const {port} = scene;
+    const machines = machinesOf(scene);
+    this.busy = new BusyProcesses(scene);
+    for (const {machine, subject} of machines) {
+      machine.inspector.memoryBytesMax = Math.floor(MEMORY_BYTES_MAX / machines.length);
+      machine.inspector.onRecovery = (stack) => this.recovered(subject, stack);
+    }
+    const responses = new DocumentedResponses(port);
+    port.responseTapOf = (member) => responses.tapOf(member);
+  }
+
+  private recovered(subject: Examined['subject'], stack: readonly GoFrame[]): void {
+    if (isOnPurpose(stack)) return;
+    const {port, rude} = this.scene;
+    const facts = {place: placeOf(stack), stack: stackText(stack), isFromPeerPort: rude.hasMetPeerPort(subject.member)};
+    port.recorder.report(finding('panic-recovered', {...subject, ...facts, ...port.place()}));
+  }
+
+  get ofRequests(): Pick<PlannedRequestsOptions, 'onGroup' | 'snapshotWindowBytes'> {
+    return {onGroup: (calls, member) => this.groupBegins(calls, member), snapshotWindowBytes: WINDOW_BYTES};
+  }
+
+  private groupBegins(calls: readonly PlannedCall[], member: string): () => void {
+    const {port} = this.scene;
+    const action = this.log.begin({calls, member}, port.nowUs(), this.serving);
+    return () => {
+      action.untilUs = port.nowUs();
+    };
+  }
+
+  faultBegins(fault: Fault, targets: readonly string[]): void {
+    const {port, members} = this.scene;
+    if (this.during !== undefined) return;
+    this.log.begin({fault, targets}, port.nowUs(), this.serving);
+    if (fault.kind !== 'block-log') return;
+    for (const member of targets.filter((name) => members.names.includes(name)))
+      this.spawn('blocked log', (env) => probeBlockedLog(env, this.scene, member));
+  }
+
+  private get serving(): Examined[] {
+    const {port, intermediary} = this.scene;
+    return processesOf(this.scene).filter(({subject: {member}}) =>
+      member === undefined ? intermediary?.hasServed : port.stateOf(member).kind === 'serving',
+    );
+  }
+
+  private spawn(label: string, program: (env: Env) => Fiber<void>): void {
+    this.host ??= this.scene.port.host(EXAMINER);
+    // The end of the history has stopped every client.
+    this.host.setPaused?.(false);
+    this.host.spawn(label, program);
+  }
+
+  /** For the exit of a member. */
+  withOrigin(exit: Finding): Finding {
+    const isOfPeers = exit.rule === 'member-exited' && this.scene.rude.hasMetPeerPort(exit.member, exit.atUs);
+    return isOfPeers ? {...exit, message: exit.message + TRUSTED_PEERS} : exit;
+  }
+
+  /** After the end of the history, in a cluster that is idle. It must be ended at the exit of a member, or if the processes are too busy. */
+  *examine(): Phases<Examination> {
+    const {port, members} = this.scene;
+    const result: Examination = {findings: [], leftOut: []};
+    const earlier = new Set(port.recorder.reported);
+    let isDone = false;
+    this.log.end(port.nowUs(), this.serving);
+    this.during = 'the examination';
+    const examineIn = (env: Env): Fiber<void> => this.examineIn(env, result);
+    this.spawn('examination', function* (env) {
+      yield* examineIn(env);
+      isDone = true;
+    });
+    if ((yield* waitUntil(port, () => isDone, {limitUs: EXAMINATION_US_MAX})) === 'late')
+      result.leftOut.push('processes');
+    // The other checks have no meaning without a history.
+    const isOwn = ({check}: Finding): boolean => check in PROCESS_CHECKS || check === 'intermediary-crash';
+    const reported = port.recorder.reported.filter((one) => !earlier.has(one) && isOwn(one));
+    const exits = members.findings.map((exit) => this.afterRun(exit));
+    return {...result, findings: [...exits, ...this.busy.findings, ...result.findings, ...reported]};
+  }
+
+  /** The record does not have this exit in its timeline, so it gets a rule of its own. */
+  private afterRun(exit: Finding): Finding {
+    const {rule, member = '', error = '', stack} = exit;
+    if (rule !== 'member-exited') return exit;
+    const during = must(this.during, 'the examination has begun');
+    return finding('exited-after-run', {member, error, stack, during, site: crashSiteOf(error, stack)});
+  }
+
+  private *examineIn(env: Env, {findings, leftOut}: Examination): Fiber<void> {
+    const {port, rude, intermediary, timeoutUs} = this.scene;
+    const siteWith = (options: Pick<ProcessScene, 'timeoutUs' | 'intermediary'>): ProcessSite => ({
+      ...this.scene,
+      env,
+      transcript: undefined,
+      requester: new Requester(env, {port, rude, snapshotWindowBytes: WINDOW_BYTES, isHealed: () => false, ...options}),
+    });
+    const random = port.random('processes');
+    intermediary?.setPaused(false);
+    this.during = 'the use of its services';
+    const direct = siteWith({timeoutUs: CALL_US, intermediary: undefined});
+    const services = yield* tryServices(direct);
+    direct.requester.disconnect();
+    findings.push(...services.findings);
+    if (!services.isComplete) leftOut.push('services');
+    // A service that hangs also keeps its goroutines, and can hold up a shutdown.
+    if (findings.length > 0) return;
+    const site = siteWith({timeoutUs, intermediary});
+    this.during = 'five idle minutes';
+    findings.push(...(yield* connectionsKeptOpen(site, rude, random.stream('connections'))));
+    this.during = 'the repetition of some actions';
+    const leaks = yield* findLeaks(site, this.log, random.stream('leaks'));
+    findings.push(...leaks.findings);
+    if (!leaks.isComplete) leftOut.push('leaks');
+    this.during = 'its shutdown';
+    findings.push(...(yield* tryShutdown(site, random.pick(votersOf(site.members)))));
+  }
+}

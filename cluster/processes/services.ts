@@ -1,0 +1,149 @@
+// cluster/processes/services.ts: in a healthy cluster, every service of every member must make progress. Each gets the
+// shortest use that needs its own goroutines: a watch an event, and a lock a waiter to which it is handed over.
+import {after, type Fiber, select, sleepUs, until} from '../../base/env/fiber.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import {type Finding, finding} from '../../history/findings/finding.ts';
+import {PAGES_PORT} from '../../server-core/server/listeners.ts';
+import {goroutinesText, handles, stuckGoroutines} from '../evidence/go-stacks.ts';
+import {votersOf} from '../experiments/reset.ts';
+import type {Fields} from '../generator/bindings.ts';
+import type {ProcessSite} from './site.ts';
+
+/** Enough for several elections, and for each of etcd's own timeouts. */
+const PATIENCE_US = 30 * SECOND_US;
+/** A call must still be open when the patience ends, so that its goroutine can be seen. */
+export const CALL_US = 2 * PATIENCE_US;
+const RETRY_US = 200_000;
+/** Until the second caller of a lock waits. */
+const QUEUE_US = 40_000;
+/** Any other error is a decision of the service, such as a full quota. */
+const WITHOUT_ANSWER: readonly string[] = ['Unavailable', 'DeadlineExceeded', 'Canceled', 'Unknown'];
+/** No plan uses these ids. */
+const LEASES = ['7000000000001', '7000000000002'] as const;
+
+/** One use of a service of a member. */
+class Use {
+  /** The call that it waits for. */
+  rpc = '';
+  /** A call was rejected, so the rest could not be tried. */
+  isIncomplete = false;
+  readonly site: ProcessSite;
+  readonly member: string;
+  readonly key: string;
+
+  constructor(site: ProcessSite, member: string, service: string) {
+    this.site = site;
+    this.member = member;
+    this.key = `etcdsim/${service}/${member}`;
+  }
+
+  /** Undefined: it was rejected. */
+  *ask(rpc: string, request: Fields = {}): Fiber<Fields | undefined> {
+    const {requester, env} = this.site;
+    for (; ; yield* sleepUs(env.clock, RETRY_US)) {
+      this.rpc = rpc;
+      const {end, fields} = yield* requester.answer({op: 'call', rpc, request}, this.member);
+      if (end === undefined || (end.kind === 'failure' && WITHOUT_ANSWER.includes(end.error.code))) continue;
+      // An older release lacks some methods.
+      this.isIncomplete ||= end.kind === 'failure' && end.error.code !== 'Unimplemented';
+      return end.kind === 'failure' ? undefined : (fields?.() ?? {});
+    }
+  }
+
+  /** Sends a message on a new stream, and waits for a response. After `cause`, it waits for another one. */
+  *exchange(rpc: string, request: Fields, cause?: () => Fiber<Fields | undefined>): Fiber<void> {
+    const {requester, env} = this.site;
+    for (; ; yield* sleepUs(env.clock, RETRY_US)) {
+      this.rpc = rpc;
+      const stream = yield* requester.post({op: 'send', rpc, stream: 0, request}, this.member);
+      if (stream === undefined || (yield* until(stream.receive)).kind !== 'message') continue;
+      if (cause === undefined || (yield* cause()) === undefined) return;
+      this.rpc = rpc;
+      if ((yield* until(stream.receive)).kind === 'message') return;
+    }
+  }
+
+  *get(path: string): Fiber<void> {
+    const {requester, env} = this.site;
+    this.rpc = `GET ${path}`;
+    while ((yield* requester.get(path, `${this.member}:${PAGES_PORT}`))?.kind !== 'http')
+      yield* sleepUs(env.clock, RETRY_US);
+  }
+}
+
+function* handOverLock(use: Use): Fiber<void> {
+  const {env} = use.site;
+  const [first, second] = LEASES;
+  const held = yield* use.ask('Lock/Lock', {name: use.key, lease: first});
+  if (held === undefined) return;
+  const waiter = env.spawn('waiter', use.ask('Lock/Lock', {name: use.key, lease: second}));
+  yield* sleepUs(env.clock, QUEUE_US);
+  if ((yield* use.ask('Lock/Unlock', {key: held['key'] ?? ''})) === undefined) return;
+  use.rpc = 'Lock/Lock';
+  yield* until(waiter.ended);
+}
+
+function* useMaintenance(use: Use): Fiber<void> {
+  for (const method of ['Status', 'HashKV', 'Snapshot']) yield* use.ask(`Maintenance/${method}`);
+}
+
+/** A member that hangs in one service often hangs in those that need it, so those come later. The watch has KV's write. */
+const SERVICES: Readonly<Record<string, (use: Use) => Fiber<unknown>>> = {
+  KV: (use) => use.ask('KV/Range', {key: use.key}),
+  Watch: (use) =>
+    use.exchange('Watch/Watch', {create_request: {key: use.key}}, () => use.ask('KV/Put', {key: use.key})),
+  Lease: (use) => use.exchange('Lease/LeaseKeepAlive', {ID: LEASES[0]}),
+  Cluster: (use) => use.ask('Cluster/MemberList'),
+  Auth: (use) => use.ask('Auth/RoleList'),
+  Maintenance: useMaintenance,
+  Lock: handOverLock,
+  Election: (use) => use.ask('Election/Campaign', {name: use.key, lease: LEASES[0]}),
+  HTTP: (use) => use.get('/health'),
+};
+
+function* grantLeases(use: Use): Fiber<void> {
+  const grants = LEASES.map((ID) => use.site.env.spawn('grant', use.ask('Lease/LeaseGrant', {ID, TTL: 600})));
+  for (const {ended} of grants) yield* until(ended);
+}
+
+interface Tried {
+  readonly service: string;
+  readonly use: Use;
+  readonly run: (use: Use) => Fiber<unknown>;
+}
+
+/** All at once, so that they share their syncs. Returns a finding for the first service of each member that hangs. */
+function* hangsAmong(all: readonly Tried[], {env, port}: ProcessSite): Fiber<Finding[]> {
+  const late = after(env.clock, PATIENCE_US);
+  const started = all.map((one) => ({...one, fiber: env.spawn(one.service, one.run(one.use))}));
+  for (const {fiber} of started) yield* select(env, {ended: fiber.ended, late});
+  const hanging = started.filter(({fiber}) => !fiber.ended.ready());
+  const firsts = hanging.filter((one) => one === hanging.find(({use}) => use.member === one.use.member));
+  const findings = firsts.map(({service, use: {member, rpc}}) => {
+    const goroutines = port.machines?.machine(member).inspector.process?.goroutines();
+    const stack = goroutinesText(stuckGoroutines(goroutines, handles(rpc)));
+    return finding('service-hangs', {member, service, rpc, seconds: PATIENCE_US / SECOND_US, stack});
+  });
+  for (const {fiber} of hanging) fiber.cancel();
+  return findings;
+}
+
+export interface ServicesResult {
+  readonly findings: readonly Finding[];
+  /** False: some were rejected before they could show their progress. */
+  readonly isComplete: boolean;
+}
+
+export function* tryServices(site: ProcessSite): Fiber<ServicesResult> {
+  const voters = votersOf(site.members);
+  const tried = (member: string, service: string, run: Tried['run']): Tried => ({
+    service,
+    use: new Use(site, member, service),
+    run,
+  });
+  const grants = voters.slice(0, 1).map((member) => tried(member, 'Lease', grantLeases));
+  const all = voters.flatMap((member) => Object.entries(SERVICES).map((entry) => tried(member, ...entry)));
+  const ofGrants = yield* hangsAmong(grants, site);
+  const findings = ofGrants.length > 0 ? ofGrants : yield* hangsAmong(all, site);
+  return {findings, isComplete: ![...grants, ...all].some(({use}) => use.isIncomplete)};
+}

@@ -1,0 +1,61 @@
+// cluster/processes/site.ts: what the examination after a run works with.
+import {must} from '../../base/assert.ts';
+import {type Fiber, sleepUs} from '../../base/env/fiber.ts';
+import {SECOND_US} from '../../base/time-units.ts';
+import type {Subject} from '../../history/findings/rule.ts';
+import type {Inspection} from '../../sim/inspection.ts';
+import type {Machine} from '../../sim/machine.ts';
+import {awaitVoters, type Site} from '../experiments/reset.ts';
+import type {Nemesis} from '../faults/nemesis.ts';
+import type {Intermediary} from '../intermediary/intermediary.ts';
+
+export interface ProcessSite extends Site {
+  readonly nemesis: Nemesis;
+  readonly intermediary: Intermediary | undefined;
+}
+
+/** A member, or the client or proxy in between, while one process of it runs. */
+export interface Examined {
+  readonly machine: Machine;
+  readonly inspection: Inspection;
+  readonly subject: Pick<Subject, 'member' | 'program'>;
+}
+
+export const stillRuns = ({machine, inspection}: Examined): boolean => machine.inspector.process === inspection;
+
+/** The machines of all members, also of those that join later, and that of the intermediary. */
+export function machinesOf({
+  port,
+  members,
+  intermediary,
+}: Pick<ProcessSite, 'port' | 'members' | 'intermediary'>): Omit<Examined, 'inspection'>[] {
+  const {machines, guests} = port;
+  const ofMembers = members.everyone.map(({name}) => ({
+    machine: must(machines, 'the clock is virtual').machine(name),
+    subject: {member: name},
+  }));
+  if (intermediary === undefined) return ofMembers;
+  const {name: program} = intermediary;
+  return [...ofMembers, {machine: must(guests, 'the members are binaries').machine(program), subject: {program}}];
+}
+
+export const processesOf = (site: Parameters<typeof machinesOf>[0]): Examined[] =>
+  machinesOf(site).flatMap((one) => {
+    const inspection = one.machine.inspector.process;
+    return inspection === undefined ? [] : [{...one, inspection}];
+  });
+
+/** etcd's longest timeouts are five minutes, such as those for a header of HTTP and for a simple token. */
+export const LONG_TIME_US = 310 * SECOND_US;
+/** For what one timeout starts, such as the closing of a connection. */
+const AFTER_TIMEOUTS_US = SECOND_US / 2;
+
+/** Lets every timeout expire. The processes are stopped meanwhile, because minutes of heartbeats would cost more than the run. */
+export function* passLongTime(site: ProcessSite): Fiber<void> {
+  const processes = processesOf(site);
+  for (const {machine} of processes) machine.pause();
+  yield* sleepUs(site.env.clock, LONG_TIME_US);
+  for (const {machine} of processes.filter(stillRuns)) machine.resume();
+  yield* sleepUs(site.env.clock, AFTER_TIMEOUTS_US);
+  yield* awaitVoters(site);
+}

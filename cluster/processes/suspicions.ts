@@ -1,0 +1,70 @@
+// cluster/processes/suspicions.ts: what a process still holds when all clients have left, and should not need. No baseline
+// says what is usual, so this is generous: only the repetition of the actions decides.
+import type {Fiber} from '../../base/env/fiber.ts';
+import {groupBy} from '../../base/group-by.ts';
+import type {Goroutine, Opened} from '../../sim/inspection.ts';
+import {isOfEtcd} from '../evidence/go-stacks.ts';
+import type {Action, ActionLog, Period} from './action-log.ts';
+import {gaugesOf} from './holdings.ts';
+import type {Examined, ProcessSite} from './site.ts';
+
+/** These libraries start a few goroutines for each connection, and end them with it. */
+const OF_CONNECTIONS = /^(?:http|http2|transport|grpc|grpcsync|cmux|tcpproxy)\./;
+const servesConnection = (goroutine: Goroutine): boolean =>
+  OF_CONNECTIONS.test(goroutine.createdBy.name) &&
+  goroutine.stack().every(({name}) => !/^v3rpc\.|^etcdserver\.|^grpcproxy\.|^client\./.test(name));
+
+/** A member has these for each peer, and for 30 s after it has sent a snapshot. Neither can be repeated. etcd: sendMergedSnap. */
+const isOfPeer = (goroutine: Goroutine): boolean =>
+  /^(?:rafthttp|probing)\./.test(goroutine.createdBy.name) ||
+  goroutine.stack().some(({name}) => name.includes('.sendMergedSnap'));
+
+const isExpected = (goroutine: Goroutine): boolean => servesConnection(goroutine) || isOfPeer(goroutine);
+
+/** A client starts one of each for its first session, and so does a member for its locks. etcd: lessor.KeepAlive. */
+const keepsLeasesAlive = (goroutine: Goroutine): boolean =>
+  [goroutine.createdBy, ...goroutine.stack()].some(({name}) => name.includes('KeepAlive'));
+
+/** A member has its database, the segments of its WAL and a spare one. */
+const isSurplus = (file: Opened, all: readonly Opened[]): boolean =>
+  file.isOrphan || all.some((other) => other !== file && other.kind === 'file' && other.name === file.name);
+
+/** Of each kind of which it has more than at first, the newest that an action can have created. */
+function goroutineBirths({inspection}: Examined, log: ActionLog): Period[] {
+  const all = (inspection.goroutines() ?? []).filter(isOfEtcd).toSorted((a, b) => b.id - a.id);
+  return [...groupBy(all, ({createdBy}) => `${createdBy.name}:${createdBy.line}`).values()].flatMap((kind) => {
+    const newest = kind.find((one) => log.birthOf(inspection, one) !== undefined);
+    if (newest === undefined || isExpected(newest)) return [];
+    const usual = Math.max(log.firstCountOf(inspection, newest.createdBy), Number(keepsLeasesAlive(newest)));
+    return kind.length > usual ? (log.birthOf(inspection, newest) ?? []) : [];
+  });
+}
+
+function descriptorBirths({inspection}: Examined, log: ActionLog): Period[] {
+  const opened = inspection.opened();
+  const left = opened.filter(
+    (one) => one.atUs >= log.firstUsOf(inspection) && (one.kind === 'file' ? isSurplus(one, opened) : one.isOrphan),
+  );
+  return left.slice(-1).map(({atUs}) => ({fromUs: atUs, untilUs: atUs + 1}));
+}
+
+export interface Suspicion {
+  readonly actions: readonly Action[];
+  /** One of its gauges has not returned to zero. */
+  readonly isOfGauge: boolean;
+}
+
+const usesStream = (action: Action): boolean => 'calls' in action && action.calls.some(({op}) => op === 'send');
+/** A gauge does not say when it has risen. */
+const ACTIONS_FOR_GAUGE = 3;
+
+export function* suspicionOf(process: Examined, site: ProcessSite, log: ActionLog): Fiber<Suspicion> {
+  const ofResources = [...goroutineBirths(process, log), ...descriptorBirths(process, log)].flatMap((period) =>
+    log.during(period),
+  );
+  const gauges = yield* gaugesOf(process, site);
+  const isOfGauge = gauges.some(({amount}) => amount > 0);
+  const whole = {fromUs: log.firstUsOf(process.inspection), untilUs: Number.POSITIVE_INFINITY};
+  const ofGauges = isOfGauge ? log.during(whole).filter(usesStream).slice(-ACTIONS_FOR_GAUGE) : [];
+  return {actions: [...ofResources, ...ofGauges], isOfGauge};
+}

@@ -1,0 +1,43 @@
+// history/findings/checks/processes.ts: the checks of what real processes do beside answering. A build can fail one of them
+// in every run, so none ends its run.
+import {checksWith} from './check.ts';
+
+const ofProcess = checksWith({
+  topic: 'other',
+  needs: 'functions',
+  harm: 'outage',
+  group: 'recovery',
+  shows: [],
+  isBroad: true,
+  independent: 'violation',
+});
+
+export const PROCESS_CHECKS = {
+  leaks: ofProcess(
+    'A process *leaks*',
+    'a process gives back what it has taken for clients that have left',
+    'the fixes of etcd #18739 and #22452',
+  ),
+  hangs: ofProcess(
+    'A call or a shutdown *hangs*',
+    'in a healthy cluster, each call ends or advances, and a member that is told to stop exits',
+    'etcd documentation, "Failure modes"; the fix of etcd #19041',
+  ),
+  limits: ofProcess(
+    'A member *has no limit* for a connection',
+    'one connection cannot take the memory of a member, or keep a request incomplete for ever',
+    'the help of --max-request-bytes; the fixes of etcd #22128 and #22132',
+  ),
+  'recovered-panic': ofProcess(
+    'A process *panicked* and recovered',
+    'no request makes the code of etcd panic',
+    'Effective Go, "Panic"',
+    {harm: 'hidden', group: 'exits'},
+  ),
+  'api-documentation': ofProcess(
+    'A response *contradicts the documentation* of the API',
+    'codes and fields mean what the API and its client say',
+    'rpc.proto and kv.proto; retry.go of clientv3',
+    {harm: 'wrong-answer', group: 'api'},
+  ),
+};

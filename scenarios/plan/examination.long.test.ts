@@ -1,0 +1,108 @@
+// The checks of real processes. Each finding comes from a public bug of the release.
+import {describe, expect, test} from 'vitest';
+import {findCurrentBinaries, findRealBinaries} from '../../base/testing/outside.ts';
+import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {onBuilds} from '../../history/engine.ts';
+import {runStored} from '../testing/plans.ts';
+
+const FOLDERS = {'3.5.16': findRealBinaries().get('3.5.16'), '3.7.5': findCurrentBinaries().get('3.7.5')};
+const SECOND = 1_000_000;
+const M1 = {who: 'named', names: ['m1']};
+
+const call = (rpc, request = {}, more = {}) => ({op: 'call', rpc, request, ...more});
+const sleep = (ms) => ({op: 'sleep', us: ms * 1_000});
+const turn = (plus) => ({$: 'turn', plus});
+const onWatchStream = (request, more = {}) => ({op: 'send', rpc: 'Watch/Watch', stream: 0, request, ...more});
+const connect = (listener, sends, then = 'read') => ({op: 'connect', listener, sends, then});
+
+function run(release, calls, {memberCount = 1, ...parts} = {}) {
+  const plan = {
+    cluster: {release, memberCount, electionTicks: 5},
+    traffic: {clientCount: 1, operationsPerSecond: 0.5, watcherCount: 0},
+    checksProcesses: true,
+    requests: [{atUs: 1.5 * SECOND, target: M1, calls}],
+    safetyUs: 3 * SECOND,
+    ...parts,
+  };
+  return runStored(plan, {seed: 1, engine: onBuilds(findBuilds([{path: FOLDERS[release], place: release}]))});
+}
+
+const rulesOf = (findings = []) => findings.map(({rule}) => rule);
+const leftOutIn = ({leftOut}) => leftOut.map(({name}) => name);
+
+/** The member cannot send its responses, so the cancellations fill a queue. Then the stream ends. */
+const CANCELLED_UNREAD = [
+  onWatchStream({create_request: {key: 'a', watch_id: turn(1)}}, {times: 40, windowBytes: 16_384}),
+  call('KV/Put', {key: 'a', value: {$: 'repeat', text: 'c', count: 8_000}}, {times: 4}),
+  sleep(250),
+  onWatchStream({cancel_request: {watch_id: turn(1)}}, {times: 40}),
+  sleep(50),
+  {op: 'close', rpc: 'Watch/Watch', stream: 0, how: 'cancel'},
+];
+const HALF_HEADER = connect('client', ['GET /health HTTP/1.1\r\nHost: localhost\r\n']);
+const HUGE = 16 * 2 ** 20;
+const hugePost = (listener, path, beginning = '') =>
+  connect(listener, [
+    `POST ${path} HTTP/1.1\r\nHost: localhost\r\nContent-Length: ${HUGE + beginning.length}\r\n\r\n${beginning}`,
+    {text: 'a', count: HUGE},
+  ]);
+
+describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes', () => {
+  test('pass on a release with the fixes, and change neither the history nor its digest', () => {
+    const calls = [...CANCELLED_UNREAD, HALF_HEADER, hugePost('peer', '/leases')];
+    const record = run('3.7.5', calls, {memberCount: 3});
+    expect(rulesOf(record.findings)).toEqual([]);
+    expect(record.verdict).toBe('ok');
+    for (const name of ['processes', 'services', 'leaks']) expect(leftOutIn(record)).not.toContain(name);
+    expect(run('3.7.5', calls, {memberCount: 3}).digest).toBe(record.digest);
+  });
+
+  test('name the goroutine that leaks, and the action (#18739)', () => {
+    const {findings} = run('3.5.16', CANCELLED_UNREAD);
+    const leak = findings.find(({rule}) => rule === 'goroutines-leak');
+    expect(leak.message).toMatch(/^m1 keeps 1 more goroutine, started by v3rpc.watchServer.Watch, .*Watch\/Watch/);
+    expect(leak.stack).toContain('recvLoop');
+  });
+
+  test('find a connection without a timeout, and a body without a limit, in one run (#22128, #22132)', () => {
+    const {findings} = run('3.5.16', [HALF_HEADER, hugePost('peer', '/leases')]);
+    expect(rulesOf(findings).sort()).toEqual(['half-request-kept', 'request-kept-in-memory']);
+    const ofPeers = findings.filter(({message}) => message.endsWith('etcd trusts its peers'));
+    expect(rulesOf(ofPeers)).toEqual(['request-kept-in-memory']);
+  });
+
+  test('only warn of a limit that etcd has never promised (#21651)', () => {
+    const {verdict, warnings} = run('3.7.5', [hugePost('client', '/v3/kv/range', '{"key":"')]);
+    expect([verdict, rulesOf(warnings)]).toEqual(['ok', ['request-without-limit']]);
+  });
+
+  test('find a service that hangs while KV works (#20716)', () => {
+    const calls = [
+      call('Lease/LeaseGrant', {ID: turn(1_000), TTL: 600}, {times: 401}),
+      call('Lock/Lock', {name: 'c', lease: 1_000}),
+      call('Lock/Lock', {name: 'c', lease: turn(1_001)}, {times: 400, timeoutUs: 400_000}),
+    ];
+    const {findings} = run('3.7.5', calls);
+    expect(findings).toMatchObject([{rule: 'service-hangs', message: expect.stringContaining('Lock of m1')}]);
+    expect(findings[0].stack).toContain('v3lock');
+  });
+
+  test('end a run whose stream has no end (#22125)', () => {
+    const fault = {
+      kind: 'disk-error',
+      file: 'db',
+      call: 'read',
+      oneIn: 1,
+      atUs: SECOND,
+      durationUs: SECOND,
+      target: M1,
+    };
+    const {findings} = run('3.7.5', [call('Maintenance/Snapshot')], {faults: [fault]});
+    expect(rulesOf(findings)).toEqual(['stream-without-end']);
+  });
+
+  test('say that the model has no processes to check', () => {
+    const plan = {cluster: {release: '3.7.5', memberCount: 1}, checksProcesses: true, safetyUs: SECOND};
+    expect(leftOutIn(runStored(plan, {seed: 1}))).toContain('processes');
+  });
+});

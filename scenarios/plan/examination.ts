@@ -1,0 +1,53 @@
+// scenarios/plan/examination.ts: the checks of a plan's real processes (cluster/processes/). Most of them come after the
+// history has been judged, so they change neither its evidence nor its digest, and only add findings to its record.
+import type {Phases} from '../../cluster/end/phases.ts';
+import type {ClusterPort} from '../../cluster/port.ts';
+import {ProcessChecks, type ProcessScene} from '../../cluster/processes/process-checks.ts';
+import {SimulatedCluster} from '../../cluster/simulated/simulated-cluster.ts';
+import {countingIn, passesOtherwise, withFindings} from '../../history/counted-findings.ts';
+import {type LeftOutName, leftOutOf} from '../../history/left-out.ts';
+import type {RunRecord} from '../../history/run-record.ts';
+import {withoutAccepted} from '../../history/verdict.ts';
+import type {Plan} from './plan.ts';
+
+/** etcd: DefaultMaxRequestBytes. */
+const DEFAULT_REQUEST_BYTES_MAX = 1.5 * 2 ** 20;
+
+/** A smaller limit does not count, because a member allocates that much for other reasons. */
+export const requestBytesMaxOf = ({cluster}: Plan): number =>
+  Math.max(DEFAULT_REQUEST_BYTES_MAX, Number({...cluster.flags, ...cluster.binaryFlags}['max-request-bytes']) || 0);
+
+type Parts = Omit<ProcessScene, 'port' | 'rude'> & {readonly rude: ProcessScene['rude'] | undefined};
+
+/** Undefined: the plan does not ask for them, or these members cannot have them, which the record then says. */
+export function processChecksOf(plan: Plan, port: ClusterPort, {rude, ...parts}: Parts): ProcessChecks | undefined {
+  if (plan.checksProcesses !== true) return undefined;
+  if (port instanceof SimulatedCluster && rude !== undefined) return new ProcessChecks({...parts, port, rude});
+  port.recorder.leftOut.add('processes');
+  return undefined;
+}
+
+interface EndedRun {
+  readonly port: ClusterPort;
+  readonly processes: ProcessChecks | undefined;
+}
+
+const withLeftOut = (record: RunRecord, names: readonly LeftOutName[]): RunRecord => ({
+  ...record,
+  leftOut: leftOutOf([...(record.leftOut ?? []).map(({name}) => name), ...names]),
+});
+
+/** `play` lets the time pass. */
+export function examined(judged: RunRecord, {port, processes}: EndedRun, play: <T>(phases: Phases<T>) => T): RunRecord {
+  if (processes === undefined) return judged;
+  const isAtRest = judged.settled !== undefined && passesOtherwise(judged) && (port.unsupported ?? []).length === 0;
+  if (!isAtRest) return withLeftOut(judged, ['processes']);
+  // A run that is made for one finding needs no others.
+  if (countingIn(judged.overrides ?? []).only !== undefined && judged.verdict === 'violation') return judged;
+  // The recorder goes on writing into its lists.
+  const {plan: _plan, ...evidence} = judged;
+  const record = {...judged, ...structuredClone(evidence)};
+  const {findings, leftOut} = play(processes.examine());
+  const atEnd = findings.map(({atEvent: _, ...found}) => ({...found, atUs: record.statistics.simulatedUs}));
+  return withFindings(withLeftOut(record, leftOut), withoutAccepted(atEnd, record.accept).findings);
+}
