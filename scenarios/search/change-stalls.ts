@@ -5,7 +5,7 @@ import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {apiCallsOf, type RequestGroup, requestCountOf} from '../../cluster/requests/request-schema.ts';
 import {type Plan, parsePlan} from '../plan/plan.ts';
 import {validPlan} from '../plan/valid-plan.ts';
-import {GO_VARIABLES} from './space/settings.ts';
+import type {Thresholds} from './space/thresholds.ts';
 
 /** With more lines, each would rest for most of the run. */
 const LINE_COUNTS = [2, 4, 8];
@@ -26,9 +26,9 @@ const isCrash = ({kind, when}: Fault): boolean => when === undefined && (kind ==
 const AT_NEXT_STALL = {when: {state: 'stalled'}, target: {who: 'same'}} as const;
 
 /** Code that works in batches mostly goes wrong where one ends, so the sizes of the changed packages are as small as they can be. */
-function withSmallSizes(cluster: Plan['cluster'], lines: readonly string[]): Plan['cluster'] {
+function withSmallSizes(cluster: Plan['cluster'], lines: readonly string[], thresholds: Thresholds): Plan['cluster'] {
   const packages = new Set(lines.map((line) => line.split('/').at(-2)));
-  const sizes = Object.entries(GO_VARIABLES).flatMap(([name, values]) =>
+  const sizes = [...thresholds].flatMap(([name, values]) =>
     packages.has(name.split('.')[0]) ? [[name, Math.min(...values)]] : [],
   );
   return sizes.length === 0
@@ -63,7 +63,12 @@ export function withIntermediaryStalls(plan: Plan, lines: readonly string[], see
 }
 
 /** `lines`: as `file.go:12`. Undefined: there are none, or the plan cannot take more. */
-export function withChangeStalls(plan: Plan, lines: readonly string[], seed: number): Plan | undefined {
+export function withChangeStalls(
+  plan: Plan,
+  lines: readonly string[],
+  seed: number,
+  thresholds: Thresholds,
+): Plan | undefined {
   const {faults, requests = [], steps} = plan;
   const random = Random.fromSeed(seed).stream('stalls at the change');
   const some = <T>(items: readonly T[], count: number): T[] => someOf(random, items, count);
@@ -72,7 +77,7 @@ export function withChangeStalls(plan: Plan, lines: readonly string[], seed: num
   const groups = some(requests.filter(canRepeat), REPEATED_GROUPS_MAX);
   const aimed = {
     ...plan,
-    cluster: withSmallSizes(plan.cluster, lines),
+    cluster: withSmallSizes(plan.cluster, lines, thresholds),
     faults: [stalls, ...faults, ...crashes.map((crash) => ({...crash, ...AT_NEXT_STALL}))],
     requests: [...requests, ...groups.map((group) => ({...group, ...AT_NEXT_STALL}))],
   };

@@ -1,12 +1,13 @@
 // scenarios/search/generate.ts: the generator of plans with listed requests. It draws a few kinds of requests, faults and situations from
 // space/, and a configuration that fits them. Everything is written into the plan, so the shrinker can remove each part.
+
 import {must} from '../../base/assert.ts';
 import type {Random} from '../../base/random.ts';
 import {obstacleTo} from '../../cluster/faults/fault-needs.ts';
 import type {Fault} from '../../cluster/faults/fault-schema.ts';
 import {commonFeatures} from '../../cluster/generator/features.ts';
 import {canHaveUsers} from '../../cluster/traffic/users.ts';
-import type {Engine} from '../../history/engine.ts';
+import {type Engine, offers} from '../../history/engine.ts';
 import {isServed} from '../../server-core/etcdserverpb/served.ts';
 import {hasFlagNamed} from '../../server-core/release/flags.ts';
 import {isSince} from '../../server-core/release/release.ts';
@@ -27,6 +28,7 @@ import {quietTime, shortLease} from './space/loads.ts';
 import {fewOf, oneIn, type Percents} from './space/odds.ts';
 import {probes} from './space/probes.ts';
 import {PROCEDURES} from './space/procedures.ts';
+import {withRudeConnections} from './space/rudeness.ts';
 import type {Need} from './space/scene.ts';
 import {Script} from './space/script.ts';
 import {SITUATIONS, type SituationName} from './space/situations.ts';
@@ -82,6 +84,7 @@ function drawSituations(plan: Plan, mix: Mix, frame: Frame, hasUsers: boolean, r
   const isMet: Partial<Record<Need, boolean>> = {
     peers: plan.cluster.memberCount >= 3,
     users: hasUsers,
+    binary: offers(frame.engine, 'functions'),
     operator: frame.hasOperator,
     downgrades: frame.releases.some((release) => isSince(release, '3.6.0')),
     'restore tool': frame.hasOperator && canRestore(frame),
@@ -164,6 +167,7 @@ function write(scene: Sampler, {safetyUs}: Plan, frame: Frame, hasUsers: boolean
       scene.until(script.nowUs + partUs, (script.hasOperator ? SITUATIONS_MAX / 10 : SITUATIONS_MAX) / partCount);
     else for (let count = 0; count < SITUATION_COUNT / partCount; count++) scene.next();
   }
+  if (!frame.hasFixedLength) scene.finish();
   if (frame.hasFixedLength || !oneIn(random, frame.engine.program === 'model' ? 2 : 6)) return readyUs;
   script.lead(scene.member());
   writeEpisode(scene, quietTime(scene));
@@ -205,7 +209,12 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   const readyUs = write(new Sampler(script, {faults, situations, calls}), plan, frame, hasUsers);
   const safetyUs = frame.hasFixedLength ? plan.safetyUs : script.nowUs;
   const written = withScript(
-    {...plan, safetyUs, subset: [...new Set([...topics, ...faults, ...situations])]},
+    {
+      ...plan,
+      ...(offers(engine, 'functions') && {checksProcesses: true}),
+      safetyUs,
+      subset: [...new Set([...topics, ...faults, ...situations])],
+    },
     script,
     engine,
   );
@@ -218,5 +227,6 @@ export function generatePlan(base: Plan, mix: ListedMix, frame: Frame, random: R
   };
   const whole = mix.hasIntermediaries === true ? withIntermediary(written, between) : written;
   const flagged = constrained(withFlags(whole, random.below(1_000_000_000), new Set(['cluster.tickMs'])));
-  return withTlsForSome(flagged, engine, random.stream('tls'));
+  const secured = withTlsForSome(flagged, engine, random.stream('tls'));
+  return mix.hasIntermediaries === true ? withRudeConnections(secured, engine, random.stream('rudeness')) : secured;
 }

@@ -82,14 +82,29 @@ export class Sampler implements Scene {
   }
 
   next(): void {
-    const {script, random, excluded} = this;
+    const {random, excluded} = this;
     const possible = this.swarm.situations.filter(
-      (name) => !excluded.has(name) && (SITUATIONS[name].needs ?? []).every((need) => this.has(need)),
+      (name) => !excluded.has(name) && SITUATIONS[name].comesLast !== true && this.allows(name),
     );
     if (possible.length === 0) return writeEpisode(this, {...sessions(this), lengthUs: this.electionUs});
     const name = random.pickWeighted(
       possible.map((item) => ({item, weight: SITUATIONS[item].isRare === true ? 1 : 3})),
     );
+    this.write(name);
+  }
+
+  /** Writes the situations that come last. */
+  finish(): void {
+    for (const name of this.swarm.situations)
+      if (SITUATIONS[name].comesLast === true && this.allows(name)) this.write(name);
+  }
+
+  private allows(name: SituationName): boolean {
+    return (SITUATIONS[name].needs ?? []).every((need) => this.has(need));
+  }
+
+  private write(name: SituationName): void {
+    const {script, excluded} = this;
     const entry = SITUATIONS[name];
     const isProcedure = entry.needs?.includes('operator') === true;
     excluded.add(name);

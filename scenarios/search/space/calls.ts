@@ -29,7 +29,7 @@ export const read = (): CallOf<'call'> => call('KV/Range', USUAL_KEYS);
 
 const RENEWAL_STREAM = 7;
 
-export const renewal = (ID: Plain): PlannedCall => ({
+export const renewal = (ID: Plain): CallOf<'send'> => ({
   op: 'send',
   rpc: 'Lease/LeaseKeepAlive',
   stream: RENEWAL_STREAM,

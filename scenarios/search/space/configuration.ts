@@ -14,7 +14,8 @@ import {forReleases} from '../draw-flags.ts';
 import {QUOTA} from '../draw-workloads.ts';
 import {oneIn} from './odds.ts';
 import type {Entry} from './scene.ts';
-import {GO_VARIABLES, optionsBeyondModel} from './settings.ts';
+import {optionsBeyondModel} from './settings.ts';
+import {thresholdsOf} from './thresholds.ts';
 
 /** What the requests and situations of the run need. */
 export interface Wishes {
@@ -54,10 +55,11 @@ function ofBinaries(
   random: Random,
 ): Partial<Plan['cluster']> {
   if (engine.program === 'model' || engine.clock === 'real' || !offers(engine, 'functions')) return {};
-  const variables = Object.entries(GO_VARIABLES).flatMap(([name, values]) =>
-    oneIn(random, 3) ? [[name, random.pick(values)]] : [],
-  );
   const build = engine.binaries[release];
+  const variables = [...thresholdsOf(engine)].flatMap(([name, values]) => {
+    const own = random.stream(name);
+    return oneIn(own, 3) ? [[name, own.pick(values)]] : [];
+  });
   const options =
     build?.flags === undefined || later.length > 0 || oneIn(random, 2) ? [] : optionsBeyondModel(release, build);
   const binaryFlags: Flags = Object.assign(

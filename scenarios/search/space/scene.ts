@@ -13,6 +13,7 @@ import {LEADER, named, type Timed} from './targets.ts';
  * - whole cluster: no other situation lasts.
  * - snapshots: members take raft snapshots after a few entries.
  * - room: no small quota.
+ * - binary: real processes on the virtual clock.
  */
 export type Need =
   | 'peers'
@@ -22,7 +23,8 @@ export type Need =
   | 'users'
   | 'restore tool'
   | 'downgrades'
-  | 'room';
+  | 'room'
+  | 'binary';
 
 export interface Entry extends Drawn {
   readonly needs?: readonly Need[];
@@ -30,6 +32,8 @@ export interface Entry extends Drawn {
   readonly flags?: Readonly<Record<string, readonly string[]>>;
   /** It costs as much as the rest of a run. */
   readonly comesOnce?: true;
+  /** It leaves something in a process, which the crashes of later situations would take away before it is examined. */
+  readonly comesLast?: true;
   /** It comes a third as often as the others of its run. */
   readonly isRare?: true;
 }

@@ -1,5 +1,6 @@
 // scenarios/search/space/settings.ts: the flags, feature gates and global variables of a binary, each with a value other than its
 // default. They come from its help and its symbols, so those that a change adds are among them.
+
 import {SECOND_US} from '../../../base/time-units.ts';
 import {takesFlag} from '../../../cluster/binary/binary-flags.ts';
 import {locateBuild, supervisedOutput} from '../../../cluster/binary/build-file.ts';
@@ -11,6 +12,7 @@ import type {Flags} from '../../../server-core/server/qualify-flags.ts';
 import {tableOf} from '../../../sim/linux/executable/go-table.ts';
 import {integersOf} from '../../../sim/linux/executable/go-variables.ts';
 import type {Plan} from '../../plan/plan.ts';
+import {SIZE_NAME, TIMER_VARIABLE, thresholdsIn} from './thresholds.ts';
 
 export interface Option {
   readonly of: 'flag' | 'gate' | 'variable';
@@ -26,15 +28,6 @@ export type Setting = readonly Option[];
 
 export const nameOfSetting = (setting: Setting): string =>
   setting.map(({of, name, value}) => `${of === 'flag' ? '--' : ''}${name}=${value}`).join(' ');
-
-/** Sizes that have no flag, and on which no guarantee depends. Only builds with symbols take them. */
-export const GO_VARIABLES: Readonly<Record<string, readonly number[]>> = {
-  'mvcc.chanBufLen': [1, 4],
-  'mvcc.watchBatchMaxRevs': [10, 30],
-  'mvcc.restoreChunkKeys': [2, 10],
-  'backend.defragLimit': [10, 50],
-  'wal.SegmentSizeBytes': [16_384, 131_072],
-};
 
 /** Longer than an experiment without a long pause, and shorter than one with it. */
 const TIMER_US = 2 * SECOND_US;
@@ -134,8 +127,6 @@ export function optionsBeyondModel(release: string, build: Build): Flags[] {
 export const timerUsOf = (setting: Setting): number => Math.max(0, ...setting.map(({timerUs = 0}) => timerUs));
 
 const NANOSECONDS_PER_US = 1_000;
-const SIZE_NAME = /batch|chunk|limit|max|len$|size|bytes/i;
-const TIMER_VARIABLE = /interval|period|ttl|time|delay/i;
 /** The memory map and the pages of the database need their sizes, and the others belong to clients. */
 const FIXED_VARIABLE = /^(?:v3|etcdmain|cache|common|bbolt|v3discovery)\.|mmap|^rafthttp\.(?:read|link|Conn)/i;
 
@@ -148,7 +139,7 @@ function optionsOfVariables(path: string, packages: ReadonlySet<string>): Option
     const timerNs = TIMER_US * NANOSECONDS_PER_US;
     if (TIMER_VARIABLE.test(name))
       return value > 5 * timerNs ? [{of: 'variable', name, value: `${timerNs}`, timerUs: TIMER_US}] : [];
-    const small = GO_VARIABLES[name]?.[0] ?? (/bytes/i.test(name) ? 4_096 : SMALL);
+    const small = thresholdsIn(path).get(name)?.[0] ?? (/bytes/i.test(name) ? 4_096 : SMALL);
     return SIZE_NAME.test(name) && value > small ? [{of: 'variable', name, value: `${small}`}] : [];
   });
 }

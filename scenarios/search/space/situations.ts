@@ -1,8 +1,10 @@
 // scenarios/search/space/situations.ts: the one table of situations. The search, the scenarios with steady clients and the chains draw
 // from it. The experiments and the differential test enumerate its states and procedures.
+
 import {must} from '../../../base/assert.ts';
 import type {Fault} from '../../../cluster/faults/fault-schema.ts';
 import {FAILPOINT_NAMES, type FailpointName} from '../../../server-core/release/failpoints.ts';
+import {manyLeases, manyStreams, manyWaiters, manyWatches} from './crowds.ts';
 import {
   faultInState,
   lateMessage,
@@ -17,6 +19,7 @@ import {
 import {atFailpoint, drawFault} from './faults.ts';
 import {busyClients, longHistory, manyKeys, shortLease, slowReader} from './loads.ts';
 import {PROCEDURES} from './procedures.ts';
+import {blockedLog, earlyShutdown, failingReads, slowExit, tornChanges} from './process-situations.ts';
 import type {Entry, Episode, Scene, Situation} from './scene.ts';
 import {STATES} from './states.ts';
 import {LEADER, named} from './targets.ts';
@@ -51,6 +54,13 @@ function anyFailpoint(scene: Scene): Episode {
   return {moves: [], lengthUs};
 }
 
+const CROWD = {needs: ['binary', 'room'], comesLast: true} as const;
+const OF_MEMBERS = {
+  needs: ['binary', 'operator', 'peers', 'whole cluster'],
+  flags: PROCEDURES.removal.flags,
+  comesOnce: true,
+} as const;
+
 const TIMED = {
   'busy clients': {percent: 30, draw: busyClients},
   'short lease': {percent: 10, draw: shortLease},
@@ -58,6 +68,15 @@ const TIMED = {
   'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
   'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
+  'many watches': {...CROWD, percent: 10, draw: manyWatches},
+  'many waiters': {...CROWD, percent: 5, draw: manyWaiters},
+  'many leases': {...CROWD, percent: 2, draw: manyLeases},
+  'many streams': {...CROWD, percent: 2, draw: manyStreams},
+  'failing reads': {percent: 6, needs: ['binary'], isRare: true, draw: failingReads},
+  'blocked log': {percent: 6, needs: ['binary'], comesOnce: true, draw: blockedLog},
+  'slow exit': {...OF_MEMBERS, percent: 60, draw: slowExit},
+  'early shutdown': {percent: 10, needs: ['binary', 'operator', 'whole cluster'], draw: earlyShutdown},
+  'torn changes': {...OF_MEMBERS, percent: 8, draw: tornChanges},
   // These need steady clients, or the cluster of their story.
   'one fault': {percent: 0, draw: oneFault},
   'fault in a state': {percent: 0, isRare: true, draw: faultInState},

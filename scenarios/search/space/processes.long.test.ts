@@ -1,0 +1,32 @@
+// What the search draws only for binaries.
+import {join} from 'node:path';
+import {describe, expect, test} from 'vitest';
+import {findCurrentBinaries} from '../../../base/testing/outside.ts';
+import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {buildOverride} from '../../../history/overrides.ts';
+import {parsePlan} from '../../plan/plan.ts';
+import {planOf} from '../../run-scenario.ts';
+import {thresholdsIn} from './thresholds.ts';
+
+const path = findCurrentBinaries().get('3.7.5');
+
+describe.runIf(path)('the search on a binary', () => {
+  test('finds the thresholds of the storage in the symbols, and no timer or default of a flag', () => {
+    const names = [...thresholdsIn(join(path, 'etcd')).keys()];
+    expect(names).toEqual(
+      expect.arrayContaining(['mvcc.chanBufLen', 'mvcc.maxWatchersPerSync', 'wal.SegmentSizeBytes']),
+    );
+    expect(names.filter((name) => /default|interval|mmap/i.test(name))).toEqual([]);
+  });
+
+  test('draws valid plans with crowds, and with connections that misbehave', () => {
+    const overrides = [buildOverride('3.7.5', findBuilds([{path, place: path}])['3.7.5'])];
+    const plans = Array.from({length: 200}, (_, seed) => planOf('search', {seed, overrides}));
+    for (const plan of plans) expect(parsePlan(plan).checksProcesses).toBe(true);
+    const drawn = new Set(plans.flatMap(({subset}) => subset));
+    for (const name of ['many watches', 'many waiters', 'failing reads', 'blocked log']) expect(drawn).toContain(name);
+    const calls = plans.flatMap(({requests = []}) => requests.flatMap((group) => group.calls));
+    const listeners = new Set(calls.flatMap((call) => (call.op === 'connect' ? call.listener : [])));
+    expect([...listeners]).toEqual(expect.arrayContaining(['client', 'peer', 'metrics']));
+  });
+});
