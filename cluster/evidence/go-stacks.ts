@@ -30,7 +30,7 @@ const frameText = ({name, file, line}: GoFrame): string => `${name}(...)\n\t${fi
 
 export const stackText = (stack: readonly GoFrame[]): string => stack.slice(0, FRAMES_SHOWN).map(frameText).join('\n');
 
-export function goroutineText({isWaiting, createdBy: {name, file, line}, stack}: Goroutine, count = 1): string {
+function goroutineText({isWaiting, createdBy: {name, file, line}, stack}: Goroutine, count = 1): string {
   const head = `${count} ${count === 1 ? 'goroutine' : 'goroutines'} [${isWaiting ? 'waiting' : 'running'}]:`;
   return [head, stackText(stack()), `created by ${name}\n\t${file}:${line}`].join('\n');
 }

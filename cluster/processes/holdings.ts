@@ -65,7 +65,7 @@ const OF_LOG = /^(?:raft|raftpb|rafthttp)\.|\.processInternalRaftRequestOnce$/;
 const isData = (stack: Stack): boolean => isSentMessage(stack) || stack.some(({name}) => OF_LOG.test(name));
 
 /** Only what it has allocated while it recorded. */
-export function* memoryOf({machine, inspection}: Examined, {env}: ProcessSite): Fiber<Holding[]> {
+function* memoryOf({machine, inspection}: Examined, {env}: ProcessSite): Fiber<Holding[]> {
   const reading = (yield* collectGarbage(env, machine)) ? inspection.heap?.read() : undefined;
   const live = heapChange([], reading === undefined ? [] : [reading], (made, freed, bytes) => (made - freed) * bytes);
   const sites = [...live].filter(([stack]) => !isData(stack));
