@@ -83,7 +83,9 @@ describe('over many seeds', () => {
     const entries = [TOPICS, FAULTS, SITUATIONS].flatMap(Object.entries).filter(([, {percent}]) => percent > 0);
     expect(entries.map(([name]) => name).filter((name) => !used.has(name))).toEqual([]);
     const direct = plans.filter(({through}) => through === undefined);
-    expect(new Set(direct.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(Object.keys(FAULTS)));
+    // A blocked log comes only in its own situation.
+    const kinds = [...Object.keys(FAULTS), 'block-log'];
+    expect(new Set(direct.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(kinds));
     expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThanOrEqual(12);
   });
 

@@ -13,13 +13,6 @@ import {RETURN_US} from './script.ts';
 import {LEADER, later, named, sent} from './targets.ts';
 import {sessions, volley} from './volleys.ts';
 
-const lasting = (kind: 'block-log' | 'kill', member: string, durationUs: number): Fault => ({
-  kind,
-  atUs: 0,
-  durationUs,
-  target: named(member),
-});
-
 const isolation = (member: string, durationUs: number): Fault => ({
   kind: 'partition',
   atUs: 0,
@@ -63,7 +56,8 @@ export function blockedLog(scene: Scene): Episode {
     random.below(lengthUs),
     oneIn(random, 2) ? volley(scene, named(member)) : sessions(scene, 8).moves,
   );
-  return {moves: [lasting('block-log', member, lengthUs), delay, ...company], lengthUs: lengthUs + RETURN_US};
+  const block: Fault = {kind: 'block-log', atUs: 0, durationUs: lengthUs, target: named(member)};
+  return {moves: [block, delay, ...company], lengthUs: lengthUs + RETURN_US};
 }
 
 const LOOK_EVERY_US = 150_000;
@@ -121,7 +115,8 @@ export function earlyShutdown(scene: Scene): Episode {
 
 /**
  * A follower gets two changes of the voters in one message, and loses power while it stores them. The commit index comes
- * last in that write, so the entries can outlast it. The leader is gone when the follower returns. etcd-io/raft#558.
+ * last in that write, so the entries can outlast it.
+ * The leader and the new members are gone when the follower returns, so nobody tells it the commit index. etcd-io/raft#558.
  */
 export function tornChanges(scene: Scene): Episode {
   const {random, script, electionUs} = scene;
@@ -129,8 +124,10 @@ export function tornChanges(scene: Scene): Episode {
   const leader = script.other(member);
   script.lead(leader);
   script.step({kind: 'kill', member});
+  const gone = [leader];
   for (let count = 0; count < 2; count++) {
     const joining = script.newName;
+    gone.push(joining);
     script.step(
       {kind: 'add', member: joining, release: script.release, learner: false},
       {kind: 'start', member: joining},
@@ -146,9 +143,10 @@ export function tornChanges(scene: Scene): Episode {
       durationUs: cutUs,
       target: named(member),
       file: 'wal',
-      afterWrites: random.between(1, 2),
+      // The first writes are the head of a spare segment, and a new term if there is one.
+      afterWrites: random.pick([2, 3, 3, 3]),
     },
-    {...lasting('kill', leader, 4 * electionUs), atUs: cutUs - 2 * electionUs},
+    {kind: 'kill', atUs: cutUs - RETURN_US / 5, durationUs: 3 * electionUs, target: named(...gone)},
   );
   script.step({kind: 'start', member});
   return {moves: [], lengthUs: cutUs + 4 * electionUs};

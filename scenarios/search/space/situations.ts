@@ -76,7 +76,7 @@ const TIMED = {
   'blocked log': {percent: 6, needs: ['binary'], comesOnce: true, draw: blockedLog},
   'slow exit': {...OF_MEMBERS, percent: 60, draw: slowExit},
   'early shutdown': {percent: 10, needs: ['binary', 'operator', 'whole cluster'], draw: earlyShutdown},
-  'torn changes': {...OF_MEMBERS, percent: 8, draw: tornChanges},
+  'torn changes': {...OF_MEMBERS, percent: 40, draw: tornChanges},
   // These need steady clients, or the cluster of their story.
   'one fault': {percent: 0, draw: oneFault},
   'fault in a state': {percent: 0, isRare: true, draw: faultInState},
