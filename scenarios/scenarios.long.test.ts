@@ -28,7 +28,7 @@ describe('plans', () => {
     expect(new Set(texts).size).toBeGreaterThan(name === 'rare-setups' ? 30 : 45);
   });
 
-  test('the swarm draws every kind of fault in some seed, except for those of files, names, functions and programs, and leaves each out in some', () => {
+  test('the swarm draws every kind of fault in some seed, except for those of files, names, logs, functions and programs, and leaves each out in some', () => {
     const {plans} = findScenario(SCENARIOS, 'swarm');
     const kinds = Array.from({length: 300}, (_, seed) => new Set(drawPlan(plans, seed).faults.map(({kind}) => kind)));
     const all = new Set(kinds.flatMap((set) => [...set]));
@@ -36,6 +36,7 @@ describe('plans', () => {
     const ofFiles = known.filter((kind) => !all.has(kind as never) && !isClientFaultKind(kind));
     expect(ofFiles).toEqual([
       'unknown-host',
+      'block-log',
       'bad-sectors',
       'disk-error',
       'ignored-directory-fsync',
