@@ -10,6 +10,7 @@ import {Lab} from '../experiments/lab.ts';
 import {meter} from './metered-lab.ts';
 
 const [real, current] = [findRealBinaries(), findCurrentBinaries()];
+const SPAN_BYTES = 8_192;
 const sumOf = (amounts) => amounts.reduce((sum, one) => sum + one, 0);
 
 test.runIf(real.size > 0 && current.size > 0).each(['3.5.16', '3.7.5'])('the counts of %s are its own', (name) => {
@@ -23,7 +24,7 @@ test.runIf(real.size > 0 && current.size > 0).each(['3.5.16', '3.7.5'])('the cou
     const [reading, again] = [meters.read(), meters.read()];
     // Otherwise, Go's counter lacks what is still in its caches.
     yield* meters.collect();
-    const page = yield* meters.get('/metrics', 'm1');
+    const {body: page} = yield* meters.hands.requester.get('/metrics', 'm1');
     const metric = (name) => Number(new RegExp(`^${name} (.*)`, 'm').exec(page)[1]);
     const [{sites, allocated}] = reading.heaps;
     expect(again).toEqual(reading);
@@ -51,6 +52,7 @@ test.runIf(real.size > 0 && current.size > 0).each(['3.5.16', '3.7.5'])('the cou
   ).toBeUndefined();
   const grown = (field) => seen[3][field] - seen[2][field];
   expect(grown('syncs')).toBe(grown('ownSyncs'));
-  expect(grown('bytes')).toBe(grown('ownBytes'));
+  // After the collection, the member serves its connection. Go counts those objects only if they fill a span.
+  expect(Math.abs(grown('bytes') - grown('ownBytes'))).toBeLessThan(SPAN_BYTES);
   expect(grown('bytes')).toBeGreaterThan(100 * 1_000);
 });
