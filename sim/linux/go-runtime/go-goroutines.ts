@@ -4,12 +4,13 @@
 
 import type {GoFrame} from '../../function-traps.ts';
 import type {Goroutine} from '../../inspection.ts';
-import {get64, getWord, PAGE_BYTES} from '../calls/abi.ts';
+import {E, get64, getWord, PAGE_BYTES} from '../calls/abi.ts';
 import {goMinorOf} from '../executable/go-build.ts';
 import type {GoTable} from '../executable/go-table.ts';
 import type {Supervision} from '../supervision.ts';
+import {HostCallError} from '../tracing/native.ts';
 import {REG} from '../tracing/registers.ts';
-import type {Tracee} from '../tracing/tracee.ts';
+import {type Tracee, UnmappedMemory} from '../tracing/tracee.ts';
 import {globalsIn} from './go-globals.ts';
 
 const WORD = 8;
@@ -23,6 +24,9 @@ const STATUS = {waiting: 4, dead: 6, deadExtra: 11, mask: 0xfff} as const;
 const FRAMES_MAX = 64;
 /** They read the list of all goroutines. */
 const WALKERS = ['runtime.allgadd', 'runtime.forEachG'];
+const ADDRESS_END = 2 ** 48;
+/** Those of process_vm_readv and of /proc/PID/mem. */
+const OF_BAD_ADDRESS: readonly number[] = [E.FAULT, E.IO];
 const NOWHERE: GoFrame = {name: '', file: '', line: 0};
 
 /** The address of the list, and the offsets in a `g` that depend on the release. */
@@ -56,11 +60,14 @@ class Pages {
   }
 
   private read(start: number): Buffer | undefined {
+    if (start < 0 || start >= ADDRESS_END) return undefined;
     try {
       return Buffer.from(this.tracee.peek(start, PAGE_BYTES));
-    } catch {
+    } catch (error) {
       // A word that was taken for a pointer was none.
-      return undefined;
+      if (error instanceof UnmappedMemory) return undefined;
+      if (error instanceof HostCallError && OF_BAD_ADDRESS.includes(-error.errno)) return undefined;
+      throw error;
     }
   }
 }

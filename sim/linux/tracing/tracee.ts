@@ -42,6 +42,11 @@ export class TraceeEnded extends Error {
   }
 }
 
+/** A part of the range is not in the process's memory. */
+export class UnmappedMemory extends Error {
+  override readonly name = 'UnmappedMemory';
+}
+
 /** Parts of a process's memory that can be read without a system call. */
 export interface MemoryCopies {
   /** The result begins with these bytes, and has room to fill up their last word. */
@@ -304,6 +309,7 @@ export class Tracee {
     } else {
       moved = sys(isWrite ? NR.pwrite64 : NR.pread64, this.openMemory(), buffers.transfer.address, length, address);
     }
-    if (moved !== length) throw new Error(`only ${moved} of ${length} bytes of the process's memory can be reached`);
+    if (moved !== length)
+      throw new UnmappedMemory(`only ${moved} of ${length} bytes of the process's memory can be reached`);
   }
 }
