@@ -19,7 +19,9 @@ function night(limitSeconds, replayCount, rivalCount) {
       ['replays', left.replays && turns.replaySeconds / left.replays],
       [
         'explanations',
-        left.explanations && secondsToExplain(turns, {secondsLeft, eventCount: 1, rivalCount: left.explanations}),
+        left.explanations &&
+          turns.explains &&
+          secondsToExplain(turns, {secondsLeft, eventCount: 1, rivalCount: left.explanations}),
       ],
       ['runs', 1],
     ].find(([, own]) => own > 0);
@@ -41,6 +43,13 @@ test.each([180, 600, 7200])('in %i s, new seeds come first and keep their part, 
 
 test('the first cause leaves time for a later one', () => {
   expect(night(600, 0, 1).promised.explanations).toBe(60);
+});
+
+test.each([
+  [600, 180],
+  [7_200, 360],
+])('in %i s, the first explanation waits until the runs have had %i s', (limit, seconds) => {
+  expect(night(limit, 0, 1).order.indexOf('explanations')).toBe(seconds);
 });
 
 test('a run that is too long to be explained in the share is not begun', () => {

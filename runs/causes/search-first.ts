@@ -44,6 +44,8 @@ const PART_MAX = 0.23;
 const PART_OF_REPLAYS = 0.5;
 /** Comparisons get as much time as the runs, and this much more, so that the first one begins at once. */
 const HEAD_START_SECONDS = 60;
+/** Enough for most explanations. A campaign of hours must not keep its reader waiting for the first. */
+const ADVANCE_SECONDS_MAX = 120;
 
 export function searchFirst({
   threadCount,
@@ -61,13 +63,16 @@ export function searchFirst({
   if (!Number.isFinite(limitSeconds)) return {explains: false, replaySeconds: isDue ? limitSeconds : 0};
   const total = PART * limitSeconds * threadCount;
   const left = isDue ? Math.max(0, total - used) : 0;
+  const expectsCauses = secondsLeft > limitSeconds / 2;
+  // Most bugs are found in the first minutes, so there an explanation begins only when the runs have earned its time.
+  const isEarned = !expectsCauses || runSeconds / 3 - used >= Math.min(left / 2, ADVANCE_SECONDS_MAX);
   return {
-    explains: left > 0,
+    explains: left > 0 && isEarned,
     compares: hasThread && promised.comparisons < runSeconds + HEAD_START_SECONDS,
     replaySeconds: Math.max(0, Math.min(left, PART_OF_REPLAYS * total - promised.replays)),
     explanationSeconds: left,
     secondsPerEvent: runWork > 0 ? runSeconds / runWork : 0,
-    expectsCauses: secondsLeft > limitSeconds / 2,
+    expectsCauses,
   };
 }
 
