@@ -18,6 +18,7 @@ import {firstStageBenches} from './first-stage.ts';
 import {installedBenches} from './installed.ts';
 import {nightBenches} from './night.ts';
 import {phaseBenches} from './phases.ts';
+import {processBenches} from './processes.ts';
 import {raceBenches} from './race-detector.ts';
 import {recoveryBenches} from './recovery.ts';
 import {releaseCosts} from './release-costs.ts';
@@ -49,6 +50,7 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   binary           --binary PATH on the virtual clock, against the same in real time
   race-detector    --binary PATH with -race, --against PATH without
   driver           runs through the driver for the Go client, also with TLS, against the same without; needs --binary PATH
+  processes        runs with and without the checks for leaks, hangs and limits, and without crowds; needs --binary PATH
   first-stage      the differential test and the costs; needs --binary PATH
   night            a night of ten minutes on each of --binary PATH,PATH,..., with one state
   phases           where the CPU time of a run of search goes, on the model or on --binary PATH
@@ -87,6 +89,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
     binary: () => binaryBenches(needed('binary'), quick),
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),
     driver: () => driverBenches(needed('binary'), quick),
+    processes: () => processBenches(needed('binary'), quick),
     'first-stage': () => firstStageBenches(needed('binary')),
     night: () => nightBenches(needed('binary').split(','), quick),
     phases: () => phaseBenches(values.binary, quick),
