@@ -120,10 +120,11 @@ export class Sampler implements Scene {
     if (need === 'peers') return script.up.length >= 3;
     if (need === 'whole cluster') return admitted.length === 0;
     if (need === 'downgrades') return isSince(script.release, '3.6.0');
-    if (need !== 'operator') return true;
-    const hasMachines = Number(script.newName.slice(1)) <= script.cluster.memberCount + MACHINES_MAX;
     // With the strict check, etcd rejects changes of members while one is down.
     const isLenient = script.cluster.flags['strict-reconfig-check'] === 'false';
+    if (need === 'no strict check') return isLenient;
+    if (need !== 'operator') return true;
+    const hasMachines = Number(script.newName.slice(1)) <= script.cluster.memberCount + MACHINES_MAX;
     return hasMachines && admitted.every((what) => what === 'procedures' && isLenient);
   }
 }

@@ -13,7 +13,7 @@ import type {Plan} from '../../plan/plan-schema.ts';
 import {forReleases} from '../draw-flags.ts';
 import {QUOTA} from '../draw-workloads.ts';
 import {oneIn} from './odds.ts';
-import type {Entry} from './scene.ts';
+import type {Entry, Need} from './scene.ts';
 import {optionsBeyondModel} from './settings.ts';
 import {thresholdsOf} from './thresholds.ts';
 
@@ -73,6 +73,12 @@ function ofBinaries(
   };
 }
 
+function snapshotCountsFor(needs: readonly Need[]): number[] {
+  if (needs.includes('snapshots')) return [5, 10, 20];
+  // A follower that gets a snapshot never stores the entries before it.
+  return needs.includes('whole log') ? [10_000] : [15, 10_000, 10_000];
+}
+
 export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: Random): Plan {
   const needs = wishes.entries.flatMap((entry) => entry.needs ?? []);
   // These clients have no user.
@@ -89,7 +95,7 @@ export function configured(plan: Plan, wishes: Wishes, engine: Engine, random: R
       ...plan.cluster,
       // Real members on a busy computer need the usual timeout.
       electionTicks: isVirtual ? 5 : DEFAULTS.cluster.electionTicks,
-      snapshotCount: random.pick(needs.includes('snapshots') ? [5, 10, 20] : [15, 10_000, 10_000]),
+      snapshotCount: random.pick(snapshotCountsFor(needs)),
       walSegmentBytes: random.pick([2_048, 32_768, 32_768, DEFAULTS.cluster.walSegmentBytes]),
       snapshotCatchUpEntries: random.pick([1, 5]),
       backendBatchLimit: random.pick([2, 20, 10_000, 10_000, 10_000]),

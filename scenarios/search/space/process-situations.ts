@@ -45,15 +45,19 @@ export function failingReads(scene: Scene): Episode {
   return {moves, lengthUs: lengthUs + RETURN_US};
 }
 
-/** A member logs what is slow, so the leader is slow for a moment, and the run's own requests and faults come too. */
+/**
+ * A member logs what is slow, so the leader is slow for a moment. The run's own requests and faults come last, because
+ * whatever logs first stops, and many of them stop the whole member.
+ */
 export function blockedLog(scene: Scene): Episode {
-  const {random, script, electionUs} = scene;
+  const {random, electionUs} = scene;
   const member = scene.member();
-  const lengthUs = 2 * SECOND_US;
-  const kind = script.up.length === 1 ? 'stall-disk' : random.pick(['clog', 'clog', 'pause'] as const);
-  const delay = {...drawFault(kind, LEADER, scene, random.between(electionUs / 2, (4 * electionUs) / 5)), atUs: 10_000};
+  const quietUs = 2 * SECOND_US;
+  const lengthUs = quietUs + 400_000;
+  const slowUs = random.between(electionUs / 2, (4 * electionUs) / 5);
+  const delay = {...drawFault(random.pick(['clog', 'clog', 'pause']), LEADER, scene, slowUs), atUs: 150_000};
   const company = later(
-    random.below(lengthUs),
+    random.between(quietUs, lengthUs),
     oneIn(random, 2) ? volley(scene, named(member)) : sessions(scene, 8).moves,
   );
   const block: Fault = {kind: 'block-log', atUs: 0, durationUs: lengthUs, target: named(member)};

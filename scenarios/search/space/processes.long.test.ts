@@ -29,4 +29,15 @@ describe.runIf(path)('the search on a binary', () => {
     const listeners = new Set(calls.flatMap((call) => (call.op === 'connect' ? call.listener : [])));
     expect([...listeners]).toEqual(expect.arrayContaining(['client', 'peer', 'metrics']));
   });
+
+  test('adds voters while one is down only if etcd allows that', () => {
+    const overrides = [buildOverride('3.7.5', findBuilds([{path, place: path}])['3.7.5'])];
+    const plans = Array.from({length: 1_000}, (_, seed) => planOf('search', {seed, overrides}));
+    const drawn = plans.filter(({subset}) => subset.includes('torn changes'));
+    const isWritten = ({faults}) =>
+      faults.some(({kind, target}) => kind === 'kill' && target.names?.includes('m5') && target.names.length === 3);
+    const flagsOf = (among) => new Set(among.map(({cluster}) => cluster.flags['strict-reconfig-check']));
+    expect(flagsOf(drawn)).toContain(undefined);
+    expect(flagsOf(drawn.filter(isWritten))).toEqual(new Set(['false']));
+  });
 });

@@ -24,6 +24,8 @@ export type Need =
   | 'restore tool'
   | 'downgrades'
   | 'room'
+  | 'whole log'
+  | 'no strict check'
   | 'binary';
 
 export interface Entry extends Drawn {

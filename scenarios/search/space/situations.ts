@@ -73,10 +73,15 @@ const TIMED = {
   'many leases': {...CROWD, percent: 2, draw: manyLeases},
   'many streams': {...CROWD, percent: 2, draw: manyStreams},
   'failing reads': {percent: 6, needs: ['binary'], isRare: true, draw: failingReads},
-  'blocked log': {percent: 6, needs: ['binary'], comesOnce: true, draw: blockedLog},
+  'blocked log': {percent: 8, needs: ['binary', 'peers'], comesOnce: true, draw: blockedLog},
   'slow exit': {...OF_MEMBERS, percent: 60, draw: slowExit},
   'early shutdown': {percent: 10, needs: ['binary', 'operator', 'whole cluster'], draw: earlyShutdown},
-  'torn changes': {...OF_MEMBERS, percent: 40, draw: tornChanges},
+  'torn changes': {
+    ...OF_MEMBERS,
+    needs: [...OF_MEMBERS.needs, 'no strict check', 'whole log'],
+    percent: 40,
+    draw: tornChanges,
+  },
   // These need steady clients, or the cluster of their story.
   'one fault': {percent: 0, draw: oneFault},
   'fault in a state': {percent: 0, isRare: true, draw: faultInState},
