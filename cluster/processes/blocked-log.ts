@@ -35,8 +35,11 @@ export function* probeBlockedLog(env: Env, {port, nemesis}: LogScene, member: st
   const faults = () => nemesis.unfinished.flatMap((event) => (event.kind === 'fault' ? [event] : []));
   const isBlocked = (): boolean =>
     faults().some(({fault, members}) => fault === 'block-log' && members.includes(member));
-  const client = new Client(env, {endpoints: [clientAddress(member)], requestTimeoutUs: PATIENCE_US});
-  // A rejection, as for a missing token, is an answer too.
+  // A write without a login would be logged where it is applied, and so stop all others.
+  const {root: user} = port.recorder;
+  const options = {endpoints: [clientAddress(member)], requestTimeoutUs: PATIENCE_US};
+  const client = new Client(env, user === undefined ? options : {...options, user});
+  // A rejection is an answer too.
   const isAnswered = function* (call: Parameters<Client['call']>[0]): Fiber<boolean> {
     const result = yield* client.call(call);
     return result.kind === 'ok' || !['DeadlineExceeded', 'Unavailable', 'Unknown'].includes(result.code);

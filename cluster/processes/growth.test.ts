@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {steadyGrowth} from './growth.ts';
+import {isData, steadyGrowth} from './growth.ts';
 
 const interval = (repetitions, change) => ({repetitions, change: new Map(Object.entries(change))});
 
@@ -14,4 +14,21 @@ test('a leak grows in every interval, and a pool that has filled up does not', (
 
 test('nothing has grown before the first repetition', () => {
   expect(steadyGrowth([]).size).toBe(0);
+});
+
+test('what grows by the same amount, whatever the number of repetitions is, is no leak', () => {
+  const growth = steadyGrowth([
+    interval(1, {leak: 700, table: 704}),
+    interval(1, {leak: 96, table: 96}),
+    interval(2, {leak: 500, table: 96}),
+    interval(12, {leak: 1_152, table: 96}),
+  ]);
+  expect([...growth]).toEqual([['leak', 96]]);
+});
+
+test.each([
+  [true, ['etcdserverpb.(*kVClient).Range', 'grpcproxy.(*kvProxy).Range', 'etcdserverpb._KV_Range_Handler']],
+  [false, ['grpcproxy.newWatchBroadcast', 'grpcproxy.(*watchProxy).Watch']],
+])('only what grpc-proxy keeps for KV is its cache: %s', (expected, names) => {
+  expect(isData(names.map((name) => ({name, file: 'a.go', line: 1})))).toBe(expected);
 });

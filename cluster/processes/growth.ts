@@ -25,6 +25,16 @@ export function isCounted(stack: Stack): boolean {
 /** gRPC keeps the last message of a connection, and chance decides which that is. */
 export const isSentMessage = (stack: Stack): boolean => stack.some(({name}) => name === 'grpc.encode');
 
+/** Raft's log keeps each request until a snapshot, which is no leak. */
+const OF_LOG = /^(?:raft|raftpb|rafthttp)\.|\.processInternalRaftRequestOnce$/;
+
+/** grpc-proxy caches more responses than a trial can make. etcd: DefaultMaxEntries in grpcproxy/cache. */
+const OF_PROXY_CACHE = /^grpcproxy\.\(\*kvProxy\)\./;
+
+/** It grows with the requests, up to a limit that a few repetitions do not reach. */
+export const isData = (stack: Stack): boolean =>
+  isSentMessage(stack) || stack.some(({name}) => OF_LOG.test(name) || OF_PROXY_CACHE.test(name));
+
 export function add<Key>(sums: Map<Key, number>, key: Key, more: number): void {
   if (more !== 0) sums.set(key, (sums.get(key) ?? 0) + more);
 }
@@ -55,13 +65,22 @@ export interface Interval<Key> {
   readonly change: ReadonlyMap<Key, number>;
 }
 
+/** With fewer, each of the earlier intervals can have filled a pool, so their rates say nothing about a leak. */
+const EARLIER_COUNT_MIN = 3;
+
+/** A table that is rebuilt now and then grows in each interval too, but not with the number of repetitions. */
+function slowsDown(rates: readonly number[]): boolean {
+  const [last = 0] = rates.slice(-1);
+  return rates.length > EARLIER_COUNT_MIN && last < Math.min(...rates.slice(0, EARLIER_COUNT_MIN)) / 2;
+}
+
 /** Only what has grown in each interval, with its lowest rate for one repetition. */
 export function steadyGrowth<Key>([first, ...later]: readonly Interval<Key>[]): Map<Key, number> {
   const rateIn = ({change, repetitions}: Interval<Key>, key: Key): number => (change.get(key) ?? 0) / repetitions;
   const keys = first === undefined ? [] : [...first.change.keys()];
   const rates = keys.map((key) => {
     const all = [first ?? [], later].flat().map((interval) => rateIn(interval, key));
-    return [key, Math.min(...all)] as const;
+    return [key, slowsDown(all) ? 0 : Math.min(...all)] as const;
   });
   return new Map(rates.filter(([, rate]) => rate > 0));
 }

@@ -6,7 +6,7 @@ import {PAGES_PORT} from '../../server-core/server/listeners.ts';
 import {goroutinesText, isOfEtcd, placeOf, stackText} from '../evidence/go-stacks.ts';
 import {collectGarbage} from '../experiments/garbage.ts';
 import {CLIENT_PORT} from '../members/member-program.ts';
-import {heapChange, isSentMessage, type Stack} from './growth.ts';
+import {heapChange, isData} from './growth.ts';
 import type {Examined, ProcessSite} from './site.ts';
 
 export interface Holding {
@@ -58,11 +58,6 @@ export function* gaugesOf({subject: {member, program}}: Examined, {requester}: P
     return COUNTS_WORK.test(place) ? [{rule: 'gauge-leaks' as const, place, amount}] : [];
   });
 }
-
-/** Raft's log keeps each request until a snapshot, which is no leak. */
-const OF_LOG = /^(?:raft|raftpb|rafthttp)\.|\.processInternalRaftRequestOnce$/;
-
-const isData = (stack: Stack): boolean => isSentMessage(stack) || stack.some(({name}) => OF_LOG.test(name));
 
 /** Only what it has allocated while it recorded. */
 function* memoryOf({machine, inspection}: Examined, {env}: ProcessSite): Fiber<Holding[]> {

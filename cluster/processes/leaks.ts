@@ -19,8 +19,8 @@ const MANY = 12;
 const INTERVALS = [1, 2, MANY] as const;
 /** Only what is allocated while it is recorded can be counted, so the first repetition replaces what the caches have. */
 const INTERVALS_OF_MEMORY = [1, 1, 2, MANY, MANY] as const;
-/** Nothing shows which action has left memory behind, and recording it is slow. So one run of so many tries a drawn one. */
-const MEMORY_ONE_IN = 12;
+/** Nothing shows which action has left memory behind, and recording it is slow. So one run of so many tries a drawn one, and fewer if it has several processes. */
+const MEMORY_ONE_IN = 8;
 const RECORDED_REQUESTS_MAX = 60;
 const ACTIONS_MAX = 6;
 
@@ -55,7 +55,7 @@ function drawnTrial(site: ProcessSite, log: ActionLog, random: Random): Trial | 
   const groups = log.actions.filter(
     (action) => 'calls' in action && requestCountOf([action]) <= RECORDED_REQUESTS_MAX && canBeRepeated(action),
   );
-  if (groups.length === 0 || random.below(MEMORY_ONE_IN) > 0) return undefined;
+  if (groups.length === 0 || random.below(MEMORY_ONE_IN * processesOf(site).length) > 0) return undefined;
   const action = random.pick(groups);
   const isUsed = ({subject: {member}}: Examined): boolean =>
     member === undefined || ('member' in action && action.member === member);
@@ -72,9 +72,9 @@ class Subject {
     this.process = process;
   }
 
-  /** For each repetition. */
+  /** For each repetition. What only some repetitions add is a pool that fills slowly. */
   get growth(): ReadonlyMap<string, number> {
-    return steadyGrowth(this.intervals);
+    return new Map([...steadyGrowth(this.intervals)].filter(([, rate]) => rate >= 1));
   }
 
   add(holdings: Holdings, repetitions: number): void {
@@ -91,7 +91,7 @@ class Subject {
     return [...this.growth].flatMap(([key, rate]) => {
       const holding = last.get(key);
       const kept = (holding?.amount ?? 0) - (this.readings[0]?.get(key)?.amount ?? 0);
-      if (holding === undefined || kept < rate * repetitions || rate < 1) return [];
+      if (holding === undefined || kept < rate * repetitions) return [];
       const {rule, place, stack} = holding;
       return finding(rule, {...this.process.subject, place, count: Math.floor(rate), action, stack});
     });

@@ -1,5 +1,5 @@
 import {expect, test} from 'vitest';
-import {isOnPurpose} from './panics.ts';
+import {isOnPurpose, servesPeer} from './panics.ts';
 
 const SERVE = 'http.(*conn).serve';
 
@@ -12,4 +12,11 @@ test.each([
   ['a handler that ends its connection', ['rafthttp.(*pipelineHandler).ServeHTTP', SERVE], true],
 ])('%s', (_, names, expected) => {
   expect(isOnPurpose(['runtime.gopanic', ...names].map((name) => ({name, file: 'a.go', line: 1})))).toBe(expected);
+});
+
+test.each([
+  [true, 'leasehttp.(*leaseHandler).ServeHTTP'],
+  [false, 'embed.(*accessController).ServeHTTP'],
+])('a handler of the peer port: %s', (expected, name) => {
+  expect(servesPeer([{name, file: 'a.go', line: 1}])).toBe(expected);
 });

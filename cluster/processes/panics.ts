@@ -15,3 +15,7 @@ export function isOnPurpose(stack: readonly GoFrame[]): boolean {
   if (caller.startsWith('runtime.')) return false;
   return LEAVES_BY_PANIC.test(caller) || !stack.some(({name}) => SERVES_REQUEST.test(name));
 }
+
+/** Such a handler can wait for seconds before it looks at its request. etcd: newPeerHandler in etcdhttp. */
+export const servesPeer = (stack: readonly GoFrame[]): boolean =>
+  stack.some(({name}) => /^(?:rafthttp|leasehttp)\.\(\*\w+\)\.ServeHTTP$/.test(name));

@@ -28,7 +28,7 @@ import {probeBlockedLog} from './blocked-log.ts';
 import {BusyProcesses} from './busy-processes.ts';
 import {DocumentedResponses} from './documented-responses.ts';
 import {findLeaks} from './leaks.ts';
-import {isOnPurpose} from './panics.ts';
+import {isOnPurpose, servesPeer} from './panics.ts';
 import {CALL_US, tryServices} from './services.ts';
 import {tryShutdown} from './shutdown.ts';
 import {type Examined, LONG_TIME_US, machinesOf, type ProcessSite, passLongTime, processesOf} from './site.ts';
@@ -88,7 +88,8 @@ export class ProcessChecks {
   private recovered(subject: Examined['subject'], stack: readonly GoFrame[]): void {
     if (isOnPurpose(stack)) return;
     const {port, rude} = this.scene;
-    const facts = {place: placeOf(stack), stack: stackText(stack), isFromPeerPort: rude.hasMetPeerPort(subject.member)};
+    const isFromPeerPort = servesPeer(stack) || rude.hasMetPeerPort(subject.member);
+    const facts = {place: placeOf(stack), stack: stackText(stack), isFromPeerPort};
     port.recorder.report(finding('panic-recovered', {...subject, ...facts, ...port.place()}));
   }
 

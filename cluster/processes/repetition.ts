@@ -80,13 +80,18 @@ function* act(site: ProcessSite, action: Action, afterUs: number): Fiber<void> {
   yield* sleepUs(env.clock, 1 + durationUs);
 }
 
-/** The leases of the run are gone, so those that the calls refer to are granted again. */
-function* grantLeases(site: ProcessSite, calls: readonly PlannedCall[]): Fiber<void> {
+/** Enough for the revisions just before the newest, which most calls name. */
+const REVISION_COUNT = 4;
+
+/** The leases and the revisions of the run are gone, so those that the calls refer to are made again. */
+function* makeReferents(site: ProcessSite, calls: readonly PlannedCall[]): Fiber<void> {
   const references = calls.filter(isApiCall).flatMap(({request}) => referencesIn(request));
   for (const slot of new Set(references.flatMap((one) => (one.$ === 'lease' ? one.slot : [])))) {
     const grant = {op: 'call', rpc: 'Lease/LeaseGrant', request: {TTL: 600}, bind: {kind: 'lease', slot}} as const;
     yield* site.requester.ask(grant, targetOf(site));
   }
+  const puts = {op: 'call', rpc: 'KV/Put', request: {key: 'z'}, times: REVISION_COUNT} as const;
+  if (references.some((one) => one.$ === 'rev')) yield* site.requester.sendAll([puts], targetOf(site));
 }
 
 /** Every kind of data that the calls can leave. */
@@ -103,7 +108,7 @@ export function* repeat(
 ): Fiber<boolean> {
   const {env, nemesis} = site;
   const firstUs = Math.min(...actions.map(({fromUs}) => fromUs));
-  yield* grantLeases(site, callsIn(actions));
+  yield* makeReferents(site, callsIn(actions));
   during(true);
   const running = actions.map((action) => env.spawn('repetition', act(site, action, action.fromUs - firstUs)));
   for (const {ended} of running) yield* until(ended);

@@ -19,6 +19,8 @@ export interface Examined {
   readonly machine: Machine;
   readonly inspection: Inspection;
   readonly subject: Pick<Subject, 'member' | 'program'>;
+  /** The same for all processes of one binary. */
+  readonly binary: string;
 }
 
 export const stillRuns = ({machine, inspection}: Examined): boolean => machine.inspector.process === inspection;
@@ -30,13 +32,15 @@ export function machinesOf({
   intermediary,
 }: Pick<ProcessSite, 'port' | 'members' | 'intermediary'>): Omit<Examined, 'inspection'>[] {
   const {machines, guests} = port;
-  const ofMembers = members.everyone.map(({name}) => ({
+  const ofMembers = members.everyone.map(({name, release}) => ({
     machine: must(machines, 'the clock is virtual').machine(name),
     subject: {member: name},
+    binary: release,
   }));
   if (intermediary === undefined) return ofMembers;
   const {name: program} = intermediary;
-  return [...ofMembers, {machine: must(guests, 'the members are binaries').machine(program), subject: {program}}];
+  const machine = must(guests, 'the members are binaries').machine(program);
+  return [...ofMembers, {machine, subject: {program}, binary: program}];
 }
 
 export const processesOf = (site: Parameters<typeof machinesOf>[0]): Examined[] =>

@@ -19,23 +19,33 @@ const isOfPeer = (goroutine: Goroutine): boolean =>
   /^(?:rafthttp|probing)\./.test(goroutine.createdBy.name) ||
   goroutine.stack().some(({name}) => name.includes('.sendMergedSnap'));
 
-const isExpected = (goroutine: Goroutine): boolean => servesConnection(goroutine) || isOfPeer(goroutine);
+/** Its `go` statement is another one after a restart. etcd: StartNode and RestartNode of raft. */
+const runsRaft = ({createdBy}: Goroutine): boolean => createdBy.name.startsWith('raft.');
+
+const isExpected = (goroutine: Goroutine): boolean =>
+  servesConnection(goroutine) || isOfPeer(goroutine) || runsRaft(goroutine);
 
 /** A client starts one of each for its first session, and so does a member for its locks. etcd: lessor.KeepAlive. */
 const keepsLeasesAlive = (goroutine: Goroutine): boolean =>
   [goroutine.createdBy, ...goroutine.stack()].some(({name}) => name.includes('KeepAlive'));
+
+/** The driver has a client for each member and user. */
+const marksClientWithSession = (goroutine: Goroutine): boolean =>
+  goroutine.stack().some(({name}) => name.endsWith('(*lessor).deadlineLoop'));
 
 /** A member has its database, the segments of its WAL and a spare one. */
 const isSurplus = (file: Opened, all: readonly Opened[]): boolean =>
   file.isOrphan || all.some((other) => other !== file && other.kind === 'file' && other.name === file.name);
 
 /** Of each kind of which it has more than at first, the newest that an action can have created. */
-function goroutineBirths({inspection}: Examined, log: ActionLog): Period[] {
+function goroutineBirths(process: Examined, log: ActionLog): Period[] {
+  const {inspection} = process;
   const all = (inspection.goroutines() ?? []).filter(isOfEtcd).toSorted((a, b) => b.id - a.id);
+  const sessionCount = Math.max(1, all.filter(marksClientWithSession).length);
   return [...groupBy(all, ({createdBy}) => `${createdBy.name}:${createdBy.line}`).values()].flatMap((kind) => {
     const newest = kind.find((one) => log.birthOf(inspection, one) !== undefined);
     if (newest === undefined || isExpected(newest)) return [];
-    const usual = Math.max(log.firstCountOf(inspection, newest.createdBy), Number(keepsLeasesAlive(newest)));
+    const usual = Math.max(log.usualCountOf(process, newest.createdBy), keepsLeasesAlive(newest) ? sessionCount : 0);
     return kind.length > usual ? (log.birthOf(inspection, newest) ?? []) : [];
   });
 }

@@ -15,8 +15,10 @@ const turn = (plus) => ({$: 'turn', plus});
 const onWatchStream = (request, more = {}) => ({op: 'send', rpc: 'Watch/Watch', stream: 0, request, ...more});
 const connect = (listener, sends, then = 'read') => ({op: 'connect', listener, sends, then});
 
-function run(release, calls, {memberCount = 1, ...parts} = {}) {
-  const plan = {
+const engineOf = (release) => onBuilds(findBuilds([{path: FOLDERS[release], place: release}]));
+
+function planOf(release, calls, {memberCount = 1, ...parts} = {}) {
+  return {
     cluster: {release, memberCount, electionTicks: 5},
     traffic: {clientCount: 1, operationsPerSecond: 0.5, watcherCount: 0},
     checksProcesses: true,
@@ -24,8 +26,9 @@ function run(release, calls, {memberCount = 1, ...parts} = {}) {
     safetyUs: 3 * SECOND,
     ...parts,
   };
-  return runStored(plan, {seed: 1, engine: onBuilds(findBuilds([{path: FOLDERS[release], place: release}]))});
 }
+
+const run = (release, ...rest) => runStored(planOf(release, ...rest), {seed: 1, engine: engineOf(release)});
 
 const rulesOf = (findings = []) => findings.map(({rule}) => rule);
 const leftOutIn = ({leftOut}) => leftOut.map(({name}) => name);
@@ -38,6 +41,12 @@ const CANCELLED_UNREAD = [
   onWatchStream({cancel_request: {watch_id: turn(1)}}, {times: 40}),
   sleep(50),
   {op: 'close', rpc: 'Watch/Watch', stream: 0, how: 'cancel'},
+];
+const ENABLE_AUTH = [
+  call('Auth/UserAdd', {name: 'root', password: 'pw'}),
+  call('Auth/UserGrantRole', {user: 'root', role: 'root'}),
+  call('Auth/AuthEnable'),
+  call('Auth/Authenticate', {name: 'root', password: 'pw'}),
 ];
 const HALF_HEADER = connect('client', ['GET /health HTTP/1.1\r\nHost: localhost\r\n']);
 const HUGE = 16 * 2 ** 20;
@@ -64,6 +73,16 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     expect(leak.stack).toContain('recvLoop');
   });
 
+  test('find a leak that is older than their first look at a member that was started again', () => {
+    const requests = [
+      {atUs: SECOND, target: M1, calls: [call('KV/Put', {key: 'a'})]},
+      // The member takes the connection long before it is ready.
+      {atUs: 1.65 * SECOND, target: M1, calls: CANCELLED_UNREAD},
+    ];
+    const faults = [{kind: 'kill', atUs: 1.5 * SECOND, durationUs: 10_000, target: M1}];
+    expect(rulesOf(run('3.5.16', [], {requests, faults}).findings)).toContain('goroutines-leak');
+  });
+
   test('find a connection without a timeout, and a body without a limit, in one run (#22128, #22132)', () => {
     const {findings} = run('3.5.16', [HALF_HEADER, hugePost('peer', '/leases')]);
     expect(rulesOf(findings).sort()).toEqual(['half-request-kept', 'request-kept-in-memory']);
@@ -85,6 +104,18 @@ describe.runIf(Object.values(FOLDERS).every(Boolean))('the checks of processes',
     const {findings} = run('3.7.5', calls);
     expect(findings).toMatchObject([{rule: 'service-hangs', message: expect.stringContaining('Lock of m1')}]);
     expect(findings[0].stack).toContain('v3lock');
+  });
+
+  test.each([
+    ['without', []],
+    ['with', ENABLE_AUTH],
+  ])('warn of reads that wait for the log, %s users (#22214)', (_, calls) => {
+    const faults = [
+      {kind: 'block-log', atUs: 2 * SECOND, durationUs: 2 * SECOND, target: {who: 'followers', count: 1}},
+      {kind: 'clog', atUs: 2.15 * SECOND, durationUs: 300_000, target: {who: 'leader'}},
+    ];
+    const {warnings} = run('3.7.5', [sleep(1), ...calls], {memberCount: 3, faults, safetyUs: 4.5 * SECOND});
+    expect(rulesOf(warnings)).toEqual(['read-waits-for-log']);
   });
 
   test('end a run whose stream has no end (#22125)', () => {

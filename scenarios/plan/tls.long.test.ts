@@ -30,6 +30,21 @@ const answersIn = ({timeline}) => notesAbout(timeline, 'tls').flatMap(({text}) =
 const leftOutIn = ({leftOut}) => leftOut.map(({name}) => name);
 
 describe.runIf(build)('a plan with TLS', () => {
+  test('sends the bytes of a connection that misbehaves inside TLS (#21651)', () => {
+    const count = 16 * 2 ** 20;
+    const head = `POST /v3/kv/range HTTP/1.1\r\nHost: m1\r\nContent-Length: ${2 * count}\r\n\r\n{"key":"`;
+    const connect = {
+      op: 'connect',
+      listener: 'client',
+      tls: 'http/1.1',
+      sends: [head, {text: 'a', count}],
+      then: 'reset',
+    };
+    const requests = [{atUs: 2 * SECOND, target: m1, calls: [connect]}];
+    const {warnings} = run({tls: {clientAuth: 'required'}, checksProcesses: true, requests});
+    expect(warnings).toMatchObject([{rule: 'request-without-limit'}]);
+  });
+
   test('passes with all callers, while members are rotated, revoked, moved and added, and it is repeatable', () => {
     const parts = {
       cluster: {release: '3.7.5', memberCount: 3},
