@@ -27,7 +27,7 @@ import {rankOfReplay, replayTasks} from '../state/replay-tasks.ts';
 import type {State} from '../state/state.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
 import type {Attribution} from './attribute.ts';
-import {intermediaryOfCause, namedFor, nameWithoutIntermediary, rankOfCause} from './culprits.ts';
+import {countedAs, namedFor, nameWithoutIntermediary, rankOfCause} from './culprits.ts';
 import {isOpen} from './entries.ts';
 import {canContinue, type Explained, Explanations} from './explanations.ts';
 import type {Found, Group, KeptRun, Replay} from './found.ts';
@@ -135,10 +135,7 @@ export class CampaignCauses {
     return [...this.causes.values()].filter((one) => this.hasUnacceptedRun(one) && this.needsExplanation(one)).length;
   }
 
-  /**
-   * For --stop-after: the causes that fail the job. One that waits for its comparison does not count yet. All those of
-   * one client or proxy count as one, because they would otherwise end the search for bugs of the members.
-   */
+  /** For --stop-after: the causes that fail the job. One that waits for its comparison does not count yet. */
   get failingCount(): number {
     const {state, spec} = this.options;
     const nights = nightsBefore(state, spec.id);
@@ -148,7 +145,7 @@ export class CampaignCauses {
       const status = isOpen(pastOf([name], nights) ?? pastOf([shortNameOf(name)], nights)) ? 'open' : 'new';
       return isFailing({status, comparison, isDifference: isOfDifference(group)}, this.options);
     });
-    return new Set(failing.map((group) => intermediaryOfCause(group) ?? group)).size;
+    return new Set(failing.map(countedAs)).size;
   }
 
   get found(): Found {

@@ -1,7 +1,7 @@
 // runs/causes/culprits.ts: whether a cause is one of the members, of etcd's client or of a proxy. The time for replays and
 // explanations is given out in that order, and pages have it too.
 
-import {isSeenThrough} from '../../history/findings/independent.ts';
+import {isIndependent, isSeenThrough} from '../../history/findings/independent.ts';
 import type {Identity} from '../../history/findings/same-failure.ts';
 import {RANK_OF_PROXIES, rankOfProgram} from '../../history/through.ts';
 import type {Group, KeptRun} from './found.ts';
@@ -26,6 +26,12 @@ export const blamedFinding = (run: Named): Identity =>
 export const rankOfCause = ({counts}: Group): number =>
   Math.min(RANK_OF_PROXIES, ...counts.map(({like}) => rankOfProgram(blamedFinding(like).program)));
 
-/** Undefined: it is a cause of the members. */
-export const intermediaryOfCause = (group: Group): string | undefined =>
-  rankOfCause(group) === 0 ? undefined : group.counts.map(({like}) => blamedFinding(like).program)[0];
+/**
+ * What --stop-after counts. The causes of one client or proxy count as one, and so do the members' findings that hide nothing
+ * else. A build can have a dozen of those, and they waste no run.
+ */
+export function countedAs(group: Group): Group | string {
+  const findings = group.counts.map(({like}) => blamedFinding(like));
+  if (rankOfCause(group) > 0) return findings[0]?.program ?? group;
+  return findings.length > 0 && findings.every(isIndependent) ? 'independent' : group;
+}

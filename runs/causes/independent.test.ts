@@ -110,3 +110,10 @@ test.each([
   });
   expect(verdictOfPair(ADD, [runOf(own), runOf(other)])).toBe(verdict);
 });
+
+test('together they count as one for --stop-after', () => {
+  const races = ['Close', 'Read', 'Write'].map((name) => inventedRace('Open', name));
+  const {causes} = madeUpCampaign([...races, WRONG].map((one) => ({findings: [one]})));
+  attributeAll(causes, {cure: undefined, certainty: 'unknown'});
+  expect([causes.found.causes.length, causes.failingCount]).toEqual([4, 2]);
+});
