@@ -74,7 +74,8 @@ func sendSnapshot(c *call, reader io.ReadCloser) error {
 	for {
 		blob := make([]byte, 32*1024)
 		size, err := reader.Read(blob)
-		if size > 0 {
+		// An empty part is passed on too, because the caller must see a stream that has nothing else.
+		if size > 0 || err == nil {
 			if err := c.stream.SendMsg(&pb.SnapshotResponse{Blob: blob[:size]}); err != nil {
 				return err
 			}

@@ -39,6 +39,20 @@ const faultsOf = ({timeline}) => timeline.flatMap((event) => (event.kind === 'fa
 const DRIVER = {program: 'clientv3'};
 
 describe.skipIf(build === undefined)('requests through a client or proxy of etcd', () => {
+  it('finds a snapshot without an end through the driver too (#22125)', () => {
+    const fault = {
+      kind: 'disk-error',
+      file: 'db',
+      call: 'read',
+      oneIn: 1,
+      atUs: 1_400_000,
+      durationUs: 200_000,
+      target: M1,
+    };
+    const {findings} = run(DRIVER, [call('Maintenance/Snapshot')], {faults: [fault]});
+    expect(findings.map(({rule}) => rule)).toEqual(['stream-without-end']);
+  });
+
   it.each(INTERMEDIARIES)('records each call through %s once, and repeats the run', (program) => {
     const calls = [watch, sleep(50), put('1'), call('KV/Range', {key: 'a'})];
     const record = run({program}, calls);
