@@ -86,7 +86,8 @@ describe('over many seeds', () => {
     // A blocked log comes only in its own situation.
     const kinds = [...Object.keys(FAULTS), 'block-log'];
     expect(new Set(direct.flatMap(({faults}) => faults.map(({kind}) => kind)))).toEqual(new Set(kinds));
-    expect(Math.max(...plans.map(({subset}) => subset.length))).toBeLessThanOrEqual(12);
+    const usual = plans.map(({subset}) => subset.filter((name) => SITUATIONS[name]?.comesLast !== true));
+    expect(Math.max(...usual.map(({length}) => length))).toBeLessThanOrEqual(12);
   });
 
   test('a third of the runs on a binary go through its client, a tenth through a proxy, and none on the model', () => {

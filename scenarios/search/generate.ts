@@ -25,7 +25,7 @@ import {explore} from './space/explore.ts';
 import {type DrawnFaultKind, FAULTS} from './space/faults.ts';
 import {type IntermediaryScene, withIntermediary} from './space/intermediaries.ts';
 import {quietTime, shortLease} from './space/loads.ts';
-import {fewOf, oneIn, type Percents} from './space/odds.ts';
+import {fewOf, oneIn, type Percents, subsetOf} from './space/odds.ts';
 import {probes} from './space/probes.ts';
 import {PROCEDURES} from './space/procedures.ts';
 import {withRudeConnections} from './space/rudeness.ts';
@@ -89,12 +89,18 @@ function drawSituations(plan: Plan, mix: Mix, frame: Frame, hasUsers: boolean, r
     downgrades: frame.releases.some((release) => isSince(release, '3.6.0')),
     'restore tool': frame.hasOperator && canRestore(frame),
   };
+  const isPossible = (name: SituationName): boolean =>
+    (SITUATIONS[name].needs ?? []).every((need) => isMet[need] !== false);
   const few = (areProcedures: boolean, count: number): SituationName[] =>
     fewOf(count, SITUATIONS, random, mix.situations, (name) => {
-      const {needs = []} = SITUATIONS[name];
-      return needs.includes('operator') === areProcedures && needs.every((need) => isMet[need] !== false);
+      const {needs = [], comesLast = false} = SITUATIONS[name];
+      return !comesLast && needs.includes('operator') === areProcedures && isPossible(name);
     });
-  return [...few(false, FEW.situations), ...few(true, FEW.procedures)];
+  // These come once, after all others, so they take the place of none.
+  const last = subsetOf(SITUATIONS, random.stream('last'), mix.situations).filter(
+    (name) => SITUATIONS[name].comesLast === true && isPossible(name),
+  );
+  return [...few(false, FEW.situations), ...few(true, FEW.procedures), ...last];
 }
 
 /** Most bugs of recovery need a crash, so each run has one kind of it. */

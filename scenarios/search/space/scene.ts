@@ -34,7 +34,7 @@ export interface Entry extends Drawn {
   readonly flags?: Readonly<Record<string, readonly string[]>>;
   /** It costs as much as the rest of a run. */
   readonly comesOnce?: true;
-  /** It leaves something in a process, which the crashes of later situations would take away before it is examined. */
+  /** It is about what a process holds or serves. The crashes of later situations would take that away before it is examined. */
   readonly comesLast?: true;
   /** It comes a third as often as the others of its run. */
   readonly isRare?: true;

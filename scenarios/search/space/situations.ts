@@ -54,7 +54,8 @@ function anyFailpoint(scene: Scene): Episode {
   return {moves: [], lengthUs};
 }
 
-const CROWD = {needs: ['binary', 'room'], comesLast: true} as const;
+const OF_PROCESS = {needs: ['binary'], comesLast: true} as const;
+const CROWD = {...OF_PROCESS, needs: ['binary', 'room']} as const;
 const OF_MEMBERS = {
   needs: ['binary', 'operator', 'peers', 'whole cluster'],
   flags: PROCEDURES.removal.flags,
@@ -68,12 +69,12 @@ const TIMED = {
   'long history': {percent: 2, needs: ['room'], comesOnce: true, draw: longHistory},
   'many keys': {percent: 2, needs: ['room'], comesOnce: true, draw: manyKeys},
   'late message': {percent: 12, needs: ['peers'], draw: lateMessage},
-  'many watches': {...CROWD, percent: 10, draw: manyWatches},
+  'failing reads': {...OF_PROCESS, percent: 10, draw: failingReads},
+  'blocked log': {...OF_PROCESS, needs: ['binary', 'peers'], percent: 12, draw: blockedLog},
+  'many watches': {...CROWD, percent: 12, draw: manyWatches},
   'many waiters': {...CROWD, percent: 5, draw: manyWaiters},
   'many leases': {...CROWD, percent: 2, draw: manyLeases},
   'many streams': {...CROWD, percent: 2, draw: manyStreams},
-  'failing reads': {percent: 6, needs: ['binary'], isRare: true, draw: failingReads},
-  'blocked log': {percent: 8, needs: ['binary', 'peers'], comesOnce: true, draw: blockedLog},
   'slow exit': {...OF_MEMBERS, percent: 60, draw: slowExit},
   'early shutdown': {percent: 10, needs: ['binary', 'operator', 'whole cluster'], draw: earlyShutdown},
   'torn changes': {
