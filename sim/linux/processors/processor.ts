@@ -134,6 +134,21 @@ export interface Instruction {
   readonly isAtomic?: boolean | undefined;
 }
 
+/** `unknown`: the function returns, or calls another one, with rax as the call has left it. */
+export type ResultUse = 'used' | 'unused' | 'unknown';
+
+/** `code` is that of one function of Go. */
+export interface DataFlow {
+  /**
+   * For a block that ends by asking whether a word is zero, as for a pointer or an error: whether its branch jumps if it is
+   * not. Undefined: it asks something else.
+   */
+  jumpsUnlessNil(code: Buffer, block: readonly Instruction[]): boolean | undefined;
+  /** It saves or restores a register. Its line is that of any statement that uses the value. */
+  isSpill(code: Buffer, instruction: Instruction): boolean;
+  useOfResults(code: Buffer, call: Instruction): ResultUse;
+}
+
 /** What an instruction does, whatever the layout of its data is. */
 export interface Step {
   readonly at: number;
@@ -142,6 +157,8 @@ export interface Step {
 
 /** The machine code of Go's compiler. Reading it works on any computer. */
 export interface MachineCode {
+  /** Absent: the branches of a program cannot be told from those that the compiler adds. */
+  readonly dataFlow?: DataFlow;
   readonly breakpoint: Uint8Array;
   readonly systemCall: Uint8Array;
   /** The byte between two functions. */

@@ -80,7 +80,7 @@ function immediateBytes(form: string, size: number): number {
   return form === 'v' ? size : form === 'w' ? 2 : 0;
 }
 
-function instructionAt(code: Buffer, at: number): Decoded | undefined {
+export function instructionAt(code: Buffer, at: number): Decoded | undefined {
   let [start, size, hasRepeat, highRegister] = [at, 4, false, 0];
   for (; ONE_BYTE[code[start] ?? 0] === 'p'; start++) {
     const prefix = code[start] as number;

@@ -3,6 +3,7 @@ import type {Processor} from '../processor.ts';
 import {ABI, BREAKPOINT, SYSTEM_CALL_CODE} from './abi.ts';
 import {callDetours, hasAllDetours} from './call-detours.ts';
 import {CLOCK_GETTIME} from './clock-code.ts';
+import {isSpill, jumpsUnlessNil} from './conditions.ts';
 import {counterReaderIn, hideCounter} from './counter.ts';
 import {DEBUGGING} from './debugging.ts';
 import {stallPointOf} from './goroutine-stall.ts';
@@ -11,6 +12,7 @@ import {jump} from './jumps.ts';
 import {LAYOUT} from './layout.ts';
 import {differsOnlyInReferences, withoutReferences} from './references.ts';
 import {REGISTERS} from './registers.ts';
+import {useOfResults} from './results.ts';
 import {selectGuard} from './select-code.ts';
 import {STEADY_CODE} from './steady-code.ts';
 import {stepsOf} from './steps.ts';
@@ -26,6 +28,7 @@ export const X86_64: Processor = {
   layout: LAYOUT,
   registers: REGISTERS,
   code: {
+    dataFlow: {jumpsUnlessNil, isSpill, useOfResults},
     breakpoint: Uint8Array.of(BREAKPOINT),
     systemCall: SYSTEM_CALL_CODE,
     padding: BREAKPOINT,
