@@ -6,6 +6,7 @@ import {type GoFunction, type GoTable, shortName, tableOf} from '../../sim/linux
 import type {FunctionSpec} from '../../sim/linux/supervision.ts';
 import {type CodeObserver, type CountedPlace, Coverage} from '../../sim/linux/traps/coverage.ts';
 import {nameOfLine} from '../../sim/linux/traps/stall-places.ts';
+import {idsIn, witnessesOf} from './branches/decisions.ts';
 import {driverPathOf, locateBuild, sha256Of} from './build-file.ts';
 import {type BlockHashes, unknownBlocksOf} from './etcd-blocks.ts';
 
@@ -112,6 +113,8 @@ export interface Covered {
   readonly functions?: readonly string[] | undefined;
   /** If known blocks were given: the others that they have executed (etcd-blocks.ts). */
   readonly newBlocks?: readonly string[] | undefined;
+  /** If the job has named binaries for that: the ids of their branches and calls that have run (branches/decisions.ts). */
+  readonly decisions?: readonly number[] | undefined;
   /** How often they have called the counted functions and reached the changed lines (`file:line`), up to a limit. */
   readonly calls?: Readonly<Record<string, number>> | undefined;
   /** Has a changed line run? If no diff gives lines with code: a counted function? Absent: nothing was counted. */
@@ -129,6 +132,9 @@ interface Reached {
   /** Absent: blocks are not measured. */
   readonly knownBlocks?: BlockHashes | undefined;
   readonly knownFunctions?: readonly string[] | undefined;
+  /** The hashes of the binaries whose branches and calls are measured in place of blocks. */
+  readonly decisionsIn?: readonly string[] | undefined;
+  readonly knownDecisions?: readonly number[] | undefined;
 }
 
 /** `counted`: the functions whose calls are counted. Undefined: no coverage is wanted. */
@@ -136,7 +142,7 @@ export async function withCoverage<T>(
   counted: readonly string[] | undefined,
   run: () => Promise<T>,
   diff?: CountedLines & {readonly ofDriver?: CountedLines | undefined},
-  {knownBlocks, knownFunctions}: Reached = {},
+  {knownBlocks, knownFunctions, decisionsIn, knownDecisions = []}: Reached = {},
 ): Promise<Covered & {readonly result: T}> {
   if (counted === undefined) return {result: await run()};
   const programs = [diff, diff?.ofDriver].filter((one) => one !== undefined);
@@ -152,7 +158,10 @@ export async function withCoverage<T>(
     // An upgrade also runs other binaries, in which these addresses mean nothing.
     const ownLines = placesIn(programs.filter(({sha256}) => sha256 === sha256Of(path)));
     const own = ownFunctionsOf(table);
-    const blocks = knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
+    const hasDecisions = decisionsIn?.includes(sha256Of(path) ?? '') === true;
+    const blocks = hasDecisions
+      ? witnessesOf(table, knownDecisions)
+      : knownBlocks && unknownBlocksOf({table, own}, knownBlocks);
     const awaited = own.filter(({name}) => !known.has(name));
     coverages.set(table, new Coverage(table, awaited, [...entries, ...ownLines], blocks));
     return coverages.get(table);
@@ -163,7 +172,8 @@ export async function withCoverage<T>(
   for (const [name, count] of all.flatMap((one) => [...one.calls])) calls[name] = (calls[name] ?? 0) + count;
   const deciding = lines.length > 0 ? lines.map(({name}) => name) : counted;
   const executesChange = deciding.some((name) => Object.hasOwn(calls, name));
-  const blocks = knownBlocks && {newBlocks: [...new Set(all.flatMap(({ranBlocks}) => [...ranBlocks]))]};
+  const ran = [...new Set(all.flatMap(({ranBlocks}) => [...ranBlocks]))];
+  const blocks = decisionsIn === undefined ? knownBlocks && {newBlocks: ran} : {decisions: idsIn(ran)};
   return {result, functions, calls, ...blocks, ...(deciding.length === 0 ? {} : {executesChange})};
 }
 
@@ -177,7 +187,7 @@ export interface KnownFunctions {
 }
 
 /** Of the binary and of its driver, as far as they can be read. Throws InputError if the binary is missing. */
-const tablesOf = (build: Build): GoTable[] =>
+export const tablesOf = (build: Build): GoTable[] =>
   [locateBuild(build), driverPathOf(build)].flatMap((path) => (path === undefined ? [] : (tableOf(path) ?? [])));
 
 /** Throws InputError if the file is missing. */

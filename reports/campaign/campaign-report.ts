@@ -187,6 +187,15 @@ export interface Coverage {
     | undefined;
 }
 
+/** The bodies of `if`, `case` and loops, without those for logging, metrics, assertions and the passing on of errors. */
+export interface BranchesOfPackage {
+  /** The folder in etcd's repository. */
+  readonly name: string;
+  readonly count: number;
+  /** The conditions of those that no run has taken. */
+  readonly notReached: readonly {readonly file: string; readonly line: number}[];
+}
+
 export interface ReportedLine {
   /** As in the diff. */
   readonly file: string;
@@ -268,6 +277,8 @@ export interface Trust {
   readonly situations?: {readonly count: number; readonly neverReached: readonly string[]} | undefined;
   /** Of binaries on the virtual clock. */
   readonly coverage?: Coverage | undefined;
+  /** Of a night on a binary. */
+  readonly branches?: readonly BranchesOfPackage[] | undefined;
   readonly aim?: Aim | undefined;
   /** RPCs and fields of requests that the binary has, and that etcdsim does not know; absent: none. */
   readonly untestedApi?: readonly string[] | undefined;

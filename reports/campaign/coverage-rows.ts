@@ -1,8 +1,10 @@
 // reports/campaign/coverage-rows.ts: what a campaign has reached, in words.
 
+import {groupBy} from '../../base/group-by.ts';
 import {counted, grouped} from '../format.ts';
 import type {
   Aim,
+  BranchesOfPackage,
   CampaignReport,
   ChangedLines,
   Coverage,
@@ -94,6 +96,28 @@ export function packageLines({packages}: Coverage): {readonly text: string; read
   };
   const neverRan = packages.flatMap((one) => one.neverRan);
   return {text: executed({count, neverRan}), items: packages.map(lineOf)};
+}
+
+function branchesReached(all: readonly BranchesOfPackage[]): string {
+  const count = all.reduce((sum, one) => sum + one.count, 0);
+  const reached = count - all.reduce((sum, {notReached}) => sum + notReached.length, 0);
+  return `${grouped(reached)} of ${grouped(count)} (${Math.floor((100 * reached) / count)} %)`;
+}
+
+/** The total, and a line for each package with the places of the others. */
+export function branchRow(packages: readonly BranchesOfPackage[]): TrustRow {
+  const lineOf = (one: BranchesOfPackage): string => {
+    const byFile = [...groupBy(one.notReached, ({file}) => file)];
+    const places = byFile.map(([file, own]) => `${file}:${own.map(({line}) => line).join(', ')}`);
+    return `${one.name}: ${branchesReached([one])}${places.length === 0 ? '' : `; not reached: ${places.join('; ')}`}`;
+  };
+  return {
+    label: 'branches of the server and clientv3 that were reached',
+    text: branchesReached(packages),
+    tone: 'good',
+    isAlwaysShown: true,
+    items: packages.map(lineOf),
+  };
 }
 
 export function situationRow(counts: NonNullable<CampaignReport['trust']['situationCounts']>): TrustRow {

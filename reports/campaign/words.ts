@@ -10,7 +10,15 @@ import {differentialRows} from '../baseline/differential-words.ts';
 import {endText, experimentRows} from '../baseline/experiment-words.ts';
 import {counted, grouped, someOf} from '../format.ts';
 import type {CampaignReport, Outcome, ReportedCause, ReportedScenario} from './campaign-report.ts';
-import {aimText, changedLineRows, changedText, metPairsRow, packageLines, situationRow} from './coverage-rows.ts';
+import {
+  aimText,
+  branchRow,
+  changedLineRows,
+  changedText,
+  metPairsRow,
+  packageLines,
+  situationRow,
+} from './coverage-rows.ts';
 import {isActive, isViolation} from './failing.ts';
 import {nameText} from './named.ts';
 import {spentText, timeAdvice} from './spent-time.ts';
@@ -251,7 +259,7 @@ export function contextParts(report: CampaignReport): string[] {
 
 /** The answers, in a fixed order. */
 export function trustRows(report: CampaignReport): TrustRow[] {
-  const {situations, pairCount, coverage, warnings = []} = report.trust;
+  const {situations, pairCount, coverage, branches, warnings = []} = report.trust;
   const changed = coverage && changedText(coverage);
   const counts = (label: string, count: number, tone: TrustRow['tone']): TrustRow => ({
     label,
@@ -300,6 +308,7 @@ export function trustRows(report: CampaignReport): TrustRow[] {
       tone: coverage?.changed?.neverRan.length === 0 ? 'good' : 'warn',
       isAlwaysShown: true,
     },
+    branches && branchRow(branches),
     coverage && {label: 'Go functions that were executed', tone: 'good', ...packageLines(coverage)},
     situations && {
       label: 'coverage points never reached',

@@ -32,6 +32,9 @@ interface Measures {
   readonly diff?: Change['diff'];
   /** With it, the result has the blocks that ran and are not among these. The run is the same whatever they are. */
   readonly knownBlocks?: BlockHashes | undefined;
+  /** Without those: the hashes of the binaries of which the result has the branches and calls that ran, except for the known ones. */
+  readonly decisionsIn?: readonly string[] | undefined;
+  readonly knownDecisions?: readonly number[] | undefined;
 }
 
 /** What comes back beside the verdict. */

@@ -50,6 +50,8 @@ export interface ResultLine {
   readonly counts?: Readonly<Record<string, number>>;
   /** Go functions that binaries executed, omitted in the same way; those that differ from the baseline never are. */
   readonly functions?: readonly string[];
+  /** The ids of the branches and calls that it has executed. Each is omitted after ten runs of one source have had it. */
+  readonly decisions?: readonly number[];
   /** How often those that differ from the baseline were called, and changed lines (`file:line`) ran, up to a limit. */
   readonly calls?: Readonly<Record<string, number>>;
   /** Of a campaign on binaries: the functions at which a fault has acted. */

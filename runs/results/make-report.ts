@@ -26,6 +26,7 @@ import type {CampaignSpec} from '../spec.ts';
 import {hasOnlyCost, isOwnBaseline, isPart, SEARCH, scenariosOf} from '../spec.ts';
 import {nightOf} from '../state/record-night.ts';
 import {nightsBefore, pastOf} from '../state/state.ts';
+import {branchesOf} from './branches.ts';
 import {changedLinesOf, coverageOf, untestedApiOf} from './coverage.ts';
 import {KNOWN_MARKS} from './known-marks.ts';
 import {metPairsOf} from './met-pairs.ts';
@@ -108,6 +109,7 @@ export function makeReport(input: ReportInput): CampaignReport {
       situationCounts: situationCountsIn(spec, tally),
       aim: aimOf(spec),
       coverage: hasOnlyCost(spec) ? undefined : coverageOf(spec, tally),
+      branches: branchesOf(spec, tally.decisions),
       untestedApi: untestedApiOf(spec),
       changedLines: hasOnlyCost(spec) ? undefined : changedLinesOf(spec, tally),
       experiments: tally.experiments.summary(spec.limits.firstPart ?? 0),

@@ -88,6 +88,8 @@ export class Tally {
   /** The Go functions that binaries have executed, and the plans that were the first to reach some. */
   readonly functions = new Set<string>();
   readonly plans: StoredPlan[] = [];
+  /** The ids of the branches and calls that have run. */
+  readonly decisions = new Set<number>();
   /** The changed functions and lines that have run. */
   readonly called = new Set<string>();
   readonly change = new ChangeTally();
@@ -138,6 +140,7 @@ export class Tally {
     this.met.add(line.met);
     this.addSituations(line.counts ?? details?.result.counts ?? {});
     this.addCoverage(scenario, line);
+    for (const id of line.decisions ?? []) this.decisions.add(id);
     this.change.add(line);
     if (line.cost !== undefined) this.cost.add(line.cost);
     if (line.differential !== undefined) this.differential.add(line.differential);

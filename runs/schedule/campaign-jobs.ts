@@ -14,6 +14,7 @@ import {thresholdsOf} from '../../scenarios/search/space/thresholds.ts';
 import type {Job} from '../jobs/job.ts';
 import {jobOf, type LocalFiles} from '../local-files.ts';
 import {folderOfRun} from '../output/result-store.ts';
+import {buildWithDecisions} from '../results/branches.ts';
 import {type CampaignSpec, changeIn, type RunKey, SEARCH} from '../spec.ts';
 import type {StoredPlan} from '../state/stored-plans.ts';
 import {intermediariesIn, stallLinesIn} from './weights.ts';
@@ -25,7 +26,9 @@ const SHARED_FOLDER = 'reached';
 export function measuredJob(spec: CampaignSpec, run: RunKey, local: LocalFiles): Job {
   const change = changeIn(spec);
   const measuresCoverage = offers(engineOf(spec), 'functions');
-  return {...jobOf(spec, run, local), measuresCoverage, counted: change?.changed, diff: change?.diff};
+  const build = buildWithDecisions(spec);
+  const decisionsIn = build && [build.sha256, ...(build.driver === undefined ? [] : [build.driver.sha256])];
+  return {...jobOf(spec, run, local), measuresCoverage, decisionsIn, counted: change?.changed, diff: change?.diff};
 }
 
 /** Counts the seeds of this shard from 0. */

@@ -11,6 +11,7 @@ import {runBlocks} from '../../../runs/jobs/run-jobs.ts';
 import type {LocalFiles} from '../../../runs/local-files.ts';
 import {identitiesOf, isPlainPass, lineOf} from '../../../runs/output/result-line.ts';
 import type {Queue, RunResult} from '../../../runs/queue.ts';
+import {NotedDecisions} from '../../../runs/results/branches.ts';
 import {aimedJob, measuredJob} from '../../../runs/schedule/campaign-jobs.ts';
 import {changeIn, type RunKey} from '../../../runs/spec.ts';
 import {planOf} from '../../../scenarios/run-scenario.ts';
@@ -36,6 +37,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
   const met = new MetSoFar();
   // Lines omit these, so runs need not measure them.
   const knownFunctions = new Set<string>();
+  const noted = new NotedDecisions(spec);
   const resultOf = (run: RunKey, made: JobResult): RunResult => {
     const result = runResultOf(made, run.release, {has: (name) => stored.has(name) && !changed.has(name)}, met);
     const reachesMore = made.functions?.some((name) => !stored.has(name)) === true;
@@ -46,7 +48,12 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
     const block = await queue.take();
     if (typeof block === 'string') return block;
     return {
-      jobs: block.runs.map((run) => ({...jobOf(run), measuresMet: true, knownFunctions: [...knownFunctions]})),
+      jobs: block.runs.map((run) => ({
+        ...jobOf(run),
+        measuresMet: true,
+        knownFunctions: [...knownFunctions],
+        knownDecisions: noted.knownTo(run),
+      })),
       finish: async (made) => {
         const results = made.map((result, at) => resultOf(must(block.runs[at], 'each job has a run'), result));
         await queue.finish(block, results);
@@ -54,6 +61,7 @@ export async function work(queue: Pick<Queue, 'spec' | 'take' | 'finish'>, optio
           const {reached = [], pairs = [], functions = []} = result.line;
           for (const name of [...reached, ...pairs, ...functions]) stored.add(name);
           for (const name of functions) if (!changed.has(name)) knownFunctions.add(name);
+          noted.add(result.line);
           met.add(result.line.met);
           options.onResult?.(result);
         }
@@ -69,7 +77,7 @@ export function runResultOf(
   stored: Pick<ReadonlySet<string>, 'has'>,
   storedMet = new MetSoFar(),
 ): RunResult {
-  const {verdict, record, logs, findings, calls = {}, counts = {}, faulted = []} = result;
+  const {verdict, record, logs, findings, calls = {}, counts = {}, faulted = [], decisions = []} = result;
   const reached = Object.keys(result.marks).filter((mark) => !stored.has(mark));
   const pairs = (result.pairs ?? []).filter((pair) => !stored.has(pair));
   const functions = (result.functions ?? []).filter((name) => !stored.has(name));
@@ -87,6 +95,7 @@ export function runResultOf(
     ...(met && {met}),
     ...(Object.keys(counts).length === 0 ? {} : {counts}),
     ...(functions.length === 0 ? {} : {functions}),
+    ...(decisions.length === 0 ? {} : {decisions}),
     ...(Object.keys(calls).length === 0 ? {} : {calls}),
     ...(result.executesChange === true ? {executesChange: true} : {}),
     ...(result.twin === undefined ? {} : {twin: result.twin}),

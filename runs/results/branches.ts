@@ -1,0 +1,80 @@
+// runs/results/branches.ts: which branches of a binary the runs of a night have taken.
+import {groupBy} from '../../base/group-by.ts';
+import {InputError} from '../../base/input-error.ts';
+import type {Decision} from '../../cluster/binary/branches/decision.ts';
+import {decisionsOfAll} from '../../cluster/binary/branches/decisions.ts';
+import {tablesOf} from '../../cluster/binary/etcd-functions.ts';
+import {type Build, buildsIn} from '../../history/overrides.ts';
+import type {BranchesOfPackage} from '../../reports/campaign/campaign-report.ts';
+import {keyOfLine, type ResultLine} from '../output/result-line.ts';
+import {type SourceName, sourceOf} from '../schedule/weights.ts';
+import type {CampaignSpec, RunKey} from '../spec.ts';
+
+/** Finding the branches takes each thread a few seconds, which a shorter campaign should not lose. */
+const TIME_MS_MIN = 60_000;
+const SEEDS_MIN = 20;
+/** Of each source. The benchmark `branches` replays these runs. Later ones need no breakpoint there. */
+const RUNS_NOTED = 10;
+
+/** The newest binary. Undefined: the campaign notes no branches. With a baseline, the changed lines matter instead. */
+export function buildWithDecisions({overrides, baseline, limits, seeds}: CampaignSpec): Build | undefined {
+  const seedCount = (seeds.last ?? Number.POSITIVE_INFINITY) - seeds.first + 1;
+  const isLong = (limits.timeMs ?? TIME_MS_MIN) >= TIME_MS_MIN && seedCount >= SEEDS_MIN;
+  return isLong && baseline === undefined ? Object.values(buildsIn(overrides) ?? {}).at(-1) : undefined;
+}
+
+export function sourceOfRun(spec: CampaignSpec, {scenario}: RunKey): SourceName {
+  return sourceOf(spec.targets.find((target) => target.scenario === scenario) ?? {scenario}, spec);
+}
+
+export class NotedDecisions {
+  private readonly spec: CampaignSpec;
+  private readonly runCounts = new Map<SourceName, Map<number, number>>();
+
+  constructor(spec: CampaignSpec) {
+    this.spec = spec;
+  }
+
+  add(line: ResultLine): void {
+    if (line.decisions === undefined) return;
+    const source = sourceOfRun(this.spec, keyOfLine(line));
+    const counts = this.runCounts.get(source) ?? new Map<number, number>();
+    this.runCounts.set(source, counts);
+    for (const id of line.decisions) counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+
+  /** Those that this run need not note. */
+  knownTo(run: RunKey): number[] {
+    const counts = this.runCounts.get(sourceOfRun(this.spec, run)) ?? [];
+    return [...counts].flatMap(([id, count]) => (count < RUNS_NOTED ? [] : id));
+  }
+}
+
+const known = new WeakMap<CampaignSpec, readonly Decision[]>();
+
+/** Empty: a merge lacks the file. */
+function decisionsIn(spec: CampaignSpec): readonly Decision[] {
+  try {
+    const build = Object.values(buildsIn(spec.overrides) ?? {}).at(-1);
+    const decisions = known.get(spec) ?? (build === undefined ? [] : decisionsOfAll(tablesOf(build)));
+    known.set(spec, decisions);
+    return decisions;
+  } catch (error) {
+    if (error instanceof InputError) return [];
+    throw error;
+  }
+}
+
+/** Undefined: nothing was measured. */
+export function branchesOf(spec: CampaignSpec, reached: ReadonlySet<number>): BranchesOfPackage[] | undefined {
+  const branches = reached.size === 0 ? [] : decisionsIn(spec).filter(({kind}) => kind === 'branch');
+  if (branches.length === 0) return undefined;
+  const packages = [...groupBy(branches, ({place}) => place.package)].map(([name, own]) => ({
+    name,
+    count: own.length,
+    notReached: own
+      .flatMap(({id, place: {file, line}}) => (reached.has(id) ? [] : {file, line}))
+      .sort((a, b) => a.file.localeCompare(b.file, 'en') || a.line - b.line),
+  }));
+  return packages.sort((a, b) => a.name.localeCompare(b.name, 'en'));
+}
