@@ -10,6 +10,7 @@ import {runTool} from '../run-tool.ts';
 import {ROOT} from '../source-files.ts';
 import {againstReal} from './against-real.ts';
 import {binaryBenches} from './binaries.ts';
+import {type BranchOptions, branchBenches} from './branches/branches.ts';
 import {binaryBugBenches} from './bugs/binaries.ts';
 import {modelBugBenches} from './bugs/model.ts';
 import {driverBenches} from './driver.ts';
@@ -35,6 +36,8 @@ const OPTIONS = {
   against: {type: 'string'},
   builds: {type: 'string'},
   cpu: {type: 'string'},
+  sample: {type: 'string', default: '40'},
+  seed: {type: 'string', default: '1'},
   id: {type: 'string', default: '1'},
   help: {type: 'boolean', default: false},
 } as const;
@@ -46,6 +49,8 @@ const HELP = `npm run bench -- [--only NAME] [--quick] [--json]
   bugs             how soon the default campaign finds each known bug of the model, in three trials of --cpu SECONDS (1200).
                    --against FOLDER also measures that checkout; --id TEXT chooses the seeds. After an interruption, it continues.
                    With --builds LIST, the bugs of those binaries, each within --cpu SECONDS (300); see tools/bench/bugs/build-list.ts
+  branches         makes a default night of --cpu SECONDS (1200) on --binary PATH. Then it switches off each of --sample N (40) branches
+                   and calls, which --seed S chooses, and replays the runs that have executed it. After an interruption, it continues
   real             the model against real members; needs --binary PATH
   binary           --binary PATH on the virtual clock, against the same in real time
   race-detector    --binary PATH with -race, --against PATH without
@@ -75,6 +80,18 @@ async function bugBenches({builds, cpu, id, quick, against}: ReturnType<typeof p
   return [...own, ...other.map((figure) => ({...figure, name: `other version: ${figure.name}`}))];
 }
 
+const branchOptionsOf = (
+  {cpu = '1200', id, sample, seed}: ReturnType<typeof parsed>,
+  binary: string,
+): BranchOptions => ({
+  binary,
+  id,
+  seconds: parseCount(cpu, '--cpu', 60, 86_400),
+  sampleCount: parseCount(sample, '--sample', 1, 100_000),
+  seed: parseCount(seed, '--seed', 0, Number.MAX_SAFE_INTEGER),
+  out: join(ROOT, 'etcdsim-out', 'bench-branches'),
+});
+
 async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
   const {only, quick, node, against} = values;
   const needed = (option: 'binary' | 'releases' | 'against'): string => {
@@ -85,6 +102,7 @@ async function figuresOf(values: ReturnType<typeof parsed>): Promise<Figure[]> {
   const benches: Readonly<Record<string, () => Figure[] | Promise<Figure[]>>> = {
     installed: () => installedBenches({node, against, isQuick: quick}),
     bugs: () => bugBenches(values),
+    branches: () => branchBenches(branchOptionsOf(values, needed('binary'))),
     real: () => againstReal(needed('binary'), quick),
     binary: () => binaryBenches(needed('binary'), quick),
     'race-detector': () => raceBenches(needed('binary'), needed('against'), quick),

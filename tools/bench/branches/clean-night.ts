@@ -1,0 +1,78 @@
+// tools/bench/branches/clean-night.ts: the default night on the clean build, and which of its runs have executed each branch and call.
+import {rmSync} from 'node:fs';
+import {join} from 'node:path';
+import {must} from '../../../base/assert.ts';
+import {groupBy} from '../../../base/group-by.ts';
+import {InputError} from '../../../base/input-error.ts';
+import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {isIndependent} from '../../../history/findings/independent.ts';
+import type {Identity} from '../../../history/findings/same-failure.ts';
+import type {Build} from '../../../history/overrides.ts';
+import {readManifest} from '../../../runs/output/manifest.ts';
+import {keyOfLine, RESULTS_FILE, type ResultLine, readLines} from '../../../runs/output/result-line.ts';
+import {buildWithDecisions, sourceOfRun} from '../../../runs/results/branches.ts';
+import {type CampaignSpec, SEARCH} from '../../../runs/spec.ts';
+import {ROOT} from '../../source-files.ts';
+import {resultsOf, startCommand} from '../bugs/watched-campaign.ts';
+
+const REPLAYS_MAX = 10;
+
+export interface CleanNight {
+  readonly spec: CampaignSpec;
+  readonly build: Build;
+  readonly lines: readonly ResultLine[];
+}
+
+export interface NightOptions {
+  readonly binary: string;
+  readonly seconds: number;
+  /** It chooses the seeds. */
+  readonly id: string;
+  readonly out: string;
+}
+
+/** A finished night with these options is used again. Throws InputError. */
+export async function cleanNight({binary, seconds, id, out}: NightOptions): Promise<CleanNight> {
+  const [given] = Object.values(findBuilds([{path: binary, place: `--binary ${binary}`}]));
+  const folder = join(out, 'night');
+  const {spec: earlier, ended} = readManifest(folder) ?? {};
+  const fits = earlier?.id === id && earlier.limits.timeMs === seconds * 1_000 && ended === 'time';
+  if (fits && buildWithDecisions(earlier)?.sha256 === given?.sha256) {
+    console.error(`The night in ${folder} is used again. Remove ${out} after a change to etcdsim.`);
+  } else {
+    rmSync(out, {recursive: true, force: true});
+    const limits = ['--time', `${seconds}s`, '--stop-after', '1000'];
+    const words = ['campaign', '--binary', binary, '--id', id, ...limits, '--state', join(out, 'state')];
+    await resultsOf(startCommand(ROOT, words, folder));
+  }
+  const {spec} = must(readManifest(folder), 'the night has begun');
+  const lines: ResultLine[] = [];
+  for await (const {line} of readLines(join(folder, RESULTS_FILE))) if (line !== undefined) lines.push(line);
+  const build = buildWithDecisions(spec);
+  if (build === undefined || lines.every(({decisions}) => decisions === undefined))
+    throw new InputError(
+      `the night has noted no branch; give a binary of 3.5 or later for x86-64, and at least --cpu 60`,
+    );
+  return {spec, build, lines};
+}
+
+/** What the clean build has shown, and a mutant therefore gets no credit for. */
+export const findingsOfNight = ({lines}: Pick<CleanNight, 'lines'>): Identity[] =>
+  lines.flatMap(({findings = [], differences = []}) => [...findings, ...differences]);
+
+/** A failure has ended it early, and would hide another. */
+const isSpoilt = ({findings = []}: ResultLine): boolean => !findings.every(isIndependent);
+
+/** Of the runs that have executed it. The sources take turns, and the search has two, as it has half of a night. */
+export function runsToReplay({spec, lines}: Pick<CleanNight, 'spec' | 'lines'>, id: number): ResultLine[] {
+  const own = lines.filter(({decisions}) => decisions?.includes(id));
+  const whole = own.filter((line) => !isSpoilt(line));
+  const bySource = groupBy(whole.length > 0 ? whole : own, (line) => sourceOfRun(spec, keyOfLine(line)));
+  const turns = [...bySource].flatMap(([source, runs]) =>
+    runs.map((line, at) => ({line, turn: source === SEARCH ? at / 2 : at + 0.75})),
+  );
+  return turns
+    .sort((a, b) => a.turn - b.turn)
+    .slice(0, REPLAYS_MAX)
+    .map(({line}) => line);
+}

@@ -1,0 +1,88 @@
+// The branches and calls that are found in a real binary, and what switching one off does.
+import {mkdtempSync, rmSync} from 'node:fs';
+import {tmpdir} from 'node:os';
+import {join} from 'node:path';
+import {afterAll, describe, expect, test} from 'vitest';
+import {findCurrentBinaries} from '../../../base/testing/outside.ts';
+import {decisionsOf} from '../../../cluster/binary/branches/decisions.ts';
+import {rememberProgram} from '../../../cluster/binary/build-file.ts';
+import {findBuilds} from '../../../cluster/binary/find-builds.ts';
+import {onBuilds, overridesFor} from '../../../history/engine.ts';
+import {planFileOverride} from '../../../history/overrides.ts';
+import {runJob} from '../../../runs/jobs/run-job.ts';
+import {branchesOf} from '../../../runs/results/branches.ts';
+import {tableOf} from '../../../sim/linux/executable/go-table.ts';
+import {MutantFolder} from './mutant.ts';
+import {judge} from './trial.ts';
+
+const path = findCurrentBinaries().get('3.7.5');
+const folder = mkdtempSync(join(tmpdir(), 'etcdsim-mutants-'));
+afterAll(() => rmSync(folder, {recursive: true, force: true}));
+
+const call = (rpc, request) => ({op: 'call', rpc, request});
+const CALLS = [
+  call('Lease/LeaseGrant', {ID: 5, TTL: 600}),
+  call('KV/Put', {key: 'a', lease: 5}),
+  call('Lease/LeaseRevoke', {ID: 5}),
+  call('KV/Range', {key: 'a'}),
+];
+const PLAN = {
+  planVersion: 1,
+  scenario: 'test',
+  cluster: {release: '3.7.5', memberCount: 1, electionTicks: 5},
+  traffic: {clientCount: 1, operationsPerSecond: 0.5, watcherCount: 0, leaseHolderCount: 0},
+  requests: [{atUs: 1_000_000, target: {who: 'all'}, calls: CALLS}],
+  safetyUs: 1_500_000,
+};
+
+const overridesOn = (build) => overridesFor(onBuilds({'3.7.5': build}));
+
+function runOn(build, job = {}) {
+  const overrides = [planFileOverride('plan.json', PLAN), ...overridesOn(build)];
+  return runJob({scenario: 'test', seed: 1, overrides, twice: false, wantRecord: false, hasNoPage: true, ...job});
+}
+
+describe.runIf(path)('the branches of 3.7.5', () => {
+  const clean = path && findBuilds([{path, place: path}])['3.7.5'];
+  const all = path && decisionsOf(tableOf(join(path, 'etcd')));
+  const ofLessor = (kind) => all.filter((one) => one.kind === kind && one.place.file === 'lessor.go');
+  const idAt = (kind, line) => ofLessor(kind).find(({place}) => place.line === line).id;
+  const linesOf = (kind, name) =>
+    ofLessor(kind).flatMap(({place}) => (place.function === `lease.(*lessor).${name}` ? place.line : []));
+
+  test('are those of the source, without the locks, metrics and checks that Grant has too', () => {
+    expect(linesOf('branch', 'Grant').sort()).toEqual([282, 286, 297, 301, 305, 317]);
+    expect(linesOf('call', 'Grant').sort()).toEqual([306, 308, 312, 319, 320]);
+    expect(ofLessor('branch')[0].place.package).toBe('server/lease');
+  });
+
+  test('leave out a function that only logs and passes on errors', () => {
+    const functions = new Set(all.flatMap(({kind, place}) => (kind === 'branch' ? place.function : [])));
+    expect(tableOf(join(path, 'etcd')).functions.map(({name}) => name)).toContain('etcdserver.(*EtcdServer).Put');
+    expect(functions).not.toContain('etcdserver.(*EtcdServer).Put');
+  });
+
+  test('are noted without a change to the run, and the report lists the others', async () => {
+    const measures = {measuresCoverage: true, decisionsIn: [clean.sha256], knownDecisions: [idAt('branch', 305)]};
+    const {decisions, digest} = await runOn(clean, measures);
+    const isNoted = (kind, line) => decisions.includes(idAt(kind, line));
+    expect([isNoted('branch', 317), isNoted('call', 312)]).toEqual([true, true]);
+    expect([isNoted('branch', 286), isNoted('branch', 305)]).toEqual([false, false]);
+    expect(digest).toBe((await runOn(clean)).digest);
+    const {notReached} = branchesOf({overrides: overridesOn(clean)}, new Set(decisions)).find(
+      ({name}) => name === 'server/lease',
+    );
+    expect(notReached).toContainEqual({file: 'lessor.go', line: 286});
+    expect(notReached).not.toContainEqual({file: 'lessor.go', line: 317});
+  });
+
+  test.each([
+    ['branch', 286, 'reached without an effect'],
+    ['branch', 349, 'fails the job'],
+    ['call', 350, 'fails the job'],
+  ])('without the %s at line %i of the lessor, a revoked lease: %s', async (kind, line, outcome) => {
+    const mutant = new MutantFolder(clean, folder).make(idAt(kind, line));
+    rememberProgram(mutant.file);
+    expect(judge(await runOn(mutant), await runOn(clean), []).outcome).toBe(outcome);
+  });
+});
