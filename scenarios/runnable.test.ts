@@ -31,6 +31,12 @@ test('a plan for another release than that of the binary names the option that m
   );
 });
 
+test('a plan whose faults need a binary gets no advice about an option that was not given', () => {
+  const faults = [{kind: 'block-log', atUs: 1, durationUs: 1, target: {who: 'all'}}];
+  const plan = planFileOverride('a.json', {planVersion: PLAN_VERSION, cluster: {release: '3.7.5'}, faults});
+  expect(() => requireRunnable('a', [plan])).toThrow(/is skipped: a blocked log needs --binary$/);
+});
+
 test('the model refuses a connection with plain bytes', () => {
   const requests = [
     {atUs: 1, target: {who: 'all'}, calls: [{op: 'connect', listener: 'peer', sends: [], then: 'read'}]},

@@ -90,7 +90,8 @@ export function requireRunnable(scenario: string, overrides: readonly PlanOverri
     return obstacles.length > toleratedCount ? obstacles.slice(0, 1) : [];
   });
   if (hindered.length <= plans.length / 2) return;
-  if (engine === MODEL) throw new InputError(`${scenario} is skipped: ${hindered[0]}`);
+  if (engine.program === 'model' && engine.view === 'inside')
+    throw new InputError(`${scenario} is skipped: ${hindered[0]}`);
   const option = engine.program === 'model' ? '--black-box' : engine.clock === 'real' ? '--real-time' : '--binary';
   throw new InputError(
     `${scenario} is skipped, because these members cannot have its faults (${hindered[0]}); run it without ${option}`,

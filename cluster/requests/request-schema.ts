@@ -66,7 +66,7 @@ export const callSchema = z.discriminatedUnion('op', [
       then: z.enum(['read', 'ignore', 'close', 'reset']),
     })
     .describe(
-      'only for --binary: a new connection sends these bytes, and then reads all responses, ignores them, or ends; tls: to the listener with TLS, after a handshake for this protocol',
+      'only for --binary: a new connection to the listener client, http, peer or metrics sends these bytes; then: read takes all responses, ignore takes none, and close or reset ends it; tls: to the listener with TLS, after a handshake for this protocol',
     ),
   z.strictObject({op: z.literal('sleep'), us: whole(1, HOUR_US)}).describe('a pause before the next call'),
 ]);
