@@ -7,8 +7,10 @@ import {hashText} from '../../base/digest.ts';
 import {findCurrentBinaries} from '../../base/testing/outside.ts';
 import {KnownBlocks} from '../../cluster/binary/etcd-blocks.ts';
 import {findBuilds} from '../../cluster/binary/find-builds.ts';
+import {logFilesOf} from '../../explain/repeat/member-logs.ts';
 import {onBuilds, overridesFor} from '../../history/engine.ts';
 import {planFileOverride} from '../../history/overrides.ts';
+import {decodeRunRecord} from '../../history/record-text.ts';
 import {PLAN_VERSION} from '../../scenarios/plan/plan.ts';
 import {withCodeAt} from '../../sim/linux/testing/changed-program.ts';
 import {runJob} from './run-job.ts';
@@ -84,6 +86,14 @@ describe.runIf(current !== undefined)('a job on a binary', () => {
     expect((await run(path, {})).verdict).toBe('ok');
     const {verdict, findings} = await run(path, {cluster: {binaryFlags: {ETCD_VERIFY: 'all'}}});
     expect([verdict, findings[0].message]).toEqual(['violation', expect.stringContaining('Called outside of APPLY!')]);
+  });
+
+  test('has the logs of a failed run without making it again', async () => {
+    const path = without('mvcc.(*storeTxnWrite).put');
+    const [plain, logged] = [await run(path, {}), await run(path, {}, {wantLogs: true})];
+    expect(logged.logs).toEqual(logFilesOf(decodeRunRecord(logged.record, 'the record')));
+    expect(logged.logs['m1.log']).toContain('ready to serve client requests');
+    expect(logged.work).toBe(plain.work);
   });
 
   test('reports the functions and blocks that are not known, and is the same run whatever is known', async () => {

@@ -4,7 +4,7 @@ import {join} from 'node:path';
 import {LIMITS, limitText} from '../../base/limits.ts';
 import {RECORD_FILE} from '../../base/run-files.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
-import {logFilesOf, writeMemberLogs} from '../../explain/repeat/member-logs.ts';
+import {logFilesOf, type MemberLogs, writeMemberLogs} from '../../explain/repeat/member-logs.ts';
 import {claimFolder, runFolder, withOwnPlanFile} from '../../explain/repeat/run-folder.ts';
 import {recordedSteps} from '../../explain/repeat/run-steps.ts';
 import {encodeRunRecord} from '../../history/record-text.ts';
@@ -29,7 +29,8 @@ export function placed(run: RunRecord, out: string): {readonly run: RunRecord; r
   }
 }
 
-export async function documentsOf(made: RunRecord, job: RunJob): Promise<Documents> {
+/** `logs`: those that the run has kept. */
+export async function documentsOf(made: RunRecord, job: RunJob, logs?: MemberLogs): Promise<Documents> {
   const {wantRecord, wantPage = false, wantMessages = false, commands} = job;
   const hasFinding = made.findings.some(({rule}) => rule !== CANNOT_RUN);
   const differs = job.wantRecordOfDifference === true && (made.differences ?? []).length > 0;
@@ -42,7 +43,7 @@ export async function documentsOf(made: RunRecord, job: RunJob): Promise<Documen
     if (Buffer.byteLength(record) > LIMITS.documentSize.value) return {folder, recordProblem: tooLarge()};
     if (hasFinding && folder !== undefined) writeMemberLogs(run, folder);
     if (job.hasNoPage === true || !(hasFinding || wantPage))
-      return {record, logs: hasFinding && job.wantLogs === true ? logFilesOf(run) : undefined};
+      return {record, logs: hasFinding && job.wantLogs === true ? logFilesOf(run, logs) : undefined};
     const place = commands && {
       program: commands.program,
       record: join(folder ?? runFolder(commands.out, job), RECORD_FILE),

@@ -43,7 +43,7 @@ interface WantedDocuments {
   readonly wantRecord: boolean;
   /** Return it if the run differs from the model. */
   readonly wantRecordOfDifference?: boolean | undefined;
-  /** With the record of a finding, return the logs of binaries. That takes a second run. */
+  /** With the record of a finding, return the logs of binaries. For a case, that takes a second run. */
   readonly wantLogs?: boolean | undefined;
   /** Return the page even if there is no finding. */
   readonly wantPage?: boolean | undefined;

@@ -15,6 +15,7 @@ import {findPlant} from '../../cluster/plants.ts';
 import {unsentRequests} from '../../cluster/requests/unsent-requests.ts';
 import {RunView} from '../../cluster/specification/run-view.ts';
 import {withCommit} from '../../explain/repeat/code-commit.ts';
+import {loggingTo, type MemberLogs} from '../../explain/repeat/member-logs.ts';
 import {withRepeated} from '../../explain/repeat/repeat-record.ts';
 import {type Finding, finding} from '../../history/findings/finding.ts';
 import {binariesIn} from '../../history/overrides.ts';
@@ -27,8 +28,8 @@ import {isShippedCase} from '../../library/file/named-case.ts';
 import {runCaseFile} from '../../library/file/run-file.ts';
 import {readCasePlan} from '../../library/journal/record.ts';
 import {reproduceLine} from '../../reports/reproduce.ts';
-import {runPlan} from '../../scenarios/plan/run-plan.ts';
-import {planOf, runScenario} from '../../scenarios/run-scenario.ts';
+import {type RunOptions, runPlan} from '../../scenarios/plan/run-plan.ts';
+import {planOf} from '../../scenarios/run-scenario.ts';
 import {onBaselineToo} from '../baseline/runs/same-seed.ts';
 import {causeToAccept} from '../causes/attribute.ts';
 import {planWithCrash} from './crash-at-difference.ts';
@@ -90,7 +91,7 @@ async function makePart({scenario, seed, plant, experiments}: PartJob, seconds: 
 async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult | BasicResult> {
   const counted = job.measuresCoverage === true ? (job.counted ?? []) : undefined;
   const {result: made, ...covered} = await withCoverage(counted, () => runOrCrash(job), job.diff, job);
-  const {run, view, otherDigest, failureLines} = made;
+  const {run, view, logs, otherDigest, failureLines} = made;
   const mistake = run.verdict === 'unknown' ? run.findings.find(({rule}) => rule === CASE_MISTAKE) : undefined;
   if (mistake !== undefined && hasShippedCase(job)) return resultOfOurMistake(job, mistake, seconds());
   if (mistake !== undefined) throw mistakeIn(run, job, mistake, failureLines);
@@ -135,7 +136,7 @@ async function makeRun(job: RunJob, seconds: () => number): Promise<RunJobResult
     notes: isCasePath(scenario) ? readCasePlan(run.plan, scenario).notes : [],
   };
   try {
-    const documents = await documentsOf(run, twin?.effect === 'behaviour' ? {...job, wantRecord: true} : job);
+    const documents = await documentsOf(run, twin?.effect === 'behaviour' ? {...job, wantRecord: true} : job, logs);
     const cause = await causeToAccept({...run, scenario: job.caseFile ?? scenario}, job.acceptedFixes);
     return {...result, verdict, findings, ...documents, ...cause, seconds: seconds()};
   } catch (error) {
@@ -158,15 +159,19 @@ function resultOfOurMistake(
   return resultWithoutRun(job, finding(CASE_MISTAKE, {thrown}), seconds);
 }
 
-/** One run of a scenario or of a case. */
+interface Listeners extends Pick<RunOptions, 'log'> {
+  readonly onFailure?: (failure: unknown) => void;
+}
+
+/** One run of a scenario or of a case. Only a plan on the virtual clock has a `log`. */
 async function runOnce(
   {scenario, caseFile = scenario, seed, plant, overrides, plan}: RunJob,
-  onFailure: (failure: unknown) => void = () => undefined,
+  {onFailure = () => undefined, log}: Listeners = {},
 ): Promise<RunRecord> {
   const etcd = binariesIn(overrides);
   if (!isCasePath(scenario)) {
     const options = {seed, plant, overrides};
-    if (etcd === undefined) return plan === undefined ? runScenario(scenario, options) : runPlan(plan, options).record;
+    if (etcd === undefined) return runPlan(plan ?? planOf(scenario, options), {...options, ...(log && {log})}).record;
     // Only here: threads of simulated runs start sooner without gRPC and HTTP.
     const {runPlanOnBinaries} = await import('./run-on-binaries.ts');
     return (await runPlanOnBinaries(plan ?? planOf(scenario, options), etcd, options)).record;
@@ -185,6 +190,8 @@ async function runOnce(
 
 interface MadeRun extends Pick<RunJobResult, 'otherDigest' | 'failureLines'> {
   readonly run: RunRecord;
+  /** Undefined: they take a second run. */
+  readonly logs: MemberLogs | undefined;
 }
 
 interface ViewedRun extends MadeRun {
@@ -208,14 +215,17 @@ async function runOrCrash(job: RunJob): Promise<ViewedRun> {
 /** The run; if a second one was requested and differs, with a finding that says so. */
 async function runOnceOrTwice(job: RunJob): Promise<MadeRun> {
   let failureLines: string[] | undefined;
-  const made = await runOnce(job, (failure) => {
+  const onFailure = (failure: unknown): void => {
     failureLines = linesOfFailure(failure);
-  });
+  };
+  // A quarter of the runs on a binary have a finding, so repeating those would cost more than keeping the lines of all.
+  const logs: MemberLogs | undefined = job.wantLogs === true && !isCasePath(job.scenario) ? new Map() : undefined;
+  const made = await runOnce(job, {onFailure, ...(logs && {log: loggingTo(logs)})});
   const run = job.repeated === undefined ? made : withRepeated(made, job.repeated);
   const otherDigest = job.twice ? (await runOnce(job)).digest : run.digest;
-  if (otherDigest === run.digest) return {run, failureLines};
+  if (otherDigest === run.digest) return {run, logs, failureLines};
   const findings = [...run.findings, finding('runs-differ', {digest: run.digest, otherDigest})];
-  return {run: {...run, findings, verdict: verdictOf(findings)}, otherDigest, failureLines};
+  return {run: {...run, findings, verdict: verdictOf(findings)}, logs, otherDigest, failureLines};
 }
 
 /**
