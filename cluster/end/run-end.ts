@@ -111,6 +111,9 @@ export const busyComputer = ({slowness}: Pick<ClusterPort, 'slowness'>): Excuse 
 
 export const wholeSeconds = (us: number): number => Math.floor(us / 1_000_000);
 
-/** The finding for a cluster that did not become idle within this time. */
-export const notIdle = (port: ClusterPort, limitUs: number): Finding =>
-  excused(finding('members-not-idle', {seconds: wholeSeconds(limitUs), ...port.place()}), busyComputer(port));
+/** The finding for a cluster that did not become idle within this time. A client or proxy that goes on writing causes it too. */
+export function notIdle(port: ClusterPort, limitUs: number): Finding {
+  const {through} = port.recorder;
+  const facts = {seconds: wholeSeconds(limitUs), ...(through && {program: through.program}), ...port.place()};
+  return excused(finding('members-not-idle', facts), busyComputer(port));
+}

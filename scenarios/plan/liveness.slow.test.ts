@@ -159,3 +159,9 @@ test.each([
     expect(liveness.standstill(30_000_000).kind).toBe(kind);
   },
 );
+
+test('a cluster that is never idle behind a client is first blamed on that client', () => {
+  const portWith = (through) => ({recorder: {through}, place: () => ({atUs: 1})});
+  const programs = [{program: 'clientv3'}, undefined].map((through) => notIdle(portWith(through), 1).program);
+  expect(programs).toEqual(['clientv3', undefined]);
+});
