@@ -29,11 +29,12 @@ describe('a run on a mutant', () => {
   });
 });
 
-test('ten runs are replayed, of all sources, and none that has failed', () => {
+test('ten runs are replayed, of all sources, and none that has failed or is long', () => {
   const lines = [...linesOf('swarm', 10), ...linesOf('search', 10), {run: 'search/99', decisions: [8]}];
   lines[0] = {...lines[0], findings: [WRONG]};
+  lines[1] = {...lines[1], eventCount: 400_000};
   const runs = runsToReplay({spec, lines}, 7).map(({run}) => run);
-  expect(runs.filter((run) => run.startsWith('swarm'))).toEqual(['swarm/1', 'swarm/2', 'swarm/3']);
+  expect(runs.filter((run) => run.startsWith('swarm'))).toEqual(['swarm/2', 'swarm/3', 'swarm/4']);
   expect(runs).toHaveLength(10);
   expect(runs).not.toContain('search/99');
 });

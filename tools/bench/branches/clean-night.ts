@@ -60,13 +60,17 @@ export async function cleanNight({binary, seconds, id, out}: NightOptions): Prom
 export const findingsOfNight = ({lines}: Pick<CleanNight, 'lines'>): Identity[] =>
   lines.flatMap(({findings = [], differences = []}) => [...findings, ...differences]);
 
-/** A failure has ended it early, and would hide another. */
-const isSpoilt = ({findings = []}: ResultLine): boolean => !findings.every(isIndependent);
+/** Several times as many as a usual run has. */
+const EVENTS_MAX = 100_000;
+
+/** A failure that has ended a run early would hide another, and one long run would be the cost of most mutants. */
+const isUnfit = ({findings = [], eventCount = 0}: ResultLine): boolean =>
+  !findings.every(isIndependent) || eventCount > EVENTS_MAX;
 
 /** Of the runs that have executed it. The sources take turns, and the search has two, as it has half of a night. */
 export function runsToReplay({spec, lines}: Pick<CleanNight, 'spec' | 'lines'>, id: number): ResultLine[] {
   const own = lines.filter(({decisions}) => decisions?.includes(id));
-  const whole = own.filter((line) => !isSpoilt(line));
+  const whole = own.filter((line) => !isUnfit(line));
   const bySource = groupBy(whole.length > 0 ? whole : own, (line) => sourceOfRun(spec, keyOfLine(line)));
   const turns = [...bySource].flatMap(([source, runs]) =>
     runs.map((line, at) => ({line, turn: source === SEARCH ? at / 2 : at + 0.75})),
