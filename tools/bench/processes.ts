@@ -1,21 +1,25 @@
 // tools/bench/processes.ts: what the checks for leaks, hangs and limits add to a run of the search, and which part of its
 // CPU time goes to crowds, long histories and connections that misbehave.
-import {requestCountOf} from '../../cluster/requests/request-schema.ts';
+import {isApiCall, type PlannedCall} from '../../cluster/requests/request-schema.ts';
 import {overridesFor} from '../../history/engine.ts';
 import type {Plan} from '../../scenarios/plan/plan.ts';
 import {planOf} from '../../scenarios/run-scenario.ts';
 import type {Figure} from './figure.ts';
 import {engineWithDriver, secondsOfRun, WARM_UP_COUNT} from './run-pairs.ts';
 
-/** The smallest crowd. Only those and long histories send so many requests in one group. */
-const CROWD_REQUESTS_MIN = 40;
+/** The smallest crowd. Only those and long histories repeat one call so often, or have so many streams. */
+const CROWD_MIN = 40;
+
+function isUsual({calls}: {readonly calls: readonly PlannedCall[]}): boolean {
+  const streams = new Set(calls.flatMap((call) => (call.op === 'send' ? call.stream : [])));
+  const isOfCrowd = (call: PlannedCall): boolean => isApiCall(call) && (call.times ?? 1) >= CROWD_MIN;
+  return streams.size < CROWD_MIN && calls.every((call) => call.op !== 'connect' && !isOfCrowd(call));
+}
 
 /** Undefined: the plan has neither. */
 function withoutCrowdsAndRudeness(plan: Plan): Plan | undefined {
   const {requests = []} = plan;
-  const usual = requests.filter(
-    (group) => requestCountOf([group]) < CROWD_REQUESTS_MIN && group.calls.every(({op}) => op !== 'connect'),
-  );
+  const usual = requests.filter(isUsual);
   return usual.length === requests.length ? undefined : {...plan, requests: usual};
 }
 
